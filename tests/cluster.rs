@@ -37,6 +37,7 @@ mod cluster {
     mod message_bars;
     mod metrics;
     mod moves;
+    mod moves_page;
     mod page;
     mod page_bars;
     mod partitions;

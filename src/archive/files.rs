@@ -229,6 +229,26 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn a_name_is_the_same_with_and_without_the_flag_for_utf_8() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let day = "\u{6280}\u{8853}/2024-01-02.json";
+        let path = packed(folder.path(), &[("channels.json", b"[]"), (day, b"[]")]);
+        let flagged = fs::read(&path).expect("bytes");
+        let mut bare = flagged.clone();
+        for (header, flags_at) in [(b"PK\x03\x04", 6), (b"PK\x01\x02", 8)] {
+            let found: Vec<_> =
+                bare.windows(4).enumerate().filter(|(_, bytes)| bytes == header).map(|(at, _)| at).collect();
+            found.into_iter().for_each(|at| bare[at + flags_at + 1] &= !0x08);
+        }
+        assert_ne!(bare, flagged);
+        for bytes in [flagged, bare] {
+            fs::write(&path, bytes).expect("written");
+            let files = Files::open(&path).expect("an archive");
+            assert_eq!(names(&files), ["channels.json", day]);
+        }
+    }
+
+    #[test]
     fn what_is_no_export_is_refused_with_the_next_step() {
         let folder = tempfile::tempdir().expect("a folder");
         let refused =

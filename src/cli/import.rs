@@ -271,6 +271,7 @@ fn read_all(
         let is_of_it = |path: &&str| path.rsplit_once('/').is_some_and(|(place, name)| place == folder && is_day(name));
         let days: Vec<_> = files.paths().filter(is_of_it).map(str::to_owned).collect();
         let mut reader = Reader::new(&mut ids, &mut people, &mut report);
+        let mut batch = Batched::default();
         for day in days {
             let Some(content) = files.read(&day) else {
                 reader.report.lose("file that cannot be read", &day);
@@ -279,12 +280,15 @@ fn read_all(
             let messages = if content.trim().is_empty() { Vec::new() } else { reader.read(&day, &content) };
             let people = std::mem::take(&mut reader.people.new);
             let people = (!people.is_empty()).then_some(Read::People(people));
-            let batches = batches(messages).into_iter().map(|batch| Read::Messages(channel.clone(), batch));
-            for read in people.into_iter().chain(batches) {
+            let full = messages.into_iter().filter_map(|message| batch.add(message));
+            for read in people.into_iter().chain(full.map(|full| Read::Messages(channel.clone(), full))) {
                 if give.blocking_send(read).is_err() {
                     return report; // The import was stopped.
                 }
             }
+        }
+        if !batch.messages.is_empty() && give.blocking_send(Read::Messages(channel.clone(), batch.messages)).is_err() {
+            return report;
         }
     }
     report
@@ -304,19 +308,21 @@ fn is_day(name: &str) -> bool {
         .is_some_and(|day| day.len() == 10 && day.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-'))
 }
 
-fn batches(messages: Vec<Imported>) -> Vec<Vec<Imported>> {
-    let (mut batches, mut bytes) = (Vec::new(), BATCH_BYTES);
-    for message in messages {
+/// Messages that go together. Most days have only some, and each write waits for all replicas.
+#[derive(Default)]
+struct Batched {
+    messages: Vec<Imported>,
+    bytes: usize,
+}
+
+impl Batched {
+    /// Adds a message. Gives the earlier ones when they are enough.
+    fn add(&mut self, message: Imported) -> Option<Vec<Imported>> {
         let length = message.text.as_str().len();
-        let is_full = batches.last().is_none_or(|batch: &Vec<Imported>| batch.len() >= BATCH_MESSAGES);
-        if is_full || bytes + length > BATCH_BYTES {
-            batches.push(Vec::new());
-            bytes = 0;
-        }
-        bytes += length;
-        if let Some(batch) = batches.last_mut() {
-            batch.push(message);
-        }
+        let is_full = self.messages.len() >= BATCH_MESSAGES || self.bytes + length > BATCH_BYTES;
+        let full = (is_full && !self.messages.is_empty()).then(|| std::mem::take(&mut self.messages));
+        self.bytes = if full.is_some() { length } else { self.bytes + length };
+        self.messages.push(message);
+        full
     }
-    batches
 }

@@ -13,7 +13,7 @@ use std::process::Command;
 const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO };
 
 /// Its exit code, and its answer.
-fn lockstep(cluster: &Cluster, arguments: &[&str]) -> (Option<i32>, Value) {
+pub fn lockstep(cluster: &Cluster, arguments: &[&str]) -> (Option<i32>, Value) {
     let config = cluster.path("node-1.toml");
     let output = Command::new(BINARY).args(arguments).arg("--json").arg("--config").arg(config).output();
     let output = output.expect("the binary starts");
@@ -25,7 +25,7 @@ fn lockstep(cluster: &Cluster, arguments: &[&str]) -> (Option<i32>, Value) {
 }
 
 /// An archive as a folder.
-fn archive(folder: &Path, files: &[(&str, Value)]) -> String {
+pub fn archive(folder: &Path, files: &[(&str, Value)]) -> String {
     for (name, content) in files {
         let path = folder.join(name);
         std::fs::create_dir_all(path.parent().expect("a folder")).expect("made");

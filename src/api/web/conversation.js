@@ -7,7 +7,7 @@ import { Composer } from "./composer.js";
 import { archivedNote, menu } from "./details.js";
 import { arrange, h, showDay } from "./dom.js";
 import { Editor } from "./editor.js";
-import { pending, stored } from "./message.js";
+import { alias, pending, stored } from "./message.js";
 import { pick } from "./reactions.js";
 
 export const PAGE = 100;
@@ -203,7 +203,7 @@ export class Conversation {
   draw() {
     const rows = [];
     let before = null;
-    const isCompact = (user, at) => before && before.user === user && at - before.at < SAME_AUTHOR_MS && !before.isLine;
+    const isCompact = (user, at, name = "") => before && before.user === user && before.alias === name && at - before.at < SAME_AUTHOR_MS && !before.isLine;
     const next = (key, version, make) => {
       const known = this.rows.get(key);
       const row = known?.version === version ? known : { version, element: make() };
@@ -230,12 +230,12 @@ export class Conversation {
       }
       const editor = this.editor?.message.id === message.id ? this.editor : null;
       const edit = () => this.edit(message);
-      const row = { isCompact: isCompact(message.user, at), isTarget: message.id === this.target, isInThread: Boolean(this.thread), editor, edit };
+      const row = { isCompact: isCompact(message.user, at, alias(message)), isTarget: message.id === this.target, isInThread: Boolean(this.thread), editor, edit };
       const isFresh = message.storedAt && Date.now() - message.storedAt < 4_000;
       const version = [row.isCompact, this.app.people.name(message.user), message.starred_by, message.copies, isFresh, message.edited_at, message.deleted_at, message.reply_count, JSON.stringify(message.reactions)].join(" ");
       // A row that is made anew would take the focus from its editor.
       next(message.id, editor ? "editor" : version, () => stored(this.app, message, row));
-      before = { user: message.user, at };
+      before = { user: message.user, alias: alias(message), at };
     }
     if (this.isAtEnd) {
       const shown = new Set(this.messages.map((message) => message.id));
@@ -245,7 +245,7 @@ export class Conversation {
         line(at);
         const row = { isCompact: isCompact(entry.user, at) };
         next(entry.id, `${Math.random()}`, () => pending(this.app, entry, row));
-        before = { user: entry.user, at };
+        before = { user: entry.user, alias: "", at };
       }
     }
     if (this.isLoaded && !rows.length) {

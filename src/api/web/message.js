@@ -1,6 +1,7 @@
 // One message as an article, stored or on its way.
 
 import { h, showClock, showSince, showWhole } from "./dom.js";
+import { EMOJI } from "./emoji.js";
 import { attached } from "./files.js";
 import { pick, reactions } from "./reactions.js";
 import { show } from "./text.js";
@@ -14,12 +15,19 @@ function button(label, onclick, attributes = {}) {
   return h("button", { type: "button", onclick, ...attributes }, label);
 }
 
+// The name under which a program posts, if it chose one.
+export const alias = ({ extras }) => (typeof extras?.username === "string" ? extras.username.trim().slice(0, 80) : "");
+
+// A program can choose any name, so its user stands beside it.
 function header(app, message, at) {
+  const name = alias(message);
+  const icon = name && EMOJI[String(message.extras.icons?.emoji).replaceAll(":", "")];
   return h(
     "header",
     null,
-    h("span", { class: "avatar", "aria-hidden": "true" }, [...app.people.name(message.user)][0]),
-    app.people.show(message.user, { class: "author", "data-testid": "author" }),
+    h("span", { class: "avatar", "aria-hidden": "true" }, icon || [...(name || app.people.name(message.user))][0]),
+    name && h("strong", { "data-testid": "alias" }, name),
+    app.people.show(message.user, { class: name ? "author muted" : "author", "data-testid": "author" }),
     h("time", { datetime: at.toISOString(), title: showWhole(at) }, showClock(at)),
   );
 }

@@ -30,13 +30,15 @@ function link(href, label) {
   return parts;
 }
 
-// `CGENERALZ9` is `general`: names in Slack's ids are upper case, with `Z` before what is not.
+// `CGENERALZ9` is `general`: names in Slack's ids are upper case, with `Z` before what is not. `Z9` ends the name.
 function slackName(id) {
-  const name = id.slice(1).replace(/Z9.*$/, "");
-  return name.replace(/ZX([0-9A-F]{2})|Z([Z01])|([A-Z0-9])/g, (_, hex, sign, plain) => {
-    if (hex) return String.fromCharCode(parseInt(hex, 16));
-    return sign ? { Z: "z", 0: "-", 1: "_" }[sign] : plain.toLowerCase();
-  });
+  let name = "";
+  for (const [found, hex, sign, plain] of id.slice(1).matchAll(/Z9|ZX([0-9A-F]{2})|Z([Z01])|([A-Z0-9])/g)) {
+    if (found === "Z9") break;
+    if (hex) name += String.fromCharCode(parseInt(hex, 16));
+    else name += sign ? { Z: "z", 0: "-", 1: "_" }[sign] : plain.toLowerCase();
+  }
+  return name;
 }
 
 function slack(target, label) {
@@ -46,7 +48,8 @@ function slack(target, label) {
     if (target.startsWith("#")) return [h("a", { href: `/c/${encodeURIComponent(name)}` }, `#${name}`)];
     return [h("strong", null, `@${name}`)];
   }
-  return link(target, label ? unescape(label) : target.replace(/^(mailto|tel):/, ""));
+  const href = unescape(target);
+  return link(href, label ? unescape(label) : href.replace(/^(mailto|tel):/, ""));
 }
 
 // *bold*, _italic_ and ~struck~. A sign counts at the edge of a word only: snake_case and 2*3*4 stay.
