@@ -7,7 +7,7 @@
 #   tests/audit/run.sh --simulator                             # the simulator alone, on the changes that say it finds them (in its runs
 #                                                              # for liveness, where they say that)
 #
-# Rows of README.md come out. The first is `none`: the sources as they are, which pass every check. AUDIT_DIR names the folder
+# The output is a table. Its first row is `none`: the sources as they are, which pass every check. AUDIT_DIR names the folder
 # for the copy and what is compiled there; it is kept, to be quicker the next time.
 set -euo pipefail
 
