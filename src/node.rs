@@ -14,7 +14,7 @@ use crate::peer::server::{self as peer, PeerApi};
 use crate::system::unix_seconds;
 use actix_rt::time::sleep;
 use actix_rt::{Arbiter, ArbiterHandle};
-use lockstep_actors::hands::{End, OnEnd};
+use lockstep_actors::executor::{End, OnEnd};
 use lockstep_actors::{Arbiters, Node, NodeConfig, open};
 use lockstep_protocol::ids::Voter;
 use std::net::{SocketAddr, TcpListener};

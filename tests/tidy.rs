@@ -24,7 +24,7 @@ const LONG_FUNCTIONS: &[(&str, &str, usize)] = &[];
 
 /// The machines: each a file (or a folder of that name) in `protocol/src`. None may know another.
 const MACHINES: &[&str] =
-    &["replica", "coordinator", "lock", "read", "heartbeat", "election", "campaign", "sync", "birth"];
+    &["replica", "coordinator", "lock", "read", "heartbeat", "election", "campaign", "sync", "bootstrap"];
 /// Types that lie in a machine's file but are words of the protocol, free for all.
 const VOCABULARY: &[&str] = &["lock::LockOwner", "lock::Mode", "lock::Resource"];
 

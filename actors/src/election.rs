@@ -3,7 +3,7 @@
 //! The machines decide (`lockstep_protocol`); `shell.rs` steps them.
 
 use crate::shell::hosted;
-use lockstep_protocol::birth::Birth;
+use lockstep_protocol::bootstrap::Bootstrap;
 use lockstep_protocol::campaign::Campaign;
 use lockstep_protocol::election::Election;
 
@@ -12,6 +12,6 @@ hosted! {
     ElectionActor as Election {
         election: Election, hears Election;
         campaign: Campaign, hears Campaign;
-        birth: Birth, hears Birth;
+        bootstrap: Bootstrap, hears Bootstrap;
     }
 }

@@ -117,7 +117,7 @@ impl Heard {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hands::tests::peer;
+    use crate::executor::tests::peer;
     use lockstep_protocol::version::FIRST;
 
     #[test]

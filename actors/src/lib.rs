@@ -6,23 +6,23 @@
 //! | --- | --- | --- |
 //! | [`transaction_coordinator`] | replica, coordinator, reads | work |
 //! | [`lock_manager`] | lock table | work |
-//! | [`election`] | election, campaign, birth | vital |
+//! | [`election`] | election, campaign, bootstrap | vital |
 //! | [`heartbeat`] | heartbeats | vital |
 //! | [`sync`] | synchronisation | bulk |
 //! | [`storage`] | log, store and vote, in the [`engine`] | a thread of its own, not an actor |
 //!
-//! All five are one [`shell::Shell`] around different machines; [`hands`] carries out their effects, [`mailboxes`] says who
+//! All five are one [`shell::Shell`] around different machines; [`executor`] carries out their effects, [`mailboxes`] says who
 //! hosts what. [`figures`] are counted for people. A gateway's witness is the same node without a log. [`gateway`] follows the cluster for the web tier.
 //!
-//! Not here: sockets, settings, HTTP. The binary gives plain values and an [`hands::Outbox`]; what decides is
+//! Not here: sockets, settings, HTTP. The binary gives plain values and an [`executor::Outbox`]; what decides is
 //! `lockstep_protocol`.
 
 pub mod clock;
 pub mod election;
 pub mod engine;
+pub mod executor;
 pub mod figures;
 pub mod gateway;
-pub mod hands;
 pub mod heard;
 pub mod heartbeat;
 pub mod lock_manager;

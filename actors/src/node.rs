@@ -7,9 +7,9 @@
 
 use crate::election::ElectionActor;
 use crate::engine::{FaultPlan, Frozen};
+use crate::executor::{End, Executor, OnEnd, Outbox};
 use crate::figures::StorageFigures;
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
-use crate::hands::{End, Hands, OnEnd, Outbox};
 use crate::heard::Heard;
 use crate::heartbeat::HeartbeatActor;
 use crate::lock_manager::LockManager;
@@ -22,7 +22,7 @@ use crate::transaction_coordinator::TransactionCoordinator;
 use actix::{Actor, Addr};
 use actix_rt::ArbiterHandle;
 use lockstep_protocol::backup::{Copied, CopyFrom};
-use lockstep_protocol::birth::Birth;
+use lockstep_protocol::bootstrap::Bootstrap;
 use lockstep_protocol::campaign::Campaign;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::coordinator::Coordinator;
@@ -123,7 +123,7 @@ pub struct Opened {
     config: NodeConfig,
     storage: StorageHandle,
     recovered: Recovered,
-    hears_storage: Arc<OnceLock<Arc<Hands>>>,
+    hears_storage: Arc<OnceLock<Arc<Executor>>>,
     on_end: OnEnd,
 }
 
@@ -132,16 +132,16 @@ pub struct Opened {
 /// # Errors
 /// When it belongs to another node, is damaged, or cannot be read.
 pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
-    let hears_storage: Arc<OnceLock<Arc<Hands>>> = Arc::default();
+    let hears_storage: Arc<OnceLock<Arc<Executor>>> = Arc::default();
     let (hears, end) = (hears_storage.clone(), on_end.clone());
     let on_events = move |events: Vec<StorageEvent>| match hears.get() {
-        Some(hands) => {
+        Some(executor) => {
             for event in &events {
                 if let StorageEvent::Version { version } = event {
-                    hands.observer.hear(&Note::Version { version: *version });
+                    executor.observer.hear(&Note::Version { version: *version });
                 }
             }
-            hands.deliver_surely(events.into_iter().flat_map(route::storage).collect());
+            executor.deliver_surely(events.into_iter().flat_map(route::storage).collect());
         }
         None => log::error!("the storage spoke before it was asked"),
     };
@@ -186,7 +186,7 @@ impl Opened {
             view: view.as_ref().map_or(ViewNumber(0), |view| view.number),
         };
         let asked = storage.clone();
-        let hands = Arc::new(Hands::new(
+        let executor = Arc::new(Executor::new(
             setup.me.clone(),
             known,
             Observer::new(view),
@@ -195,9 +195,9 @@ impl Opened {
             outbox,
             on_end,
         ));
-        let _ = hears_storage.set(hands.clone()); // Set once: `self` is gone.
-        let shells = Shells::start(arbiters, &hands, &setup, &Arc::new(recovered));
-        Ok(Node { hands, shells, storage, frozen: Arc::default() })
+        let _ = hears_storage.set(executor.clone()); // Set once: `self` is gone.
+        let shells = Shells::start(arbiters, &executor, &setup, &Arc::new(recovered));
+        Ok(Node { executor, shells, storage, frozen: Arc::default() })
     }
 }
 
@@ -212,31 +212,31 @@ struct Shells {
 }
 
 impl Shells {
-    fn start(arbiters: &Arbiters, hands: &Arc<Hands>, setup: &Setup, recovered: &Arc<Recovered>) -> Self {
+    fn start(arbiters: &Arbiters, executor: &Arc<Executor>, setup: &Setup, recovered: &Arc<Recovered>) -> Self {
         let (s, r) = (setup.clone(), recovered.clone());
-        let coordinator = spawn(&arbiters.work, hands, move || TransactionCoordinator {
+        let coordinator = spawn(&arbiters.work, executor, move || TransactionCoordinator {
             replica: Replica::new(&s, &r),
             coordinator: Coordinator::new(&s),
             reads: Reads::new(&s),
         });
-        let locks = spawn(&arbiters.work, hands, move || LockManager { locks: LockTable::new() });
+        let locks = spawn(&arbiters.work, executor, move || LockManager { locks: LockTable::new() });
         let (s, r) = (setup.clone(), recovered.clone());
-        let election = spawn(&arbiters.vital, hands, move || ElectionActor {
+        let election = spawn(&arbiters.vital, executor, move || ElectionActor {
             election: Election::new(&s),
             campaign: Campaign::new(&s),
-            birth: Birth::new(&s, &r),
+            bootstrap: Bootstrap::new(&s, &r),
         });
         let s = setup.clone();
-        let heartbeat = spawn(&arbiters.vital, hands, move || HeartbeatActor { heartbeat: Heartbeats::new(&s) });
+        let heartbeat = spawn(&arbiters.vital, executor, move || HeartbeatActor { heartbeat: Heartbeats::new(&s) });
         let (s, r) = (setup.clone(), recovered.clone());
-        let sync = spawn(&arbiters.bulk, hands, move || SyncActor { sync: Sync::new(&s, &r) });
+        let sync = spawn(&arbiters.bulk, executor, move || SyncActor { sync: Sync::new(&s, &r) });
         let shells = Self { coordinator, locks, election, heartbeat, sync };
-        shells.begin(hands);
+        shells.begin(executor);
         shells
     }
 
-    fn begin(&self, hands: &Hands) {
-        hands.connect(Mailboxes::new([
+    fn begin(&self, executor: &Executor) {
+        executor.connect(Mailboxes::new([
             self.coordinator.clone().recipient(),
             self.locks.clone().recipient(),
             self.election.clone().recipient(),
@@ -251,7 +251,7 @@ impl Shells {
             self.sync.try_send(Begin),
         ];
         if begun.iter().any(Result::is_err) {
-            hands.halt("an actor ended before it began");
+            executor.halt("an actor ended before it began");
         }
     }
 
@@ -266,11 +266,11 @@ impl Shells {
 
 fn spawn<H: Hosted>(
     arbiter: &ArbiterHandle,
-    hands: &Arc<Hands>,
+    executor: &Arc<Executor>,
     hosted: impl FnOnce() -> H + Send + 'static,
 ) -> Addr<Shell<H>> {
-    let hands = hands.clone();
-    Shell::start_in_arbiter(arbiter, move |_| Shell::new(hosted(), hands))
+    let executor = executor.clone();
+    Shell::start_in_arbiter(arbiter, move |_| Shell::new(hosted(), executor))
 }
 
 /// Reads on a thread of its own. What cannot be read is told, and the node goes on: it ends when it needs it itself.
@@ -293,7 +293,7 @@ async fn aside<T: Send + 'static>(
 /// A running node. Cheap to clone.
 #[derive(Clone)]
 pub struct Node {
-    hands: Arc<Hands>,
+    executor: Arc<Executor>,
     shells: Shells,
     storage: StorageHandle,
     frozen: Arc<Mutex<Vec<Kept>>>,
@@ -309,7 +309,7 @@ struct Kept {
 
 /// Calls that wait for their answers, in order. Forgotten when their caller goes away.
 struct Waits<'a> {
-    hands: &'a Hands,
+    executor: &'a Executor,
     waiting: VecDeque<(RequestId, bool, oneshot::Receiver<Answer>)>,
 }
 
@@ -317,13 +317,13 @@ impl Waits<'_> {
     /// What the machines hear of a call.
     fn open(&mut self, call: ClientCall) -> Delivery {
         let is_write = !matches!(call, ClientCall::Read(_));
-        let (request, receiver) = self.hands.pending.open();
+        let (request, receiver) = self.executor.pending.open();
         self.waiting.push_back((request, is_write, receiver));
         match call {
             ClientCall::Write(operation) => route::submit(request, operation),
             ClientCall::ProvenWrite(proof, operation) => route::submit(request, operation.with_proof(proof)),
             ClientCall::Read(query) => route::query(request, query),
-            ClientCall::Operator(OperatorCall::Upgrade) => route::upgrade(Some(request), self.hands.heard.lately()),
+            ClientCall::Operator(OperatorCall::Upgrade) => route::upgrade(Some(request), self.executor.heard.lately()),
             ClientCall::Operator(call) => route::operator(request, call),
         }
     }
@@ -345,7 +345,7 @@ impl Waits<'_> {
 
 impl Drop for Waits<'_> {
     fn drop(&mut self) {
-        self.waiting.iter().for_each(|(request, ..)| self.hands.pending.forget(*request));
+        self.waiting.iter().for_each(|(request, ..)| self.executor.pending.forget(*request));
     }
 }
 
@@ -353,23 +353,23 @@ impl Node {
     /// Who it is.
     #[must_use]
     pub fn me(&self) -> &Peer {
-        self.hands.me()
+        self.executor.me()
     }
 
     /// The cluster version, as far as the store here is applied.
     #[must_use]
     pub fn version(&self) -> u16 {
-        self.hands.observer.version()
+        self.executor.observer.version()
     }
 
     /// Another process said what its wall clock shows. Microseconds since 1970.
     pub fn heard_clock(&self, name: &str, wall_us: u64) {
-        self.hands.clock.hear(name, wall_us);
+        self.executor.clock.hear(name, wall_us);
     }
 
     /// A gateway asked something; it knows the cluster versions up to this one, and says how browsers reach it.
     pub fn heard_caller(&self, name: &str, version: u16, url: Option<&str>) {
-        self.hands.heard.call(name, version, url);
+        self.executor.heard.call(name, version, url);
     }
 
     /// Takes letters that came together, in order, from a process that knows the cluster versions up to `version`. The good ones are
@@ -379,37 +379,37 @@ impl Node {
     /// Why the first of those that were refused was refused; it changed nothing.
     pub fn deliver_letters(&self, letters: Vec<Envelope>, version: u16) -> Result<(), LetterRefused> {
         if let Some(letter) = letters.first() {
-            self.hands.heard.letter(&letter.from, version);
+            self.executor.heard.letter(&letter.from, version);
         }
         let mut result = Ok(());
         let mut deliveries = Vec::with_capacity(letters.len());
         for letter in letters {
-            match self.hands.open(letter) {
+            match self.executor.open(letter) {
                 Ok(more) => deliveries.extend(more),
                 Err(refused) => result = result.and(Err(refused)),
             }
         }
         // What finds no room is lost, as letters may be; the mailboxes said so.
-        let _ = self.hands.deliver_if_room(deliveries);
+        let _ = self.executor.deliver_if_room(deliveries);
         result
     }
 
     /// A connection to this address was refused or reset.
     pub fn unreachable(&self, address: &Address) {
-        self.hands.deliver_surely(route::unreachable(address));
+        self.executor.deliver_surely(route::unreachable(address));
     }
 
     /// The request kept open at this address ended.
     pub fn watch_ended(&self, address: &Address) {
-        self.hands.deliver_surely(route::watch_ended(address));
+        self.executor.deliver_surely(route::watch_ended(address));
     }
 
     /// Calls that came together, until all are answered. One actor hears them: all of them find room in its mailbox, or none.
     pub async fn calls(&self, known: ViewNumber, calls: Vec<ClientCall>) -> CallReplies {
         let count = calls.len();
-        let mut waits = Waits { hands: &self.hands, waiting: VecDeque::with_capacity(count) };
+        let mut waits = Waits { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
         let deliveries = calls.into_iter().map(|call| waits.open(call)).collect();
-        let answers = if self.hands.deliver_if_room(deliveries) {
+        let answers = if self.executor.deliver_if_room(deliveries) {
             let told = waits.answers(CALL_PATIENCE).await.into_iter();
             told.map(|(is_write, answer)| answer.unwrap_or_else(|| self.nothing_said(is_write))).collect()
         } else {
@@ -424,7 +424,7 @@ impl Node {
     }
 
     fn not_primary(&self) -> OperationError {
-        let view = self.hands.observer.view();
+        let view = self.executor.observer.view();
         let primary = view.as_ref().map(|view| view.primary);
         OperationError::NotPrimary { view: view.map_or(ViewNumber(0), |view| view.number), primary }
     }
@@ -432,7 +432,7 @@ impl Node {
     /// Whether it leads, for a caller that knows the views up to `known`.
     #[must_use]
     pub fn leading(&self, known: ViewNumber) -> Leading {
-        self.hands.observer.leading(known)
+        self.executor.observer.leading(known)
     }
 
     /// Its machines' state; none when they do not answer in time.
@@ -444,7 +444,7 @@ impl Node {
     /// How many views came into force here since the process began, by the kind of their cause.
     #[must_use]
     pub fn view_change_counts(&self) -> BTreeMap<&'static str, u64> {
-        self.hands.observer.view_changes()
+        self.executor.observer.view_changes()
     }
 
     /// What its storage counts.
@@ -456,7 +456,7 @@ impl Node {
     /// How long its process's clock has run, as the times in its status count.
     #[must_use]
     pub fn elapsed(&self) -> Millis {
-        self.hands.now().elapsed
+        self.executor.now().elapsed
     }
 
     /// How it is. The caller adds what the system knows: its disk and its certificates. Empty machines' state when they do not answer in time.
@@ -466,9 +466,9 @@ impl Node {
         let changes = actix_rt::time::timeout(REPORT_PATIENCE, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);
         let (status, changes) = (status.ok().flatten().unwrap_or_else(silent), changes.unwrap_or_default());
-        let cluster = self.hands.known().cluster;
+        let cluster = self.executor.known().cluster;
         let (speaks, cluster_version) = (NEWEST, self.version());
-        let gateways = self.hands.heard.gateways();
+        let gateways = self.executor.heard.gateways();
         let (me, certificates) = (self.me().clone(), Vec::new());
         NodeReport { me, cluster, status, changes, disk: None, gateways, certificates, speaks, cluster_version }
     }
@@ -578,15 +578,15 @@ impl Node {
     /// asks the machines to hand over, if this node leads others, and waits until another primary's view is in force
     /// here and all clients have their answers, or until `patience` is over.
     pub async fn hand_over(&self, patience: Duration) {
-        let mut views = self.hands.observer.views();
-        let leads = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.is_primary(self.hands.me()));
+        let mut views = self.executor.observer.views();
+        let leads = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.is_primary(self.executor.me()));
         let is_alone = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.replicas.len() == 1);
         let view = views.borrow().clone();
         if leads(&view) && !is_alone(&view) {
             let handed_over = async {
                 // Asked again while it leads: a primary that has just begun, or whose campaign failed, forgets it.
                 loop {
-                    self.hands.tell(Note::HandOver { to: None });
+                    self.executor.tell(Note::HandOver { to: None });
                     let done = views.wait_for(|view| !leads(view));
                     if actix_rt::time::timeout(HAND_OVER_REPEAT, done).await.is_ok() {
                         return;
@@ -596,13 +596,13 @@ impl Node {
             if actix_rt::time::timeout(patience, handed_over).await.is_err() {
                 log::warn!("nobody took over within {} ms", patience.as_millis());
             }
-            self.hands.fall_silent();
+            self.executor.fall_silent();
         }
         let _ = actix_rt::time::timeout(patience, self.drained()).await;
     }
 
     async fn drained(&self) {
-        while self.hands.pending.count() > 0 {
+        while self.executor.pending.count() > 0 {
             actix_rt::time::sleep(DRAIN_POLL).await;
         }
     }
@@ -616,24 +616,24 @@ impl Node {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hands::tests::{Probe, hands};
+    use crate::executor::tests::{Probe, executor};
     use lockstep_protocol::ids::Timestamp;
     use lockstep_protocol::operation::Query;
 
     #[actix_rt::test]
     async fn a_call_that_is_late_keeps_no_other_answer_back() {
-        let hands = hands(&Probe::default());
-        let mut waits = Waits { hands: &hands, waiting: VecDeque::new() };
+        let executor = executor(&Probe::default());
+        let mut waits = Waits { executor: &executor, waiting: VecDeque::new() };
         let _heard: Vec<_> =
             (1..=3).map(|id| waits.open(ClientCall::Read(Query::Message { id: Timestamp(id) }))).collect();
         let requests: Vec<_> = waits.waiting.iter().map(|(request, ..)| *request).collect();
         let answer = Answer::Failed(OperationError::Aborted);
-        hands.pending.answer(requests[0], answer.clone());
-        hands.pending.answer(requests[2], answer.clone());
+        executor.pending.answer(requests[0], answer.clone());
+        executor.pending.answer(requests[2], answer.clone());
         let answers = waits.answers(Duration::from_millis(20)).await;
         assert_eq!(answers, [(false, Some(answer.clone())), (false, None), (false, Some(answer))]);
-        assert_eq!(hands.pending.count(), 1);
+        assert_eq!(executor.pending.count(), 1);
         drop(waits);
-        assert_eq!(hands.pending.count(), 0, "its caller went away");
+        assert_eq!(executor.pending.count(), 0, "its caller went away");
     }
 }

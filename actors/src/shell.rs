@@ -1,14 +1,14 @@
-//! The only code that steps a machine: hands, no head.
+//! The only code that steps a machine: executor, no head.
 //!
 //! A [`Shell`] is an actix actor around the machines that one actor hosts. It takes inputs from its mailbox in order, steps
-//! the machine that each is for, and has the effects carried out (`hands.rs`) before it takes the next. One timer serves all
+//! the machine that each is for, and has the effects carried out (`executor.rs`) before it takes the next. One timer serves all
 //! its machines: it is set to the earliest deadline after each step.
 //!
 //! Handlers are plain and synchronous, on purpose: while an async handler waits, actix runs the next one on the same state.
 //!
 //! Not here: any decision. An `if` about the protocol in this file is a bug.
 
-use crate::hands::Hands;
+use crate::executor::Executor;
 use crate::mailboxes::{ActorName, Deliver, MAILBOX_MESSAGES_MAX};
 use actix::{Actor, AsyncContext, Context, Handler, Message, MessageResult, SpawnHandle};
 use lockstep_protocol::ids::{Millis, Now};
@@ -115,15 +115,15 @@ struct Armed {
 #[derive(Debug)]
 pub struct Shell<H> {
     hosted: H,
-    hands: Arc<Hands>,
+    executor: Arc<Executor>,
     has_begun: bool,
     armed: Option<Armed>,
 }
 
 impl<H: Hosted> Shell<H> {
     /// Not begun yet.
-    pub fn new(hosted: H, hands: Arc<Hands>) -> Self {
-        Self { hosted, hands, has_begun: false, armed: None }
+    pub fn new(hosted: H, executor: Arc<Executor>) -> Self {
+        Self { hosted, executor, has_begun: false, armed: None }
     }
 
     /// The first tick, before any input: a note of a shell that began earlier may overtake `Begin`.
@@ -135,9 +135,9 @@ impl<H: Hosted> Shell<H> {
     }
 
     fn tick(&mut self) {
-        let now = self.hands.now();
+        let now = self.executor.now();
         let effects = self.hosted.tick(now);
-        self.hands.perform(effects);
+        self.executor.perform(effects);
     }
 
     /// Sets the timer to the earliest deadline. One that is set for earlier stays: it finds nothing due and sets itself anew,
@@ -150,7 +150,7 @@ impl<H: Hosted> Shell<H> {
         if let Some(Armed { timer: Some(timer), .. }) = self.armed.take() {
             ctx.cancel_future(timer);
         }
-        let wait_ms = at.since(self.hands.now().elapsed).max(wait_min_ms);
+        let wait_ms = at.since(self.executor.now().elapsed).max(wait_min_ms);
         let timer = if wait_ms == 0 {
             ctx.notify(Tick);
             None
@@ -184,9 +184,9 @@ impl<H: Hosted> Handler<Deliver> for Shell<H> {
     fn handle(&mut self, Deliver(deliveries): Deliver, ctx: &mut Self::Context) {
         self.begin();
         for delivery in deliveries {
-            let now = self.hands.now();
+            let now = self.executor.now();
             let effects = self.hosted.step(now, delivery);
-            self.hands.perform(effects);
+            self.executor.perform(effects);
         }
         self.arm(ctx, 0);
     }
@@ -196,7 +196,7 @@ impl<H: Hosted> Handler<Tick> for Shell<H> {
     type Result = ();
 
     fn handle(&mut self, Tick: Tick, ctx: &mut Self::Context) {
-        if self.hands.deliver_states(H::NAME) {
+        if self.executor.deliver_states(H::NAME) {
             // They are in the mailbox now, and the mailbox goes first.
             ctx.notify(Tick);
             return;
@@ -221,7 +221,7 @@ impl<H: Hosted> Handler<Observe> for Shell<H> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hands::tests::{Probe, hands};
+    use crate::executor::tests::{Probe, executor};
     use lockstep_protocol::ids::{Address, ViewNumber};
     use lockstep_protocol::machine::{Effect, Note};
     use lockstep_protocol::read;
@@ -281,7 +281,7 @@ mod tests {
     #[actix_rt::test]
     async fn the_first_tick_comes_before_any_input() {
         let (script, heard) = script(&[0], vec![]);
-        let shell = Shell::new(script, hands(&Probe::default())).start();
+        let shell = Shell::new(script, executor(&Probe::default())).start();
         shell.send(Deliver(vec![serving(1), serving(2)])).await.expect("alive");
         shell.send(Begin).await.expect("alive");
         let all: Vec<_> = heard.try_iter().collect();
@@ -291,7 +291,7 @@ mod tests {
     #[actix_rt::test]
     async fn one_timer_serves_every_deadline() {
         let (script, heard) = script(&[0, 20, 40], vec![]);
-        let shell = Shell::new(script, hands(&Probe::default())).start();
+        let shell = Shell::new(script, executor(&Probe::default())).start();
         shell.send(Begin).await.expect("alive");
         actix_rt::time::sleep(Duration::from_millis(150)).await;
         assert_eq!(heard.try_iter().count(), 3);
@@ -312,7 +312,7 @@ mod tests {
             Effect::Tell(Note::NotServing { view, can_lead: true }),
         ];
         let (script, _heard) = script(&[], effects);
-        let shell = Shell::new(script, hands(&probe)).start();
+        let shell = Shell::new(script, executor(&probe)).start();
         shell.send(Deliver(vec![serving(1)])).await.expect("alive");
         let done = Mutex::lock(&probe.done).expect("no panic").clone();
         assert_eq!(done, ["storage", "storage", "watch 127.0.0.1:1"]);

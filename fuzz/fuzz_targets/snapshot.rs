@@ -70,22 +70,22 @@ fn ask_all(storage: &mut Storage<SimDisk>) {
 
 fn run(data: &[u8]) -> arbitrary::Result<()> {
     let mut bytes = Unstructured::new(data);
-    let mut giver = store::filled();
-    let mut chunks = chunks(&mut giver, bytes.int_in_range(1..=400)?);
+    let mut source = store::filled();
+    let mut chunks = chunks(&mut source, bytes.int_in_range(1..=400)?);
     let is_changed = change(&mut bytes, &mut chunks)?;
-    let ((index, hash), disk) = (giver.applied(), store::disk());
-    let (mut taker, _) = store::open(&disk);
+    let ((index, hash), disk) = (source.applied(), store::disk());
+    let (mut joiner, _) = store::open(&disk);
     let mut asks = vec![StorageRequest::InstallBegin];
     asks.extend(chunks.into_iter().map(|pairs| StorageRequest::InstallChunk { write: WriteId(1), pairs }));
     asks.push(StorageRequest::InstallEnd { write: WriteId(2), index, hash });
-    let ended = taker.perform(asks);
+    let ended = joiner.perform(asks);
     if !is_changed {
         let events = ended.as_ref().expect("it installs");
         assert!(!events.iter().any(|event| matches!(event, StorageEvent::Mismatch { .. })));
-        assert_eq!((taker.digest(), taker.applied()), (giver.digest(), giver.applied()));
+        assert_eq!((joiner.digest(), joiner.applied()), (source.digest(), source.applied()));
     }
     if ended.is_ok() {
-        ask_all(&mut taker);
+        ask_all(&mut joiner);
     }
     if let Ok((mut again, _)) = store::try_open(&disk) {
         ask_all(&mut again);

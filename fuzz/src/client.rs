@@ -16,8 +16,8 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
-    Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileKind, FileName, Found, Message, OpenConversation, Outcome, Query, Receipt,
-    RemoveChannel, Text, Token, TokenKind, UserName,
+    Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileKind, FileName, Found, Message,
+    OpenConversation, Outcome, Query, Receipt, RemoveChannel, Text, Token, TokenKind, UserName,
 };
 use lockstep_protocol::packed::Packed;
 use lockstep_protocol::page::Messages;
@@ -133,9 +133,7 @@ fn done(call: &ClientCall) -> Answer {
             | Action::React(_)
             | Action::ChangeStar(_)
             | Action::Star(_)
-            | Action::Unstar(_) => {
-                Answer::Written(Outcome::Message(message(NEWEST)), receipt)
-            }
+            | Action::Unstar(_) => Answer::Written(Outcome::Message(message(NEWEST)), receipt),
         },
         ClientCall::Operator(_) => panic!("the client API asks for nothing of an operator's"),
     }

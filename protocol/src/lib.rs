@@ -17,10 +17,10 @@
 //!
 //! The words: [`ids`], [`view`], [`member`], [`change`], [`log`], [`operation`], [`operator`], [`message`], [`version`]. The frame: [`machine`], [`storage`], [`route`], [`node`].
 //! A write: [`lock`], [`replica`], [`coordinator`], [`store`]. A read: [`read`]. Events: [`feed`]. A failure: [`heartbeat`], [`election`],
-//! [`campaign`]. A node: [`birth`], [`sync`]. What people see: [`status`], [`outlook`], [`tally`], [`verify`]. How it is shown to work: `sim`.
+//! [`campaign`]. A node: [`bootstrap`], [`sync`]. What people see: [`status`], [`outlook`], [`tally`], [`verify`]. How it is shown to work: `sim`.
 
 pub mod backup;
-pub mod birth;
+pub mod bootstrap;
 pub mod campaign;
 pub mod change;
 pub mod coordinator;

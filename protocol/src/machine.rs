@@ -187,7 +187,7 @@ pub enum Note {
         /// Why, for people.
         reason: String,
     },
-    /// Campaign, election, birth or an incoming letter, to replica: this view is decided.
+    /// Campaign, election, bootstrap or an incoming letter, to replica: this view is decided.
     Learnt {
         /// The decided view.
         view: View,

@@ -2,7 +2,7 @@
 //!
 //! Not here: their queues. Each machine has its own, which the actors and the simulator keep.
 
-use crate::birth::Birth;
+use crate::bootstrap::Bootstrap;
 use crate::campaign::Campaign;
 use crate::coordinator::Coordinator;
 use crate::election::Election;
@@ -37,7 +37,7 @@ pub struct Machines {
     /// A new or returning node.
     pub sync: Sync,
     /// The first view.
-    pub birth: Birth,
+    pub bootstrap: Bootstrap,
 }
 
 impl Machines {
@@ -53,7 +53,7 @@ impl Machines {
             election: Election::new(setup),
             campaign: Campaign::new(setup),
             sync: Sync::new(setup, recovered),
-            birth: Birth::new(setup, recovered),
+            bootstrap: Bootstrap::new(setup, recovered),
         }
     }
 
@@ -68,7 +68,7 @@ impl Machines {
             Delivery::Election(input) => self.election.step(now, input),
             Delivery::Campaign(input) => self.campaign.step(now, input),
             Delivery::Sync(input) => self.sync.step(now, input),
-            Delivery::Birth(input) => self.birth.step(now, input),
+            Delivery::Bootstrap(input) => self.bootstrap.step(now, input),
         }
     }
 
@@ -84,7 +84,7 @@ impl Machines {
             MachineName::Election => self.election.deadline(),
             MachineName::Campaign => self.campaign.deadline(),
             MachineName::Sync => self.sync.deadline(),
-            MachineName::Birth => self.birth.deadline(),
+            MachineName::Bootstrap => self.bootstrap.deadline(),
         }
     }
 
@@ -99,7 +99,7 @@ impl Machines {
             MachineName::Election => self.election.tick(now),
             MachineName::Campaign => self.campaign.tick(now),
             MachineName::Sync => self.sync.tick(now),
-            MachineName::Birth => self.birth.tick(now),
+            MachineName::Bootstrap => self.bootstrap.tick(now),
         }
     }
 
@@ -115,7 +115,7 @@ impl Machines {
         self.election.observe(&mut status);
         self.campaign.observe(&mut status);
         self.sync.observe(&mut status);
-        self.birth.observe(&mut status);
+        self.bootstrap.observe(&mut status);
         status
     }
 }
@@ -132,7 +132,7 @@ mod tests {
         let me = node(3);
         let setup = Setup { seeds: vec![node(1).address, node(3).address], ..setup(&me) };
         let mut newborn = Machines::new(&setup, &recovered(&me, None));
-        let _hello = newborn.tick(at(0), MachineName::Birth);
+        let _hello = newborn.tick(at(0), MachineName::Bootstrap);
         let status = newborn.status();
         assert_eq!(
             (status.role, status.view, status.waiting_for),

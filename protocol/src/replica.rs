@@ -63,7 +63,7 @@ pub enum Input {
     Suspects { view: ViewNumber, sign: Option<Sign> },
     /// The primary says that this is committed.
     CommitSeen { index: Index, hash: Hash },
-    /// R-18, giver: has a view after this one been accepted? Answered by `Fenced`.
+    /// R-18, source: has a view after this one been accepted? Answered by `Fenced`.
     Fence { view: ViewNumber, session: SessionId },
     /// A sync session began: what was above the commit index is dropped.
     SyncBegan { from: SyncFrom },

@@ -15,7 +15,7 @@ use crate::operator::OperatorCall;
 use crate::storage::{StorageEvent, Writer};
 use crate::version::Speakers;
 use crate::view::View;
-use crate::{birth, campaign, coordinator, election, heartbeat, lock, read, replica, sync};
+use crate::{bootstrap, campaign, coordinator, election, heartbeat, lock, read, replica, sync};
 use std::sync::Arc;
 
 /// An input and the machine that hears it.
@@ -37,8 +37,8 @@ pub enum Delivery {
     Campaign(campaign::Input),
     /// For `sync.rs`.
     Sync(sync::Input),
-    /// For `birth.rs`.
-    Birth(birth::Input),
+    /// For `bootstrap.rs`.
+    Bootstrap(bootstrap::Input),
 }
 
 /// The machines of one node, by name.
@@ -60,8 +60,8 @@ pub enum MachineName {
     Campaign,
     /// `sync.rs`
     Sync,
-    /// `birth.rs`
-    Birth,
+    /// `bootstrap.rs`
+    Bootstrap,
 }
 
 impl MachineName {
@@ -75,7 +75,7 @@ impl MachineName {
         Self::Election,
         Self::Campaign,
         Self::Sync,
-        Self::Birth,
+        Self::Bootstrap,
     ];
 }
 
@@ -87,7 +87,7 @@ pub enum ActorName {
     TransactionCoordinator,
     /// The lock table.
     LockManager,
-    /// Election, campaign and birth.
+    /// Election, campaign and bootstrap.
     Election,
     /// Heartbeats.
     Heartbeat,
@@ -107,7 +107,7 @@ impl ActorName {
             MachineName::Replica | MachineName::Coordinator | MachineName::Reads => Self::TransactionCoordinator,
             MachineName::Locks => Self::LockManager,
             MachineName::Heartbeat => Self::Heartbeat,
-            MachineName::Election | MachineName::Campaign | MachineName::Birth => Self::Election,
+            MachineName::Election | MachineName::Campaign | MachineName::Bootstrap => Self::Election,
             MachineName::Sync => Self::Sync,
         }
     }
@@ -126,7 +126,7 @@ impl Delivery {
             Self::Election(_) => MachineName::Election,
             Self::Campaign(_) => MachineName::Campaign,
             Self::Sync(_) => MachineName::Sync,
-            Self::Birth(_) => MachineName::Birth,
+            Self::Bootstrap(_) => MachineName::Bootstrap,
         }
     }
 }
@@ -239,7 +239,7 @@ pub fn letter(known: &Known, envelope: Envelope) -> Result<Vec<Delivery>, Letter
 }
 
 fn open(from: Peer, message: PeerMessage, to: &mut Vec<Delivery>) {
-    use Delivery::{Birth, Campaign, Coordinator, Election, Heartbeat, Reads, Replica, Sync};
+    use Delivery::{Bootstrap, Campaign, Coordinator, Election, Heartbeat, Reads, Replica, Sync};
     let learnt = |view| Replica(replica::Input::Learnt { view });
     let delivery = match message {
         P::Prepare { view, attempt, entry, commit_index } => {
@@ -299,10 +299,10 @@ fn open(from: Peer, message: PeerMessage, to: &mut Vec<Delivery>) {
         P::ListMe { view } => Heartbeat(heartbeat::Input::ListMe { from, view }),
         P::Removed { incarnation } => Heartbeat(heartbeat::Input::Removed { incarnation }),
         P::LetMeGo { view } => Coordinator(coordinator::Input::LetMeGo { from, view }),
-        P::Hello { round, seeds } => Birth(birth::Input::Hello { from, round, seeds }),
+        P::Hello { round, seeds } => Bootstrap(bootstrap::Input::Hello { from, round, seeds }),
         P::HelloAnswer { round, seeds, view } => {
             to.extend(view.clone().map(learnt));
-            Birth(birth::Input::HelloAnswer { from, round, seeds, view })
+            Bootstrap(bootstrap::Input::HelloAnswer { from, round, seeds, view })
         }
     };
     to.push(delivery);
@@ -403,7 +403,7 @@ fn view_changed(view: &Arc<View>) -> Vec<Delivery> {
         Delivery::Reads(read::Input::ViewChanged(view.clone())),
         Delivery::Election(election::Input::ViewChanged(view.clone())),
         Delivery::Campaign(campaign::Input::ViewChanged(view.clone())),
-        Delivery::Birth(birth::Input::ViewChanged(view.clone())),
+        Delivery::Bootstrap(bootstrap::Input::ViewChanged(view.clone())),
         Delivery::Heartbeat(heartbeat::Input::ViewChanged(view.clone())),
         Delivery::Sync(sync::Input::ViewChanged(view.clone())),
     ]

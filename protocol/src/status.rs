@@ -37,7 +37,7 @@ pub struct PeerStatus {
     pub heard_at: Millis,
 }
 
-/// A sync session as its giver, or its taker, sees it.
+/// A sync session as its source, or its joiner, sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SyncStatus {
     /// Which.

@@ -290,11 +290,11 @@ struct SyncJson<'a> {
 
 impl<'a> SyncJson<'a> {
     /// The sync as its source sees it. The percentage is of the snapshot first, and then of the log.
-    fn new(giver: &'a NodeStatus) -> Option<Self> {
-        let sync = giver.sync.as_ref()?;
+    fn new(source: &'a NodeStatus) -> Option<Self> {
+        let sync = source.sync.as_ref()?;
         let (part, whole) = match sync.phase.as_str() {
             "snapshot" => (sync.bytes, sync.bytes_total),
-            _ => (sync.index.0, giver.applied.0),
+            _ => (sync.index.0, source.applied.0),
         };
         Some(Self {
             session: format!("{:016x}", sync.session.0),

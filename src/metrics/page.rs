@@ -70,7 +70,7 @@ families! {
     APPLIED = gauge("lockstep_applied_index", "The last entry that the node's store shows");
     LAG = gauge("lockstep_replica_lag_entries", "Told by the primary: committed entries that a replica lacked at its last heartbeat");
     SILENCE = gauge("lockstep_replica_silence_seconds", "Told by the primary: time since it last heard a replica");
-    SYNC_PHASE = gauge("lockstep_sync_phase", "1 for the phase of the transfer to a joining node, as giver or taker; all 0 when there is none");
+    SYNC_PHASE = gauge("lockstep_sync_phase", "1 for the phase of the transfer to a joining node, as source or joiner; all 0 when there is none");
     SYNC_BYTES = gauge("lockstep_sync_bytes", "Bytes of the snapshot that this transfer has moved");
     SYNC_EXPECTED = gauge("lockstep_sync_expected_bytes", "Roughly how many there are; 0 when not known");
     SYNC_INDEX = gauge("lockstep_sync_index", "The last entry that this transfer has moved");

@@ -23,7 +23,7 @@ use awc::BoxedSocket;
 use awc::ws::{self, Codec};
 use bytes::Bytes;
 use futures_util::{SinkExt, StreamExt};
-use lockstep_actors::hands::Outbox;
+use lockstep_actors::executor::Outbox;
 use lockstep_actors::{Arbiters, Node};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::{Envelope, Lane};

@@ -221,31 +221,31 @@ fn section_4_the_engine_scans_both_ways_within_bounds() {
 #[test]
 fn r19_a_pinned_snapshot_stays_and_an_installed_one_survives_a_kill() {
     let directory = TempDir::new().expect("a directory");
-    let (mut giver, _) = open(directory.path());
+    let (mut source, _) = open(directory.path());
     let entries = history(40);
     let run = |storage: &mut Storage<Engine>, entries: &[Arc<Entry>]| {
         let write = StorageRequest::WriteCommitted { write: WriteId(1), entries: entries.to_vec() };
         storage.perform(vec![write]).expect("performs")
     };
-    run(&mut giver, &entries[..20]);
-    let (applied, digest) = (giver.applied(), giver.digest());
+    run(&mut source, &entries[..20]);
+    let (applied, digest) = (source.applied(), source.digest());
     let session = SessionId(5);
-    giver.perform(vec![StorageRequest::Pin { session }]).expect("performs");
-    run(&mut giver, &entries[20..]);
+    source.perform(vec![StorageRequest::Pin { session }]).expect("performs");
+    run(&mut source, &entries[20..]);
 
     let elsewhere = TempDir::new().expect("a directory");
-    let (mut taker, _) = open(elsewhere.path());
-    run(&mut taker, &history(5));
-    taker.perform(vec![StorageRequest::InstallBegin]).expect("performs");
+    let (mut joiner, _) = open(elsewhere.path());
+    run(&mut joiner, &history(5));
+    joiner.perform(vec![StorageRequest::InstallBegin]).expect("performs");
     let mut cursor = None;
     loop {
         let request = StorageRequest::ReadChunk { session, cursor: cursor.clone(), bytes_max: 500 };
-        let mut events = giver.perform(vec![request]).expect("performs");
+        let mut events = source.perform(vec![request]).expect("performs");
         let Some(StorageEvent::ChunkRead { chunk: Some((pairs, is_last)), .. }) = events.pop() else {
             panic!("no chunk")
         };
         cursor = pairs.last().map(|(key, _)| key.clone());
-        taker.perform(vec![StorageRequest::InstallChunk { write: WriteId(2), pairs }]).expect("performs");
+        joiner.perform(vec![StorageRequest::InstallChunk { write: WriteId(2), pairs }]).expect("performs");
         if is_last {
             break;
         }
@@ -255,15 +255,15 @@ fn r19_a_pinned_snapshot_stays_and_an_installed_one_survives_a_kill() {
     assert_eq!(open(half.path()).1.committed.0, Index(0));
 
     let end = StorageRequest::InstallEnd { write: WriteId(3), index: applied.0, hash: applied.1 };
-    let events = taker.perform(vec![end]).expect("performs");
+    let events = joiner.perform(vec![end]).expect("performs");
     let durable = StorageEvent::Durable { write: WriteId(3), by: Writer::Sync };
     assert_eq!(events, vec![StorageEvent::Members { members: Default::default() }, durable], "no view served");
-    assert_eq!(taker.digest(), digest);
-    run(&mut taker, &entries[20..]);
+    assert_eq!(joiner.digest(), digest);
+    run(&mut joiner, &entries[20..]);
     let left = TempDir::new().expect("a directory");
     copy_directory(elsewhere.path(), left.path());
     let (again, recovered) = open(left.path());
-    assert_eq!((again.digest(), recovered.committed.0), (giver.digest(), Index(40)));
+    assert_eq!((again.digest(), recovered.committed.0), (source.digest(), Index(40)));
 }
 
 /// A running storage, and what it says.

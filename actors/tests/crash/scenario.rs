@@ -165,26 +165,26 @@ impl History {
     }
 
     /// The node begins from scratch, with what another holds by now.
-    fn install(&mut self, giver: &mut Storage<Engine>) {
+    fn install(&mut self, source: &mut Storage<Engine>) {
         let (session, bytes_max) = (SessionId(1), 4_000);
-        giver.perform(vec![StorageRequest::Pin { session }]).expect("performs");
+        source.perform(vec![StorageRequest::Pin { session }]).expect("performs");
         let begin = self.steps.len();
         self.push(Step::Ask(StorageRequest::InstallBegin), |_| {});
         let mut cursor = None;
         loop {
             let read = StorageRequest::ReadChunk { session, cursor: cursor.clone(), bytes_max };
-            let (pairs, is_last) = chunk(giver.perform(vec![read]).expect("performs"));
+            let (pairs, is_last) = chunk(source.perform(vec![read]).expect("performs"));
             cursor = pairs.last().map(|(key, _)| key.clone());
             self.push(Step::Ask(StorageRequest::InstallChunk { write: WriteId(1), pairs }), |_| {});
             if is_last {
                 break;
             }
         }
-        let (index, hash) = giver.applied();
+        let (index, hash) = source.applied();
         let end = StorageRequest::InstallEnd { write: WriteId(2), index, hash };
         self.push(Step::Ask(end), |state| (state.known, state.decided) = (index.0, index.0));
         self.install = (begin, self.steps.len() - 1);
-        giver.perform(vec![StorageRequest::Unpin { session }]).expect("performs");
+        source.perform(vec![StorageRequest::Unpin { session }]).expect("performs");
     }
 
     /// Does all of it, and tells of each step that is done.

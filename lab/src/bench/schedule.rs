@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn a_late_taker_is_told_when_it_was_due() {
+    async fn a_late_joiner_is_told_when_it_was_due() {
         let begin = Instant::now() - Duration::from_secs(100);
         let schedule = Schedule::new(begin, 10.0, Duration::from_secs(1));
         let turns = Turns::begin(schedule).expect("a thread");

@@ -7,8 +7,8 @@
 //!   like any other until somebody else has joined.
 //! - An entry that removes takes IX on the store like any write: none is committed in the last round of a join.
 //!
-//! Not here: who is not let in any more (`sync/giver.rs`, `heartbeat.rs`), and how a removed or drained node behaves itself
-//! (`heartbeat.rs`, `sync/taker.rs`).
+//! Not here: who is not let in any more (`sync/source.rs`, `heartbeat.rs`), and how a removed or drained node behaves itself
+//! (`heartbeat.rs`, `sync/joiner.rs`).
 
 use super::{Coordinator, Phase};
 use crate::change::{Leave, Reason};

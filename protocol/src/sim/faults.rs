@@ -10,7 +10,7 @@
 //!   it, and those who stay are a quorum with the primary among them.
 //!
 //! And never so that no other seed knows the last view: seeds are all that a lost node can ask, and if every one of them
-//! is empty, founding anew is what birth promises (section 9).
+//! is empty, founding anew is what bootstrap promises (section 9).
 
 use super::met::Met;
 use super::network::NODES_MAX;

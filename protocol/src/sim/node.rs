@@ -1,6 +1,6 @@
 //! One simulated node: its disk, its process with nine machines and nine queues, and a mirror of what the disk holds.
 //!
-//! Queues are first in, first out; which one has its turn is drawn. What a step wants done is done piece by piece by the hands of
+//! Queues are first in, first out; which one has its turn is drawn. What a step wants done is done piece by piece by the executor of
 //! the actor that hosts its machine; whatever is left when somebody else comes between waits for a later turn, and none of that
 //! actor's machines is stepped before. A process dies with its queues; the disk stays, less what was not flushed.
 //!
@@ -33,7 +33,7 @@ pub struct Request {
 
 /// Who carries out effects, or passes inputs on, one piece after the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Hands {
+pub enum Executor {
     /// Of a step of one of this actor's machines.
     Actor(ActorName),
     /// What the disk says.
@@ -46,7 +46,7 @@ pub enum Hands {
 
 const ACTORS: usize = ActorName::ALL.len();
 
-impl Hands {
+impl Executor {
     const COUNT: usize = ACTORS + 3;
 
     fn all() -> impl Iterator<Item = Self> {
@@ -63,7 +63,7 @@ impl Hands {
     }
 }
 
-/// What hands have to do, undivided.
+/// What executor have to do, undivided.
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 pub enum Piece {
@@ -76,8 +76,8 @@ pub enum Piece {
 /// What had its turn.
 #[derive(Debug)]
 pub struct Begun {
-    /// Whose hands are at work now.
-    pub hands: Hands,
+    /// Whose executor are at work now.
+    pub executor: Executor,
     /// The machine that was stepped for it, if one was, and what it heard, if that was asked for.
     pub step: Option<(MachineName, Option<Delivery>)>,
 }
@@ -103,9 +103,9 @@ pub struct Process {
     /// Its half of the disk.
     pub storage: Storage<SimDisk>,
     queues: [VecDeque<Delivery>; MACHINES],
-    hands: [VecDeque<Piece>; Hands::COUNT],
-    /// Until when hands rest. Microseconds.
-    rests: [u64; Hands::COUNT],
+    executors: [VecDeque<Piece>; Executor::COUNT],
+    /// Until when executor rest. Microseconds.
+    rests: [u64; Executor::COUNT],
     /// Where the log stands, by who is to hear it: told with the next input for one of that actor's machines, or before its next tick.
     states: [Vec<Delivery>; ACTORS],
     due: [bool; MACHINES],
@@ -142,8 +142,8 @@ impl Process {
             machines,
             storage,
             queues: std::array::from_fn(|_| VecDeque::new()),
-            hands: std::array::from_fn(|_| VecDeque::new()),
-            rests: [0; Hands::COUNT],
+            executors: std::array::from_fn(|_| VecDeque::new()),
+            rests: [0; Executor::COUNT],
             states: std::array::from_fn(|_| Vec::new()),
             due: [false; MACHINES],
             deadlines,
@@ -183,46 +183,46 @@ impl Process {
         is_any
     }
 
-    /// Has hands pass inputs on, after all else that they have to do.
-    pub fn give(&mut self, hands: Hands, deliveries: Vec<Delivery>) {
+    /// Has executor pass inputs on, after all else that they have to do.
+    pub fn give(&mut self, executor: Executor, deliveries: Vec<Delivery>) {
         let pieces = route::by_actor(deliveries).into_iter().map(|(_, inputs)| Piece::Inputs(inputs));
-        self.hands[hands.place()].extend(pieces);
+        self.executors[executor.place()].extend(pieces);
     }
 
     /// The same, before all else.
-    pub fn give_first(&mut self, hands: Hands, deliveries: Vec<Delivery>) {
+    pub fn give_first(&mut self, executor: Executor, deliveries: Vec<Delivery>) {
         for (_, inputs) in route::by_actor(deliveries).into_iter().rev() {
-            self.hands[hands.place()].push_front(Piece::Inputs(inputs));
+            self.executors[executor.place()].push_front(Piece::Inputs(inputs));
         }
     }
 
     /// Puts together what was to be passed on one after the other, as of letters that come in one bundle: each actor hears all that is for
     /// it at once.
-    pub fn bundle(&mut self, hands: Hands) {
+    pub fn bundle(&mut self, executor: Executor) {
         let mut inputs = Vec::new();
-        let pieces = &mut self.hands[hands.place()];
+        let pieces = &mut self.executors[executor.place()];
         while let Some(Piece::Inputs(_)) = pieces.front() {
             if let Some(Piece::Inputs(more)) = pieces.pop_front() {
                 inputs.extend(more);
             }
         }
-        self.give_first(hands, inputs);
+        self.give_first(executor, inputs);
     }
 
-    /// Has hands do nothing before this moment.
-    pub fn rest(&mut self, hands: Hands, until: u64) {
-        self.rests[hands.place()] = until;
+    /// Has executor do nothing before this moment.
+    pub fn rest(&mut self, executor: Executor, until: u64) {
+        self.rests[executor.place()] = until;
     }
 
-    /// What hands do next.
-    pub fn next_piece(&mut self, hands: Hands) -> Option<Piece> {
-        self.hands[hands.place()].pop_front()
+    /// What executor do next.
+    pub fn next_piece(&mut self, executor: Executor) -> Option<Piece> {
+        self.executors[executor.place()].pop_front()
     }
 
-    /// Whether hands have anything left to do.
+    /// Whether executor have anything left to do.
     #[must_use]
-    pub fn has_work(&self, hands: Hands) -> bool {
-        !self.hands[hands.place()].is_empty()
+    pub fn has_work(&self, executor: Executor) -> bool {
+        !self.executors[executor.place()].is_empty()
     }
 
     /// Marks the machines whose deadline has come. True when there is any.
@@ -255,15 +255,16 @@ impl Process {
         waiting.filter_map(|(deadline, _)| *deadline).min()
     }
 
-    /// Whether any machine, or any hands, have something to do now.
+    /// Whether any machine, or any executor, have something to do now.
     #[must_use]
     pub fn is_busy(&self, now_us: u64) -> bool {
-        (0..MACHINES).any(|place| self.is_ready(place)) || Hands::all().any(|hands| self.has_turn(hands, now_us))
+        (0..MACHINES).any(|place| self.is_ready(place))
+            || Executor::all().any(|executor| self.has_turn(executor, now_us))
     }
 
-    /// Whether hands have something to do, and do not rest.
-    fn has_turn(&self, hands: Hands, now_us: u64) -> bool {
-        self.has_work(hands) && self.rests[hands.place()] <= now_us
+    /// Whether executor have something to do, and do not rest.
+    fn has_turn(&self, executor: Executor, now_us: u64) -> bool {
+        self.has_work(executor) && self.rests[executor.place()] <= now_us
     }
 
     /// How many inputs wait in all.
@@ -272,26 +273,26 @@ impl Process {
         self.queues.iter().map(VecDeque::len).sum()
     }
 
-    /// Gives one machine or pair of hands, drawn among those with something to do, its turn. What a step wants done is its actor's
-    /// hands' to do then. `is_told`: with a copy of what a machine heard.
+    /// Gives one machine or pair of executor, drawn among those with something to do, its turn. What a step wants done is its actor's
+    /// executor' to do then. `is_told`: with a copy of what a machine heard.
     pub fn turn(&mut self, rng: &mut Rng, now_us: u64, now: Now, is_told: bool) -> Option<Begun> {
         let ready = (0..MACHINES).filter(|place| self.is_ready(*place)).count();
-        let busy = Hands::all().filter(|hands| self.has_turn(*hands, now_us)).count();
+        let busy = Executor::all().filter(|executor| self.has_turn(*executor, now_us)).count();
         if ready + busy == 0 {
             return None;
         }
         let drawn = rng.usize(0..ready + busy);
         if let Some(number) = drawn.checked_sub(ready) {
-            let hands = Hands::all().filter(|hands| self.has_turn(*hands, now_us)).nth(number)?;
-            return Some(Begun { hands, step: None });
+            let executor = Executor::all().filter(|executor| self.has_turn(*executor, now_us)).nth(number)?;
+            return Some(Begun { executor, step: None });
         }
         let place = (0..MACHINES).filter(|place| self.is_ready(*place)).nth(drawn)?;
         let ticks = self.due[place] && (self.queues[place].is_empty() || rng.bool());
         let Turn { name, input, effects } = self.take_turn(place, ticks, now, is_told)?;
         effects.views().for_each(|view| self.known.learn(view));
-        let hands = Hands::Actor(ActorName::hosting(name));
-        self.hands[hands.place()].extend(effects.into_iter().map(Piece::Effect));
-        Some(Begun { hands, step: Some((name, input)) })
+        let executor = Executor::Actor(ActorName::hosting(name));
+        self.executors[executor.place()].extend(effects.into_iter().map(Piece::Effect));
+        Some(Begun { executor, step: Some((name, input)) })
     }
 
     /// Gives the first machine with something to do its turn: its tick, then what waits for it.
@@ -307,8 +308,8 @@ impl Process {
     }
 
     fn is_ready(&self, place: usize) -> bool {
-        let hands = Hands::Actor(ActorName::hosting(MachineName::ALL[place]));
-        !self.has_work(hands) && (self.due[place] || !self.queues[place].is_empty())
+        let executor = Executor::Actor(ActorName::hosting(MachineName::ALL[place]));
+        !self.has_work(executor) && (self.due[place] || !self.queues[place].is_empty())
     }
 
     fn take_turn(&mut self, place: usize, ticks: bool, now: Now, is_told: bool) -> Option<Turn> {

@@ -51,7 +51,7 @@ fn found(messages: Vec<Message>) -> Found {
     Found::Messages { messages: Messages::of(channel(), &messages), has_more: false }
 }
 
-/// A history under the doctor's hands: one view with one replica, and a log that grows.
+/// A history under the doctor's executor: one view with one replica, and a log that grows.
 struct Doctor {
     checker: Checker,
     end: (Index, Hash),

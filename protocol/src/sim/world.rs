@@ -14,7 +14,7 @@ use super::followers::Followers;
 use super::lasting::Duty;
 use super::met::{Meetings, Met};
 use super::network::{Fate, Network, happens};
-use super::node::{Begun, Hands, Node, Piece, Process, when_shows};
+use super::node::{Begun, Executor, Node, Piece, Process, when_shows};
 use super::observe::Observer;
 use super::plan::{Plan, Weather, ids_go_up};
 use super::schedule::Scheduled;
@@ -349,42 +349,42 @@ impl World {
             "a node tells itself the same for ever".to_owned()
         })?;
         require(!process.spins(), Rule::Liveness, || "a machine asks for ticks and does nothing with them".to_owned())?;
-        if let Some(Begun { hands, step }) = process.turn(&mut self.rng, self.now, now, is_told) {
+        if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, is_told) {
             if let Some((name, input)) = step {
                 self.counts.turns += 1;
                 let voter = &self.nodes[node].me.voter;
                 self.trace.say(self.now, Weight::Full, || format!("{voter} {name:?} hears {input:?}"));
             }
-            self.carry_out(node, hands)?;
+            self.carry_out(node, executor)?;
         }
         self.stir(node);
         Ok(())
     }
 
-    /// Has hands do what they have to do, until they are done, or somebody else comes between.
-    fn carry_out(&mut self, node: usize, hands: Hands) -> Checked {
-        while let Some(effect) = self.next_effect(node, hands) {
+    /// Has executor do what they have to do, until they are done, or somebody else comes between.
+    fn carry_out(&mut self, node: usize, executor: Executor) -> Checked {
+        while let Some(effect) = self.next_effect(node, executor) {
             if self.dies_now(node) {
                 return Ok(());
             }
-            self.perform((node, hands), effect)?;
-            let has_more = self.nodes[node].process.as_ref().is_some_and(|process| process.has_work(hands));
-            if has_more && self.comes_between(node, hands) {
+            self.perform((node, executor), effect)?;
+            let has_more = self.nodes[node].process.as_ref().is_some_and(|process| process.has_work(executor));
+            if has_more && self.comes_between(node, executor) {
                 return Ok(());
             }
         }
         Ok(())
     }
 
-    /// Has hands pass inputs on up to their next effect; none when there is none, or when somebody else comes between.
-    fn next_effect(&mut self, node: usize, hands: Hands) -> Option<Effect> {
-        while let Some(piece) = self.nodes[node].process.as_mut()?.next_piece(hands) {
+    /// Has executor pass inputs on up to their next effect; none when there is none, or when somebody else comes between.
+    fn next_effect(&mut self, node: usize, executor: Executor) -> Option<Effect> {
+        while let Some(piece) = self.nodes[node].process.as_mut()?.next_piece(executor) {
             match piece {
                 Piece::Effect(effect) => return Some(effect),
                 Piece::Inputs(inputs) => {
                     let process = self.nodes[node].process.as_mut()?;
                     inputs.into_iter().for_each(|delivery| process.queue(delivery));
-                    if process.has_work(hands) && self.comes_between(node, hands) {
+                    if process.has_work(executor) && self.comes_between(node, executor) {
                         return None;
                     }
                 }
@@ -393,8 +393,8 @@ impl World {
         None
     }
 
-    /// Whether others have their turns now, before these hands go on; seldom for long, as when the system lets a thread wait.
-    fn comes_between(&mut self, node: usize, hands: Hands) -> bool {
+    /// Whether others have their turns now, before these executor go on; seldom for long, as when the system lets a thread wait.
+    fn comes_between(&mut self, node: usize, executor: Executor) -> bool {
         if !happens(&mut self.rng, self.weather.between_ppm) {
             return false;
         }
@@ -403,7 +403,7 @@ impl World {
         if self.rng.u8(..16) == 0 {
             let until = self.now + self.rng.u64(0..=2 * self.plan.beat_us());
             if let Some(process) = self.nodes[node].process.as_mut() {
-                process.rest(hands, until);
+                process.rest(executor, until);
             }
             self.met.add(Met::RestBetween);
             self.at(until, Event::Rested { node, life });
@@ -426,9 +426,9 @@ impl World {
         }
     }
 
-    fn perform(&mut self, (node, hands): (usize, Hands), effect: Effect) -> Checked {
+    fn perform(&mut self, (node, executor): (usize, Executor), effect: Effect) -> Checked {
         match effect {
-            Effect::Send { to, message } => self.send((node, hands), &to, message),
+            Effect::Send { to, message } => self.send((node, executor), &to, message),
             // Of a lock that a fault holds: the machine that such an owner belongs to would let go of what it did not ask for.
             Effect::Tell(Note::Granted { owner }) if self.held.iter().any(|(_, _, held)| *held == owner) => Ok(()),
             Effect::Tell(note) => {
@@ -437,7 +437,7 @@ impl World {
                 let is_state = note.is_state();
                 match self.nodes[node].process.as_mut() {
                     Some(process) if is_state => process.keep_states(route::note(note)),
-                    Some(process) => process.give_first(hands, route::note(note)),
+                    Some(process) => process.give_first(executor, route::note(note)),
                     None => {}
                 }
                 Ok(())
@@ -471,27 +471,27 @@ impl World {
         if !self.lives(node, life) {
             return;
         }
-        self.hear(node, Hands::Network, inputs);
+        self.hear(node, Executor::Network, inputs);
     }
 
-    /// Has hands pass inputs on, at once or a little later; those that come meanwhile may go with them.
-    fn hear(&mut self, node: usize, hands: Hands, inputs: impl FnOnce(&Process) -> Vec<route::Delivery>) {
+    /// Has executor pass inputs on, at once or a little later; those that come meanwhile may go with them.
+    fn hear(&mut self, node: usize, executor: Executor, inputs: impl FnOnce(&Process) -> Vec<route::Delivery>) {
         if let Some(process) = self.nodes[node].process.as_mut() {
             let inputs = inputs(process);
-            let is_alone = !process.has_work(hands);
-            process.give(hands, inputs);
+            let is_alone = !process.has_work(executor);
+            process.give(executor, inputs);
             if !is_alone && self.rng.bool() {
-                process.bundle(hands);
+                process.bundle(executor);
             }
-            if is_alone && !self.comes_between(node, hands) {
-                let effect = self.next_effect(node, hands);
+            if is_alone && !self.comes_between(node, executor) {
+                let effect = self.next_effect(node, executor);
                 debug_assert!(effect.is_none(), "only a machine's step wants anything done");
             }
         }
         self.stir(node);
     }
 
-    fn send(&mut self, (node, hands): (usize, Hands), to: &Address, message: PeerMessage) -> Checked {
+    fn send(&mut self, (node, executor): (usize, Executor), to: &Address, message: PeerMessage) -> Checked {
         self.counts.letters += 1;
         self.observer().said(node, &message)?;
         let voter = &self.nodes[node].me.voter;
@@ -506,7 +506,7 @@ impl World {
         if target == node {
             let opened = self.open(node, envelope);
             if let Some(process) = self.nodes[node].process.as_mut() {
-                process.give_first(hands, opened);
+                process.give_first(executor, opened);
             }
             return Ok(());
         }
@@ -544,7 +544,7 @@ impl World {
     fn letter(&mut self, from: usize, life: u32, to: usize, envelope: Envelope) {
         if self.nodes[to].process.is_some() {
             let opened = self.open(to, envelope);
-            self.hear(to, Hands::Letters, |_| opened);
+            self.hear(to, Executor::Letters, |_| opened);
         } else if happens(&mut self.rng, self.weather.refused_ppm) {
             self.unreachable(from, life, to);
         }
@@ -641,7 +641,7 @@ impl World {
         match process.storage.perform(asked) {
             Ok(events) => {
                 self.observer().served(node, &copy)?;
-                self.hear(node, Hands::Disk, |_| events.into_iter().flat_map(route::storage).collect());
+                self.hear(node, Executor::Disk, |_| events.into_iter().flat_map(route::storage).collect());
             }
             Err(error) => self.disk_failed(node, &error)?,
         }

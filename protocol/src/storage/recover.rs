@@ -7,7 +7,7 @@
 //! - All that is known to be committed is applied: up to the highest commit index that a record of the tail kept.
 //! - A snapshot that was not whole yet is dropped with the log; the vote stays.
 //!
-//! Not here: what the node then does (`replica.rs`, `birth.rs`).
+//! Not here: what the node then does (`replica.rs`, `bootstrap.rs`).
 
 use crate::ids::{Hash, Incarnation, Index, Voter};
 use crate::log::{LogRecord, seal, unseal};

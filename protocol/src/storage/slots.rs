@@ -3,7 +3,7 @@
 //! - Whatever puts a record drops all behind it in the same batch: a left-over tail never lies behind a new record.
 //! - The record of an upgrade goes with the directory's new layout number: a program that cannot read the record refuses the
 //!   directory.
-//! - Applied entries beyond `log_retain_entries` or `log_retain_bytes` are let go, but none that a pinned snapshot's taker will ask
+//! - Applied entries beyond `log_retain_entries` or `log_retain_bytes` are let go, but none that a pinned snapshot's joiner will ask
 //!   for, nor the newest. The engine drops them later, many at once: what lies before the first slot is not there.
 //!
 //! Not here: which record may replace which (`replica.rs`).

@@ -507,7 +507,7 @@ fn section_4_old_entries_go_but_not_what_a_pinned_session_needs() {
 
 /// The engine keeps all that was written since in memory for it, and a joiner may take entries for hours.
 #[test]
-fn r20_a_snapshot_goes_once_its_taker_asks_for_entries_and_the_log_stays() {
+fn r20_a_snapshot_goes_once_its_joiner_asks_for_entries_and_the_log_stays() {
     let history = posts(60);
     let limits = Limits { log_retain_entries: 5, ..Limits::default() };
     let (mut storage, _) = open_with(&SimDisk::new(), &limits);
@@ -597,54 +597,54 @@ fn install(storage: &mut Storage<SimDisk>, chunks: Vec<Vec<crate::message::Pair>
 #[test]
 fn r19_a_snapshot_makes_another_disk_equal() {
     let history = posts(30);
-    let (mut giver, _) = open(&SimDisk::new());
-    run(&mut giver, &history.entries[..20]);
-    let pinned = giver.perform(vec![StorageRequest::Pin { session: SessionId(4) }]).expect("performs").remove(0);
+    let (mut source, _) = open(&SimDisk::new());
+    run(&mut source, &history.entries[..20]);
+    let pinned = source.perform(vec![StorageRequest::Pin { session: SessionId(4) }]).expect("performs").remove(0);
     let StorageEvent::Pinned { index, hash, bytes, .. } = pinned else { panic!("{pinned:?}") };
     assert_eq!((index, hash), (Index(20), history.entries[19].hash));
     assert!(bytes > 0);
-    run(&mut giver, &history.entries[20..]);
-    let chunks = chunks(&mut giver, SessionId(4), 300);
+    run(&mut source, &history.entries[20..]);
+    let chunks = chunks(&mut source, SessionId(4), 300);
     assert!(chunks.len() > 5, "{} chunks", chunks.len());
 
     let disk = SimDisk::new();
-    let (mut taker, _) = open(&disk);
-    run(&mut taker, &posts(3).entries);
-    taker.perform(vec![write_vote(5, None)]).expect("performs");
-    install(&mut taker, chunks);
+    let (mut joiner, _) = open(&disk);
+    run(&mut joiner, &posts(3).entries);
+    joiner.perform(vec![write_vote(5, None)]).expect("performs");
+    install(&mut joiner, chunks);
     let end = |index, hash| StorageRequest::InstallEnd { write: WriteId(99), index, hash };
-    let wrong = taker.perform(vec![end(Index(20), Hash([1; 32]))]);
+    let wrong = joiner.perform(vec![end(Index(20), Hash([1; 32]))]);
     assert_eq!(wrong, Ok(vec![StorageEvent::Mismatch { write: WriteId(99) }]));
     let members = StorageEvent::Members { members: Members::default() };
-    assert_eq!(taker.perform(vec![end(index, hash)]), Ok(vec![members, durable(99, Writer::Sync)]), "no view served");
+    assert_eq!(joiner.perform(vec![end(index, hash)]), Ok(vec![members, durable(99, Writer::Sync)]), "no view served");
     let rest = StorageRequest::WriteCommitted { write: WriteId(100), entries: history.entries[20..].to_vec() };
-    assert_eq!(taker.perform(vec![rest]), Ok(vec![durable(100, Writer::Sync)]));
-    assert_eq!((taker.applied(), taker.digest()), (giver.applied(), giver.digest()));
-    drop(taker);
+    assert_eq!(joiner.perform(vec![rest]), Ok(vec![durable(100, Writer::Sync)]));
+    assert_eq!((joiner.applied(), joiner.digest()), (source.applied(), source.digest()));
+    drop(joiner);
     disk.crash_keeping(0);
-    let (taker, recovered) = open(&disk);
-    assert_eq!((taker.digest(), recovered.vote), (giver.digest(), Some(vote(5, None))));
+    let (joiner, recovered) = open(&disk);
+    assert_eq!((joiner.digest(), recovered.vote), (source.digest(), Some(vote(5, None))));
 }
 
 #[test]
 fn r19_a_half_installed_snapshot_is_found_empty_and_the_vote_stays() {
-    let (mut giver, _) = open(&SimDisk::new());
-    run(&mut giver, &posts(20).entries);
-    giver.perform(vec![StorageRequest::Pin { session: SessionId(4) }]).expect("performs");
-    let chunks = chunks(&mut giver, SessionId(4), 300);
+    let (mut source, _) = open(&SimDisk::new());
+    run(&mut source, &posts(20).entries);
+    source.perform(vec![StorageRequest::Pin { session: SessionId(4) }]).expect("performs");
+    let chunks = chunks(&mut source, SessionId(4), 300);
     for kept in 0..6 {
         let disk = SimDisk::new();
-        let (mut taker, _) = open(&disk);
-        run(&mut taker, &posts(3).entries);
-        taker.perform(vec![write_vote(5, None)]).expect("performs");
-        install(&mut taker, chunks[..2].to_vec());
-        drop(taker);
+        let (mut joiner, _) = open(&disk);
+        run(&mut joiner, &posts(3).entries);
+        joiner.perform(vec![write_vote(5, None)]).expect("performs");
+        install(&mut joiner, chunks[..2].to_vec());
+        drop(joiner);
         disk.crash_keeping(kept);
-        let (taker, recovered) = open(&disk);
+        let (joiner, recovered) = open(&disk);
         assert_eq!((recovered.committed.0, recovered.tail.len(), recovered.recent.len()), (Index(0), 0, 0));
-        assert_eq!((taker.log_span(), recovered.vote), ((Index(1), Index(0)), Some(vote(5, None))));
-        assert_eq!(taker.digest(), open(&SimDisk::new()).0.digest());
-        drop(taker);
+        assert_eq!((joiner.log_span(), recovered.vote), ((Index(1), Index(0)), Some(vote(5, None))));
+        assert_eq!(joiner.digest(), open(&SimDisk::new()).0.digest());
+        drop(joiner);
         disk.crash_keeping(0);
         assert_eq!(open(&disk).1.committed.0, Index(0));
     }

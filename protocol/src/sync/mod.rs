@@ -1,7 +1,7 @@
 //! A new or returning node (R-18..R-24): how it comes to hold what the view's replicas hold, and is listed again.
 //!
 //! ```text
-//! taker: BeginSync    ->  giver: compares histories, pins a snapshot if it must, asks the replica: no next view accepted?
+//! joiner: BeginSync    ->  source: compares histories, pins a snapshot if it must, asks the replica: no next view accepted?
 //!        drops        <-         SyncOk
 //!        GiveMeAllData -> Chunk ...            reads and writes go on
 //!        GiveEntries   -> Entries ...          in rounds, until less than one is left (R-20)
@@ -10,14 +10,14 @@
 //!        EndSync       ->        AddReplica, ViewChanged, lock let go (R-22)
 //! ```
 //!
-//! Both sides are one machine, since a node may change sides at any view: `giver.rs` and `taker.rs` decide, this file
-//! hands out. Every letter of a session is repeated by the taker until it is answered; the giver only answers.
+//! Both sides are one machine, since a node may change sides at any view: `source.rs` and `joiner.rs` decide, this file
+//! hands out. Every letter of a session is repeated by the joiner until it is answered; the source only answers.
 //!
 //! Not here: the decision on the view (`campaign.rs`), witnesses (R-24, `heartbeat.rs`): they hold nothing, and neither
 //! give nor take.
 
-mod giver;
-mod taker;
+mod joiner;
+mod source;
 
 #[cfg(test)]
 mod tests;
@@ -31,45 +31,45 @@ use crate::message::{Pair, SyncFrom, SyncRefusal};
 use crate::status::NodeStatus;
 use crate::storage::Recovered;
 use crate::view::View;
-use giver::Giver;
+use joiner::Joiner;
+use source::Source;
 use std::sync::Arc;
-use taker::Taker;
 
 /// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
-    /// R-18, giver.
+    /// R-18, source.
     BeginSync { from: Peer, nonce: u64, commit_index: Index, hash: Hash },
-    /// R-18, taker.
+    /// R-18, joiner.
     SyncOk { from: Peer, nonce: u64, view: ViewNumber, session: SessionId, start: SyncFrom },
-    /// R-18, taker.
+    /// R-18, joiner.
     SyncRefused { from: Peer, session: Option<SessionId>, reason: SyncRefusal },
-    /// R-19, giver.
+    /// R-19, source.
     GiveMeAllData { from: Peer, session: SessionId, cursor: Option<Vec<u8>> },
-    /// R-19, taker.
+    /// R-19, joiner.
     Chunk { from: Peer, session: SessionId, cursor: Option<Vec<u8>>, pairs: Vec<Pair>, checksum: Hash, last: bool },
-    /// R-20, giver.
+    /// R-20, source.
     GiveEntries { from: Peer, session: SessionId, after: Index },
-    /// R-20, taker.
+    /// R-20, joiner.
     Entries { from: Peer, session: SessionId, after: Index, entries: Vec<Arc<Entry>>, last: bool },
-    /// R-21, giver.
+    /// R-21, source.
     EndSync { from: Peer, session: SessionId, index: Index, hash: Hash },
-    /// Giver: the snapshot is pinned.
+    /// Source: the snapshot is pinned.
     Pinned { session: SessionId, index: Index, hash: Hash, bytes: u64, last_timestamp: Timestamp },
-    /// Giver: a chunk of it.
+    /// Source: a chunk of it.
     ChunkRead { session: SessionId, cursor: Option<Vec<u8>>, chunk: Option<(Vec<Pair>, bool)> },
-    /// Giver: entries.
+    /// Source: entries.
     LogRead { session: SessionId, after: Index, hash: Option<Hash>, entries: Vec<Arc<Entry>>, applied: Index },
-    /// Taker: its write is durable.
+    /// Joiner: its write is durable.
     Durable { write: WriteId },
-    /// Taker: the snapshot is not what it should be.
+    /// Joiner: the snapshot is not what it should be.
     Mismatch { write: WriteId },
-    /// Giver: the store is locked.
+    /// Source: the store is locked.
     Granted { owner: LockOwner },
-    /// Giver: the view with the joiner was not decided, and will not be because of it.
+    /// Source: the view with the joiner was not decided, and will not be because of it.
     AddFailed { view: ViewNumber, peer: Peer },
-    /// Giver: whether this node has accepted a next view.
+    /// Source: whether this node has accepted a next view.
     Fenced { view: ViewNumber, session: SessionId, accepted: bool },
     /// A view is in force.
     ViewChanged(Arc<View>),
@@ -117,8 +117,8 @@ pub struct Sync {
     /// The view of the disk, until the first tick.
     recovered: Option<Arc<View>>,
     has_begun: bool,
-    giver: Giver,
-    taker: Taker,
+    source: Source,
+    joiner: Joiner,
 }
 
 impl Sync {
@@ -130,45 +130,45 @@ impl Sync {
             is_data_node: setup.me.voter.node().is_some(),
             recovered: recovered.vote.as_ref().map(|vote| Arc::new(vote.view.clone())),
             has_begun: false,
-            giver: Giver::new(setup, rng.fork()),
-            taker: Taker::new(setup, recovered, rng),
+            source: Source::new(setup, rng.fork()),
+            joiner: Joiner::new(setup, recovered, rng),
         }
     }
 
     /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
-        self.giver.observe(status);
-        self.taker.observe(status);
+        self.source.observe(status);
+        self.joiner.observe(status);
     }
 
     fn on_view(&mut self, now: Now, view: &Arc<View>) -> Effects {
-        let mut effects = self.giver.on_view(now, view);
-        effects.append(self.taker.on_view(now, view));
+        let mut effects = self.source.on_view(now, view);
+        effects.append(self.joiner.on_view(now, view));
         effects
     }
 
-    /// A witness is asked only by mistake: it never serves, so the giver's own answer is the right one.
+    /// A witness is asked only by mistake: it never serves, so the source's own answer is the right one.
     fn give(&mut self, now: Now, input: Input) -> Effects {
-        let giver = &mut self.giver;
+        let source = &mut self.source;
         match input {
             Input::BeginSync { from, nonce, commit_index, hash } => {
-                giver.on_begin(now, from, nonce, (commit_index, hash))
+                source.on_begin(now, from, nonce, (commit_index, hash))
             }
-            Input::GiveMeAllData { from, session, cursor } => giver.on_give_data(now, &from, session, cursor),
-            Input::GiveEntries { from, session, after } => giver.on_give_entries(now, &from, session, after),
-            Input::EndSync { from, session, index, hash } => giver.on_end(now, &from, session, (index, hash)),
+            Input::GiveMeAllData { from, session, cursor } => source.on_give_data(now, &from, session, cursor),
+            Input::GiveEntries { from, session, after } => source.on_give_entries(now, &from, session, after),
+            Input::EndSync { from, session, index, hash } => source.on_end(now, &from, session, (index, hash)),
             Input::Pinned { session, index, hash, bytes, last_timestamp } => {
-                giver.on_pinned(session, SyncFrom::Snapshot { index, hash, last_timestamp }, bytes)
+                source.on_pinned(session, SyncFrom::Snapshot { index, hash, last_timestamp }, bytes)
             }
-            Input::ChunkRead { session, cursor, chunk } => giver.on_chunk_read(now, session, cursor, chunk),
+            Input::ChunkRead { session, cursor, chunk } => source.on_chunk_read(now, session, cursor, chunk),
             Input::LogRead { session, after, hash, entries, applied } => {
-                giver.on_log_read(now, session, giver::Read { after, hash, entries, applied })
+                source.on_log_read(now, session, source::Read { after, hash, entries, applied })
             }
-            Input::Granted { owner } => giver.on_granted(now, owner),
-            Input::AddFailed { view, peer } => giver.on_add_failed(now, view, &peer),
-            Input::Fenced { view, session, accepted } => giver.on_fenced(now, view, session, accepted),
-            Input::Serving { view } => giver.on_serving(now, view),
-            Input::NotServing { view } => giver.on_not_serving(view),
+            Input::Granted { owner } => source.on_granted(now, owner),
+            Input::AddFailed { view, peer } => source.on_add_failed(now, view, &peer),
+            Input::Fenced { view, session, accepted } => source.on_fenced(now, view, session, accepted),
+            Input::Serving { view } => source.on_serving(now, view),
+            Input::NotServing { view } => source.on_not_serving(view),
             Input::SyncOk { .. }
             | Input::SyncRefused { .. }
             | Input::Chunk { .. }
@@ -189,30 +189,30 @@ impl Machine for Sync {
     type Input = Input;
 
     fn step(&mut self, now: Now, input: Input) -> Effects {
-        let taker = &mut self.taker;
+        let joiner = &mut self.joiner;
         match input {
             Input::SyncOk { from, nonce, view, session, start } => {
-                taker.on_sync_ok(now, from, nonce, view, (session, start))
+                joiner.on_sync_ok(now, from, nonce, view, (session, start))
             }
-            Input::SyncRefused { from, session, reason } => taker.on_refused(now, &from, session, reason),
+            Input::SyncRefused { from, session, reason } => joiner.on_refused(now, &from, session, reason),
             Input::Chunk { from, session, cursor, pairs, checksum, last } => {
-                taker.on_chunk(now, &from, session, taker::Chunk { cursor, pairs, checksum, last })
+                joiner.on_chunk(now, &from, session, joiner::Chunk { cursor, pairs, checksum, last })
             }
             Input::Entries { from, session, after, entries, last } => {
-                taker.on_entries(now, &from, session, taker::Entries { after, entries, last })
+                joiner.on_entries(now, &from, session, joiner::Entries { after, entries, last })
             }
-            Input::Durable { write } => taker.on_durable(now, write),
-            Input::Mismatch { write } => taker.on_mismatch(now, write),
-            Input::LogPosition { log_end: _, committed } => taker.on_log_position(committed),
-            Input::Diverged => taker.on_diverged(now),
-            Input::Draining { on } => taker.on_draining(now, on),
+            Input::Durable { write } => joiner.on_durable(now, write),
+            Input::Mismatch { write } => joiner.on_mismatch(now, write),
+            Input::LogPosition { log_end: _, committed } => joiner.on_log_position(committed),
+            Input::Diverged => joiner.on_diverged(now),
+            Input::Draining { on } => joiner.on_draining(now, on),
             Input::Members(members) => {
-                taker.on_members(members.clone());
-                self.giver.on_members(members)
+                joiner.on_members(members.clone());
+                self.source.on_members(members)
             }
             Input::Unreachable { address } => {
-                let mut effects = self.giver.on_unreachable(now, &address);
-                effects.append(self.taker.on_unreachable(&address));
+                let mut effects = self.source.on_unreachable(now, &address);
+                effects.append(self.joiner.on_unreachable(&address));
                 effects
             }
             Input::ViewChanged(view) => self.on_view(now, &view),
@@ -233,7 +233,7 @@ impl Machine for Sync {
 
     fn deadline(&self) -> Option<Millis> {
         let begin = (!self.has_begun && self.is_data_node).then_some(Millis(0));
-        [begin, self.giver.deadline(), self.taker.deadline()].into_iter().flatten().min()
+        [begin, self.source.deadline(), self.joiner.deadline()].into_iter().flatten().min()
     }
 
     fn tick(&mut self, now: Now) -> Effects {
@@ -242,8 +242,8 @@ impl Machine for Sync {
         if let Some(view) = self.recovered.take() {
             effects.append(self.on_view(now, &view)); // The same as `ViewChanged`, whichever comes first.
         }
-        effects.append(self.giver.tick(now));
-        effects.append(self.taker.tick(now));
+        effects.append(self.source.tick(now));
+        effects.append(self.joiner.tick(now));
         effects
     }
 }

@@ -14,9 +14,9 @@ use crate::testing::observed;
 use crate::view::Seat;
 use std::collections::BTreeMap;
 
-mod giving;
+mod joiner;
+mod source;
 mod story;
-mod taking;
 
 fn peer(id: u32) -> Peer {
     Peer {

@@ -55,25 +55,25 @@ fn r19_of_a_snapshot_that_is_not_whole_nothing_is_shown() {
     let mut history = posts(2);
     history.add(Batch::View(crate::testing::view(1, 3, &[1, 3], 1)));
     let e = &history.entries;
-    let (mut giver, _) = open(&SimDisk::new());
-    run(&mut giver, &e[..2]);
-    giver.perform(vec![write_log(&e[2], 2), apply(&e[2])]).expect("performs");
-    giver.perform(vec![StorageRequest::Pin { session: SessionId(4) }]).expect("performs");
+    let (mut source, _) = open(&SimDisk::new());
+    run(&mut source, &e[..2]);
+    source.perform(vec![write_log(&e[2], 2), apply(&e[2])]).expect("performs");
+    source.perform(vec![StorageRequest::Pin { session: SessionId(4) }]).expect("performs");
     let told = |storage: &Storage<SimDisk>| -> Vec<u64> {
         storage.view_changes(9).expect("reads").iter().map(|change| change.view.0).collect()
     };
-    assert_eq!(told(&giver), [1]);
-    let (mut taker, _) = open(&SimDisk::new());
-    assert!(taker.is_whole() && told(&taker).is_empty());
-    install(&mut taker, chunks(&mut giver, SessionId(4), 300));
-    assert!(!taker.is_whole() && told(&taker).is_empty(), "all is there, and nobody has said so");
-    assert_eq!((taker.chain_at(Index(0)), taker.chain_at(Index(3))), (Ok(None), Ok(None)));
-    let (index, hash) = giver.applied();
-    taker.perform(vec![StorageRequest::InstallEnd { write: WriteId(99), index, hash }]).expect("performs");
-    assert!(taker.is_whole());
-    assert_eq!(told(&taker), [1]);
-    assert_eq!(taker.chain_at(Index(3)), Ok(Some(e[2].hash)), "though no record of it is in the log");
-    assert_eq!(read_log(&mut taker, 3, 100), (Some(e[2].hash), vec![]), "and whoever has all of it lacks nothing");
+    assert_eq!(told(&source), [1]);
+    let (mut joiner, _) = open(&SimDisk::new());
+    assert!(joiner.is_whole() && told(&joiner).is_empty());
+    install(&mut joiner, chunks(&mut source, SessionId(4), 300));
+    assert!(!joiner.is_whole() && told(&joiner).is_empty(), "all is there, and nobody has said so");
+    assert_eq!((joiner.chain_at(Index(0)), joiner.chain_at(Index(3))), (Ok(None), Ok(None)));
+    let (index, hash) = source.applied();
+    joiner.perform(vec![StorageRequest::InstallEnd { write: WriteId(99), index, hash }]).expect("performs");
+    assert!(joiner.is_whole());
+    assert_eq!(told(&joiner), [1]);
+    assert_eq!(joiner.chain_at(Index(3)), Ok(Some(e[2].hash)), "though no record of it is in the log");
+    assert_eq!(read_log(&mut joiner, 3, 100), (Some(e[2].hash), vec![]), "and whoever has all of it lacks nothing");
 }
 
 #[test]

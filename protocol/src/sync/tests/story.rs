@@ -124,39 +124,39 @@ struct World {
     joins: u32,
 }
 
-const GIVER: usize = 0;
-const TAKER: usize = 1;
+const SOURCE: usize = 0;
+const JOINER: usize = 1;
 
 impl World {
     fn new(seed: u64, kept: u64, joiner_has: u64) -> Self {
         let mut rng = fastrand::Rng::with_seed(seed);
         let view = view(5, 3, &[3]);
-        let mut giver = Disk::default();
-        history(200).into_iter().for_each(|entry| giver.push(entry));
+        let mut source = Disk::default();
+        history(200).into_iter().for_each(|entry| source.push(entry));
         let cut = usize::try_from(200 - kept).expect("small");
-        giver.base = position(200 - kept);
-        giver.log.drain(..cut);
-        let mut taker = Disk::default();
-        history(joiner_has).into_iter().for_each(|entry| taker.push(entry));
+        source.base = position(200 - kept);
+        source.log.drain(..cut);
+        let mut joiner = Disk::default();
+        history(joiner_has).into_iter().for_each(|entry| joiner.push(entry));
         let node = |me: Peer, disk: Disk, seed: u64| {
             let recovered = recovered(&me, disk.end(), Some(View::clone(&view)));
             let sync = Sync::new(&Setup { seed, ..setup(me.clone()) }, &recovered);
             Node { me, sync, disk, serving: false, asks: None, lock: None, synced: None }
         };
-        let nodes = vec![node(peer(3), giver, rng.u64(..)), node(peer(1), taker, rng.u64(..))];
+        let nodes = vec![node(peer(3), source, rng.u64(..)), node(peer(1), joiner, rng.u64(..))];
         let mut world = Self { rng, now: 0, nodes, coming: Vec::new(), view, is_calm: false, joins: 0 };
         world.serve();
         world
     }
 
     fn serve(&mut self) {
-        self.nodes[GIVER].serving = true;
-        self.coming.push((self.now + 5, Coming::Input(GIVER, Input::Serving { view: self.view.number })));
+        self.nodes[SOURCE].serving = true;
+        self.coming.push((self.now + 5, Coming::Input(SOURCE, Input::Serving { view: self.view.number })));
     }
 
     fn change_view(&mut self, view: Arc<View>) {
         self.view = view.clone();
-        for node in [GIVER, TAKER] {
+        for node in [SOURCE, JOINER] {
             self.step(node, Input::ViewChanged(view.clone()));
         }
         self.serve();
@@ -236,7 +236,7 @@ impl World {
                 self.coming.push((soon, Coming::Input(node, Input::Fenced { view, session, accepted: false })));
             }
             Note::AddReplica { view, peer, .. } => {
-                assert!(self.nodes[GIVER].lock.is_some(), "R-22: the store is locked");
+                assert!(self.nodes[SOURCE].lock.is_some(), "R-22: the store is locked");
                 let is_decided = self.is_calm || self.rng.u32(..3) > 0;
                 self.coming.push((self.now + 100, Coming::Added(view, peer, is_decided)));
             }
@@ -248,11 +248,11 @@ impl World {
     }
 
     fn on_granted(&mut self, owner: LockOwner) {
-        let giver = &mut self.nodes[GIVER];
-        if giver.asks == Some(owner) {
-            giver.lock = giver.asks.take();
+        let source = &mut self.nodes[SOURCE];
+        if source.asks == Some(owner) {
+            source.lock = source.asks.take();
             let soon = self.now + self.rng.u64(1..10);
-            self.coming.push((soon, Coming::Input(GIVER, Input::Granted { owner })));
+            self.coming.push((soon, Coming::Input(SOURCE, Input::Granted { owner })));
         }
     }
 
@@ -261,14 +261,14 @@ impl World {
             return; // Another view was decided instead.
         }
         if !is_decided {
-            return self.step(GIVER, Input::AddFailed { view, peer });
+            return self.step(SOURCE, Input::AddFailed { view, peer });
         }
-        let [giver, taker] = &self.nodes[..] else { panic!("two nodes") };
-        assert_eq!(taker.synced, Some(giver.disk.end()), "the replica of the next view was told where its log ends");
-        assert_eq!(taker.disk.end(), giver.disk.end(), "S1: it holds all that is committed");
-        assert_eq!(taker.disk.store, giver.disk.store, "S5");
+        let [source, joiner] = &self.nodes[..] else { panic!("two nodes") };
+        assert_eq!(joiner.synced, Some(source.disk.end()), "the replica of the next view was told where its log ends");
+        assert_eq!(joiner.disk.end(), source.disk.end(), "S1: it holds all that is committed");
+        assert_eq!(joiner.disk.store, source.disk.store, "S5");
         self.joins += 1;
-        self.change_view(view_of(view.next().0, 3, &[self.nodes[GIVER].me.clone(), peer]));
+        self.change_view(view_of(view.next().0, 3, &[self.nodes[SOURCE].me.clone(), peer]));
     }
 
     /// One millisecond.
@@ -284,15 +284,15 @@ impl World {
                 Coming::Added(view, peer, is_decided) => self.on_added(view, peer, is_decided),
             }
         }
-        for node in [GIVER, TAKER] {
+        for node in [SOURCE, JOINER] {
             if self.nodes[node].sync.deadline().is_some_and(|deadline| deadline.0 <= now) {
                 let effects = self.nodes[node].sync.tick(at(now));
                 self.perform(node, effects);
             }
         }
-        let is_serving = self.nodes[GIVER].serving && self.nodes[GIVER].lock.is_none();
+        let is_serving = self.nodes[SOURCE].serving && self.nodes[SOURCE].lock.is_none();
         if writes && is_serving && self.rng.u32(..40) == 0 {
-            let disk = &mut self.nodes[GIVER].disk;
+            let disk = &mut self.nodes[SOURCE].disk;
             let (index, hash) = disk.end();
             disk.push(Arc::new(Entry::new(
                 index.next(),
@@ -303,10 +303,10 @@ impl World {
     }
 
     /// The joiner's process ends and comes back with its disk; half a snapshot is nothing.
-    fn restart_taker(&mut self) {
-        self.coming.retain(|(_, coming)| !matches!(coming, Coming::Input(TAKER, _)));
+    fn restart_joiner(&mut self) {
+        self.coming.retain(|(_, coming)| !matches!(coming, Coming::Input(JOINER, _)));
         let seed = self.rng.u64(..);
-        let node = &mut self.nodes[TAKER];
+        let node = &mut self.nodes[JOINER];
         if node.disk.is_installing {
             node.disk = Disk::default();
         }
@@ -324,9 +324,9 @@ fn joins(mut world: World, disturb: impl Fn(&mut World)) -> u64 {
     for _ in 0..50 {
         world.run(false);
     }
-    let disk = &world.nodes[GIVER].disk;
-    assert!(disk.pinned.is_none() && world.nodes[GIVER].lock.is_none(), "nothing is left behind");
-    assert_eq!(world.nodes[TAKER].sync.deadline(), None);
+    let disk = &world.nodes[SOURCE].disk;
+    assert!(disk.pinned.is_none() && world.nodes[SOURCE].lock.is_none(), "nothing is left behind");
+    assert_eq!(world.nodes[JOINER].sync.deadline(), None);
     world.now
 }
 
@@ -359,7 +359,7 @@ fn r22_r23_a_join_survives_restarts_of_the_joiner_and_other_views() {
         let kept = if seed % 2 == 0 { 20 } else { 200 };
         times.insert(joins(World::new(seed, kept, 30), |world| {
             if world.rng.u32(..1_500) == 0 {
-                world.restart_taker();
+                world.restart_joiner();
             }
             if world.rng.u32(..2_500) == 0 {
                 let number = world.view.number.next().0;

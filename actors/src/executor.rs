@@ -45,7 +45,7 @@ pub enum End<'a> {
 pub type OnEnd = Arc<dyn Fn(End<'_>) + Send + Sync>;
 
 /// What the shells of one node share.
-pub struct Hands {
+pub struct Executor {
     me: Peer,
     /// Its clocks.
     pub clock: Clock,
@@ -64,14 +64,14 @@ pub struct Hands {
     pub heard: Heard,
 }
 
-impl std::fmt::Debug for Hands {
+impl std::fmt::Debug for Executor {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Hands").field("me", &self.me).finish_non_exhaustive()
+        f.debug_struct("Executor").field("me", &self.me).finish_non_exhaustive()
     }
 }
 
-impl Hands {
-    /// Hands of a node that has just started.
+impl Executor {
+    /// Executor of a node that has just started.
     pub fn new(
         me: Peer,
         known: Known,
@@ -289,10 +289,10 @@ pub(crate) mod tests {
         Peer { voter: Voter::Replica(NodeId(id)), incarnation: Incarnation(u64::from(id)), address }
     }
 
-    pub(crate) fn hands(probe: &Probe) -> Arc<Hands> {
+    pub(crate) fn executor(probe: &Probe) -> Arc<Executor> {
         let known = Known { cluster: Some(ClusterId(9)), view: ViewNumber(1) };
         let (storage, halt) = (probe.clone(), probe.clone());
-        Arc::new(Hands::new(
+        Arc::new(Executor::new(
             peer(1),
             known,
             Observer::new(None),
@@ -309,12 +309,12 @@ pub(crate) mod tests {
     #[test]
     fn section_11_no_letter_speaks_for_an_older_view() {
         let probe = Probe::default();
-        let hands = hands(&probe);
+        let executor = executor(&probe);
         let view = crate::observe::tests::view(5, 3);
         let mut effects = Effects::none();
         effects.send(&Address::new("127.0.0.1:2"), PeerMessage::AskView);
         effects.tell(Note::ViewChanged { view });
-        hands.perform(effects);
+        executor.perform(effects);
         let letters = probe.letters.lock().expect("no panic");
         assert_eq!((letters[0].view, letters[0].cluster), (ViewNumber(5), Some(ClusterId(9))));
     }
@@ -322,22 +322,22 @@ pub(crate) mod tests {
     #[test]
     fn nothing_is_done_after_a_halt() {
         let probe = Probe::default();
-        let hands = hands(&probe);
+        let executor = executor(&probe);
         let mut effects = Effects::none();
         effects.storage(StorageRequest::DropTail);
         effects.halt("two views");
         effects.send(&Address::new("127.0.0.1:2"), PeerMessage::AskView);
-        hands.perform(effects);
+        executor.perform(effects);
         assert_eq!(*probe.done.lock().expect("no panic"), ["storage", "halt two views"]);
     }
 
     #[test]
     fn a_letter_to_oneself_does_not_leave_the_node() {
         let probe = Probe::default();
-        let hands = hands(&probe);
+        let executor = executor(&probe);
         let mut effects = Effects::none();
-        effects.send(&hands.me().address, PeerMessage::AskView);
-        hands.perform(effects);
+        effects.send(&executor.me().address, PeerMessage::AskView);
+        executor.perform(effects);
         assert!(probe.letters.lock().expect("no panic").is_empty());
     }
 

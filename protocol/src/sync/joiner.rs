@@ -9,7 +9,7 @@
 //!   listed it then could not be; the node stops.
 //!
 //! What keeps it going: each letter is repeated until it is answered; a long write is bridged by repeating `BeginSync`; when
-//! the giver is silent the others are asked for the view, and after `sync.timeout` it begins again. A node that is set
+//! the source is silent the others are asked for the view, and after `sync.timeout` it begins again. A node that is set
 //! offline soon after it joined waits longer each time.
 
 use super::{SCRATCH_HASH, bytes_of, chunk_checksum};
@@ -32,7 +32,7 @@ const BACKOFF_MAX_MS: u64 = 30_000;
 const CHUNKS_IN_FLIGHT_MAX: usize = 2;
 /// While it writes, it says so so many times in `sync.timeout`.
 const SIGNS_OF_LIFE: u64 = 4;
-/// After so many `seek_interval`s of the giver's silence the others are asked for the view.
+/// After so many `seek_interval`s of the source's silence the others are asked for the view.
 const SILENT_SEEKS: u64 = 2;
 
 /// What a drained node waits for, for people.
@@ -81,7 +81,7 @@ enum Phase {
 #[derive(Clone, Debug)]
 struct Session {
     id: SessionId,
-    giver: Peer,
+    source: Peer,
     /// That of the `BeginSync`, which is repeated as a sign of life.
     nonce: u64,
     phase: Phase,
@@ -89,7 +89,7 @@ struct Session {
     heard_at: Millis,
     /// When the letter that was sent last is sent again.
     repeat_at: Millis,
-    /// When the others are asked for the view, if the giver is silent till then.
+    /// When the others are asked for the view, if the source is silent till then.
     seek_at: Millis,
     bytes: u64,
     entries: u64,
@@ -106,7 +106,7 @@ enum State {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Taker {
+pub(super) struct Joiner {
     setup: Setup,
     rng: fastrand::Rng,
     view: Option<Arc<View>>,
@@ -141,7 +141,7 @@ impl Session {
     }
 }
 
-impl Taker {
+impl Joiner {
     pub(super) fn new(setup: &Setup, recovered: &Recovered, rng: fastrand::Rng) -> Self {
         Self {
             setup: setup.clone(),
@@ -233,7 +233,7 @@ impl Taker {
 
     /// the session goes on when another view of the same primary was decided.
     fn is_given_by_primary(&self, view: &View) -> bool {
-        matches!(&self.state, State::Taking(session) if view.is_primary(&session.giver))
+        matches!(&self.state, State::Taking(session) if view.is_primary(&session.source))
     }
 
     fn on_listed(&mut self, now: Now, view: ViewNumber, effects: &mut Effects) {
@@ -275,7 +275,7 @@ impl Taker {
         effects
     }
 
-    /// A session that is under way is left: its giver finds it silent.
+    /// A session that is under way is left: its source finds it silent.
     fn stay_out(&mut self, effects: &mut Effects) {
         self.state = State::Idle;
         self.say("drained: stays out of the view".to_owned(), effects);
@@ -352,7 +352,7 @@ impl Taker {
         match &self.state {
             State::Idle => {}
             State::Seeking { .. } => self.say(why, &mut effects), // It asks again in a while anyway.
-            State::Taking(session) if Some(session.id) == id && session.giver == *from => {
+            State::Taking(session) if Some(session.id) == id && session.source == *from => {
                 self.seek(now, self.setup.timing.seek_interval_ms, &why, &mut effects);
             }
             State::Taking(_) => {} // Late.
@@ -387,18 +387,18 @@ impl Taker {
     }
 
     /// Here, and nowhere else, something is dropped.
-    fn begin(&mut self, now: Now, giver: Peer, nonce: u64, (id, start): (SessionId, SyncFrom), effects: &mut Effects) {
+    fn begin(&mut self, now: Now, source: Peer, nonce: u64, (id, start): (SessionId, SyncFrom), effects: &mut Effects) {
         effects.tell(Note::SyncBegan { from: start });
         self.is_driving = true;
         self.obstacle.clear();
         let phase = match start {
             SyncFrom::Log(_) => {
-                effects.announce(format!("{} sends the entries after {}", giver.voter, self.position.0));
+                effects.announce(format!("{} sends the entries after {}", source.voter, self.position.0));
                 effects.storage(StorageRequest::DropTail);
                 Phase::Asking
             }
             SyncFrom::Snapshot { index, hash, last_timestamp } => {
-                effects.announce(format!("{} sends a snapshot at entry {index}", giver.voter));
+                effects.announce(format!("{} sends a snapshot at entry {index}", source.voter));
                 effects.storage(StorageRequest::InstallBegin);
                 self.is_scratch = true;
                 self.position = (Index(0), Hash::default());
@@ -409,7 +409,7 @@ impl Taker {
         };
         self.state = State::Taking(Box::new(Session {
             id,
-            giver,
+            source,
             nonce,
             phase,
             began_at: now.elapsed,
@@ -432,7 +432,7 @@ impl Taker {
     }
 
     fn heard(&mut self, now: Now, from: &Peer, id: SessionId) -> Option<&mut Session> {
-        let session = self.session().filter(|session| session.id == id && session.giver == *from)?;
+        let session = self.session().filter(|session| session.id == id && session.source == *from)?;
         session.heard_at = now.elapsed;
         Some(session)
     }
@@ -455,7 +455,7 @@ impl Taker {
                 PeerMessage::BeginSync { nonce: session.nonce, commit_index: base.0, hash: base.1 }
             }
         };
-        effects.send(&session.giver.address, letter);
+        effects.send(&session.source.address, letter);
     }
 
     /// It writes now: the next sign of life comes in a while.
@@ -624,7 +624,7 @@ impl Taker {
         let asked = match &self.state {
             State::Idle => None,
             State::Seeking { .. } => self.view.as_ref().and_then(|view| view.primary_peer()).map(|peer| peer.address),
-            State::Taking(session) => Some(session.giver.address.clone()),
+            State::Taking(session) => Some(session.source.address.clone()),
         };
         if asked.as_ref() == Some(address) {
             self.ask_for_view(Some(address), &mut effects);
@@ -640,7 +640,7 @@ impl Taker {
         }
     }
 
-    /// A giver is not silent while this node has nothing to ask.
+    /// A source is not silent while this node has nothing to ask.
     fn silent_at(&self, session: &Session) -> Millis {
         if session.is_writing() { Millis(u64::MAX) } else { session.heard_at.plus(self.setup.timing.sync_timeout_ms) }
     }
@@ -656,7 +656,7 @@ impl Taker {
             }
             State::Taking(session) => {
                 if self.silent_at(session) <= now.elapsed {
-                    let why = format!("{} is silent", session.giver.voter);
+                    let why = format!("{} is silent", session.source.voter);
                     self.seek(now, 0, &why, &mut effects);
                     return effects;
                 }

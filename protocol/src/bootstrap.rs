@@ -62,7 +62,7 @@ enum Verdict {
 
 /// The machine.
 #[derive(Clone, Debug)]
-pub struct Birth {
+pub struct Bootstrap {
     setup: Setup,
     seeds: BTreeSet<Address>,
     /// The latest view in force here.
@@ -77,7 +77,7 @@ pub struct Birth {
     waiting_for: String,
 }
 
-impl Birth {
+impl Bootstrap {
     /// A machine that has heard nothing yet; its first `tick` begins.
     #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
@@ -254,7 +254,7 @@ fn list<'a>(addresses: impl Iterator<Item = &'a Address>) -> String {
     addresses.map(Address::as_str).collect::<Vec<_>>().join(", ")
 }
 
-impl Machine for Birth {
+impl Machine for Bootstrap {
     type Input = Input;
 
     fn step(&mut self, now: Now, input: Input) -> Effects {
@@ -318,7 +318,7 @@ mod tests {
         Now { elapsed: Millis(ms), wall: Timestamp(0) }
     }
 
-    fn birth_with(me: &Peer, places: &[u32], vote: Option<View>, seed: u64) -> Birth {
+    fn bootstrap_with(me: &Peer, places: &[u32], vote: Option<View>, seed: u64) -> Bootstrap {
         let setup =
             Setup { me: me.clone(), seeds: seeds(places), timing: Timing::default(), limits: Limits::default(), seed };
         let recovered = Recovered {
@@ -331,11 +331,11 @@ mod tests {
             members: Default::default(),
             version: crate::version::FIRST,
         };
-        Birth::new(&setup, &recovered)
+        Bootstrap::new(&setup, &recovered)
     }
 
-    fn birth(me: &Peer, places: &[u32]) -> Birth {
-        birth_with(me, places, None, 1)
+    fn bootstrap(me: &Peer, places: &[u32]) -> Bootstrap {
+        bootstrap_with(me, places, None, 1)
     }
 
     fn lines(effects: Effects) -> Vec<String> {
@@ -358,13 +358,13 @@ mod tests {
             .collect()
     }
 
-    fn answers(birth: &mut Birth, ms: u64, from: Peer, places: &[u32], view: Option<View>) -> Vec<String> {
-        let round = birth.rounds.1;
-        lines(birth.step(at(ms), Input::HelloAnswer { from, round, seeds: seeds(places), view }))
+    fn answers(bootstrap: &mut Bootstrap, ms: u64, from: Peer, places: &[u32], view: Option<View>) -> Vec<String> {
+        let round = bootstrap.rounds.1;
+        lines(bootstrap.step(at(ms), Input::HelloAnswer { from, round, seeds: seeds(places), view }))
     }
 
-    fn waits_for(birth: &Birth) -> String {
-        observed(|status| birth.observe(status)).waiting_for
+    fn waits_for(bootstrap: &Bootstrap) -> String {
+        observed(|status| bootstrap.observe(status)).waiting_for
     }
 
     const NONE: [&str; 0] = [];
@@ -376,29 +376,29 @@ mod tests {
 
     #[test]
     fn section_9_the_highest_seed_founds_when_all_answered_empty() {
-        let mut birth = birth(&node(3, 3), &ALL);
-        assert_eq!(birth.deadline(), Some(Millis(0)));
-        let asked = lines(birth.tick(at(0)));
+        let mut bootstrap = bootstrap(&node(3, 3), &ALL);
+        assert_eq!(bootstrap.deadline(), Some(Millis(0)));
+        let asked = lines(bootstrap.tick(at(0)));
         let waits = "no cluster yet: an answer from n1, n2";
         assert_eq!(asked, ["hello n1 n1, n2, n3", "hello n2 n1, n2, n3", waits]);
-        let told = answers(&mut birth, 5, node(1, 1), &ALL, None);
+        let told = answers(&mut bootstrap, 5, node(1, 1), &ALL, None);
         assert_eq!(told, ["no cluster yet: an answer from n2"]);
-        assert_eq!(waits_for(&birth), "an answer from n2");
-        let told = answers(&mut birth, 6, node(2, 2), &ALL, None);
+        assert_eq!(waits_for(&bootstrap), "an answer from n2");
+        let told = answers(&mut bootstrap, 6, node(2, 2), &ALL, None);
         assert!(told[0].starts_with("founded cluster "), "{told:?}");
         assert_eq!(told[1..], ["learnt 1 3 [3] 0 node 3 founded the cluster"]);
-        assert_eq!((birth.deadline(), waits_for(&birth).as_str()), (None, ""));
-        assert_eq!(answers(&mut birth, 7, node(2, 2), &ALL, None), NONE, "once");
+        assert_eq!((bootstrap.deadline(), waits_for(&bootstrap).as_str()), (None, ""));
+        assert_eq!(answers(&mut bootstrap, 7, node(2, 2), &ALL, None), NONE, "once");
         let hello = Input::Hello { from: node(1, 1), round: 1, seeds: seeds(&ALL) };
-        assert_eq!(lines(birth.step(at(8), hello.clone())), ["answer n1 n1, n2, n3 None"], "not durable yet");
-        assert_eq!(lines(birth.step(at(9), Input::ViewChanged(Arc::new(view(1))))), NONE);
-        assert_eq!(lines(birth.step(at(9), hello)), ["answer n1 n1, n2, n3 Some(1)"]);
+        assert_eq!(lines(bootstrap.step(at(8), hello.clone())), ["answer n1 n1, n2, n3 None"], "not durable yet");
+        assert_eq!(lines(bootstrap.step(at(9), Input::ViewChanged(Arc::new(view(1))))), NONE);
+        assert_eq!(lines(bootstrap.step(at(9), hello)), ["answer n1 n1, n2, n3 Some(1)"]);
     }
 
     #[test]
     fn section_9_a_single_seed_founds_at_once_and_its_cluster_is_random() {
         let found = |seed| {
-            let effects = birth_with(&node(1, 1), &[1], None, seed).tick(at(0));
+            let effects = bootstrap_with(&node(1, 1), &[1], None, seed).tick(at(0));
             let learnt = effects.into_iter().find_map(|effect| match effect {
                 Effect::Tell(Note::Learnt { view }) => Some(view),
                 _ => None,
@@ -412,50 +412,50 @@ mod tests {
 
     #[test]
     fn section_9_a_lower_seed_waits_for_the_highest() {
-        let mut birth = birth(&node(2, 2), &[1, 2, 3]);
-        drop(birth.tick(at(0)));
-        answers(&mut birth, 1, node(1, 1), &ALL, None);
-        let told = answers(&mut birth, 1, node(3, 3), &ALL, None);
+        let mut bootstrap = bootstrap(&node(2, 2), &[1, 2, 3]);
+        drop(bootstrap.tick(at(0)));
+        answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
+        let told = answers(&mut bootstrap, 1, node(3, 3), &ALL, None);
         assert_eq!(told, ["no cluster yet: node 3, which has the highest id, to found the cluster"]);
-        assert_eq!(lines(birth.tick(at(500))), ["hello n1 n1, n2, n3", "hello n3 n1, n2, n3"], "said once");
-        assert_eq!(lines(birth.tick(at(501))), NONE, "too early");
+        assert_eq!(lines(bootstrap.tick(at(500))), ["hello n1 n1, n2, n3", "hello n3 n1, n2, n3"], "said once");
+        assert_eq!(lines(bootstrap.tick(at(501))), NONE, "too early");
     }
 
     #[test]
     fn section_9_whoever_hears_of_a_view_founds_nothing() {
-        let mut birth = birth(&node(3, 3), &ALL);
-        drop(birth.tick(at(0)));
-        answers(&mut birth, 1, node(2, 2), &ALL, Some(view(7)));
-        let told = answers(&mut birth, 1, node(1, 1), &ALL, None);
+        let mut bootstrap = bootstrap(&node(3, 3), &ALL);
+        drop(bootstrap.tick(at(0)));
+        answers(&mut bootstrap, 1, node(2, 2), &ALL, Some(view(7)));
+        let told = answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
         assert!(!founds(&told));
-        assert_eq!(waits_for(&birth), "n2 belongs to a cluster, whose view is on its way");
-        drop(birth.step(at(2), Input::ViewChanged(Arc::new(view(7)))));
-        assert_eq!((birth.deadline(), waits_for(&birth).as_str()), (None, ""));
+        assert_eq!(waits_for(&bootstrap), "n2 belongs to a cluster, whose view is on its way");
+        drop(bootstrap.step(at(2), Input::ViewChanged(Arc::new(view(7)))));
+        assert_eq!((bootstrap.deadline(), waits_for(&bootstrap).as_str()), (None, ""));
     }
 
     #[test]
     fn section_9_answers_of_long_ago_do_not_count() {
-        let mut birth = birth(&node(3, 3), &ALL);
-        drop(birth.tick(at(0)));
-        answers(&mut birth, 1, node(1, 1), &ALL, None);
-        drop(birth.tick(at(1_000)));
-        drop(birth.tick(at(2_000)));
-        let told = answers(&mut birth, 2_001, node(2, 2), &ALL, None);
+        let mut bootstrap = bootstrap(&node(3, 3), &ALL);
+        drop(bootstrap.tick(at(0)));
+        answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
+        drop(bootstrap.tick(at(1_000)));
+        drop(bootstrap.tick(at(2_000)));
+        let told = answers(&mut bootstrap, 2_001, node(2, 2), &ALL, None);
         assert!(!founds(&told));
-        assert_eq!(waits_for(&birth), "an answer from n1");
-        assert!(founds(&answers(&mut birth, 2_002, node(1, 1), &ALL, None)));
+        assert_eq!(waits_for(&bootstrap), "an answer from n1");
+        assert!(founds(&answers(&mut bootstrap, 2_002, node(1, 1), &ALL, None)));
     }
 
     #[test]
     fn d18_two_seeds_with_one_id_found_nothing_and_say_so() {
-        let mut birth = birth(&node(3, 3), &ALL);
-        drop(birth.tick(at(0)));
-        answers(&mut birth, 1, node(1, 1), &ALL, None);
-        let told = answers(&mut birth, 1, node(3, 2), &ALL, None);
+        let mut bootstrap = bootstrap(&node(3, 3), &ALL);
+        drop(bootstrap.tick(at(0)));
+        answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
+        let told = answers(&mut bootstrap, 1, node(3, 2), &ALL, None);
         let twins = "n3 and n2 both say that they are node 3: give each data node its own id";
         assert_eq!(told, [format!("no cluster yet: {twins}")]);
-        assert_eq!(waits_for(&birth), twins);
-        let mut other = self::birth(&node(3, 3), &ALL);
+        assert_eq!(waits_for(&bootstrap), twins);
+        let mut other = self::bootstrap(&node(3, 3), &ALL);
         drop(other.tick(at(0)));
         answers(&mut other, 1, node(1, 1), &ALL, None);
         assert!(!founds(&answers(&mut other, 1, node(1, 2), &ALL, None)), "lower ones too");
@@ -463,35 +463,35 @@ mod tests {
 
     #[test]
     fn section_9_different_seeds_found_nothing() {
-        let mut birth = birth(&node(3, 3), &ALL);
-        drop(birth.tick(at(0)));
-        answers(&mut birth, 1, node(1, 1), &ALL, None);
-        let told = answers(&mut birth, 1, node(2, 2), &[1, 2], None);
+        let mut bootstrap = bootstrap(&node(3, 3), &ALL);
+        drop(bootstrap.tick(at(0)));
+        answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
+        let told = answers(&mut bootstrap, 1, node(2, 2), &[1, 2], None);
         let reason = "n2 was told other seeds (n1, n2) than this node (n1, n2, n3): they must be the same";
         assert_eq!(told, [format!("no cluster yet: {reason}")]);
-        assert!(founds(&answers(&mut birth, 2, node(2, 2), &ALL, None)), "mended");
+        assert!(founds(&answers(&mut bootstrap, 2, node(2, 2), &ALL, None)), "mended");
     }
 
     #[test]
     fn section_9_a_node_outside_the_seeds_founds_nothing() {
-        let mut birth = birth(&node(9, 9), &[1, 2]);
-        drop(birth.tick(at(0)));
-        answers(&mut birth, 1, node(1, 1), &[1, 2], None);
-        assert!(!founds(&answers(&mut birth, 1, node(2, 2), &[1, 2], None)));
-        assert!(waits_for(&birth).contains("n9 is not among the seeds"));
-        assert!(!founds(&lines(self::birth(&node(1, 1), &[]).tick(at(0)))), "no seeds at all");
+        let mut bootstrap = bootstrap(&node(9, 9), &[1, 2]);
+        drop(bootstrap.tick(at(0)));
+        answers(&mut bootstrap, 1, node(1, 1), &[1, 2], None);
+        assert!(!founds(&answers(&mut bootstrap, 1, node(2, 2), &[1, 2], None)));
+        assert!(waits_for(&bootstrap).contains("n9 is not among the seeds"));
+        assert!(!founds(&lines(self::bootstrap(&node(1, 1), &[]).tick(at(0)))), "no seeds at all");
     }
 
     #[test]
     fn section_9_a_witness_asks_answers_and_never_founds() {
-        let mut birth = birth(&witness(), &[1, 2]);
-        assert_eq!(lines(birth.tick(at(0))).len(), 3);
-        answers(&mut birth, 1, node(1, 1), &ALL, None);
-        assert!(!founds(&answers(&mut birth, 1, node(2, 2), &ALL, None)));
-        assert_eq!(waits_for(&birth), "a view from any of n1, n2");
+        let mut bootstrap = bootstrap(&witness(), &[1, 2]);
+        assert_eq!(lines(bootstrap.tick(at(0))).len(), 3);
+        answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
+        assert!(!founds(&answers(&mut bootstrap, 1, node(2, 2), &ALL, None)));
+        assert_eq!(waits_for(&bootstrap), "a view from any of n1, n2");
         let hello = Input::Hello { from: node(1, 1), round: 1, seeds: seeds(&ALL) };
-        assert_eq!(lines(birth.step(at(2), hello)), ["answer n1 n1, n2 None"]);
-        let mut lost = self::birth(&node(3, 3), &[2, 3]);
+        assert_eq!(lines(bootstrap.step(at(2), hello)), ["answer n1 n1, n2 None"]);
+        let mut lost = self::bootstrap(&node(3, 3), &[2, 3]);
         drop(lost.tick(at(0)));
         let told = answers(&mut lost, 1, Peer { address: Address::new("n2"), ..witness() }, &[2, 3], None);
         assert_eq!(told, ["no cluster yet: the seed n2 is witness gateway-1, and seeds must be data nodes"]);
@@ -499,36 +499,36 @@ mod tests {
 
     #[test]
     fn section_9_an_answer_to_an_earlier_life_of_this_node_does_not_count() {
-        let mut lost = birth_with(&node(2, 2), &[1, 2], None, 1);
+        let mut lost = bootstrap_with(&node(2, 2), &[1, 2], None, 1);
         drop(lost.tick(at(0)));
-        let mut birth = birth_with(&node(2, 2), &[1, 2], None, 2);
-        drop(birth.tick(at(0)));
+        let mut bootstrap = bootstrap_with(&node(2, 2), &[1, 2], None, 2);
+        drop(bootstrap.tick(at(0)));
         let late = |round| Input::HelloAnswer { from: node(1, 1), round, seeds: seeds(&[1, 2]), view: None };
-        assert!(!founds(&lines(birth.step(at(1), late(lost.rounds.1)))), "it was empty before the disk was lost");
-        assert!(!founds(&lines(birth.step(at(1), late(birth.rounds.1 + 1)))));
-        let round = birth.rounds.1;
-        assert!(founds(&lines(birth.step(at(2), late(round)))));
+        assert!(!founds(&lines(bootstrap.step(at(1), late(lost.rounds.1)))), "it was empty before the disk was lost");
+        assert!(!founds(&lines(bootstrap.step(at(1), late(bootstrap.rounds.1 + 1)))));
+        let round = bootstrap.rounds.1;
+        assert!(founds(&lines(bootstrap.step(at(2), late(round)))));
     }
 
     #[test]
     fn section_9_answers_of_those_who_are_no_seeds_do_not_count() {
-        let mut birth = birth(&node(3, 3), &[2, 3]);
-        drop(birth.tick(at(0)));
-        assert_eq!(answers(&mut birth, 1, node(1, 7), &[2, 3], None), NONE);
-        assert_eq!(answers(&mut birth, 1, node(3, 3), &[2, 3], None), NONE, "its own");
-        assert_eq!(waits_for(&birth), "an answer from n2");
+        let mut bootstrap = bootstrap(&node(3, 3), &[2, 3]);
+        drop(bootstrap.tick(at(0)));
+        assert_eq!(answers(&mut bootstrap, 1, node(1, 7), &[2, 3], None), NONE);
+        assert_eq!(answers(&mut bootstrap, 1, node(3, 3), &[2, 3], None), NONE, "its own");
+        assert_eq!(waits_for(&bootstrap), "an answer from n2");
     }
 
     #[test]
     fn section_9_a_restarted_node_with_a_view_asks_nobody_and_tells_the_latest() {
-        let mut birth = birth_with(&node(1, 1), &[1, 2], Some(view(4)), 1);
-        assert_eq!((birth.deadline(), lines(birth.tick(at(0)))), (None, Vec::new()));
+        let mut bootstrap = bootstrap_with(&node(1, 1), &[1, 2], Some(view(4)), 1);
+        assert_eq!((bootstrap.deadline(), lines(bootstrap.tick(at(0)))), (None, Vec::new()));
         let hello = Input::Hello { from: witness(), round: 1, seeds: Vec::new() };
-        assert_eq!(lines(birth.step(at(0), hello.clone())), ["answer w n1, n2 Some(4)"]);
-        drop(birth.step(at(1), Input::ViewChanged(Arc::new(view(6)))));
-        drop(birth.step(at(1), Input::ViewChanged(Arc::new(view(5)))));
-        assert_eq!(lines(birth.step(at(1), hello)), ["answer w n1, n2 Some(6)"]);
-        assert_eq!(answers(&mut birth, 2, node(2, 2), &[1, 2], None), NONE);
+        assert_eq!(lines(bootstrap.step(at(0), hello.clone())), ["answer w n1, n2 Some(4)"]);
+        drop(bootstrap.step(at(1), Input::ViewChanged(Arc::new(view(6)))));
+        drop(bootstrap.step(at(1), Input::ViewChanged(Arc::new(view(5)))));
+        assert_eq!(lines(bootstrap.step(at(1), hello)), ["answer w n1, n2 Some(6)"]);
+        assert_eq!(answers(&mut bootstrap, 2, node(2, 2), &[1, 2], None), NONE);
     }
 
     #[test]
@@ -536,7 +536,7 @@ mod tests {
         let found = |seed: u64, wall: u64| {
             let now = Now { elapsed: Millis(0), wall: Timestamp(wall) };
             let learnt =
-                birth_with(&node(1, 1), &[1], None, seed).tick(now).into_iter().find_map(|effect| match effect {
+                bootstrap_with(&node(1, 1), &[1], None, seed).tick(now).into_iter().find_map(|effect| match effect {
                     Effect::Tell(Note::Learnt { view }) => Some(view.cluster),
                     _ => None,
                 });
@@ -550,24 +550,24 @@ mod tests {
 
     #[test]
     fn section_9_an_answer_counts_for_three_rounds_of_questions() {
-        let mut birth = birth(&node(3, 3), &ALL);
-        drop(birth.tick(at(0)));
-        answers(&mut birth, 1, node(1, 1), &ALL, None);
+        let mut bootstrap = bootstrap(&node(3, 3), &ALL);
+        drop(bootstrap.tick(at(0)));
+        answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
         for ms in [500, 1_000, 1_500] {
-            drop(birth.tick(at(ms)));
+            drop(bootstrap.tick(at(ms)));
         }
-        assert!(founds(&answers(&mut birth, 1_501, node(2, 2), &ALL, None)), "seeds need not answer all at once");
+        assert!(founds(&answers(&mut bootstrap, 1_501, node(2, 2), &ALL, None)), "seeds need not answer all at once");
     }
 
     #[test]
     fn section_9_an_answer_that_was_overtaken_takes_nothing_back() {
-        let mut birth = birth(&node(3, 3), &ALL);
-        drop(birth.tick(at(0)));
-        let first = birth.rounds.1;
-        drop(birth.tick(at(500)));
-        answers(&mut birth, 501, node(1, 1), &ALL, Some(view(7)));
+        let mut bootstrap = bootstrap(&node(3, 3), &ALL);
+        drop(bootstrap.tick(at(0)));
+        let first = bootstrap.rounds.1;
+        drop(bootstrap.tick(at(500)));
+        answers(&mut bootstrap, 501, node(1, 1), &ALL, Some(view(7)));
         let late = Input::HelloAnswer { from: node(1, 1), round: first, seeds: seeds(&ALL), view: None };
-        assert_eq!(lines(birth.step(at(502), late)), NONE);
-        assert!(!founds(&answers(&mut birth, 503, node(2, 2), &ALL, None)), "node 1 belongs to a cluster since");
+        assert_eq!(lines(bootstrap.step(at(502), late)), NONE);
+        assert!(!founds(&answers(&mut bootstrap, 503, node(2, 2), &ALL, None)), "node 1 belongs to a cluster since");
     }
 }

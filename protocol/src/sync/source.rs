@@ -102,7 +102,7 @@ struct Session {
     /// Questions to the storage that are not answered.
     unanswered: u32,
     lock: Lock,
-    /// Which of the giver's acquisitions its lock is, or was.
+    /// Which of the source's acquisitions its lock is, or was.
     acquisition: u64,
     /// What the joiner has, as far as it said.
     after: Index,
@@ -146,7 +146,7 @@ struct Adding {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Giver {
+pub(super) struct Source {
     setup: Setup,
     rng: fastrand::Rng,
     view: Option<Arc<View>>,
@@ -274,7 +274,7 @@ fn left_out_as_slow(reason: &Reason) -> Option<Voter> {
     }
 }
 
-impl Giver {
+impl Source {
     pub(super) fn new(setup: &Setup, rng: fastrand::Rng) -> Self {
         let setup = setup.clone();
         Self {
