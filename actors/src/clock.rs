@@ -1,10 +1,10 @@
-//! The clocks of this process: one that only runs, for timeouts, and the wall clock, for the instants of messages.
+//! The clocks of this process: a monotonic clock for timeouts, and the wall clock for the timestamps of messages.
 //!
-//! A wall clock may be wrong, and ids only grow: one message from the year 2296 would date all later ones. So a wall clock that is
-//! far ahead is not believed. It is held against the clocks of other processes, which come with their requests; without any, against the
-//! time that has passed since it was right.
+//! Message ids only grow, so after one message from the year 2296, all later messages would get that year. The
+//! process therefore ignores a wall clock that is far ahead. It compares its clock with the times that other processes
+//! send with their requests. Without such times, it uses the last good reading plus the elapsed time.
 //!
-//! Not here: clocks that are a little fast or slow, which cost nothing but exact times.
+//! Small drift is not corrected, because it only makes timestamps less exact.
 
 use lockstep_protocol::ids::{Millis, Now, Timestamp};
 use std::collections::BTreeMap;
@@ -12,35 +12,33 @@ use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// A clock that is this far ahead of the others is wrong. Microseconds: a day.
+/// A clock that is more than one day ahead of the others is wrong.
 const FAR_US: i64 = 24 * 3_600 * 1_000_000;
-/// The same without others to ask. A machine that slept for months is right. Microseconds: a year.
+/// The limit if no other clock is known: one year, because a machine may have slept for months.
 const FAR_ALONE_US: i64 = 365 * FAR_US;
 
-/// No clock is believed beyond this instant. Microseconds since 1970: the year 2200.
+/// The latest time that is ever used: the year 2200.
 const LATEST_US: i64 = 7_258_118_400 * 1_000_000;
 
-/// How long the word of another process counts.
+/// How long a time that another process reported stays valid.
 const WORD_LASTS: Duration = Duration::from_secs(60);
 
-/// How many other processes' clocks are remembered.
 const CLOCKS_MAX: usize = 1_000;
 
-/// Both clocks.
 #[derive(Debug)]
 pub struct Clock {
     born: Instant,
-    /// What the wall clock would have said then, by the last look that found it right. Microseconds since 1970.
+    /// The wall time at `born`, derived from the last good reading. Microseconds since 1970.
     then: AtomicI64,
-    /// The same by the clocks of others, and when they said so.
+    /// For each other process: the wall time at `born` by its clock, and the moment of its report.
     others: Mutex<BTreeMap<String, (i64, Instant)>>,
-    /// The clock is held against the others at each look.
+    /// If set, every reading is compared with the other clocks.
     is_suspect: AtomicBool,
-    /// People were told that it is wrong.
+    /// Whether the wrong clock was logged already.
     is_told: AtomicBool,
 }
 
-/// The wall clock, as the system gives it. Microseconds since 1970.
+/// The unchecked system time, in microseconds since 1970.
 #[must_use]
 pub fn wall_us() -> u64 {
     let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -55,7 +53,7 @@ fn signed(wall_us: u64) -> i64 {
     i64::try_from(wall_us).unwrap_or(i64::MAX)
 }
 
-/// What to believe of a wall clock, next to those of others, or to the time since it was right.
+/// Returns `wall` unless it is far ahead. The fallback is the median of `others`, or `expected` if there are none.
 fn believed(wall: i64, mut others: Vec<i64>, expected: i64) -> i64 {
     others.sort_unstable();
     let (expected, far) = match others.get(others.len() / 2) {
@@ -78,7 +76,7 @@ impl Clock {
         Self { born: Instant::now(), then, others: Mutex::default(), is_suspect, is_told: AtomicBool::new(false) }
     }
 
-    /// Another process said what its wall clock shows.
+    /// Records the wall time that another process reported.
     pub fn hear(&self, name: &str, wall_us: u64) {
         let now = Instant::now();
         let then = signed(wall_us).saturating_sub(micros(now - self.born));
@@ -93,7 +91,6 @@ impl Clock {
         }
     }
 
-    /// Both clocks, for a step of a machine.
     #[must_use]
     pub fn now(&self) -> Now {
         let (elapsed, wall) = (self.born.elapsed(), signed(wall_us()));

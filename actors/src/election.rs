@@ -1,6 +1,4 @@
-//! Who stands, how the next view is decided, and the first one.
-//!
-//! The machines decide (`lockstep_protocol`); `shell.rs` steps them.
+//! The actor for elections, campaigns and the bootstrap. The rules are in `lockstep_protocol`.
 
 use crate::shell::hosted;
 use lockstep_protocol::bootstrap::Bootstrap;
@@ -8,7 +6,6 @@ use lockstep_protocol::campaign::Campaign;
 use lockstep_protocol::election::Election;
 
 hosted! {
-    /// The machines of the actor.
     ElectionActor as Election {
         election: Election, hears Election;
         campaign: Campaign, hears Campaign;

@@ -1,17 +1,17 @@
-//! The tables of `lockstep_protocol::storage` in an embedded engine: one directory, one journal, and
-//! some keyspaces (`tables.rs`).
+//! Stores the tables of `lockstep_protocol::storage` in the embedded engine fjall: one directory, one journal, and
+//! several keyspaces (`tables.rs`).
 //!
-//! - A batch is one record of the engine's journal, which is replayed in order up to the first torn record: so batches are
-//!   whole and in order after a crash, and a flush is one `fdatasync` of the journal. What was not flushed goes with the process.
-//! - The journals are walked before the engine reads them (`journal.rs`), and flushes are counted, in the engine and beside it
-//!   (`mark.rs`): what a power loss left torn is dropped, and what was flushed is there, or the directory is refused.
-//! - Damage and failures are told apart (`fault.rs`), and a failure is noticed even when the engine itself waits for ever (`watch.rs`).
-//! - A directory of an unknown version of the engine is refused before anything in it is changed (`version.rs`).
-//! - A directory is locked while it is open, and is whole or not there: a half-created one is created again.
-//! - Memory is bounded: what is cached, what is buffered, and how much journal a start replays.
+//! - A batch is one journal record. The journal is replayed up to the first torn record, so batches stay atomic and
+//!   ordered after a crash.
+//! - A flush is one `fdatasync` of the journal. Unflushed data may be lost when the process ends.
+//! - Journals are checked before the engine reads them (`journal.rs`), and flushes are counted (`mark.rs`). A torn,
+//!   unflushed end is dropped. A directory that lost flushed data is refused.
+//! - `fault.rs` distinguishes damage from disk failures. `watch.rs` notices a failure even if the engine hangs.
+//! - A directory of an unknown engine version is refused before anything in it is changed (`version.rs`).
+//! - A directory is locked while it is open. A half-created directory is created again.
+//! - The cache, the memtables and the journal that a start replays all have size limits.
 //!
-//! Not here: what lies in the tables (`lockstep_protocol::storage`), and the thread on which this runs (`storage.rs`); nor a
-//! repair: a node whose directory is refused joins again from an empty one.
+//! There is no repair: if its directory is refused, a node joins again with an empty one. `storage.rs` runs the thread.
 //!
 //! Source: Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
 
@@ -36,26 +36,26 @@ use std::time::{Duration, Instant};
 use tables::Tables;
 use watch::Watch;
 
-/// Blocks of the tables that are kept in memory. Bytes.
 const CACHE_BYTES: u64 = 48 << 20;
-/// The largest journal before keyspaces that lag behind are written out: bounds what a start replays. Bytes.
+/// Above this journal size, lagging keyspaces are written out. This limits the replay at a start.
 const JOURNAL_BYTES_MAX: u64 = 128 << 20;
-/// So many journals there are as a rule, the newest among them. More are kept for a keyspace that has no table as young as they are.
+/// The usual number of journals, including the newest. More remain if a keyspace has no table as recent as they are.
 const JOURNALS_USUAL: usize = 3;
-/// Threads that write buffers out and merge tables. With two, the first asks itself again and again to leave a merge to the
-/// second, for as long as that one is at work: a quarter of all that the cluster computes. And with two, one could seal a buffer after
-/// the other had flushed the journal for it: a table would hold a part of a batch that the journal may yet lose.
+/// Threads that write out memtables and compact tables. A second worker would cause two problems:
+///
+/// - The first worker spins while the second one compacts. That costs a quarter of the cluster's CPU time.
+/// - One worker could seal a memtable after the other has flushed the journal. A table would then hold part of a batch
+///   that the journal may still lose.
 const WORKERS: usize = 1;
-/// So much of the log goes at once. Bytes.
+/// Retired log records are dropped only when they add up to this size.
 const LOG_DROPPED_BYTES_MIN: u64 = 32 << 20;
-/// How long a test waits for buffers to be written out.
+/// The timeout of `write_out`.
 const WRITE_OUT_LASTS_MAX: Duration = Duration::from_secs(60);
-/// Files of tables that are held open.
 const OPEN_FILES_MAX: usize = 200;
-/// How many flushes have succeeded or are being tried. In the vote's table, under a key of the engine's own.
+/// The key in the meta table that counts flushes, including a flush in progress.
 const FLUSHES: &[u8] = b"flushes";
 
-/// Faults that a test of real processes provokes. Harmless by default.
+/// Faults that tests inject into real processes. The default has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FaultPlan {
     /// While this file exists, every flush fails.
@@ -64,7 +64,7 @@ pub struct FaultPlan {
 
 /// An open data directory.
 pub struct Engine {
-    // The order matters: what is dropped last lets the directory go.
+    // Fields are dropped in order, and the directory lock must be released last.
     watch: Option<Watch>,
     pinned: Option<Frozen>,
     tables: Tables,
@@ -74,7 +74,7 @@ pub struct Engine {
     flushes: u64,
     /// Something was written since the last flush.
     is_dirty: bool,
-    /// The log's pairs before this key may go, and how much that is. Bytes.
+    /// Log records before this key may be dropped. The number is their size in bytes.
     retired: Option<(Vec<u8>, u64)>,
     mark: Mark,
     directory: PathBuf,
@@ -87,12 +87,12 @@ impl fmt::Debug for Engine {
     }
 }
 
-/// An error that names the file or directory that it is about.
+/// Adds the path to an I/O error.
 fn at(path: &Path) -> impl Fn(io::Error) -> TableError {
     move |error| TableError::Engine(format!("{}: {error}", path.display()))
 }
 
-/// All tables as they were at one moment. What the engine drops or rewrites meanwhile stays on the disk until this goes.
+/// A snapshot of all tables. Data that the engine deletes or rewrites stays on disk until the snapshot is dropped.
 #[derive(Clone)]
 pub struct Frozen {
     snapshot: Snapshot,
@@ -105,14 +105,14 @@ impl fmt::Debug for Frozen {
     }
 }
 
-/// Freezes the tables of an open directory, on any thread.
+/// Takes snapshots of an open directory, on any thread.
 pub struct Freezer {
     database: Database,
     tables: Tables,
 }
 
 impl Freezer {
-    /// All tables as they are now. A batch is there whole or not at all.
+    /// Takes a snapshot. It never contains a partial batch.
     #[must_use]
     pub fn freeze(&self) -> Frozen {
         Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
@@ -138,10 +138,7 @@ impl ReadKv for Frozen {
 }
 
 impl Engine {
-    /// Opens a data directory, and creates it if need be.
-    ///
-    /// # Errors
-    /// When another process has it open, and when the disk or the engine fails.
+    /// Opens or creates a data directory. Fails if another process has it open.
     pub fn open(directory: &Path, faults: FaultPlan) -> Result<Self, TableError> {
         fs::create_dir_all(directory).map_err(at(directory))?;
         let lock = lock(directory)?;
@@ -175,33 +172,30 @@ impl Engine {
         })
     }
 
-    /// From now on `on_failure` hears when a write or the engine's worker has failed, even while a call waits for the worker. Such a call never
-    /// returns: the process must end.
-    ///
-    /// # Errors
-    /// When the system gives no thread.
+    /// Calls `on_failure` when a write or the engine's worker fails, even while a call is blocked on the worker. Such a
+    /// call never returns, so the process must end.
     pub fn watch(&mut self, on_failure: impl FnOnce(TableError) + Send + 'static) -> Result<(), TableError> {
         let watch = Watch::start(self.database.clone(), self.tables.clone(), on_failure);
         self.watch = Some(watch.map_err(|error| TableError::Engine(format!("cannot start a thread: {error}")))?);
         Ok(())
     }
 
-    /// The cause of an error that a call returned: a merge of damaged tables looks like a failure of the disk at first.
+    /// Finds the real cause of an error. A compaction of damaged tables looks like a disk failure at first.
     #[must_use]
     pub fn cause(&self, error: TableError) -> TableError {
         fault::cause(error, &self.tables)
     }
 
-    /// How long the last flush took, if there was one since this was asked.
+    /// The duration of the last flush, if there was one since the previous call.
     pub fn take_flush_time(&mut self) -> Option<Duration> {
         self.flush_took.take()
     }
 
-    /// Does what may wait until those who waited for a flush have heard of it: has buffers written out that are full, and lets go what is
-    /// needed no more. All that was written is durable then, or it is left for later.
+    /// Writes out full memtables and drops obsolete data. This work can wait until a flush has been reported. Does
+    /// nothing while there are unflushed writes.
     ///
     /// # Errors
-    /// When the engine fails; it must not be tried again.
+    /// When the engine fails. The caller must not retry.
     pub fn tidy(&mut self) -> Result<(), TableError> {
         if self.is_dirty {
             return Ok(());
@@ -216,42 +210,40 @@ impl Engine {
         Ok(())
     }
 
-    /// Keeps all tables as they are now, for another thread to read. Costs nothing by itself.
+    /// Takes a cheap snapshot that another thread can read.
     #[must_use]
     pub fn freeze(&self) -> Frozen {
         Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
     }
 
-    /// Lets another thread freeze the tables. The directory stays open for as long as this lives.
+    /// The directory stays open while the returned value lives.
     #[must_use]
     pub fn freezer(&self) -> Freezer {
         Freezer { database: self.database.clone(), tables: self.tables.clone() }
     }
 
-    /// Writes what is buffered out to tables, which are merged once there are enough. Tests want it; else it is done when a buffer is full.
-    ///
-    /// # Errors
-    /// When the engine fails, or is not done within a minute.
+    /// For tests: writes out all memtables, even if they are not full. Fails if that takes more than a minute.
     pub fn write_out(&self) -> Result<(), TableError> {
         let keyspaces: Vec<_> = TABLES.into_iter().flat_map(|table| self.tables.all_of(table)).collect();
         for keyspace in &keyspaces {
             keyspace.rotate_memtable().map_err(engine_error)?;
         }
-        // A buffer that is sealed while the last one of its keyspace waits might be written out before the journal has it.
+        // A memtable that is sealed while an older one still waits could be written out before the journal has its
+        // data.
         let begun = Instant::now();
         while keyspaces.iter().any(|keyspace| keyspace.sealed_memtable_count() > 0) {
             if begun.elapsed() > WRITE_OUT_LASTS_MAX {
                 return Err(TableError::Engine("buffers are not written out".into()));
             }
             std::thread::sleep(Duration::from_millis(1));
-            // Where the worker has failed, this tells.
+            // Fails if the worker has failed.
             self.database.persist(PersistMode::Buffer).map_err(engine_error)?;
         }
         Ok(())
     }
 }
 
-/// The kernel lets a lock go when its process ends, however it ends.
+/// The kernel releases the lock when the process ends, even after a crash.
 fn lock(directory: &Path) -> Result<File, TableError> {
     let path = directory.join("LOCK");
     let file = File::options().create(true).truncate(false).write(true).open(&path).map_err(at(&path))?;
@@ -265,7 +257,7 @@ fn lock(directory: &Path) -> Result<File, TableError> {
     }
 }
 
-/// Creates the engine's directory beside its place, and moves it there when it is whole.
+/// Creates the engine's directory under a temporary name, and renames it when it is complete.
 fn create(directory: &Path, place: &Path) -> Result<(), TableError> {
     let draft = directory.join("engine.new");
     match fs::remove_dir_all(&draft) {
@@ -287,14 +279,13 @@ fn sync_directory(path: &Path) -> Result<(), TableError> {
     File::open(path).and_then(|directory| directory.sync_all()).map_err(at(path))
 }
 
-/// How many were flushed, as the engine knows.
 fn flushes(meta: &Keyspace) -> Result<u64, TableError> {
     let Some(bytes) = meta.get(FLUSHES).map_err(engine_error)? else { return Ok(0) };
     let damaged = || TableError::Damaged { place: "flushes".into(), reason: "it is no number".into() };
     Ok(u64::from_be_bytes(bytes.as_ref().try_into().map_err(|_| damaged())?))
 }
 
-/// The engine leaves out the folder in which it makes those of its keyspaces: a power loss could take them all.
+/// Flushes all folders. The engine does not flush the parent folder of its keyspaces, so a power loss could lose them.
 fn sync_folders(folder: &Path) -> Result<(), TableError> {
     for found in fs::read_dir(folder).map_err(at(folder))? {
         let path = found.map_err(at(folder))?.path();
@@ -311,16 +302,16 @@ fn open_database(path: &Path) -> Result<Database, TableError> {
         .max_cached_files(Some(OPEN_FILES_MAX))
         .max_journaling_size(JOURNAL_BYTES_MAX)
         .worker_threads(WORKERS)
-        // What lies in it is in the tables soon, which are compressed.
+        // The data soon moves to the tables, which are compressed.
         .journal_compression(CompressionType::None)
-        // Of batches: nothing is promised before its flush, which hands over what was gathered until then. (Keyspaces go on handing
-        // over what they do by themselves: a clear must be in the journal before its files go.)
+        // Batches may stay in the engine's buffer until the flush, because nothing is promised earlier. Direct keyspace
+        // operations still reach the journal at once: a clear must be there before its files are deleted.
         .manual_journal_persist(true)
         .open()
         .map_err(engine_error)
 }
 
-/// Shows the pairs of a range, part by part; `pairs` has those of a part in order.
+/// Visits the pairs of a range, part by part. `pairs` returns the pairs of one part in order.
 fn scan_pairs<I: DoubleEndedIterator<Item = Guard>>(
     parts: Vec<(&Keyspace, KeyRange)>,
     direction: Direction,
@@ -380,8 +371,8 @@ impl Kv for Engine {
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
         self.is_dirty = true;
         self.retired.take_if(|_| table == Table::Log);
-        // The next start counts on from what it finds, and finds nothing of what a clear takes away: without this, later than all of that and
-        // in a table that is never cleared, it might use numbers again that the journal has.
+        // At a start, the engine continues from the highest sequence number in its data, and cleared data does not
+        // count. This write to a table that is never cleared prevents the reuse of numbers that are in the journal.
         self.tables.meta.insert(FLUSHES, self.flushes.to_be_bytes()).map_err(engine_error)?;
         self.tables.all_of(table).into_iter().try_for_each(Tables::clear)
     }
@@ -399,7 +390,8 @@ impl Kv for Engine {
         let flushes = self.flushes + 1;
         self.tables.meta.insert(FLUSHES, flushes.to_be_bytes()).map_err(engine_error)?;
         self.database.persist(PersistMode::SyncData).map_err(engine_error)?;
-        // The system tells one who flushes of an error, once: this asks whether the engine's worker was told before.
+        // The kernel reports a write error to only one flush. This checks whether the engine's worker got such an
+        // error.
         self.database.persist(PersistMode::Buffer).map_err(engine_error)?;
         self.flushes = flushes;
         self.mark.set(flushes)?;

@@ -1,9 +1,9 @@
-//! Carries out what machines want done; shared by all shells of one node.
+//! Carries out the effects of a node's machines. All shells of the node share one executor.
 //!
-//! Effects are carried out in the order in which a step returned them, with one exception: what this node knows of its view is
-//! brought up to date before anything of that step goes out, so that no letter and no refusal speaks for an older one.
+//! Effects run in the order in which a step returned them. The one exception: the known view is updated first, so that
+//! no peer message or refusal names an older view.
 //!
-//! Not here: sockets (the [`Outbox`] that the binary gives), and the disk (`storage.rs`).
+//! The binary provides the network as an [`Outbox`], and `storage.rs` handles the disk.
 
 use crate::clock::Clock;
 use crate::heard::Heard;
@@ -20,47 +20,41 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use tokio::sync::oneshot;
 
-/// Takes letters to other nodes. Neither call ever blocks; a letter may be lost.
+/// Sends peer messages. The calls never block, and a message may be lost.
 pub trait Outbox: Send + Sync {
-    /// Sends a letter. Letters of one lane to one address stay in order.
+    /// Messages of one lane to one address stay in order.
     fn send(&self, to: &Address, letter: Envelope);
 
-    /// Keeps one request open at this address instead of any other; none closes it.
+    /// Keeps one request open at this address, replacing the previous one. `None` closes it.
     fn watch(&self, address: Option<Address>);
 }
 
-/// Asks the storage.
 pub type AskStorage = Box<dyn Fn(StorageRequest) + Send + Sync>;
 
 /// Why a node ends by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End<'a> {
-    /// It must, before it does harm. Nothing is done after this call.
+    /// The node must stop before it does harm. No further effect is carried out.
     Halted(&'a str),
-    /// It was removed from its cluster for good, and is not in its view any more: there is no hurry. Told again and again.
+    /// The node was removed for good and has left the view, so there is no hurry. Reported repeatedly.
     Removed(&'a str),
 }
 
 /// Called when the node is to end.
 pub type OnEnd = Arc<dyn Fn(End<'_>) + Send + Sync>;
 
-/// What the shells of one node share.
 pub struct Executor {
     me: Peer,
-    /// Its clocks.
     pub clock: Clock,
     known: Mutex<Known>,
     mailboxes: OnceLock<Mailboxes>,
     ask_storage: AskStorage,
     outbox: Arc<dyn Outbox>,
-    /// Who waits for an answer.
     pub pending: Pending,
-    /// What others may look at.
     pub observer: Observer,
     on_end: OnEnd,
-    /// It has handed over and is about to stop: it says nothing more, above all it does not ask to join again.
+    /// Set after a hand-over, shortly before the stop. The node then sends nothing, in particular no request to join.
     is_silent: AtomicBool,
-    /// Who was heard of.
     pub heard: Heard,
 }
 
@@ -71,7 +65,6 @@ impl std::fmt::Debug for Executor {
 }
 
 impl Executor {
-    /// Executor of a node that has just started.
     pub fn new(
         me: Peer,
         known: Known,
@@ -96,35 +89,32 @@ impl Executor {
         }
     }
 
-    /// Who this node is.
     #[must_use]
     pub fn me(&self) -> &Peer {
         &self.me
     }
 
-    /// From now on no letter leaves the node, as in a crash.
+    /// Drops all outgoing peer messages from now on, as in a crash.
     pub fn fall_silent(&self) {
         self.is_silent.store(true, Ordering::Relaxed);
     }
 
-    /// Gives them the mailboxes, once, before any shell begins.
+    /// Must be called once, before any shell begins.
     pub fn connect(&self, mailboxes: Mailboxes) {
         let is_first = self.mailboxes.set(mailboxes).is_ok();
         debug_assert!(is_first, "a node's actors are started once");
     }
 
-    /// Both clocks.
     #[must_use]
     pub fn now(&self) -> Now {
         self.clock.now()
     }
 
-    /// Its cluster and view.
     pub fn known(&self) -> MutexGuard<'_, Known> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Delivers what may not be lost.
+    /// Delivers inputs that must not be lost.
     pub fn deliver_surely(&self, deliveries: Vec<Delivery>) {
         match self.mailboxes.get() {
             Some(mailboxes) => mailboxes.deliver_surely(deliveries),
@@ -132,15 +122,12 @@ impl Executor {
         }
     }
 
-    /// Delivers what may be lost, and says whether all of it went in.
+    /// Delivers inputs that may be lost. Returns whether all were delivered.
     pub fn deliver_if_room(&self, deliveries: Vec<Delivery>) -> bool {
         self.mailboxes.get().is_some_and(|mailboxes| mailboxes.deliver_if_room(deliveries).is_ok())
     }
 
-    /// What a letter would set off here.
-    ///
-    /// # Errors
-    /// When it is refused unread.
+    /// Turns a peer message into inputs for the machines, or refuses it unread.
     pub fn open(&self, letter: Envelope) -> Result<Vec<Delivery>, LetterRefused> {
         route::letter(&self.known(), letter)
     }
@@ -161,7 +148,7 @@ impl Executor {
                     (self.on_end)(End::Removed(&why));
                 }
                 Effect::Halt(why) => {
-                    // What follows rests on what cannot be: none of it is done.
+                    // The remaining effects depend on a broken invariant.
                     self.halt(&why);
                     return;
                 }
@@ -169,13 +156,12 @@ impl Executor {
         }
     }
 
-    /// Ends the node.
     pub fn halt(&self, why: &str) {
         log::error!("this cannot be, the node stops: {why}");
         (self.on_end)(End::Halted(why));
     }
 
-    /// Tells the node's machines.
+    /// Sends a note to the node's machines.
     pub fn tell(&self, note: Note) {
         self.observer.hear(&note);
         let founds =
@@ -193,7 +179,7 @@ impl Executor {
         }
     }
 
-    /// Puts the states that wait for this actor into its mailbox; false when there were none.
+    /// Moves the actor's waiting state updates into its mailbox. Returns false if there were none.
     pub fn deliver_states(&self, actor: ActorName) -> bool {
         self.mailboxes.get().is_some_and(|mailboxes| mailboxes.deliver_states(actor))
     }
@@ -226,7 +212,6 @@ impl Pending {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A new request.
     pub fn open(&self) -> (RequestId, oneshot::Receiver<Answer>) {
         let request = RequestId(self.last.fetch_add(1, Ordering::Relaxed) + 1);
         let (sender, receiver) = oneshot::channel();
@@ -234,20 +219,18 @@ impl Pending {
         (request, receiver)
     }
 
-    /// Answers it; once, and only if somebody still waits.
+    /// Only the first answer to a request counts.
     pub fn answer(&self, request: RequestId, answer: Answer) {
         let sender = self.waiting().remove(&request);
         if let Some(sender) = sender {
-            let _ = sender.send(answer); // Whoever asked may have gone.
+            let _ = sender.send(answer); // The caller may have gone.
         }
     }
 
-    /// Nobody waits for it any more.
     pub fn forget(&self, request: RequestId) {
         self.waiting().remove(&request);
     }
 
-    /// How many wait.
     #[must_use]
     pub fn count(&self) -> usize {
         self.waiting().len()
@@ -260,7 +243,7 @@ pub(crate) mod tests {
     use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, Voter};
     use lockstep_protocol::operation::OperationError;
 
-    /// What the world was asked to do, in order.
+    /// Records the effects in order.
     #[derive(Clone, Default)]
     pub(crate) struct Probe {
         pub(crate) done: Arc<Mutex<Vec<String>>>,
@@ -307,7 +290,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn section_11_no_letter_speaks_for_an_older_view() {
+    fn section_11_no_peer_message_names_an_older_view() {
         let probe = Probe::default();
         let executor = executor(&probe);
         let view = crate::observe::tests::view(5, 3);
@@ -332,7 +315,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_letter_to_oneself_does_not_leave_the_node() {
+    fn a_peer_message_to_oneself_does_not_leave_the_node() {
         let probe = Probe::default();
         let executor = executor(&probe);
         let mut effects = Effects::none();

@@ -1,60 +1,53 @@
-//! What actors and the storage count as they go, for people: two relaxed atomics a figure, read whenever somebody asks.
+//! Metrics of the actors and the storage. An event costs at most two relaxed atomic operations.
 //!
-//! Nothing is ever decided by a figure. What is read while others count may be a few events old or torn between two figures.
-//!
-//! Not here: what machines count themselves (`lockstep_protocol::tally`), and how any of it is shown.
+//! No decision depends on a metric. A reading may be a few events old, and two metrics may be inconsistent. The
+//! machines keep their own counts in `lockstep_protocol::tally`.
 
 use lockstep_protocol::tally::Distribution;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// A number that only grows.
 #[derive(Debug, Default)]
 pub struct Counter(AtomicU64);
 
 impl Counter {
-    /// So many more.
     pub fn add(&self, count: u64) {
         self.0.fetch_add(count, Ordering::Relaxed);
     }
 
-    /// How many by now.
     #[must_use]
     pub fn get(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
 }
 
-/// How many of something there are now.
+/// A gauge.
 #[derive(Debug, Default)]
 pub struct Level(AtomicU64);
 
 impl Level {
-    /// One more, as long as what is returned.
+    /// Raises the level until the returned guard is dropped.
     #[must_use]
     pub fn enter(&self) -> Entered<'_> {
         self.raise();
         Entered(self)
     }
 
-    /// One more, until [`Level::lower`].
     pub fn raise(&self) {
         self.0.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// One less.
     pub fn lower(&self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }
 
-    /// How many now.
     #[must_use]
     pub fn get(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
 }
 
-/// One of those that a [`Level`] counts.
+/// Lowers its [`Level`] when it is dropped.
 #[derive(Debug)]
 pub struct Entered<'a>(&'a Level);
 
@@ -73,14 +66,13 @@ pub struct SharedDistribution {
 }
 
 impl SharedDistribution {
-    /// Of no values yet. The bounds increase.
+    /// `bounds` must be ascending.
     #[must_use]
     pub fn new(bounds: &'static [u64]) -> Self {
         let counts = std::iter::repeat_with(AtomicU64::default).take(bounds.len() + 1).collect();
         Self { bounds, counts, sum: AtomicU64::default() }
     }
 
-    /// One more value.
     pub fn add(&self, value: u64) {
         if let Some(count) = self.counts.get(Distribution::place(self.bounds, value)) {
             count.fetch_add(1, Ordering::Relaxed);
@@ -88,12 +80,11 @@ impl SharedDistribution {
         self.sum.fetch_add(value, Ordering::Relaxed);
     }
 
-    /// One more duration, in microseconds.
+    /// Adds a duration in microseconds.
     pub fn add_duration(&self, duration: Duration) {
         self.add(u64::try_from(duration.as_micros()).unwrap_or(u64::MAX));
     }
 
-    /// All values by now.
     #[must_use]
     pub fn read(&self) -> Distribution {
         let counts = self.counts.iter().map(|count| count.load(Ordering::Relaxed)).collect();
@@ -101,24 +92,23 @@ impl SharedDistribution {
     }
 }
 
-/// How long a flush took at most. Microseconds.
+/// The upper bounds of the buckets for flush durations.
 const FLUSH_BOUNDS_US: &[u64] = &[
     100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000,
     10_000_000,
 ];
 
-/// The sizes of groups of requests by which flushes are told apart: up to so many.
+/// The upper bounds of the buckets for the number of requests in a group.
 const GROUP_BOUNDS: &[u64] = &[1, 4, 16, 64, 256];
 
-/// The same sizes, as words, in the order of [`StorageFigures::flush_us`].
+/// The labels of `GROUP_BOUNDS`, in the order of [`StorageFigures::flush_us`].
 pub const GROUPS: [&str; 6] = ["1", "2-4", "5-16", "17-64", "65-256", "more"];
 
-/// What the storage counts.
 #[derive(Debug)]
 pub struct StorageFigures {
-    /// How long each flush took, by the size of the group of requests that it was for. Microseconds. See [`GROUPS`].
+    /// Flush durations, by the size of the group of requests. See [`GROUPS`].
     pub flush_us: [SharedDistribution; GROUPS.len()],
-    /// Requests of each group that was served together, flushed or not.
+    /// The number of requests in each group, flushed or not.
     pub group_requests: SharedDistribution,
 }
 
@@ -132,7 +122,7 @@ impl Default for StorageFigures {
 }
 
 impl StorageFigures {
-    /// A group of so many requests was served, with one flush or none.
+    /// Records a served group, and the duration of its flush if it had one.
     pub fn served(&self, requests: usize, flush: Option<Duration>) {
         let requests = requests as u64;
         self.group_requests.add(requests);
@@ -161,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_level_falls_when_what_it_counts_is_gone() {
+    fn a_level_falls_when_its_guards_are_dropped() {
         let level = Level::default();
         let (one, other) = (level.enter(), level.enter());
         assert_eq!(level.get(), 2);

@@ -1,9 +1,8 @@
-//! The processes that this node heard of lately, and the highest cluster version that each knows.
+//! Tracks the processes that contacted this node recently, and the highest cluster version that each knows.
 //!
-//! Nodes and witnesses send letters all the time, so one that is silent for `LETTERS_LATELY` is away. Gateways without a witness only
-//! ask who leads. They count for `CALLS_LATELY`: one that restarts must not be forgotten.
-//!
-//! Not here: what follows from it (`lockstep_protocol::coordinator`).
+//! Nodes and witnesses send peer messages all the time, so they count as missing after `LETTERS_LATELY`. Gateways
+//! without a witness only probe for the primary. They count for `CALLS_LATELY`, so that a restarting gateway is not
+//! forgotten. `lockstep_protocol::coordinator` uses the result.
 
 use crate::gateway::GatewaySeen;
 use lockstep_protocol::ids::{Address, Peer, Voter};
@@ -12,14 +11,14 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-/// How long a node or witness counts as there after its last letter.
+/// How long a node or witness counts as present after its last peer message.
 const LETTERS_LATELY: Duration = Duration::from_secs(10);
 /// How long a gateway counts after its last call.
 const CALLS_LATELY: Duration = Duration::from_secs(3_600);
 /// The most names that are remembered. A caller with the secret could make up any number.
 const NAMES_MAX: usize = 1_000;
 
-/// How commands for operators call themselves. They are no part of the cluster.
+/// The caller names of operator commands, which are not part of the cluster.
 const COMMANDS: [&str; 2] = ["operator", "health"];
 
 #[derive(Debug)]
@@ -27,14 +26,13 @@ struct Last {
     version: u16,
     at: Instant,
     address: Option<Address>,
-    /// Of a gateway: how browsers reach it.
+    /// A gateway's URL for browsers.
     url: Option<String>,
 }
 
-/// What was heard.
 #[derive(Debug)]
 pub struct Heard {
-    /// Of a new cluster, all that must know the newest version for it to begin with that.
+    /// A new cluster starts with the newest version only if all these nodes know it.
     seeds: Vec<Address>,
     voters: Mutex<BTreeMap<Voter, Last>>,
     callers: Mutex<BTreeMap<String, Last>>,
@@ -45,13 +43,13 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Heard {
-    /// Nobody yet. `seeds` are the other data nodes of a new cluster.
+    /// `seeds` are the other data nodes of a new cluster.
     #[must_use]
     pub fn new(seeds: Vec<Address>) -> Self {
         Self { seeds, voters: Mutex::default(), callers: Mutex::default() }
     }
 
-    /// A letter came.
+    /// Records a peer message.
     pub fn letter(&self, from: &Peer, version: u16) {
         let mut voters = lock(&self.voters);
         if let Some(last) = voters.get_mut(&from.voter).filter(|last| last.address.as_ref() == Some(&from.address)) {
@@ -62,7 +60,7 @@ impl Heard {
         }
     }
 
-    /// A gateway asked something, and says how browsers reach it.
+    /// Records a gateway's request, and its URL for browsers.
     pub fn call(&self, from: &str, version: u16, url: Option<&str>) {
         if COMMANDS.contains(&from) {
             return;
@@ -79,7 +77,7 @@ impl Heard {
         }
     }
 
-    /// All that were heard of lately, by name.
+    /// The versions of all recently seen processes, by name.
     #[must_use]
     pub fn lately(&self) -> Speakers {
         let callers = lock(&self.callers);
@@ -96,7 +94,7 @@ impl Heard {
         speakers
     }
 
-    /// The gateways that asked something lately and say how browsers reach them, by name.
+    /// The recently seen gateways that have a URL, sorted by name.
     #[must_use]
     pub fn gateways(&self) -> Vec<GatewaySeen> {
         let callers = lock(&self.callers);
@@ -121,7 +119,7 @@ mod tests {
     use lockstep_protocol::version::FIRST;
 
     #[test]
-    fn r27_the_latest_word_of_each_process_counts() {
+    fn r27_the_last_reported_version_of_each_process_counts() {
         let heard = Heard::new(vec![peer(2).address]);
         assert!(!heard.do_seeds_know());
         heard.letter(&peer(2), FIRST);

@@ -11,11 +11,12 @@
 //! | [`sync`] | synchronisation | bulk |
 //! | [`storage`] | log, store and vote, in the [`engine`] | a thread of its own, not an actor |
 //!
-//! All five are one [`shell::Shell`] around different machines; [`executor`] carries out their effects, [`mailboxes`] says who
-//! hosts what. [`figures`] are counted for people. A gateway's witness is the same node without a log. [`gateway`] follows the cluster for the web tier.
+//! Each of the five actors is a [`shell::Shell`] around different machines. [`executor`] carries out their effects,
+//! [`mailboxes`] delivers their inputs, and [`figures`] holds metrics. A witness is the same node without a log.
+//! [`gateway`] connects a gateway to the cluster.
 //!
-//! Not here: sockets, settings, HTTP. The binary gives plain values and an [`executor::Outbox`]; what decides is
-//! `lockstep_protocol`.
+//! This crate has no sockets, settings or HTTP. The binary provides plain values and an [`executor::Outbox`]. The rules
+//! are in `lockstep_protocol`.
 
 pub mod clock;
 pub mod election;

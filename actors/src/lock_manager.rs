@@ -1,12 +1,9 @@
-//! Who may touch what, while a batch is in doubt.
-//!
-//! The machines decide (`lockstep_protocol`); `shell.rs` steps them.
+//! The actor for the locks on the store and on channels. The rules are in `lockstep_protocol`.
 
 use crate::shell::hosted;
 use lockstep_protocol::lock::LockTable;
 
 hosted! {
-    /// The machines of the actor.
     LockManager as LockManager {
         locks: LockTable, hears Locks;
     }

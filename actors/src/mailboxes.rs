@@ -1,16 +1,14 @@
-//! The mailboxes of one node's actors: who hosts which machine, and what a full mailbox means.
+//! The mailboxes of one node's actors. Sending never blocks, because two actors could deadlock on each other's
+//! mailboxes.
 //!
-//! - **Letters and clients' calls** may be lost: into a full mailbox they are not put, and whoever sent them is told, or
-//!   sends again.
-//! - **Notes, storage events and the network's reports** may not: a machine that missed one would wait for ever. They are
-//!   put into a full mailbox too, and the text log says so loudly. Nothing ever blocks: two actors that wait for each other's
-//!   mailboxes would stand still for ever.
+//! - **Peer messages and client calls** are dropped if the mailbox is full. The sender gets an error, or retries.
+//! - **Notes, storage events and network reports** must not be lost, or a machine would wait forever. They enter even a
+//!   full mailbox, and the overflow is logged.
+//! - **State updates** (the log position) do not wake an actor. Each write sends two of them to two threads, and a
+//!   wake-up costs more than the step. They wait for the actor's next message or tick, and arrive before it. Only the
+//!   latest is kept.
 //!
-//! - **States** (where the log stands) wake nobody: they wait for the next message to their actor, or for its next tick, and
-//!   the last one counts. Each write tells two of them to two threads; a wake-up costs more than the step that it is for.
-//!   They arrive before whatever was sent after them.
-//!
-//! Not here: which machine hears what (`lockstep_protocol::route`).
+//! `lockstep_protocol::route` decides which machine gets which input.
 
 use actix::dev::SendError;
 use actix::{Message, Recipient};
@@ -19,11 +17,10 @@ use lockstep_protocol::route::{Delivery, by_actor};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// How many messages may wait for one actor. Far more than the protocol has in flight: a full mailbox is an answer, not a
-/// place to hide.
+/// Far more than the protocol has in flight, so a full mailbox means overload.
 pub const MAILBOX_MESSAGES_MAX: usize = 8_192;
 
-/// One in so many overflows is logged: the text log must not become the load.
+/// Limits the logging of overflows, so that it does not add to the load.
 const OVERFLOWS_PER_LINE: u64 = 1_000;
 
 /// Inputs for the machines of one actor, in order.
@@ -31,15 +28,14 @@ const OVERFLOWS_PER_LINE: u64 = 1_000;
 #[rtype(result = "()")]
 pub struct Deliver(pub Vec<Delivery>);
 
-/// The letter was not delivered: the mailbox is full, or the node is stopping.
+/// An input was not delivered: the mailbox is full, or the node is stopping.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Dropped;
 
-/// Every actor's mailbox.
 #[derive(Debug)]
 pub struct Mailboxes {
     recipients: [Recipient<Deliver>; 5],
-    /// States that wait. Held while they are put into the mailbox, so that no later ones overtake them.
+    /// Waiting state updates. The lock is held while they enter the mailbox, so that later ones cannot overtake them.
     states: [Mutex<Vec<Delivery>>; 5],
     overflows: AtomicU64,
 }
@@ -51,12 +47,12 @@ impl Mailboxes {
         Self { recipients, states: Default::default(), overflows: AtomicU64::new(0) }
     }
 
-    /// Delivers what may not be lost: to each actor in one message, in order.
+    /// Delivers inputs that must not be lost. Each actor gets its inputs in one message, in order.
     pub fn deliver_surely(&self, deliveries: Vec<Delivery>) {
         for (actor, deliveries) in by_actor(deliveries) {
             let mut states = self.states(actor);
             if states.is_empty() {
-                // Whom the message wakes may want them next: it must not find them held.
+                // The woken actor may need this lock next.
                 drop(states);
                 self.push_surely(actor, deliveries);
                 continue;
@@ -67,7 +63,7 @@ impl Mailboxes {
         }
     }
 
-    /// Keeps states until the next message to their actors. Of one machine's, the last one counts.
+    /// Keeps state updates until the next message to their actor. Only the latest for each machine is kept.
     pub fn deliver_with_next(&self, deliveries: Vec<Delivery>) {
         for delivery in deliveries {
             let mut states = self.states(ActorName::hosting(delivery.machine()));
@@ -76,7 +72,7 @@ impl Mailboxes {
         }
     }
 
-    /// Puts the states that wait for this actor into its mailbox; false when there were none.
+    /// Moves the actor's waiting state updates into its mailbox. Returns false if there were none.
     pub fn deliver_states(&self, actor: ActorName) -> bool {
         let mut states = self.states(actor);
         let all = std::mem::take(&mut *states);
@@ -104,14 +100,11 @@ impl Mailboxes {
         }
     }
 
-    /// Delivers what may be lost.
-    ///
-    /// # Errors
-    /// When some of it was.
+    /// Delivers inputs that may be lost. Fails if any was dropped.
     pub fn deliver_if_room(&self, deliveries: Vec<Delivery>) -> Result<(), Dropped> {
         let mut result = Ok(());
         for (actor, deliveries) in by_actor(deliveries) {
-            // They may not be lost, as what follows may.
+            // State updates go separately, because they must not be lost.
             self.deliver_states(actor);
             match self.recipients[actor as usize].try_send(Deliver(deliveries)) {
                 Ok(()) => {}
@@ -154,7 +147,7 @@ mod tests {
         assert_eq!(actors.iter().find(|(actor, _)| *actor == ActorName::Election).map(|(_, len)| *len), Some(2));
     }
 
-    /// An actor that keeps what it gets.
+    /// An actor that records its inputs.
     struct Keeper(std::sync::mpsc::Sender<Vec<Delivery>>);
 
     impl actix::Actor for Keeper {
@@ -170,7 +163,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn a_state_wakes_nobody_and_comes_before_what_was_sent_after_it() {
+    async fn a_state_update_wakes_no_actor_and_arrives_before_later_inputs() {
         use actix::Actor;
         use lockstep_protocol::ids::{Hash, Index};
         let (kept, got) = std::sync::mpsc::channel();
@@ -198,13 +191,13 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn a_full_mailbox_takes_what_may_not_be_lost_and_refuses_what_may() {
+    async fn a_full_mailbox_drops_only_inputs_that_may_be_lost() {
         use actix::Actor;
         let (kept, got) = std::sync::mpsc::channel();
         let keeper = Keeper(kept).start();
         let mailboxes = Mailboxes::new(std::array::from_fn(|_| keeper.clone().recipient()));
         let serving = |n| vec![Delivery::Reads(read::Input::Serving { view: ViewNumber(n) })];
-        // Nobody reads it until this test waits.
+        // The actor does not run until this test awaits.
         let room =
             (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.deliver_if_room(serving(*n)).is_ok()).count();
         let room = room as u64;

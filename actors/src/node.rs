@@ -1,9 +1,9 @@
-//! One node, data node or witness: opens its disk, starts its actors, and is its handle.
+//! Starts a data node or witness, and provides its handle.
 //!
-//! Two steps, because letters may come as soon as there is a socket: [`open`] reads the disk, which may take seconds, and
-//! [`Opened::start`] starts the actors on arbiters that exist by then.
+//! The start has two steps, because peer messages may arrive as soon as there is a socket. [`open`] reads the disk,
+//! which may take seconds. [`Opened::start`] then starts the actors on existing arbiters.
 //!
-//! A witness runs the same actors: the machines that it has no use for hear nothing that they act on.
+//! A witness runs the same actors. The machines that it does not need stay idle.
 
 use crate::election::ElectionActor;
 use crate::engine::{FaultPlan, Frozen};
@@ -54,24 +54,24 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
 
-/// How long a client's call may wait at a node: longer than any gateway waits, so that nothing is kept for ever.
+/// The timeout of a client's call at a node. Longer than any gateway waits, so it only prevents leaks.
 const CALL_PATIENCE: Duration = Duration::from_secs(60);
 
-/// How long the machines may take to say how they are.
+/// The timeout for the status of the machines.
 const OBSERVE_PATIENCE: Duration = Duration::from_secs(2);
-/// The same for a report: a gateway takes a node that needs a second for dead, and a stuck one has something to say.
+/// A gateway treats a node as dead after one second, and even a stuck node should report before that.
 const REPORT_PATIENCE: Duration = Duration::from_millis(800);
 
-/// How many view changes a report tells of.
+/// The number of view changes in a report.
 const REPORT_CHANGES: usize = 10;
 
-/// How long what was frozen is kept for the scan of it: it keeps files on the disk that the engine is done with.
+/// How long an unused snapshot is kept. A snapshot keeps obsolete files on disk.
 const FREEZE_KEPT: Duration = Duration::from_secs(60);
 
-/// How many readers may have something frozen at once.
+/// The most snapshots that are kept for readers at once.
 const FROZEN_MAX: usize = 4;
 
-/// How long a part of a copy is. Bytes.
+/// The size of one part of a backup.
 const COPY_BYTES: usize = 2 << 20;
 
 /// The longest that a freeze waits for its index.
@@ -82,35 +82,30 @@ const FEED_WAIT_MAX: Duration = Duration::from_secs(10);
 /// A page of events ends once it is this long. Bytes.
 const FEED_BYTES_MAX: usize = 1 << 20;
 
-/// How often a primary that is to hand over is told so.
+/// The interval at which the request to hand over is repeated.
 const HAND_OVER_REPEAT: Duration = Duration::from_millis(250);
 
-/// How often a stopping node looks whether its clients have their answers.
+/// How often a stopping node checks whether all clients have their answers.
 const DRAIN_POLL: Duration = Duration::from_millis(2);
 
-/// What a node is made from. Plain values; the binary has checked them.
+/// The binary has validated these values.
 #[derive(Clone, Debug)]
 pub struct NodeConfig {
-    /// Who it is.
     pub voter: Voter,
-    /// Its peer port, as others reach it.
+    /// The address at which other nodes reach the peer port.
     pub address: Address,
-    /// Section 9; of a witness, the data nodes that it was told of.
+    /// See section 9. For a witness, these are the configured data nodes.
     pub seeds: Vec<Address>,
-    /// Time limits.
     pub timing: Timing,
-    /// Other limits.
     pub limits: Limits,
-    /// What it owns on disk.
     pub data_dir: PathBuf,
-    /// Faults that a test wants; none by default.
     pub faults: FaultPlan,
 }
 
 /// The threads of a node's actors.
 #[derive(Clone, Debug)]
 pub struct Arbiters {
-    /// Writes and reads: best where the peer port is served, so that a letter needs no other thread.
+    /// Writes and reads. Should be the thread of the peer port, so that peer messages need no thread switch.
     pub work: ArbiterHandle,
     /// Heartbeats and elections. No bulk work runs here.
     pub vital: ArbiterHandle,
@@ -127,10 +122,10 @@ pub struct Opened {
     on_end: OnEnd,
 }
 
-/// Opens the data directory, and makes what it holds durable again. Blocks, for seconds if much is there.
+/// Opens the data directory, and makes its contents durable again. May block for seconds.
 ///
 /// # Errors
-/// When it belongs to another node, is damaged, or cannot be read.
+/// When the directory belongs to another node, is damaged, or cannot be read.
 pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
     let hears_storage: Arc<OnceLock<Arc<Executor>>> = Arc::default();
     let (hears, end) = (hears_storage.clone(), on_end.clone());
@@ -161,17 +156,12 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
     Ok(Opened { config, storage, recovered, hears_storage, on_end })
 }
 
-/// # Errors
-/// When the system has no randomness to give.
 fn random() -> Result<u64, StorageError> {
     getrandom::u64().map_err(|error| TableError::Engine(format!("no randomness: {error}")).into())
 }
 
 impl Opened {
-    /// Starts the actors.
-    ///
-    /// # Errors
-    /// When the system has no randomness to give.
+    /// Starts the actors. Fails if the operating system provides no random numbers.
     pub fn start(self, arbiters: &Arbiters, outbox: Arc<dyn Outbox>) -> Result<Node, StorageError> {
         let Self { config, storage, recovered, hears_storage, on_end } = self;
         let voter = recovered.identity.voter.clone();
@@ -195,7 +185,7 @@ impl Opened {
             outbox,
             on_end,
         ));
-        let _ = hears_storage.set(executor.clone()); // Set once: `self` is gone.
+        let _ = hears_storage.set(executor.clone()); // Cannot fail: `start` consumes `self`.
         let shells = Shells::start(arbiters, &executor, &setup, &Arc::new(recovered));
         Ok(Node { executor, shells, storage, frozen: Arc::default() })
     }
@@ -273,7 +263,8 @@ fn spawn<H: Hosted>(
     Shell::start_in_arbiter(arbiter, move |_| Shell::new(hosted(), executor))
 }
 
-/// Reads on a thread of its own. What cannot be read is told, and the node goes on: it ends when it needs it itself.
+/// Runs `read` on a new thread. An error does not stop the node: it stops only when it needs the unreadable data
+/// itself.
 async fn aside<T: Send + 'static>(
     what: &'static str,
     read: impl FnOnce() -> Result<T, TableError> + Send + 'static,
@@ -299,11 +290,10 @@ pub struct Node {
     frozen: Arc<Mutex<Vec<Kept>>>,
 }
 
-/// Tables that were frozen for somebody who reads them.
+/// A snapshot that is kept for a reader.
 struct Kept {
     ticket: u64,
     frozen: Frozen,
-    /// When somebody read in them last.
     used_at: Instant,
 }
 
@@ -314,7 +304,7 @@ struct Waits<'a> {
 }
 
 impl Waits<'_> {
-    /// What the machines hear of a call.
+    /// Registers a call, and returns its input for the machines.
     fn open(&mut self, call: ClientCall) -> Delivery {
         let is_write = !matches!(call, ClientCall::Read(_));
         let (request, receiver) = self.executor.pending.open();
@@ -328,7 +318,7 @@ impl Waits<'_> {
         }
     }
 
-    /// The answer to each, or none that came in time, and whether it was a write.
+    /// For each call: whether it is a write, and its answer if that came in time.
     async fn answers(&mut self, patience: Duration) -> Vec<(bool, Option<Answer>)> {
         let mut answers = Vec::with_capacity(self.waiting.len());
         let all = async {
@@ -337,7 +327,7 @@ impl Waits<'_> {
                 self.waiting.pop_front();
             }
         };
-        let _ = actix_rt::time::timeout(patience, all).await; // Behind one that is late others may have come.
+        let _ = actix_rt::time::timeout(patience, all).await; // Calls after a late one may have their answers.
         answers.extend(self.waiting.iter_mut().map(|(_, is_write, receiver)| (*is_write, receiver.try_recv().ok())));
         answers
     }
@@ -350,33 +340,31 @@ impl Drop for Waits<'_> {
 }
 
 impl Node {
-    /// Who it is.
     #[must_use]
     pub fn me(&self) -> &Peer {
         self.executor.me()
     }
 
-    /// The cluster version, as far as the store here is applied.
+    /// The cluster version in this node's store.
     #[must_use]
     pub fn version(&self) -> u16 {
         self.executor.observer.version()
     }
 
-    /// Another process said what its wall clock shows. Microseconds since 1970.
+    /// Records the wall time of another process, in microseconds since 1970.
     pub fn heard_clock(&self, name: &str, wall_us: u64) {
         self.executor.clock.hear(name, wall_us);
     }
 
-    /// A gateway asked something; it knows the cluster versions up to this one, and says how browsers reach it.
+    /// Records a gateway's request, the highest cluster version that it knows, and its URL for browsers.
     pub fn heard_caller(&self, name: &str, version: u16, url: Option<&str>) {
         self.executor.heard.call(name, version, url);
     }
 
-    /// Takes letters that came together, in order, from a process that knows the cluster versions up to `version`. The good ones are
-    /// delivered, whatever the others are.
+    /// Delivers peer messages in order. `version` is the highest cluster version that their sender knows.
     ///
     /// # Errors
-    /// Why the first of those that were refused was refused; it changed nothing.
+    /// The first refusal. A refused message has no effect, and the other messages are still delivered.
     pub fn deliver_letters(&self, letters: Vec<Envelope>, version: u16) -> Result<(), LetterRefused> {
         if let Some(letter) = letters.first() {
             self.executor.heard.letter(&letter.from, version);
@@ -389,7 +377,7 @@ impl Node {
                 Err(refused) => result = result.and(Err(refused)),
             }
         }
-        // What finds no room is lost, as letters may be; the mailboxes said so.
+        // Peer messages may be lost. The mailboxes log the overflow.
         let _ = self.executor.deliver_if_room(deliveries);
         result
     }
@@ -404,7 +392,7 @@ impl Node {
         self.executor.deliver_surely(route::watch_ended(address));
     }
 
-    /// Calls that came together, until all are answered. One actor hears them: all of them find room in its mailbox, or none.
+    /// Runs the calls and waits for all answers. They go to one actor, so its mailbox accepts all of them or none.
     pub async fn calls(&self, known: ViewNumber, calls: Vec<ClientCall>) -> CallReplies {
         let count = calls.len();
         let mut waits = Waits { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
@@ -418,7 +406,7 @@ impl Node {
         CallReplies { answers, view: self.leading(known).view }
     }
 
-    /// What a caller is told to whom the machines said nothing.
+    /// The result of a call that the machines did not answer.
     fn nothing_said(&self, is_write: bool) -> Answer {
         Answer::Failed(if is_write { OperationError::OutcomeUnknown } else { self.not_primary() })
     }
@@ -429,13 +417,13 @@ impl Node {
         OperationError::NotPrimary { view: view.map_or(ViewNumber(0), |view| view.number), primary }
     }
 
-    /// Whether it leads, for a caller that knows the views up to `known`.
+    /// Answers a probe. Includes the view if it is later than `known`.
     #[must_use]
     pub fn leading(&self, known: ViewNumber) -> Leading {
         self.executor.observer.leading(known)
     }
 
-    /// Its machines' state; none when they do not answer in time.
+    /// The state of the machines, or `None` after a timeout.
     pub async fn status(&self) -> Option<NodeStatus> {
         let observed = actix_rt::time::timeout(OBSERVE_PATIENCE, self.shells.observe()).await;
         observed.ok()?.ok()
@@ -447,19 +435,18 @@ impl Node {
         self.executor.observer.view_changes()
     }
 
-    /// What its storage counts.
     #[must_use]
     pub fn storage_figures(&self) -> &StorageFigures {
         self.storage.figures()
     }
 
-    /// How long its process's clock has run, as the times in its status count.
+    /// The current time on the monotonic clock that the status uses.
     #[must_use]
     pub fn elapsed(&self) -> Millis {
         self.executor.now().elapsed
     }
 
-    /// How it is. The caller adds what the system knows: its disk and its certificates. Empty machines' state when they do not answer in time.
+    /// The caller adds the disk and the certificates. The status is empty if the machines do not answer in time.
     pub async fn report(&self) -> NodeReport {
         let silent = || NodeStatus { waiting_for: "its own actors".to_owned(), ..NodeStatus::default() };
         let status = actix_rt::time::timeout(REPORT_PATIENCE, self.status());
@@ -473,13 +460,13 @@ impl Node {
         NodeReport { me, cluster, status, changes, disk: None, gateways, certificates, speaks, cluster_version }
     }
 
-    /// The records of the last view changes that are applied here, oldest first; of a witness, none.
+    /// The last view changes that this node has applied, oldest first. A witness has none.
     pub async fn view_changes(&self, limit: usize) -> Vec<Change> {
         let read = self.storage.view_changes(limit.min(VIEWS_MAX));
         actix_rt::time::timeout(OBSERVE_PATIENCE, read).await.unwrap_or_default()
     }
 
-    /// What clients that follow events are told after a position. Waits up to `wait` until there is something.
+    /// The events after a position. Waits up to `wait` for new ones.
     pub async fn feed(&self, after: Option<Position>, wait: Duration) -> Feed {
         let deadline = Instant::now() + wait.min(FEED_WAIT_MAX);
         let mut applied = self.storage.applied();
@@ -497,7 +484,7 @@ impl Node {
         }
     }
 
-    /// Keeps what it holds as it is once it has applied this entry, for one scan; after `wait`, as it is then.
+    /// Takes a snapshot for a reader when entry `at` is applied. After `wait`, takes it at the current entry instead.
     pub async fn freeze(&self, at: Index, wait: Duration) -> FreezeAnswer {
         if self.me().voter.node().is_none() {
             return FreezeAnswer::NoStore;
@@ -517,7 +504,7 @@ impl Node {
         }
     }
 
-    /// Until it is scanned, or nobody has read in it for a while.
+    /// Keeps a snapshot until it is scanned, or unused for `FREEZE_KEPT`.
     fn keep(&self, ticket: u64, frozen: Frozen) {
         let mut kept = self.kept();
         if kept.len() >= FROZEN_MAX {
@@ -549,7 +536,7 @@ impl Node {
         Some(kept.remove(place).frozen)
     }
 
-    /// A part of what was frozen under this ticket, read on a thread of its own.
+    /// Reads one part of the ticket's snapshot, on a separate thread.
     pub async fn copy(&self, ticket: u64, from: CopyFrom) -> Copied {
         let frozen = {
             let mut kept = self.kept();
@@ -561,7 +548,7 @@ impl Node {
         read.unwrap_or_else(Copied::Unreadable)
     }
 
-    /// Reads all that was frozen under this ticket. Takes as long as that does.
+    /// Scans the ticket's whole snapshot, without a timeout.
     pub async fn scan(&self, ticket: u64) -> ScanAnswer {
         let Some(frozen) = self.take_frozen(ticket) else { return ScanAnswer::Gone };
         match aside("scan", move || scan(&frozen)).await {
@@ -570,13 +557,13 @@ impl Node {
         }
     }
 
-    /// The chain at an index, as far as the log knows it (any more).
+    /// The hash of the entry at an index, if the log has it.
     pub async fn chain_at(&self, at: Index) -> Option<Hash> {
         actix_rt::time::timeout(OBSERVE_PATIENCE, self.storage.chain_at(at)).await.ok().flatten()
     }
 
-    /// asks the machines to hand over, if this node leads others, and waits until another primary's view is in force
-    /// here and all clients have their answers, or until `patience` is over.
+    /// hands over if this node is the primary and there are other replicas. Waits for the view of the next
+    /// primary, and then for the answers to all clients. Each wait ends after `patience`.
     pub async fn hand_over(&self, patience: Duration) {
         let mut views = self.executor.observer.views();
         let leads = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.is_primary(self.executor.me()));
@@ -584,7 +571,7 @@ impl Node {
         let view = views.borrow().clone();
         if leads(&view) && !is_alone(&view) {
             let handed_over = async {
-                // Asked again while it leads: a primary that has just begun, or whose campaign failed, forgets it.
+                // Repeated, because a primary forgets the request if it has just begun or its campaign fails.
                 loop {
                     self.executor.tell(Note::HandOver { to: None });
                     let done = views.wait_for(|view| !leads(view));
@@ -607,7 +594,7 @@ impl Node {
         }
     }
 
-    /// Flushes and closes the disk. The machines' later wishes are lost, as in a crash.
+    /// Flushes and closes the storage. Later storage requests are lost, as in a crash.
     pub fn stop(self) {
         self.storage.stop();
     }

@@ -1,7 +1,7 @@
-//! What one node shows of itself: its last view, and whether it serves. Why views changed is in its store.
+//! Publishes a node's last view, and whether it serves. The reasons for view changes are in the store.
 //!
-//! Fed with the notes that its machines tell; read by the peer port, by the gateway's probes and by who waits for a handover.
-//! The machines never read it. Their own state is asked of them when somebody wants it, so that it costs a write nothing.
+//! The notes of the machines update this state. The peer port, the probes of gateways and the hand-over read it, but
+//! the machines never do. Their own state is fetched only on demand, so it does not slow down writes.
 
 use crate::gateway::Leading;
 use lockstep_protocol::ids::{ClusterId, ViewNumber};
@@ -13,7 +13,6 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::watch;
 
-/// A copy of what the node's machines told each other, for others to look at.
 #[derive(Debug)]
 pub struct Observer {
     seen: Mutex<Seen>,
@@ -26,14 +25,14 @@ struct Seen {
     serving: Option<ViewNumber>,
     /// The last view that came into force in this process.
     last: ViewNumber,
-    /// The last one that is counted: the one that was found on disk, and then each that came into force.
+    /// The last view that `changes` has counted. Starts at the view that was found on disk.
     counted: ViewNumber,
-    /// How many of each kind of cause came into force in this process.
+    /// The number of view changes in this process, by the kind of their cause.
     changes: BTreeMap<&'static str, u64>,
 }
 
 impl Observer {
-    /// Knows the view that was found on disk, if any.
+    /// `view` is the view that was found on disk, if any.
     #[must_use]
     pub fn new(view: Option<Arc<View>>) -> Self {
         let counted = view.as_ref().map_or(ViewNumber(0), |view| view.number);
@@ -45,7 +44,7 @@ impl Observer {
         self.seen.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The cluster version, as far as the store here is applied.
+    /// The cluster version in this node's store.
     #[must_use]
     pub fn version(&self) -> u16 {
         self.version.load(Ordering::Relaxed)
@@ -57,20 +56,18 @@ impl Observer {
         self.view.borrow().clone()
     }
 
-    /// To wait for the next view.
     #[must_use]
     pub fn views(&self) -> watch::Receiver<Option<Arc<View>>> {
         self.view.subscribe()
     }
 
-    /// How many views came into force here since the process began, by the kind of their cause; those that it slept through are
-    /// not among them.
+    /// The number of view changes in this process, by the kind of their cause. Views that the node missed do not count.
     #[must_use]
     pub fn view_changes(&self) -> BTreeMap<&'static str, u64> {
         self.seen().changes.clone()
     }
 
-    /// Whether this node leads, for those who know the views up to `known`.
+    /// Answers a probe. Includes the view if it is later than `known`.
     #[must_use]
     pub fn leading(&self, known: ViewNumber) -> Leading {
         let view = self.view();
@@ -78,7 +75,7 @@ impl Observer {
         Leading { cluster, serving: self.seen().serving, view: view.filter(|view| view.number > known) }
     }
 
-    /// Called with each note before its hearers get it.
+    /// Called with each note before the machines get it.
     pub fn hear(&self, note: &Note) {
         match note {
             Note::ViewChanged { view } => self.on_view(view),

@@ -1,12 +1,12 @@
-//! The only code that steps a machine: executor, no head.
+//! The only code that steps a machine.
 //!
-//! A [`Shell`] is an actix actor around the machines that one actor hosts. It takes inputs from its mailbox in order, steps
-//! the machine that each is for, and has the effects carried out (`executor.rs`) before it takes the next. One timer serves all
-//! its machines: it is set to the earliest deadline after each step.
+//! A [`Shell`] is an actix actor around some machines. It passes each input to its machine, and carries out the effects
+//! (`executor.rs`) before it takes the next input. One timer serves all its machines, and is set to the earliest
+//! deadline after each step.
 //!
-//! Handlers are plain and synchronous, on purpose: while an async handler waits, actix runs the next one on the same state.
+//! Handlers are synchronous on purpose: while an async handler waits, actix runs the next one on the same state.
 //!
-//! Not here: any decision. An `if` about the protocol in this file is a bug.
+//! This file makes no decisions. An `if` about the protocol here is a bug.
 
 use crate::executor::Executor;
 use crate::mailboxes::{ActorName, Deliver, MAILBOX_MESSAGES_MAX};
@@ -18,21 +18,20 @@ use lockstep_protocol::status::NodeStatus;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The machines of one actor, as one.
+/// The machines of one actor, combined.
 pub trait Hosted: Unpin + 'static {
-    /// Whose they are.
     const NAME: ActorName;
 
-    /// Hands the input to the machine that it is for.
+    /// Passes the input to its machine.
     fn step(&mut self, now: Now, delivery: Delivery) -> Effects;
 
     /// The earliest deadline.
     fn deadline(&self) -> Option<Millis>;
 
-    /// Gives their tick to those whose deadline has come.
+    /// Ticks the machines whose deadline has come.
     fn tick(&mut self, now: Now) -> Effects;
 
-    /// Writes their part of what the node says of itself.
+    /// Fills in these machines' part of the status.
     fn observe(&self, status: &mut NodeStatus);
 }
 
@@ -82,14 +81,14 @@ macro_rules! hosted {
 }
 pub(crate) use hosted;
 
-/// `ActorName::hosting` and the actors' fields disagree: the program is wrong, and stops before it loses more inputs.
+/// `ActorName::hosting` and the actor's fields disagree. That is a bug, so the node halts before it loses more inputs.
 pub(crate) fn misrouted(actor: ActorName, delivery: &Delivery) -> Effects {
     let mut effects = Effects::none();
     effects.halt(format!("{actor:?} does not host {:?}", delivery.machine()));
     effects
 }
 
-/// The first message to every shell: all others exist now.
+/// Tells a shell that all other shells exist.
 #[derive(Message, Debug)]
 #[rtype(result = "()")]
 pub struct Begin;
@@ -99,12 +98,12 @@ pub struct Begin;
 #[rtype(result = "()")]
 struct Tick;
 
-/// Adds this actor's part to what the node says of itself.
+/// Adds this actor's part to the status.
 #[derive(Message, Debug)]
 #[rtype(result = "NodeStatus")]
 pub struct Observe(pub NodeStatus);
 
-/// When the timer will fire; without a handle it is a [`Tick`] in the mailbox already.
+/// The next tick. If `timer` is `None`, the [`Tick`] is queued already.
 #[derive(Debug)]
 struct Armed {
     at: Millis,
@@ -121,7 +120,6 @@ pub struct Shell<H> {
 }
 
 impl<H: Hosted> Shell<H> {
-    /// Not begun yet.
     pub fn new(hosted: H, executor: Arc<Executor>) -> Self {
         Self { hosted, executor, has_begun: false, armed: None }
     }
@@ -140,8 +138,8 @@ impl<H: Hosted> Shell<H> {
         self.executor.perform(effects);
     }
 
-    /// Sets the timer to the earliest deadline. One that is set for earlier stays: it finds nothing due and sets itself anew,
-    /// which is cheaper than a new timer with each step.
+    /// Sets the timer to the earliest deadline. An earlier timer stays, because one idle tick is cheaper than a new
+    /// timer for each step.
     fn arm(&mut self, ctx: &mut Context<Self>, wait_min_ms: u64) {
         let Some(at) = self.hosted.deadline() else { return };
         if self.armed.as_ref().is_some_and(|armed| armed.at <= at) {
@@ -197,14 +195,14 @@ impl<H: Hosted> Handler<Tick> for Shell<H> {
 
     fn handle(&mut self, Tick: Tick, ctx: &mut Self::Context) {
         if self.executor.deliver_states(H::NAME) {
-            // They are in the mailbox now, and the mailbox goes first.
+            // The state updates are in the mailbox now, and are handled before the repeated tick.
             ctx.notify(Tick);
             return;
         }
-        // One that was replaced by an earlier one after it fired comes too; it finds nothing due.
+        // A timer that was replaced after it fired also arrives here, and finds nothing due.
         self.armed = None;
         self.tick();
-        // A machine whose deadline stays in the past gets its ticks with a pause, and the mailbox its turn.
+        // Waits at least 1 ms, so that a deadline that stays in the past cannot starve the mailbox.
         self.arm(ctx, 1);
     }
 }
@@ -228,14 +226,14 @@ mod tests {
     use std::sync::Mutex;
     use std::sync::mpsc;
 
-    /// What a scripted machine was asked.
+    /// A call to the scripted machine.
     #[derive(Debug, PartialEq)]
     enum Asked {
         Tick,
         Step(Box<Delivery>),
     }
 
-    /// Ticks `ticks_ms` from its start on; does what it is told with each step.
+    /// Ticks at the times in `ticks_ms`, and returns `on_step` from its first step.
     struct Script {
         asked: mpsc::Sender<Asked>,
         ticks_ms: Vec<u64>,

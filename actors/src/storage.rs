@@ -1,17 +1,15 @@
-//! Storage: the log and the store in the embedded engine, on a thread of their own.
+//! The storage thread: serves the log and the store from the embedded engine.
 //!
-//! - The thread takes all that waits for it at once, and flushes once for all of it: the more load, the larger the groups. What stands
-//!   before the first request that needs that flush, or behind the last, has no part in it: clients of one batch do not wait for the next
-//!   one's, and no vote for what is merely applied.
-//! - What it says goes to `on_events`, in order. After an error it says so once, to `on_failure`, and serves nothing more:
-//!   a failed flush stops the node, and is never tried again in place.
-//! - Whoever wants to read all that it holds has it frozen at one index, and reads that on a thread of its own: writes go on.
-//! - Events are read likewise, and not on this thread: it also writes the votes. So are queries that look into every channel (`walks.rs`).
-//! - When the last handle is gone, it flushes, ends, and lets the data directory go.
+//! - Group commit: the thread takes all waiting requests, and flushes once for them. So groups grow with the load.
+//! - Requests before the first one that needs the flush, or after the last, are served separately. So clients do not
+//!   wait for the flush of the next batch, and a vote does not wait for a later apply.
+//! - Results go to `on_events`, in order. The first error goes to `on_failure`, which ends the process. A failed flush
+//!   is never retried.
+//! - Full scans, the event feed and queries over all channels (`walks.rs`) read snapshots on other threads. So they do
+//!   not delay votes.
+//! - When the last handle is dropped, the thread flushes, ends, and releases the data directory.
 //!
-//! Not an actor: a blocking call would stand in the way of everything else on an actor's thread.
-//!
-//! Not here: what is asked (`lockstep_protocol`), and what follows from a failure (the wiring ends the process).
+//! The storage is not an actor, because its blocking calls would stall the other actors of the thread.
 
 mod walks;
 
@@ -30,13 +28,13 @@ use std::thread::JoinHandle;
 use tokio::sync::{oneshot, watch};
 use walks::Walks;
 
-/// Hears what the storage says, on the storage's threads: it passes it on and does not wait.
+/// Receives the results, on the storage's threads. Must not block.
 pub type OnEvents = Box<dyn Fn(Vec<StorageEvent>) + Send + Sync>;
 
-/// Hears, once, why the storage serves no more. Called on the storage's thread, or on another one while that thread hangs in the engine.
+/// Receives the fatal error, once. Runs on the storage thread, or on another one if that thread hangs in the engine.
 pub type OnFailure = Box<dyn Fn(TableError) + Send>;
 
-/// Calls it the first time only.
+/// Reports only the first failure.
 #[derive(Clone)]
 struct TellOnce(Arc<Mutex<Option<OnFailure>>>);
 
@@ -52,42 +50,36 @@ impl TellOnce {
 /// The most requests in one group, so that the first of them do not wait too long for their answers.
 const GROUP_REQUESTS_MAX: usize = 256;
 
-/// Likewise, of those that ask for a page: their answers are kept until all are there.
+/// The most page queries in one group, because their answers stay in memory until the group is done.
 const GROUP_PAGES_MAX: usize = 32;
 
-/// What the thread is asked.
 #[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 enum Call {
-    /// By a machine.
     Serve(StorageRequest),
-    /// For people.
     Look(Look),
-    /// To end.
     Stop,
 }
 
-/// What somebody wants to see of it, and where to.
+/// A read for operators, in contrast to a request of a machine.
 enum Look {
-    /// The records of the last view changes.
     ViewChanges { limit: usize, reply: oneshot::Sender<Vec<Change>> },
-    /// The chain at an index.
+    /// The hash of the entry at an index.
     Chain { at: Index, reply: oneshot::Sender<Option<Hash>> },
-    /// All tables, as they are at an index, or now.
+    /// A snapshot at an index, or of the current state.
     Freeze { at: Option<Index>, reply: oneshot::Sender<Freeze> },
 }
 
-/// What became of the wish to have all tables frozen.
 #[derive(Debug)]
 pub enum Freeze {
-    /// They are, and this is the last applied entry.
+    /// The snapshot, and its last applied entry.
     Done(Frozen, Index),
-    /// More was applied already: this is the last.
+    /// The store is past the requested index. Holds the last applied entry.
     Passed(Index),
     /// A snapshot is being installed.
     NoStore,
 }
 
-/// Who waits for an index to come.
+/// Snapshot requests that wait for their index.
 #[derive(Default)]
 struct Freezes(Vec<(Index, oneshot::Sender<Freeze>)>);
 
@@ -100,21 +92,21 @@ impl Freezes {
             Some(at) if at < applied => Freeze::Passed(applied),
             Some(_) | None => Freeze::Done(storage.kv_mut().freeze(), applied),
         };
-        let _ = reply.send(told); // Who asked may have gone.
+        let _ = reply.send(told); // The caller may have gone.
     }
 
-    /// This is the last applied entry now.
+    /// Answers the requests that are due, now that `applied` is the last applied entry.
     fn reached(&mut self, engine: &Engine, applied: Index) {
         let is_due = |(at, reply): &mut (Index, oneshot::Sender<Freeze>)| *at <= applied || reply.is_closed();
         for (at, reply) in self.0.extract_if(.., is_due) {
-            // Entries that came by synchronisation are applied several at once.
+            // A join applies several entries at once, and may skip the index.
             let told = if at == applied { Freeze::Done(engine.freeze(), applied) } else { Freeze::Passed(applied) };
-            let _ = reply.send(told); // Who asked may have gone.
+            let _ = reply.send(told); // The caller may have gone.
         }
     }
 }
 
-/// Asks the storage. Clones ask the same one.
+/// Sends requests to the storage thread. Clones share the thread.
 #[derive(Clone, Debug)]
 pub struct StorageHandle {
     calls: Sender<Call>,
@@ -126,41 +118,41 @@ pub struct StorageHandle {
 }
 
 impl StorageHandle {
-    /// Has a request served after all that were asked before. Does nothing once the storage has ended.
+    /// Queues a request. Requests are served in order. Does nothing after the storage has ended.
     pub fn ask(&self, request: StorageRequest) {
-        // It ended: who ended it was told, or is the one that asks.
+        // If the thread has ended, it was stopped on purpose or has reported its failure.
         let _ = self.calls.send(Call::Serve(request));
     }
 
-    /// The records of the last view changes, oldest first, as they are applied here; none once the storage has ended.
+    /// The last applied view changes, oldest first. Empty after the storage has ended.
     pub async fn view_changes(&self, limit: usize) -> Vec<Change> {
         let (reply, read) = oneshot::channel();
         self.look(Look::ViewChanges { limit, reply });
         read.await.unwrap_or_default()
     }
 
-    /// The chain at an index that the log still knows; none once the storage has ended.
+    /// The hash of the entry at an index. `None` if the log lacks it, or the storage has ended.
     pub async fn chain_at(&self, at: Index) -> Option<Hash> {
         let (reply, read) = oneshot::channel();
         self.look(Look::Chain { at, reply });
         read.await.unwrap_or_default()
     }
 
-    /// All tables as they are when this entry is the last applied one, or as they are now. Waits until that entry comes; none
-    /// once the storage has ended.
+    /// Takes a snapshot when entry `at` is applied, or now if `at` is `None`. Returns `None` after the storage has
+    /// ended.
     pub async fn freeze(&self, at: Option<Index>) -> Option<Freeze> {
         let (reply, done) = oneshot::channel();
         self.look(Look::Freeze { at, reply });
         done.await.ok()
     }
 
-    /// The last applied entry, to wait for the next one.
+    /// Subscribes to the index of the last applied entry.
     #[must_use]
     pub fn applied(&self) -> watch::Receiver<Index> {
         self.applied.clone()
     }
 
-    /// What clients that follow events are told after a position ([`lockstep_protocol::feed::read`]), read on another thread.
+    /// Reads the events after a position ([`lockstep_protocol::feed::read`]) on another thread.
     pub async fn feed(&self, after: Option<Position>, bytes_max: usize) -> Feed {
         let freezer = self.freezer.clone();
         let read = move || {
@@ -178,20 +170,19 @@ impl StorageHandle {
     }
 
     fn look(&self, look: Look) {
-        let _ = self.calls.send(Call::Look(look)); // When it has ended, nobody answers.
+        let _ = self.calls.send(Call::Look(look)); // If the thread has ended, the reply channel closes.
     }
 
-    /// What it counts.
     #[must_use]
     pub fn figures(&self) -> &StorageFigures {
         &self.figures
     }
 
-    /// Waits until all that was asked is served and flushed and the data directory is let go, for all handles alike. Queries that look into
-    /// every channel get no answer any more. Not to be called on the storage's own thread.
+    /// Stops the storage for all handles. Waits until all requests are served and flushed, and the directory is
+    /// released. Waiting queries over all channels get no answer. Must not be called on the storage thread.
     pub fn stop(self) {
         let _ = self.calls.send(Call::Stop);
-        // Held while it waits, so that another handle's `stop` waits too.
+        // The lock is held during the join, so that another handle's `stop` waits too.
         let mut thread = self.thread.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(thread) = thread.take() {
             let _ = thread.join(); // A panic has aborted the process already.
@@ -215,10 +206,7 @@ pub fn start(
     start_with_faults(directory, voter, new_incarnation, limits, on_events, on_failure, faults)
 }
 
-/// [`start`], with faults that a test wants.
-///
-/// # Errors
-/// As [`start`].
+/// Like [`start`], with injected faults for tests.
 pub fn start_with_faults(
     directory: &Path,
     voter: Voter,
@@ -244,7 +232,7 @@ pub fn start_with_faults(
     let walks = Walks::start(on_events.clone(), failure.clone()).map_err(no_thread)?;
     let served = move || {
         serve(&mut storage, &waiting, &counts, (&on_events, walks), &tell, &failure);
-        // It would keep the directory open.
+        // The freezer would keep the directory open.
         *kept.lock().unwrap_or_else(PoisonError::into_inner) = None;
     };
     let thread = std::thread::Builder::new().name("storage".into()).spawn(served).map_err(no_thread)?;
@@ -295,7 +283,7 @@ fn serve_all(
         if storage.is_whole() {
             walks.answer(walked, storage);
         } else if !walked.is_empty() {
-            on_events(storage.perform(walked)?); // There is nothing to look at.
+            on_events(storage.perform(walked)?); // Cheap, because there is no store to read.
         }
         for look in looks {
             show(storage, look, &mut freezes)?;
@@ -307,9 +295,9 @@ fn serve_all(
 }
 
 fn show(storage: &mut Storage<Engine>, look: Look, freezes: &mut Freezes) -> Result<(), TableError> {
-    // Who asked may have gone: that is no error.
+    // A failed reply only means that the caller has gone.
     match look {
-        Look::ViewChanges { reply, .. } if reply.is_closed() => {} // Nobody waits for it any more, and others do for what comes behind.
+        Look::ViewChanges { reply, .. } if reply.is_closed() => {} // Would only delay other requests.
         Look::ViewChanges { limit, reply } => drop(reply.send(storage.view_changes(limit)?)),
         Look::Chain { at, reply } => drop(reply.send(storage.chain_at(at)?)),
         Look::Freeze { at, reply } => freezes.wants(at, reply, storage),
@@ -317,10 +305,10 @@ fn show(storage: &mut Storage<Engine>, look: Look, freezes: &mut Freezes) -> Res
     Ok(())
 }
 
-/// Waits for a request, and takes what waits behind it; and says whether that was the last.
+/// Waits for a request, and takes those queued after it. The flag is true if the thread must stop afterwards.
 fn next_group(waiting: &Receiver<Call>) -> (Vec<StorageRequest>, Vec<Look>, bool) {
     let (mut requests, mut looks, mut pages) = (Vec::new(), Vec::new(), 0);
-    let first = waiting.recv().unwrap_or(Call::Stop); // Nobody is left to ask.
+    let first = waiting.recv().unwrap_or(Call::Stop); // All handles were dropped.
     for call in std::iter::once(first).chain(waiting.try_iter()) {
         match call {
             Call::Serve(request) => {

@@ -1,12 +1,9 @@
-//! A new or returning node: its own arbiter, since a snapshot's chunks are large.
-//!
-//! The machines decide (`lockstep_protocol`); `shell.rs` steps them.
+//! The actor for both sides of a join. It has its own thread, because the chunks of a snapshot are large.
 
 use crate::shell::hosted;
 use lockstep_protocol::sync::Sync;
 
 hosted! {
-    /// The machines of the actor.
     SyncActor as Sync {
         sync: Sync, hears Sync;
     }

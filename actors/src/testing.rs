@@ -1,4 +1,4 @@
-//! What tests of the storage and of the engine share: a history, and copies of directories.
+//! Fixtures for the tests of the storage and the engine.
 
 use lockstep_protocol::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, WriteId};
 use lockstep_protocol::log::{Batch, Entry, LogRecord};
@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-/// An entry of so many posts.
+/// An entry with `texts` posts.
 pub fn post(index: u64, prev_hash: Hash, texts: u64) -> Arc<Entry> {
     let channel = ChannelName::new("general").expect("a name");
     let logged = |n: u64| {
@@ -26,7 +26,7 @@ pub fn post(index: u64, prev_hash: Hash, texts: u64) -> Arc<Entry> {
     ))
 }
 
-/// So many entries of one post each.
+/// A chain of entries with one post each.
 pub fn history(entries: u64) -> Vec<Arc<Entry>> {
     let mut history: Vec<Arc<Entry>> = Vec::new();
     for index in 1..=entries {
@@ -36,19 +36,17 @@ pub fn history(entries: u64) -> Vec<Arc<Entry>> {
     history
 }
 
-/// To log it.
 pub fn write_log(entry: &Arc<Entry>) -> StorageRequest {
     let commit_index = entry.index.before();
     let record = LogRecord { entry: Arc::clone(entry), view: ViewNumber(1), attempt: Attempt(1), commit_index };
     StorageRequest::WriteLog { write: WriteId(entry.index.0), record }
 }
 
-/// To apply it.
 pub fn apply(entry: &Arc<Entry>) -> StorageRequest {
     StorageRequest::Apply { entry: Arc::clone(entry) }
 }
 
-/// All files, as a killed process would leave them.
+/// Copies all files, as a killed process would leave them.
 pub fn copy_directory(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("creates");
     for found in fs::read_dir(from).expect("reads") {

@@ -1,6 +1,4 @@
-//! What this node has promised, the primary's side of two-phase commit, and reads that wait.
-//!
-//! The machines decide (`lockstep_protocol`); `shell.rs` steps them.
+//! The actor for both sides of two-phase commit, and for waiting reads. The rules are in `lockstep_protocol`.
 
 use crate::shell::hosted;
 use lockstep_protocol::coordinator::Coordinator;
@@ -8,7 +6,6 @@ use lockstep_protocol::read::Reads;
 use lockstep_protocol::replica::Replica;
 
 hosted! {
-    /// The machines of the actor.
     TransactionCoordinator as TransactionCoordinator {
         replica: Replica, hears Replica;
         coordinator: Coordinator, hears Coordinator;

@@ -1,11 +1,15 @@
-//! Crash points of the real storage: one process is recorded, change by change, on real files (`crash/shim.c`); for each change
-//! the directory is rebuilt as it would be found had the process or the machine ended there (`crash/replay.rs`), and opened by
-//! the real engine. It holds what was acknowledged, and nothing that was not decided (`crash/scenario.rs`). Likewise a process
-//! whose n-th change fails, with an I/O error or for want of space: it ends with an error, or goes on rightly.
+//! Crash tests of the real storage.
 //!
-//! Some, evenly spread, are checked with the other tests; all of them with
-//! `cargo test -p lockstep-actors --test crash_points -- --ignored --nocapture every_`; with `CRASH_PART=2/8`, every eighth of
-//! them, from the one with the number 2.
+//! `crash/shim.c` records every file change of one process. For each change, `crash/replay.rs` rebuilds the directory
+//! as a crash would leave it, and the real engine opens it. The directory must hold all acknowledged data, and show
+//! nothing undecided (`crash/scenario.rs`).
+//!
+//! Other tests make the n-th change fail with an I/O error or a full disk. The process must report an error or continue
+//! correctly.
+//!
+//! A normal test run checks an evenly spread sample. To check all points, run
+//! `cargo test -p lockstep-actors --test crash_points -- --ignored --nocapture every_`. `CRASH_PART=2/8` selects every
+//! eighth point, starting at number 2.
 
 mod crash {
     pub mod replay;
@@ -20,27 +24,27 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus};
 use tempfile::TempDir;
 
-/// Points that are checked with the other tests, of each way.
+/// The sample size for each kind of crash.
 const SOME: usize = 40;
-/// Failing changes, of each kind.
+/// The sample size for each kind of error.
 const SOME_FAILURES: usize = 8;
-/// The fewest changes that are worth the name.
+/// A useful recording has more changes than this.
 const CHANGES_MIN: usize = 500;
-/// The fewest tables that are merged with others, and go.
+/// In a useful recording, merges remove more tables than this.
 const MERGED_MIN: usize = 20;
-/// What the child ends with when the storage failed, and said so.
+/// The child's exit code after a reported storage error.
 const FAILED: i32 = 3;
-/// Where it works.
+/// The environment variable that names the child's directory.
 const BELOW: &str = "CRASH_BELOW";
 
-/// The recorder, built once for each test; none without a C compiler, which is said.
+/// Builds the recorder. Without a C compiler, prints a notice and returns `None`.
 fn shim(folder: &Path) -> Option<PathBuf> {
     let (source, library) = (concat!(env!("CARGO_MANIFEST_DIR"), "/tests/crash/shim.c"), folder.join("shim.so"));
     let built = Command::new("cc").args(["-shared", "-fPIC", "-O1", "-Wall", "-o"]).arg(&library).arg(source).status();
     match built {
         Ok(status) => assert!(status.success(), "the recorder does not compile"),
         Err(_) => {
-            // Not `println!`, which nobody sees of a test that passes.
+            // The output of `println!` is hidden when a test passes.
             let _ = std::io::stderr().write_all(b"SKIPPED crash points: there is no C compiler `cc`\n");
             return None;
         }
@@ -48,7 +52,7 @@ fn shim(folder: &Path) -> Option<PathBuf> {
     Some(library)
 }
 
-/// Which of all points: those with this remainder, divided by that number.
+/// Parses `CRASH_PART` into a remainder and a divisor.
 fn part() -> (usize, usize) {
     let Ok(text) = std::env::var("CRASH_PART") else { return (0, 1) };
     let numbers = text.split_once('/').and_then(|(part, of)| Some((part.parse().ok()?, of.parse().ok()?)));
@@ -71,7 +75,7 @@ fn the_recorded_process() {
     let Some(below) = std::env::var_os(BELOW).map(PathBuf::from) else { return };
     let elsewhere = TempDir::new().expect("a directory");
     let history = History::new(elsewhere.path());
-    // What this writes itself may be what fails, too.
+    // The injected error may also hit the test's own writes.
     let fail = |what: &str, error: &dyn std::error::Error| -> ! {
         eprintln!("{what} failed: {error}");
         std::process::exit(FAILED)
@@ -83,7 +87,7 @@ fn the_recorded_process() {
     }
 }
 
-/// What was recorded of a run that nothing disturbs.
+/// The recording of a run without faults.
 struct Recorded {
     history: History,
     changes: Vec<Change>,
@@ -103,7 +107,7 @@ fn record() -> Option<Recorded> {
     let mut merged = 0;
     for change in &changes {
         disk.apply(change);
-        // From the snapshot on tables go with what it clears, too.
+        // The snapshot also removes tables, so only earlier removals count as merges.
         let is_merged = || disk.contents("acks").len() < history.steps_before_install();
         merged += usize::from(change.removes_table() && is_merged());
     }
@@ -112,7 +116,7 @@ fn record() -> Option<Recorded> {
     Some(Recorded { history, changes, folder })
 }
 
-/// What became of all images.
+/// The results of all disk images.
 #[derive(Debug, Default)]
 struct Tally {
     images: usize,
@@ -120,7 +124,7 @@ struct Tally {
     refusals: BTreeMap<String, usize>,
 }
 
-/// Checks the directory as each way would leave it, at every point that is wanted.
+/// Checks every kind of crash at each wanted point.
 fn crash_at(recorded: &Recorded, wanted: impl Fn(usize) -> bool) -> Tally {
     let mut disk = Disk::new();
     let mut tally = Tally::default();
@@ -144,7 +148,7 @@ fn look(recorded: &Recorded, disk: &Disk, way: Way, at: usize, tally: &mut Tally
     disk.write_out("data", way, &image);
     let acknowledged = disk.contents("acks").len();
     tally.images += 1;
-    // The engine may meet what it takes for impossible: that is loud, and a finding.
+    // A panic of the engine counts as a finding.
     match std::panic::catch_unwind(|| Found::read(&image)) {
         Ok(Ok(found)) => {
             let objection = recorded.history.objection(&found, acknowledged);
@@ -171,7 +175,7 @@ fn judge(tally: &Tally, of: usize) {
 }
 
 #[test]
-fn section_9_an_end_at_any_change_leaves_what_was_acknowledged() {
+fn section_9_a_crash_at_any_change_keeps_acknowledged_data() {
     let Some(recorded) = record() else { return };
     let count = recorded.changes.len();
     let step = (count / SOME).max(1);
@@ -186,7 +190,7 @@ fn every_change_may_be_the_last() {
     judge(&crash_at(&recorded, |at| at % of == part), recorded.changes.len());
 }
 
-/// Has the changes fail that are wanted, each in a process of its own, and looks at what is left.
+/// Makes each wanted change fail in a separate process, and checks the directory afterwards.
 fn fail_at(recorded: &Recorded, wanted: impl Fn(usize) -> bool) {
     let shim = recorded.folder.path().join("shim.so");
     let mut ends: BTreeMap<String, usize> = BTreeMap::new();

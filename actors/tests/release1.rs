@@ -1,4 +1,4 @@
-//! A data directory of release 1, opened with today's engine: nothing in it is missing, and nothing is another.
+//! Tests that the current engine reads a data directory of release 1 completely and unchanged.
 //!
 //! Release 1 wrote `tests/release1/node-2`; `README.md` there explains it. The tests open a copy.
 

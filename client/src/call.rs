@@ -1,4 +1,4 @@
-//! The calls of the client API, ready to be sent. The type of a call says what it is answered with.
+//! The calls of the client API, ready to be sent. The type of a call names the type of its answer.
 
 use crate::message::{Changes, ChannelChange, Channels, Cluster, Messages, OneChannel, OneMessage};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
@@ -8,7 +8,7 @@ use std::marker::PhantomData;
 use std::ops::Not;
 use std::time::Duration;
 
-/// What stands for itself in a path and in a query (RFC 3986, unreserved).
+/// Everything except the unreserved characters of RFC 3986.
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
 /// One request of the client API, answered with a `T`.
@@ -21,7 +21,6 @@ pub struct Call<T> {
     answer: PhantomData<fn() -> T>,
 }
 
-/// The body of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Body {
     Json(String),
@@ -31,7 +30,7 @@ pub(crate) enum Body {
 /// The parts of a message beside its text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Beside {
-    /// The id of the message that it answers.
+    /// For a reply, the id of the message that it answers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub thread: Option<String>,
     /// Whether the channel shows the reply, too, and not only the thread.
@@ -42,10 +41,10 @@ pub struct Beside {
     pub files: Vec<String>,
 }
 
-/// Which part of a list of messages.
+/// Selects a part of a list of messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
-    /// 1 to 1,000 messages; 100 when it is not said.
+    /// 1 to 1,000 messages. The default is 100.
     pub limit: Option<u32>,
     /// Only messages before the one with this id.
     pub before: Option<String>,
@@ -62,7 +61,7 @@ impl<T> Call<T> {
         Self { method, path, body: None, key: None, answer: PhantomData }
     }
 
-    /// With a parameter, if there is a value for it.
+    /// Adds a query parameter, if it has a value.
     fn with(mut self, name: &str, value: Option<impl ToString>) -> Self {
         if let Some(value) = value {
             let mark = if self.path.contains('?') { '&' } else { '?' };
@@ -84,23 +83,23 @@ impl<T> Call<T> {
             .with("cursor", page.cursor.as_ref())
     }
 
-    /// A write under the caller's own idempotency key, such as that of an earlier try.
+    /// Sets the caller's own idempotency key, such as the key of an earlier try.
     ///
-    /// A write that was `aborted` is then not sent again: only the caller knows which key comes next.
+    /// An `aborted` write is then not retried, because only the caller can choose the next key.
     #[must_use]
     pub fn with_key(mut self, key: Option<String>) -> Self {
         self.key = key;
         self
     }
 
-    /// The same call, answered with all that the gateway says.
+    /// The same call, answered with the gateway's complete JSON.
     #[must_use]
     pub fn as_json(self) -> Call<Value> {
         let Self { method, path, body, key, .. } = self;
         Call { method, path, body, key, answer: PhantomData }
     }
 
-    /// How long one try may take, if that is longer than usual: at least 16 KiB a second go out.
+    /// The timeout for one try of an upload. It assumes at least 16 KiB/s.
     pub(crate) fn patience(&self) -> Option<Duration> {
         let Some(Body::File(content)) = &self.body else { return None };
         Some(Duration::from_secs(60 + content.len() as u64 / 16_384))
@@ -117,7 +116,7 @@ pub fn post(channel: &str, text: &str) -> Call<OneMessage> {
     post_with(channel, text, &Beside::default())
 }
 
-/// Posts a text with more: a reply, or a message with files.
+/// Posts a reply, or a message with files.
 #[must_use]
 pub fn post_with(channel: &str, text: &str, beside: &Beside) -> Call<OneMessage> {
     #[derive(Serialize)]
@@ -129,7 +128,8 @@ pub fn post_with(channel: &str, text: &str, beside: &Beside) -> Call<OneMessage>
     Call::new("POST", format!("/v1/channels/{}/messages", escaped(channel))).with_body(&Body { text, beside })
 }
 
-/// Uploads a file for a later message of this channel. The answer has its id at `file.id`. To go on after a failure, repeat the call with its key.
+/// Uploads a file for a later message in this channel. The answer has its id at `file.id`. To resume after a failure,
+/// repeat the call with the same key.
 #[must_use]
 pub fn upload(channel: &str, name: &str, content: Vec<u8>) -> Call<Value> {
     let call = Call::new("POST", format!("/v1/channels/{}/files", escaped(channel))).with("name", Some(name));
@@ -154,7 +154,7 @@ pub fn history(channel: &str, page: &Page) -> Call<Messages> {
     Call::new("GET", format!("/v1/channels/{}/messages", escaped(channel))).with_page(page)
 }
 
-/// The starred messages of a channel; of one user's stars, if one is named.
+/// The starred messages of a channel. `by` selects the stars of one user.
 #[must_use]
 pub fn stars(channel: &str, by: Option<&str>, page: &Page) -> Call<Messages> {
     Call::new("GET", format!("/v1/channels/{}/stars", escaped(channel))).with_page(page).with("user", by)
@@ -172,32 +172,32 @@ pub fn message(id: &str) -> Call<OneMessage> {
     Call::new("GET", format!("/v1/messages/{}", escaped(id)))
 }
 
-/// Gives one of the caller's messages another text.
+/// Changes the text of one of the caller's messages.
 #[must_use]
 pub fn edit(id: &str, text: &str) -> Call<OneMessage> {
     Call::new("PATCH", format!("/v1/messages/{}", escaped(id))).with_body(&json!({ "text": text }))
 }
 
-/// Deletes a message. Its place stays, without a text.
+/// Deletes a message. A placeholder without text remains.
 #[must_use]
 pub fn delete(id: &str) -> Call<OneMessage> {
     Call::new("DELETE", format!("/v1/messages/{}", escaped(id)))
 }
 
-/// Gives the caller's reaction to a message, such as `tada`, or takes it back.
+/// Adds or removes the caller's reaction, such as `tada`.
 #[must_use]
 pub fn react(id: &str, name: &str, on: bool) -> Call<OneMessage> {
     Call::new(if on { "PUT" } else { "DELETE" }, format!("/v1/messages/{}/reactions", escaped(id)))
         .with("name", Some(name))
 }
 
-/// Gives the caller's star to a message, or takes it back.
+/// Adds or removes the caller's star.
 #[must_use]
 pub fn star(id: &str, on: bool) -> Call<OneMessage> {
     Call::new(if on { "PUT" } else { "DELETE" }, format!("/v1/messages/{}/star", escaped(id)))
 }
 
-/// Creates a channel. That it is there already is no error.
+/// Creates a channel. Also succeeds if it exists already.
 #[must_use]
 pub fn create_channel(name: &str) -> Call<OneChannel> {
     Call::new("PUT", format!("/v1/channels/{}", escaped(name)))
@@ -227,13 +227,13 @@ pub fn ready() -> Call<Value> {
     Call::new("GET", "/readyz".to_owned())
 }
 
-/// How the cluster is.
+/// The state of the cluster.
 #[must_use]
 pub fn cluster() -> Call<Cluster> {
     Call::new("GET", "/v1/cluster".to_owned())
 }
 
-/// Why views changed: the last 1 to 1,000 times.
+/// The last `limit` view changes (1 to 1,000), with their reasons.
 #[must_use]
 pub fn changes(limit: u32) -> Call<Changes> {
     Call::new("GET", "/v1/cluster/changes".to_owned()).with("limit", Some(limit))
@@ -245,7 +245,7 @@ pub fn begin_conversation(title: Option<&str>, members: &[&str]) -> Call<OneChan
     Call::new("POST", "/v1/conversations".to_owned()).with_body(&json!({ "title": title, "members": members }))
 }
 
-/// Changes the name that people see instead of the caller's handle. None takes it away.
+/// Sets the name that people see instead of the caller's handle. `None` removes it.
 #[must_use]
 pub fn set_display_name(name: Option<&str>) -> Call<Value> {
     Call::new("PATCH", "/v1/me".to_owned()).with_body(&json!({ "display_name": name }))
@@ -291,7 +291,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_holds_whatever_was_typed() {
+    fn user_input_in_a_path_is_escaped() {
         assert_eq!(channel("general").path, "/v1/channels/general");
         assert_eq!(channel("a/b?c#\u{e9} d").path, "/v1/channels/a%2Fb%3Fc%23%C3%A9%20d");
         let archived = change_channel("plans", &ChannelChange::Archived(true));

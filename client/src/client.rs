@@ -1,6 +1,6 @@
-//! The client: how a call is sent through any of several gateways until it is answered.
+//! Sends a call to one gateway after another until it is answered.
 //!
-//! Not here: what follows from each try (`tries.rs`), and the calls (`call.rs`, `methods.rs`).
+//! `tries.rs` decides about retries. `call.rs` and `methods.rs` define the calls.
 
 use crate::call::{Body, Call};
 use crate::connection::Connection;
@@ -12,23 +12,23 @@ use std::io::ErrorKind;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// How long calls are tried when nobody says.
+/// The default timeout of a call, including retries.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// How many idle connections are kept.
 const IDLE_MAX: usize = 64;
 
-/// Told the first time that a call meets trouble and is tried again.
+/// Called before the first retry of a call.
 type Notice = Box<dyn Fn(&Error) + Send + Sync>;
 
 /// A client of one cluster.
 ///
-/// Calls can run at the same time, each on a connection of its own. Open connections are kept.
+/// Calls can run concurrently, each on its own connection. Connections are reused.
 ///
-/// - A call goes on to the next gateway when one is in trouble, for up to 30 s ([`Client::patient_for`]).
-/// - A write has an idempotency key, which it keeps through all tries. It takes effect once, or the caller is told
+/// - If a gateway fails, the call is retried at the next one, for up to 30 s ([`Client::patient_for`]).
+/// - A write keeps its idempotency key through all tries. It takes effect once, or the caller gets
 ///   [`Error::Unavailable`] with the key.
-/// - A write that the cluster aborted is sent again under a new key.
-/// - A request that cannot succeed is not sent again.
+/// - A write that the cluster aborted is retried with a new key.
+/// - A request that cannot succeed is not retried.
 pub struct Client {
     gateways: Arc<[Gateway]>,
     user: Option<String>,
@@ -78,26 +78,26 @@ impl Client {
         Ok(Self { token: Some(sendable("the token", token.to_owned())?), ..self })
     }
 
-    /// Tries a call for this long before it fails. A gateway may take 20 s for one try.
+    /// Sets the timeout of a call, including retries. A gateway may take 20 s for one try.
     #[must_use]
     pub fn patient_for(self, whole: Duration) -> Self {
         Self { patience: Patience { whole, unreachable: whole }, ..self }
     }
 
-    /// Gives up earlier while no gateway accepts a connection.
+    /// Sets a shorter timeout for the case that no gateway accepts a connection.
     #[must_use]
     pub fn patient_with_nobody_for(mut self, unreachable: Duration) -> Self {
         self.patience.unreachable = unreachable;
         self
     }
 
-    /// Sends each request once, and waits this long for the answer.
+    /// Turns off retries, and sets the timeout for an answer.
     #[must_use]
     pub fn asking_once(self, answer_patience: Duration) -> Self {
         Self { answer_patience: Some(answer_patience), ..self.patient_for(Duration::ZERO) }
     }
 
-    /// Tells this function when a call first meets trouble and is tried again.
+    /// Calls `notice` before the first retry of each call.
     #[must_use]
     pub fn telling(self, notice: impl Fn(&Error) + Send + Sync + 'static) -> Self {
         Self { notice: Some(Box::new(notice)), ..self }
@@ -108,7 +108,7 @@ impl Client {
         (self.gateways.clone(), self.patience)
     }
 
-    /// Sends a call until it is answered, or the patience is at its end.
+    /// Sends a call, and retries until it is answered or times out.
     ///
     /// # Errors
     /// Each variant of [`Error`] names the caller's next move.
@@ -169,7 +169,6 @@ impl Client {
         serde_json::from_slice(answer.body).map_or_else(unreadable, Try::Done)
     }
 
-    /// Writes requests of this client's user.
     pub(crate) fn encoder(&self) -> Encoder {
         Encoder::of(self.user.as_deref(), self.token.as_deref())
     }
@@ -206,7 +205,7 @@ mod tests {
     use tokio::net::TcpListener;
     use tokio::task::JoinHandle;
 
-    /// A gateway that gives these answers, one for each connection, and tells the keys that it was sent.
+    /// A fake gateway that gives one answer on each connection. Its task returns the keys that it received.
     async fn scripted(answers: Vec<(u16, &'static str)>) -> (String, JoinHandle<Vec<String>>) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let url = format!("http://{}", listener.local_addr().expect("its address"));
@@ -245,7 +244,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_no_gateway_is_told_at_once() {
+    async fn a_server_that_is_not_a_gateway_fails_the_call_at_once() {
         for (status, body) in [(200, "<html>"), (302, "")] {
             let (url, _) = scripted(vec![(status, body)]).await;
             let error = Client::new(&url).expect("an address").cluster().await.expect_err("it is none");

@@ -1,7 +1,7 @@
-//! One kept connection to one gateway at a time: HTTP/1.1 by hand, one request after the other.
+//! A keep-alive HTTP/1.1 connection to one gateway at a time, with one request in flight.
 //!
-//! It costs the measured machine little, which a general client would not. It tells apart what was not sent, and so cannot
-//! have taken effect, from what was sent and not answered. It never sends anything twice.
+//! It uses less CPU than a general HTTP client, which matters in benchmarks. It never retries. It distinguishes an
+//! unsent request, which had no effect, from a sent request without an answer.
 
 use crate::Gateway;
 use crate::response::{Head, Malformed, join_chunks, parse};
@@ -12,7 +12,6 @@ use std::time::Duration;
 
 /// How long an answer may take: longer than a gateway holds a request.
 const ANSWER_PATIENCE: Duration = Duration::from_secs(20);
-/// How long a connection may take to be made.
 const CONNECT_PATIENCE: Duration = Duration::from_secs(5);
 
 /// An answer, whatever its status.
@@ -20,9 +19,9 @@ const CONNECT_PATIENCE: Duration = Duration::from_secs(5);
 pub struct Answer<'a> {
     /// The status code.
     pub status: u16,
-    /// After how many seconds to ask again, when it says so.
+    /// The header `Retry-After`.
     pub retry_after_s: Option<u64>,
-    /// The view and the index that its receipt names.
+    /// The headers `Lockstep-View` and `Lockstep-Index`.
     pub receipt: (Option<u64>, Option<u64>),
     /// The body.
     pub body: &'a [u8],
@@ -37,10 +36,10 @@ pub enum Trouble {
     /// The connection ended between request and answer.
     #[error("connection lost")]
     Lost,
-    /// It took longer than any answer may.
+    /// The request timed out.
     #[error("no answer in time")]
     Late,
-    /// What came is no answer.
+    /// The response was invalid.
     #[error("malformed answer: {0}")]
     Malformed(Malformed),
 }
@@ -56,33 +55,33 @@ pub struct Connection {
 }
 
 impl Connection {
-    /// To the gateway in this place of the list, when it is first asked.
+    /// Connects at the first request, to the gateway at index `place`.
     #[must_use]
     pub fn new(gateways: Arc<[Gateway]>, place: usize) -> Self {
         let place = place % gateways.len().max(1);
         Self { gateways, place, stream: None, buffer: BytesMut::new(), connects: 0, patience: ANSWER_PATIENCE }
     }
 
-    /// With another limit on the time that an answer may take.
+    /// Sets the timeout for an answer.
     #[must_use]
     pub fn patient_for(mut self, patience: Duration) -> Self {
         self.patience = patience;
         self
     }
 
-    /// The place in the list of the gateway that is asked next.
+    /// The index of the gateway that is asked next.
     #[must_use]
     pub fn place(&self) -> usize {
         self.place
     }
 
-    /// From now on the next gateway of the list is asked.
+    /// Switches to the next gateway of the list.
     pub fn go_on(&mut self) {
         self.place = (self.place + 1) % self.gateways.len();
         self.stream = None;
     }
 
-    /// How often it had to connect again.
+    /// The number of connection attempts after the first.
     #[must_use]
     pub fn reconnects(&self) -> u64 {
         self.connects.saturating_sub(1)
@@ -100,10 +99,10 @@ impl Connection {
         self.exchange(request).await
     }
 
-    /// Has a connection ready: the kept one, unless the other end has closed it meanwhile, or a new one.
+    /// Connects, unless the kept connection is still open.
     ///
     /// # Errors
-    /// When none can be made. The kind `InvalidData` does not pass by waiting.
+    /// When connecting fails. The kind `InvalidData` is permanent, so a retry does not help.
     pub async fn reach(&mut self) -> std::io::Result<()> {
         if let Some(stream) = &mut self.stream
             && stream.is_idle().await
@@ -183,7 +182,7 @@ mod tests {
         Gateway::parse(&address.to_string()).expect("an address")
     }
 
-    /// A gateway that plays this script on each connection in turn: what it sends after a request, piece by piece.
+    /// A fake gateway. `script` lists the answers for each connection, and `|` splits an answer into separate writes.
     fn scripted(script: Vec<Vec<&'static str>>) -> Arc<[Gateway]> {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address = listener.local_addr().expect("its address");
@@ -222,7 +221,7 @@ mod tests {
     async fn a_connection_that_was_closed_is_made_again_and_counted() {
         let last = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok";
         let kept = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
-        // The first says that it closes, the second closes without a word, and both before the next request.
+        // The first connection announces its close, and the second closes silently. Both close before the next request.
         let mut connection = Connection::new(scripted(vec![vec![last], vec![kept], vec![kept]]), 0);
         for reconnects in 0..3 {
             if let Some(Stream::Plain(stream)) = &connection.stream {
@@ -234,7 +233,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_no_whole_answer_is_trouble() {
+    async fn an_incomplete_or_malformed_answer_is_an_error() {
         let malformed = |why| Err(Trouble::Malformed(Malformed(why)));
         let cases = [
             ("", Err(Trouble::Lost)),

@@ -22,7 +22,7 @@ pub enum Error {
     /// Ask again later. No gateway answered in time.
     #[error("{reason}")]
     Unavailable {
-        /// What the last gateway said.
+        /// The error of the last try.
         reason: String,
         /// The key of a write that may have taken effect. Repeat the write with this key to learn whether it did.
         in_doubt: Option<String>,
@@ -35,7 +35,7 @@ pub enum Error {
 pub struct Problem {
     /// The HTTP status.
     pub status: u16,
-    /// The stable code, such as `channel_not_found`. Empty when something else than a gateway answered.
+    /// The stable code, such as `channel_not_found`. Empty if the server was not a Lockstep gateway.
     pub code: String,
     /// The part of the request that is wrong, when the gateway names one.
     pub field: Option<String>,
@@ -44,12 +44,12 @@ pub struct Problem {
 }
 
 impl Problem {
-    /// Reads an answer's body. A body that is no problem document leaves the status alone.
+    /// Parses an answer's body. If it is not a problem document, only the status is set.
     pub(crate) fn read(status: u16, body: &[u8]) -> Self {
         Self { status, ..serde_json::from_slice(body).unwrap_or_default() }
     }
 
-    /// Names who answered, where the answer does not explain itself.
+    /// Adds the server's address if the answer has no code.
     pub(crate) fn at(self, gateway: &Gateway) -> Self {
         if self.code.is_empty() { Self { detail: format!("{gateway} "), ..self } } else { self }
     }

@@ -1,6 +1,7 @@
-//! Follows events, through any of several gateways: each one once and in order, whatever fails meanwhile.
+//! Follows events through any of several gateways. Each event arrives once and in order, even across failures.
 //!
-//! The gateway sends them as server-sent events. When a connection ends or falls silent, the next gateway continues after the last position.
+//! Gateways use server-sent events. If a connection ends or falls silent, the next gateway resumes after the last
+//! position.
 
 use crate::client::Client;
 use crate::connection::Trouble;
@@ -18,27 +19,28 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
-/// A gateway says something every few seconds. After this silence it is taken for dead.
+/// A gateway sends data every few seconds. After this silence, it counts as dead.
 const SILENCE_MAX: Duration = Duration::from_secs(12);
 
-/// A change in the cluster, as clients are told it.
+/// A change of the data.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
 pub struct Event {
-    /// Its position, such as `3-1207-0`. To go on after it later, keep it.
+    /// The position, such as `3-1207-0`. Keep it to resume later.
     pub id: String,
-    /// `message_posted`, `message_starred`, `message_unstarred`, `message_edited`, `message_deleted`, `reaction_added`, `reaction_removed`, `channel_created`, `channel_removed`, or `reset`: events were lost to this client,
-    /// which must read again what it shows.
+    /// `message_posted`, `message_starred`, `message_unstarred`, `message_edited`, `message_deleted`, `reaction_added`,
+    /// `reaction_removed`, `channel_created`, `channel_removed`, or `reset`. After `reset`, the client has missed
+    /// events and must reload its data.
     pub r#type: String,
     /// When it happened (RFC 3339).
     pub at: String,
-    /// Who did it.
+    /// The user who made the change.
     pub user: String,
-    /// The message that it is about, as it is now.
+    /// The affected message, as it is now.
     pub message: Option<Message>,
-    /// The channel that it is about, if it is about no message.
+    /// The affected channel, if the event has no message.
     pub channel: Option<Channel>,
-    /// All that the gateway said.
+    /// The complete event, as the gateway sent it.
     #[serde(skip)]
     pub json: Value,
 }
@@ -58,9 +60,9 @@ pub struct Events {
 /// A stream of server-sent events.
 struct Open {
     stream: Stream,
-    /// As it came.
+    /// Received bytes, still in chunked encoding.
     chunks: BytesMut,
-    /// Without the chunks' sizes.
+    /// Decoded bytes.
     text: Vec<u8>,
 }
 
@@ -85,7 +87,7 @@ impl Client {
 }
 
 impl Events {
-    /// Begins with the gateway at this place of the list.
+    /// Starts with the gateway at index `place`.
     #[must_use]
     pub fn beginning_at(self, place: usize) -> Self {
         let place = place % self.gateways.len().max(1);
@@ -98,7 +100,7 @@ impl Events {
         self.position.as_deref()
     }
 
-    /// Waits until a gateway has said after which position the events come. From then on, no change is missed.
+    /// Waits until the start position is known. From then on, no change is missed.
     ///
     /// # Errors
     /// See [`Self::next`].
@@ -109,10 +111,10 @@ impl Events {
         Ok(())
     }
 
-    /// Waits for the next event. May be given up at any time.
+    /// Waits for the next event. The future is cancel-safe.
     ///
     /// # Errors
-    /// When a gateway refuses the request, or none can be reached for as long as the client is patient.
+    /// When a gateway refuses the request, or none is reachable within the client's timeout.
     pub async fn next(&mut self) -> Result<Event, Error> {
         loop {
             if let Some(event) = self.waiting.pop_front() {
@@ -123,7 +125,7 @@ impl Events {
         }
     }
 
-    /// Waits until the gateway says more. If it is silent for too long, the next one is asked.
+    /// Waits for more data. After a failure or `SILENCE_MAX`, switches to the next gateway.
     async fn hear(&mut self) -> Result<(), Error> {
         if self.open.is_none() {
             self.open = Some(self.connect().await?);
@@ -135,7 +137,7 @@ impl Events {
             match event {
                 Some(event) if event.r#type == "stopping" => {}
                 Some(event) => self.waiting.push_back(event),
-                // Nothing has happened up to there. Behind an event that waits, it comes again.
+                // A position without an event. It is skipped while events wait, because the gateway repeats it.
                 None if self.waiting.is_empty() => self.position = id.or(self.position.take()),
                 None => {}
             }
@@ -180,7 +182,8 @@ impl Events {
     }
 }
 
-/// The status, how long to wait, and what has come of the body; of a refusal, all of it.
+/// Sends the request. Returns the status, `Retry-After`, and the body so far. The body of a refusal is read to its
+/// `Content-Length`.
 async fn answered(stream: &mut Stream, request: &[u8]) -> Result<(u16, Option<u64>, BytesMut), Trouble> {
     stream.write_all(request).await.map_err(|_| Trouble::Lost)?;
     let mut buffer = BytesMut::new();
@@ -202,9 +205,9 @@ async fn answered(stream: &mut Stream, request: &[u8]) -> Result<(u16, Option<u6
 }
 
 impl Open {
-    /// Waits for more.
+    /// Waits for at least one complete chunk.
     async fn read(&mut self) -> Result<(), Trouble> {
-        // The first of it may have come with the head.
+        // The first chunks may have arrived with the head.
         while !self.unpack().map_err(Trouble::Malformed)? {
             if self.stream.read_buf(&mut self.chunks).await.unwrap_or(0) == 0 {
                 return Err(Trouble::Lost);
@@ -213,7 +216,7 @@ impl Open {
         Ok(())
     }
 
-    /// Takes the whole chunks that have come. True when there was one.
+    /// Decodes all complete chunks. Returns whether there were any.
     fn unpack(&mut self) -> Result<bool, Malformed> {
         let mut is_any = false;
         loop {

@@ -1,4 +1,4 @@
-//! Where a gateway is, read from what a person types. A wrong address is refused here, before anything is sent.
+//! Parses a gateway's address as a person types it. A wrong address is refused before anything is sent.
 
 use crate::Error;
 use std::fmt;
@@ -16,7 +16,7 @@ pub struct Gateway {
     pub(crate) host: String,
     pub(crate) port: u16,
     pub(crate) is_tls: bool,
-    /// What stands before every path, without a slash at its end.
+    /// The prefix of every path, without a trailing slash.
     prefix: String,
 }
 
@@ -36,7 +36,7 @@ impl Gateway {
             "https" => true,
             other => return Err(wrong(format!("{other} is not supported; use http:// or https://"))),
         };
-        // The parser of URLs takes the port of the scheme instead.
+        // The URL parser would silently use the scheme's default port.
         if authority(text).ends_with(':') {
             return Err(wrong("no port follows the colon; an address looks like http://127.0.0.1:8080".to_owned()));
         }
@@ -78,13 +78,13 @@ impl Gateway {
         &self.name
     }
 
-    /// Whether it is asked through TLS.
+    /// Whether connections use TLS.
     #[must_use]
     pub fn is_tls(&self) -> bool {
         self.is_tls
     }
 
-    /// What stands before every path: a proxy may serve gateways below one.
+    /// The path prefix, for a gateway behind a proxy.
     pub(crate) fn prefix(&self) -> &str {
         &self.prefix
     }
@@ -97,7 +97,7 @@ impl fmt::Display for Gateway {
     }
 }
 
-/// Adds what people leave out: the scheme, and the host of this machine.
+/// Adds a missing scheme, and the local host if only a port is given.
 fn whole(text: &str) -> String {
     let text = text.trim();
     let is_port = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
@@ -109,7 +109,7 @@ fn whole(text: &str) -> String {
     }
 }
 
-/// What was meant as `http://` and lacks a part of it, as in `http//h`. It would be taken for a host.
+/// Finds a mistyped scheme, as in `http//h`, which would otherwise be parsed as a host.
 fn broken_scheme(text: &str) -> Option<&str> {
     let (name, path) = text.split_at(text.find('/')?);
     let rest = path.trim_start_matches('/');

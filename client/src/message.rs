@@ -1,21 +1,21 @@
-//! What the client API answers, as types. Fields that this version does not know are ignored.
+//! The answers of the client API. Unknown fields are ignored.
 
 use serde::{Deserialize, Serialize};
 
 /// A posted message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
-    /// Such as `1700000000.000123`. Text order is post order.
+    /// Such as `1700000000.000123`. Ids sort as text in the order of posting.
     pub id: String,
     /// Where it was posted.
     pub channel: String,
-    /// Who posted it.
+    /// The author.
     pub user: String,
     /// The text, kept to the byte.
     pub text: String,
     /// When it was posted (RFC 3339).
     pub posted_at: String,
-    /// Who stars it, by name. Events of private conversations do not say so.
+    /// The users who starred it, by name. Events of private conversations omit them.
     #[serde(default)]
     pub starred_by: Vec<String>,
     /// When its author changed the text last (RFC 3339).
@@ -27,7 +27,7 @@ pub struct Message {
     /// Its reactions, the oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reactions: Vec<Reaction>,
-    /// Of a reply, the id of the first message of its thread.
+    /// For a reply, the id of the first message of its thread.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub thread: Option<String>,
     /// Whether the channel shows the reply, too, and not only the thread.
@@ -48,7 +48,7 @@ pub struct Reaction {
     pub name: String,
     /// How many users gave it.
     pub count: u32,
-    /// The first of them.
+    /// The first users who gave it.
     pub users: Vec<String>,
 }
 
@@ -59,7 +59,7 @@ pub struct Channel {
     pub name: String,
     /// When it was created (RFC 3339).
     pub created_at: String,
-    /// Who created it.
+    /// The creator.
     pub created_by: String,
     /// The title, for people.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -67,7 +67,7 @@ pub struct Channel {
     /// The topic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topic: Option<String>,
-    /// Whether nobody can post any more.
+    /// An archived channel accepts no posts.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub archived: bool,
 }
@@ -76,11 +76,11 @@ pub struct Channel {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ChannelChange {
-    /// The title, for people. None takes it away.
+    /// Sets or removes the title.
     Title(Option<String>),
-    /// The topic. None takes it away.
+    /// Sets or removes the topic.
     Topic(Option<String>),
-    /// Whether nobody can post any more.
+    /// Archives or restores the channel.
     Archived(bool),
 }
 
@@ -123,7 +123,7 @@ pub struct Channels {
     pub has_more: bool,
 }
 
-/// How the cluster is.
+/// The state of the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cluster {
     /// The current view, once a gateway knows one.
@@ -132,7 +132,7 @@ pub struct Cluster {
     pub nodes: Vec<Node>,
 }
 
-/// Who serves.
+/// The agreed configuration of the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct View {
     /// Views are numbered in the order in which they were decided.
@@ -152,7 +152,7 @@ pub struct Node {
     pub id: u32,
     /// `primary`, `replica`, `syncing`, `drained` or `offline`.
     pub state: String,
-    /// Up to which log entry it has applied, when it answers.
+    /// The index of its last applied log entry, if the node answers.
     pub applied: Option<u64>,
 }
 
@@ -168,8 +168,8 @@ pub struct Changes {
 pub struct Change {
     /// The new view's number.
     pub view: u64,
-    /// When the change was noticed to be needed (RFC 3339).
+    /// When the need for the change was noticed (RFC 3339).
     pub at: String,
-    /// All of it in a sentence.
+    /// A summary in one sentence.
     pub text: String,
 }

@@ -4,9 +4,10 @@ use crate::call::{self, Beside, Page};
 use crate::message::{Changes, Channel, ChannelChange, Cluster, Message, Messages};
 use crate::{Client, Error};
 
-/// The calls, each with its answer's essence. [`call`] has them for [`Client::ask`], which also takes a caller's own key.
+/// Shortcuts that return the main part of each answer. To set your own idempotency key, pass a [`call`] to
+/// [`Client::ask`].
 ///
-/// Their errors are those of [`Client::ask`].
+/// The errors are those of [`Client::ask`].
 #[allow(clippy::missing_errors_doc, reason = "they are those of `ask`")]
 impl Client {
     /// Posts a text.
@@ -35,7 +36,7 @@ impl Client {
         self.ask(&call::history(channel, page)).await
     }
 
-    /// The starred messages of a channel; of one user's stars, if one is named.
+    /// The starred messages of a channel. `by` selects the stars of one user.
     pub async fn stars(&self, channel: &str, by: Option<&str>, page: &Page) -> Result<Messages, Error> {
         self.ask(&call::stars(channel, by, page)).await
     }
@@ -50,27 +51,27 @@ impl Client {
         self.ask(&call::message(id)).await.map(|answer| answer.message)
     }
 
-    /// Gives one of the caller's messages another text.
+    /// Changes the text of one of the caller's messages.
     pub async fn edit(&self, id: &str, text: &str) -> Result<Message, Error> {
         self.ask(&call::edit(id, text)).await.map(|answer| answer.message)
     }
 
-    /// Deletes a message. Its place stays, without a text.
+    /// Deletes a message. A placeholder without text remains.
     pub async fn delete(&self, id: &str) -> Result<Message, Error> {
         self.ask(&call::delete(id)).await.map(|answer| answer.message)
     }
 
-    /// Gives the caller's reaction to a message, such as `tada`, or takes it back.
+    /// Adds or removes the caller's reaction, such as `tada`.
     pub async fn react(&self, id: &str, name: &str, on: bool) -> Result<Message, Error> {
         self.ask(&call::react(id, name, on)).await.map(|answer| answer.message)
     }
 
-    /// Gives the caller's star to a message, or takes it back.
+    /// Adds or removes the caller's star.
     pub async fn star(&self, id: &str, on: bool) -> Result<Message, Error> {
         self.ask(&call::star(id, on)).await.map(|answer| answer.message)
     }
 
-    /// Creates a channel. That it is there already is no error.
+    /// Creates a channel. Also succeeds if it exists already.
     pub async fn create_channel(&self, name: &str) -> Result<Channel, Error> {
         self.ask(&call::create_channel(name)).await.map(|answer| answer.channel)
     }
@@ -101,12 +102,12 @@ impl Client {
         self.ask(&call::ready()).await.is_ok()
     }
 
-    /// How the cluster is.
+    /// The state of the cluster.
     pub async fn cluster(&self) -> Result<Cluster, Error> {
         self.ask(&call::cluster()).await
     }
 
-    /// Why views changed: the last 1 to 1,000 times.
+    /// The last `limit` view changes (1 to 1,000), with their reasons.
     pub async fn changes(&self, limit: u32) -> Result<Changes, Error> {
         self.ask(&call::changes(limit)).await
     }

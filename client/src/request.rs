@@ -4,22 +4,22 @@ use crate::Gateway;
 use std::fmt::Arguments;
 use std::io::Write as _;
 
-/// Writes requests into one buffer, used again and again.
+/// Writes requests into a reused buffer.
 #[derive(Debug, Default)]
 pub struct Encoder {
-    /// Lines that every request of this client has.
+    /// The header lines that every request has.
     fields: String,
     bytes: Vec<u8>,
 }
 
 impl Encoder {
-    /// Of a client with this name, which is visible ASCII.
+    /// An encoder for this user. The name must be visible ASCII.
     #[must_use]
     pub fn new(user: &str) -> Self {
         Self::of(Some(user), None)
     }
 
-    /// Of a client with this name, this token, or both. All of it is visible ASCII.
+    /// An encoder with an optional user name and token. Both must be visible ASCII.
     #[must_use]
     pub fn of(user: Option<&str>, token: Option<&str>) -> Self {
         let user = user.map(|user| format!("Lockstep-User: {user}\r\n")).unwrap_or_default();

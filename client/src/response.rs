@@ -1,15 +1,14 @@
-//! The beginning of an HTTP/1.1 response, out of bytes that come in pieces, and a body in chunks.
+//! Parses the head of an HTTP/1.1 response, and chunked bodies. The bytes may arrive in pieces.
 //!
-//! Gateways say how long a body is. Proxies before them may send it in chunks instead. A response that does neither is refused.
+//! Gateways send `Content-Length`. A proxy may use chunks instead. A response with neither is refused.
 
-/// The most bytes before the body.
 const HEAD_BYTES_MAX: usize = 16 << 10;
-/// The largest body: a page of 1,000 of the longest messages, all of it escaped, is smaller. Bytes.
+/// Larger than a page of 1,000 of the longest messages, fully escaped.
 const BODY_BYTES_MAX: usize = 512 << 20;
 /// The most header fields.
 const FIELDS_MAX: usize = 64;
 
-/// What stands before a body.
+/// The status line and the headers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Head {
     /// The status code.
@@ -18,20 +17,20 @@ pub struct Head {
     pub head_bytes: usize,
     /// How many bytes the body has, unless it comes in chunks.
     pub body_bytes: Option<usize>,
-    /// After how many seconds to ask again, when the answer says so.
+    /// The header `Retry-After`.
     pub retry_after_s: Option<u64>,
     /// Whether the connection ends with this answer.
     pub closes: bool,
-    /// The view and the index that its receipt names.
+    /// The headers `Lockstep-View` and `Lockstep-Index`.
     pub receipt: (Option<u64>, Option<u64>),
 }
 
-/// What is wrong with a response.
+/// The reason why a response is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Malformed(pub &'static str);
 
-/// Reads the head, or nothing while it is not whole.
+/// Returns `None` while the head is incomplete.
 pub fn parse(bytes: &[u8]) -> Result<Option<Head>, Malformed> {
     let mut fields = [httparse::EMPTY_HEADER; FIELDS_MAX];
     let mut response = httparse::Response::new(&mut fields);
@@ -73,7 +72,7 @@ fn with_fields(mut head: Head, fields: &[httparse::Header<'_>]) -> Result<Head, 
             head.receipt.1 = number(field.value);
         }
     }
-    // What follows the last chunk is not read.
+    // The bytes after the last chunk are not read, so the connection cannot be reused.
     head.closes |= is_chunked;
     head.body_bytes = match (length, is_chunked) {
         (Some(bytes), false) => Some(usize::try_from(bytes).map_err(|_| Malformed("a Content-Length that is none"))?),
@@ -84,7 +83,7 @@ fn with_fields(mut head: Head, fields: &[httparse::Header<'_>]) -> Result<Head, 
     Ok(head)
 }
 
-/// Removes the chunks' sizes from a body, once the last chunk is there. The length of the body; nothing while more must come.
+/// Decodes a chunked body in place, and returns its length. Returns `None` until the last chunk has arrived.
 pub fn join_chunks(body: &mut [u8]) -> Result<Option<usize>, Malformed> {
     let (mut from, mut chunks) = (0, Vec::new());
     loop {

@@ -27,7 +27,8 @@ impl Stream {
     /// Connects.
     ///
     /// # Errors
-    /// When the gateway cannot be reached. The kind `InvalidData` does not pass by waiting: the certificate is wrong, or no TLS is spoken there.
+    /// When the gateway cannot be reached. The kind `InvalidData` is permanent: the certificate is wrong, or the server
+    /// does not use TLS.
     pub async fn connect(gateway: &Gateway) -> Result<Self> {
         let stream = TcpStream::connect((gateway.host.as_str(), gateway.port)).await?;
         stream.set_nodelay(true)?;
@@ -40,7 +41,7 @@ impl Stream {
         Ok(Self::Tls(Box::new(connector.connect(name, stream).await?)))
     }
 
-    /// Whether nothing came since the last answer, not even the connection's end.
+    /// Whether the connection is open and has no unread data.
     pub async fn is_idle(&mut self) -> bool {
         match self {
             Self::Plain(stream) => stream.try_read(&mut [0]).is_err_and(|error| error.kind() == ErrorKind::WouldBlock),
@@ -55,10 +56,7 @@ impl Stream {
         }
     }
 
-    /// Sends all of it.
-    ///
-    /// # Errors
-    /// When the connection has ended.
+    /// Sends all bytes.
     pub async fn write_all(&mut self, bytes: &[u8]) -> Result<()> {
         match self {
             Self::Plain(stream) => stream.write_all(bytes).await,
@@ -69,10 +67,7 @@ impl Stream {
         }
     }
 
-    /// Appends what has come; 0 bytes mean the end.
-    ///
-    /// # Errors
-    /// When the connection was lost.
+    /// Appends received bytes to `buffer`. Returns 0 at the end of the stream.
     pub async fn read_buf(&mut self, buffer: &mut BytesMut) -> Result<usize> {
         match self {
             Self::Plain(stream) => stream.read_buf(buffer).await,
@@ -99,7 +94,7 @@ fn config() -> Result<Arc<ClientConfig>> {
     Ok(CONFIG.get_or_init(|| config.into()).clone())
 }
 
-/// Named, since another crate of the same program may bring a second one.
+/// Chosen explicitly, because another crate of the same program may enable a second provider.
 #[allow(deprecated, reason = "the other provider, aws-lc-rs, builds for minutes")]
 fn provider() -> CryptoProvider {
     ring::default_provider()

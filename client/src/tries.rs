@@ -1,20 +1,19 @@
-//! What follows from each try of a call: its answer, an error, or another try after a pause.
+//! Decides after each try whether a call ends or is retried. This file reads no clock and sends nothing.
 //!
-//! A write keeps its key through all tries, so that it takes effect once, whatever was lost on the way. Answer 409 `aborted` says that
-//! this key never takes effect; the next try then takes a new key. This file reads no clock and sends nothing.
+//! A write keeps its key through all tries, so it takes effect at most once. The answer 409 `aborted` means that the
+//! key never takes effect, so the next try uses a new key.
 
 use crate::connection::Trouble;
 use crate::{Error, Gateway, Problem, fresh_key};
 use std::time::Duration;
 
-/// The pause after the first try, doubled with each further one up to [`PAUSE_MAX`].
+/// The first back-off. It doubles after each round over all gateways, up to [`PAUSE_MAX`].
 const PAUSE: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-/// What one try came to.
+/// The outcome of one try.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Try<T> {
-    /// It was answered.
     Done(T),
     /// Status 409: this key never takes effect.
     Aborted(Problem),
@@ -24,18 +23,16 @@ pub enum Try<T> {
     Unusable(String),
     /// This gateway accepts no connection. Nothing was sent.
     Unreachable(String),
-    /// The gateway is in trouble.
+    /// A temporary failure. With `in_doubt`, a write may have taken effect.
     Troubled {
         why: String,
-        /// Whether a write may have taken effect all the same.
         in_doubt: bool,
-        /// How long the gateway asks to wait.
         retry_after: Option<Duration>,
     },
 }
 
 impl<T> Try<T> {
-    /// What an answer of this gateway without a 2xx status means.
+    /// Classifies an answer whose status is not 2xx.
     pub fn refused(gateway: &Gateway, status: u16, body: &[u8], retry_after_s: Option<u64>) -> Self {
         let problem = Problem::read(status, body).at(gateway);
         let in_doubt = match status {
@@ -47,7 +44,7 @@ impl<T> Try<T> {
         Self::Troubled { why: problem.to_string(), in_doubt, retry_after: retry_after_s.map(Duration::from_secs) }
     }
 
-    /// What a try without an answer of this gateway means.
+    /// Classifies a try without an answer.
     pub fn unanswered(gateway: &Gateway, trouble: Trouble) -> Self {
         let why = format!("{gateway}: {trouble}");
         match trouble {
@@ -58,21 +55,19 @@ impl<T> Try<T> {
     }
 }
 
-/// How long a call is tried.
+/// The timeouts of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Patience {
-    /// In all.
+    /// For all tries together.
     pub whole: Duration,
     /// While no gateway accepts a connection.
     pub unreachable: Duration,
 }
 
-/// What comes next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next<T> {
-    /// The caller is told.
     End(Result<T, Error>),
-    /// The next gateway is asked after this pause. The error is what the caller would be told now.
+    /// Retry at the next gateway after this pause. The error describes the failure so far.
     Again(Duration, Error),
 }
 
@@ -93,14 +88,14 @@ pub struct Tries {
 }
 
 impl Tries {
-    /// Before the first try. A write without a key of the caller's gets one.
+    /// A write without `own_key` gets a new key.
     pub fn new(gateways: usize, patience: Patience, is_write: bool, own_key: Option<String>) -> Self {
         let is_own_key = own_key.is_some();
         let key = own_key.or_else(|| is_write.then(fresh_key));
         Self { gateways, patience, key, is_own_key, count: 0, unusable: 0, was_reached: false, in_doubt: false }
     }
 
-    /// Takes what a try came to, this long after the first one began.
+    /// Handles the outcome of a try. `elapsed` counts from the start of the first try.
     pub fn hear<T>(&mut self, tried: Try<T>, elapsed: Duration) -> Next<T> {
         self.count += 1;
         self.unusable = if matches!(tried, Try::Unusable(_)) { self.unusable + 1 } else { 0 };
@@ -134,7 +129,7 @@ impl Tries {
         }
     }
 
-    /// Without patience one try is enough; with some, each gateway gets one.
+    /// With a zero timeout, one try is enough. Otherwise each gateway gets at least one.
     fn were_all_asked(&self, limit: Duration) -> bool {
         limit.is_zero() || self.count as usize >= self.gateways
     }
@@ -143,7 +138,7 @@ impl Tries {
         Error::Unavailable { reason, in_doubt: self.key.clone().filter(|_| self.in_doubt) }
     }
 
-    /// Other gateways are asked soon. Once all were, a gateway's own wish counts.
+    /// `retry_after` applies only after a full round, so that the other gateways are tried soon.
     fn pause(&self, retry_after: Option<Duration>) -> Duration {
         let rounds = self.count / u32::try_from(self.gateways.max(1)).unwrap_or(u32::MAX);
         let pause = (PAUSE * 2_u32.saturating_pow(rounds.min(8))).min(PAUSE_MAX);
@@ -223,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn patience_with_nobody_ends_earlier_but_each_gateway_is_asked() {
+    fn the_unreachable_timeout_ends_earlier_but_each_gateway_is_asked() {
         let nobody = || Try::Unreachable("refused".to_owned());
         let mut tries = tries(2, None);
         assert!(is_again(&tries.hear(nobody(), SECOND * 2)), "the second gateway was not asked yet");

@@ -1,13 +1,13 @@
-//! What an error of the engine means: damaged bytes, or a disk that fails now.
+//! Classifies an error of the engine as damaged data or as a disk failure.
 //!
-//! The two have different remedies. After a failure (no space, an I/O error) the node starts again on the same directory. Damage stays:
-//! the directory must be replaced, and a node that takes damage for a failure restarts for ever.
+//! After a failure (no space, an I/O error), the node can restart on the same directory. After damage, the directory
+//! must be replaced. A node that mistook damage for a failure would restart forever.
 //!
-//! - Damage is a checksum, a tag or a version that is wrong, a file that is missing, and a file that is shorter than what was written.
-//! - An error of the operating system is a failure, with one exception: the engine reads the end of a table first, and a seek to before
-//!   the start of a file is an invalid argument.
-//! - The engine keeps the error of its worker to itself and only says that there was one. So the tables that the worker was merging
-//!   are read again.
+//! - Damage is a wrong checksum, tag or version, or a missing or truncated file.
+//! - Other errors of the operating system are failures, except "invalid argument". The engine reads the end of a table
+//!   first, so in a truncated file it may seek to before the start.
+//! - The engine reports that its worker failed, but not why. So the tables that the worker was compacting are read
+//!   again.
 
 use super::tables::Tables;
 use fjall::{AbstractTree, Keyspace};
@@ -20,10 +20,9 @@ use std::sync::mpsc::channel;
 use std::thread;
 use std::time::Duration;
 
-/// How long the search for damage may take. The disk may hang, and the process must end all the same.
+/// The timeout of the search for damage. The process must end even if the disk hangs.
 const SEARCH_LASTS_MAX: Duration = Duration::from_secs(5);
 
-/// An error of the engine, as damage or as a failure.
 pub(super) fn engine_error(error: fjall::Error) -> TableError {
     let reason = error.to_string();
     match error {
@@ -57,15 +56,15 @@ pub(super) fn cause(failure: TableError, tables: &Tables) -> TableError {
     let tables = tables.clone();
     let search = move || {
         let damage = TABLES.into_iter().flat_map(|table| tables.all_of(table)).find_map(unreadable);
-        drop(tables); // They keep the directory open.
+        drop(tables); // The tables keep the directory open.
         let _ = tell.send(damage); // The search may have taken too long.
     };
-    // Without a thread, `tell` is dropped, and the failure stands.
+    // If the thread cannot start, `tell` is dropped, and the original failure is returned.
     let _ = thread::Builder::new().name("storage-search".into()).spawn(search);
     told.recv_timeout(SEARCH_LASTS_MAX).ok().flatten().unwrap_or(failure)
 }
 
-/// What is wrong with the first unreadable table of the next merge. After a merge that failed, the next merge has the same tables.
+/// The error of the first unreadable table of the next merge. After a failed merge, the next one has the same tables.
 fn unreadable(keyspace: &Keyspace) -> Option<TableError> {
     let version = keyspace.tree.current_version();
     let strategy = &keyspace.config.compaction_strategy;

@@ -1,23 +1,22 @@
-//! The engine's journals, walked before the engine reads them: how far each is whole, and a flushed copy of the newest.
+//! Checks the engine's journals before the engine reads them, and replaces the newest one with a flushed copy.
 //!
-//! The engine stops at the first place that is no record, drops what follows, and says nothing: that is right for the end of
-//! the newest journal, which a power loss may tear, and wrong for what was flushed. So:
+//! The engine silently drops everything after the first invalid record. That is right for the end of the newest
+//! journal, which a power loss may tear. It is wrong for flushed data. So:
 //!
-//! - A journal that is not the newest was flushed before the next was begun: it is whole to its end, or refused.
-//! - Of the newest, what is whole is copied to a new file, flushed and put in its place: a kernel that failed to write a page
-//!   back says so once, and then shows the page as if it were on the disk (section 9). The mark (`mark.rs`) says whether that
-//!   is all that was flushed; until it has, the old file is kept.
+//! - An older journal was flushed before the next one began. It is refused unless it is intact to its end.
+//! - The intact part of the newest journal is copied and flushed, and replaces the journal. Reason: the kernel reports
+//!   a failed write-back only once, and then shows the page as if it were on disk (section 9). The old file is kept
+//!   until `mark.rs` confirms that no flushed data is missing.
 //!
-//! A batch is whole when its structure and its checksum are, and, if it has items, it is later than the last one that had: the engine counts on
-//! from the items that it finds at a start, and may give a clear's number out again. Numbers are little-endian:
+//! A batch is intact if its structure and checksum are valid. Among batches with items, the sequence numbers must also
+//! increase. The number of a clear may repeat, because the engine continues from the items that it finds at a start.
+//! Numbers are little-endian:
 //!
 //! ```text
 //! start: 1, items (4), sequence number (8)         end: 3, XXH3 of all items (8), "FJL", 3
 //! item: 2, kind, compression, keyspace (8), key's length (2), value's length (4), its length here (4), key, value
 //! clear: 4, keyspace (8)
 //! ```
-//!
-//! Not here: what lies in the batches.
 
 use super::{at, sync_directory};
 use lockstep_protocol::storage::kv::TableError;
@@ -35,22 +34,19 @@ const MAGIC: [u8; 4] = [b'F', b'J', b'L', 3];
 /// Bytes that are read or copied at once.
 const COPY_BYTES: u64 = 1 << 20;
 
-/// How far a journal is whole.
+/// The intact part of a journal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Walked {
-    /// Where the last whole batch ends. Bytes from the beginning.
+    /// The byte offset after the last intact batch.
     end: u64,
-    /// The sequence number of the last whole batch with items.
+    /// The sequence number of the last intact batch with items.
     last: Option<u64>,
-    /// Something else than zeros, which stand where nothing was written yet, lies behind.
+    /// Whether non-zero bytes follow `end`. Unwritten space contains zeros.
     has_rest: bool,
 }
 
-/// Checks all journals, and puts a flushed copy of what is whole of the newest in its place. What there was before is kept
-/// beside it, when it was more; the answer names it.
-///
-/// # Errors
-/// When a journal is damaged that was flushed, and when the disk fails.
+/// Checks all journals, and replaces the newest one with a flushed copy of its intact part. If that journal was torn,
+/// keeps the original and returns its path.
 pub(super) fn renew(place: &Path) -> Result<Option<PathBuf>, TableError> {
     let mut journals = journals(place)?;
     let Some(newest) = journals.pop() else { return Ok(None) };
@@ -94,8 +90,7 @@ fn journals(place: &Path) -> Result<Vec<PathBuf>, TableError> {
     Ok(found.into_iter().map(|(_, path)| path).collect())
 }
 
-/// # Errors
-/// When the disk fails; a journal that is not whole is no error.
+/// Finds the intact part of a journal. A torn journal is not an error.
 fn walk(journal: &Path, after: Option<u64>) -> io::Result<Walked> {
     let file = File::open(journal)?;
     let length = file.metadata()?.len();
@@ -114,12 +109,12 @@ fn walk(journal: &Path, after: Option<u64>) -> io::Result<Walked> {
     Ok(walked)
 }
 
-/// Whether anything but zeros lies behind.
+/// Whether non-zero bytes follow `end`.
 fn has_rest(journal: &Path, end: u64) -> io::Result<bool> {
     use std::io::Seek;
     let mut file = File::open(journal)?;
     file.seek(io::SeekFrom::Start(end))?;
-    // Whole pieces are compared: most of 64 MiB may be zeros.
+    // Compares whole buffers for speed: most of 64 MiB may be zeros.
     let zeros = vec![0; COPY_BYTES as usize];
     let mut buffer = zeros.clone();
     loop {
@@ -145,13 +140,12 @@ fn copy(from: &Path, to: &Path, bytes: u64) -> io::Result<()> {
     }
 }
 
-/// A whole batch.
 struct Batch {
     number: u64,
     has_items: bool,
 }
 
-/// Reads records. What is none is `None`, and so is the end of the file.
+/// Reads records. The methods return `None` for an invalid record and at the end of the file.
 struct Reader {
     source: BufReader<File>,
     read: u64,
@@ -170,7 +164,7 @@ impl Reader {
         Ok(Some(bytes))
     }
 
-    /// The same, of what the batch's checksum covers.
+    /// Like `take`, and adds the bytes to the batch's checksum.
     fn take_item<const N: usize>(&mut self) -> io::Result<Option<[u8; N]>> {
         let bytes = self.take::<N>()?;
         bytes.iter().for_each(|bytes| self.hasher.update(bytes));
@@ -193,7 +187,7 @@ impl Reader {
         Ok(Some(()))
     }
 
-    /// The batch that begins here, if it is whole.
+    /// Reads the next batch, if it is intact.
     fn batch(&mut self) -> io::Result<Option<Batch>> {
         let Some([START]) = self.take()? else { return Ok(None) };
         let (Some(items), Some(number)) = (self.take()?, self.take()?) else { return Ok(None) };
@@ -211,7 +205,7 @@ impl Reader {
         Ok(is_whole.then(|| Batch { number: u64::from_le_bytes(number), has_items }))
     }
 
-    /// Which kind of record comes next, all of which is there.
+    /// Reads the next record, and returns its kind if it is complete.
     fn item(&mut self) -> io::Result<Option<u8>> {
         match self.take_item()? {
             Some([CLEAR]) => Ok(self.skip_item(8)?.map(|()| CLEAR)),

@@ -1,13 +1,11 @@
-//! The mark: a small file beside the engine that says how many flushes have succeeded.
+//! The mark: a small file beside the engine that counts successful flushes.
 //!
-//! The same number lies in the engine, written as the last thing before each flush. An engine that comes back with a smaller
-//! one than the mark's has lost what was flushed: bytes rotted, or a disk lied, or somebody put an old copy there. It is
-//! refused, for this node has promised things that it does not remember.
+//! The same count is written to the engine right before each flush. If the engine starts with a lower count, it has
+//! lost flushed data: through bit rot, a faulty disk, or a restored old copy. The directory is then refused, because
+//! the node has forgotten its promises.
 //!
-//! The mark is written after the flush, and not flushed itself, but at each start: it never says too much, and what it says is
-//! at worst as old as the start when a power loss takes it. It lies in two places in turn, so that a torn one is not the last.
-//!
-//! Not here: what is flushed.
+//! The mark is written after each flush, so it is never too high. It is flushed only at the start, so a power loss may
+//! set it back to that value. Writes alternate between two offsets, so a torn write leaves one valid count.
 
 use super::{at, sync_directory};
 use lockstep_protocol::log::{seal, unseal};
@@ -16,26 +14,21 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
-/// The two places. Bytes from the beginning: never in one sector.
+/// The byte offsets of the two counts, in different sectors.
 const PLACES: [u64; 2] = [0, 4_096];
 
-/// Its file.
 #[derive(Debug)]
 pub(super) struct Mark {
     path: PathBuf,
     file: File,
 }
 
-/// A number as it lies there: always of one size.
+/// Encodes a count. The size is fixed.
 fn sealed(flushes: u64) -> Vec<u8> {
     seal(&flushes.to_be_bytes())
 }
 
 impl Mark {
-    /// Opens it, and creates it if need be.
-    ///
-    /// # Errors
-    /// When the disk fails.
     pub(super) fn open(directory: &Path) -> Result<Self, TableError> {
         let path = directory.join("FLUSHED");
         let file =
@@ -43,10 +36,8 @@ impl Mark {
         Ok(Self { path, file })
     }
 
-    /// Whether the engine, which says that so many flushes succeeded, has all that was flushed; then it goes on from there.
-    ///
-    /// # Errors
-    /// When it has not, when the mark cannot be read, and when the disk fails.
+    /// Fails if the engine's count `flushes` is below the mark, or if the mark is unreadable. Otherwise stores this
+    /// count durably.
     pub(super) fn check(&self, flushes: u64) -> Result<(), TableError> {
         let is_new = self.file.metadata().map_err(at(&self.path))?.len() == 0;
         let damaged = |reason| Err(TableError::Damaged { place: self.path.display().to_string(), reason });
@@ -56,13 +47,13 @@ impl Mark {
                     "{known} flushes had succeeded, and {flushes} of them are there: what was flushed is lost"
                 ));
             }
-            // One that was torn when it was first written stands beside an engine that was never flushed.
+            // If the very first write of the mark was torn, the engine was never flushed. That is not damage.
             None if !is_new && flushes > 0 => return damaged("neither of its two numbers can be read".to_owned()),
             Some(_) | None => {}
         }
         self.set(flushes)?;
         self.file.sync_all().map_err(at(&self.path))?;
-        // It may be new.
+        // The file may be new.
         self.path.parent().map_or(Ok(()), sync_directory)
     }
 
@@ -72,10 +63,6 @@ impl Mark {
         unseal::<[u8; 8]>(&bytes).ok().map(u64::from_be_bytes)
     }
 
-    /// So many have succeeded.
-    ///
-    /// # Errors
-    /// When the disk fails.
     pub(super) fn set(&self, flushes: u64) -> Result<(), TableError> {
         let place = PLACES[usize::from(flushes % 2 == 1)];
         self.file.write_all_at(&sealed(flushes), place).map_err(at(&self.path))

@@ -1,11 +1,13 @@
-//! The keyspaces of the engine, and which key lies in which.
+//! Maps keys to the keyspaces of the engine.
 //!
-//! A keyspace is a log-structured merge tree: what is only ever appended to one is never merged, and what is not is merged
-//! again and again. So each kind of key of the store of which there are many has a keyspace of its own: messages of busy
-//! channels and what lies in the order of posting is written out once, and only idempotency keys that are random are merged. The log
-//! is never merged either, since its oldest records go with the tables in which they lie: removed one by one, each would leave a mark.
+//! A keyspace is a log-structured merge tree. Keys that arrive in order are never merged, and other keys are merged
+//! repeatedly. So each frequent kind of key has its own keyspace. Messages of busy channels and keys in posting order
+//! are then written once. Only random idempotency keys are merged.
 //!
-//! Not here: what the keys mean (`lockstep_protocol::store`).
+//! The log is never merged either. Its old records are dropped as whole tables, because single deletes would leave
+//! tombstones.
+//!
+//! `lockstep_protocol::store` defines the meaning of the keys.
 
 use super::fault::engine_error;
 use fjall::compaction::Leveled;
@@ -16,21 +18,22 @@ use lockstep_protocol::storage::kv::{Direction, KeyRange, TABLES, Table};
 use std::ops::RangeBounds;
 use std::sync::{Arc, OnceLock};
 
-/// The size of a table. A merge takes some sixteen of them at a time, and no buffer is written out meanwhile. Bytes.
+/// A merge takes about 16 tables at a time, and no memtable is written out meanwhile.
 const TABLE_BYTES: u64 = 8 << 20;
-/// How many buffers are written out before they are merged with the first level, which is as large as so many tables: the more of them,
-/// the less often it is written again. Each is one more place for a read to look at, and the engine holds writes up at twenty.
+/// The number of level-0 tables that starts a merge, and the size of level 1 in tables. A higher number rewrites level
+/// 1 less often, but reads must search more tables. The engine stalls writes at 20.
 const UNMERGED_MAX: u8 = 8;
-/// What a keyspace may buffer before the engine itself asks its worker for a table: never. It asks again with every batch until the worker
-/// gets round to it; they fill the worker's queue, and once it is full the worker waits for ever to put something in itself.
+/// Turns off the engine's own memtable limit. Above that limit, every batch queues another request for the worker. Once
+/// the queue is full, the worker deadlocks when it adds a request itself.
 const ENGINE_BUFFER_BYTES: u64 = u64::MAX;
-/// What is buffered of the vote, and of the number of flushes, which changes with each. Bytes.
+/// The memtable size for the vote and the flush count, which changes with every flush.
 const META_BUFFER_BYTES: u64 = 4 << 20;
-/// The same of the log, which is seldom read.
+/// The memtable size for the log, which is seldom read.
 const LOG_BUFFER_BYTES: u64 = 16 << 20;
-/// The same of all kinds of which there are few.
+/// The memtable size for all rare kinds of keys.
 const REST_BUFFER_BYTES: u64 = 4 << 20;
-/// The kinds of which there are many, in order, and what is buffered of each before it goes to a table; up to four of them may wait. Bytes.
+/// The frequent kinds of keys, sorted: first byte, keyspace, memtable size in bytes. Up to four full memtables of each
+/// may wait.
 const KINDS: [(u8, &str, u64); 5] = [
     (b'i', "store-i", 3 << 20),
     (b'k', "store-k", 8 << 20),
@@ -39,12 +42,12 @@ const KINDS: [(u8, &str, u64); 5] = [
     (b'x', "store-x", 4 << 20),
 ];
 
-/// The same of kinds that come with cluster version 9: parts of files, and the events of log entries. The keyspace of each is made with the first
-/// key in it: until then, the first release can still open the directory, and finds what it left.
+/// Like `KINDS`, for the kinds of cluster version 9: parts of files, and events. Each keyspace is created with its
+/// first key. Until then, the first release can still open the directory.
 const LATER: [(u8, &str, u64); 2] = [(b'P', "store-files", 8 << 20), (b'e', "store-e", 4 << 20)];
 
-/// A key that nothing has. A journal goes once each keyspace has a table as young as what the journal has of it; the mark that this was removed
-/// makes one, where there would be none.
+/// An unused key. A journal is deleted only when every keyspace has a table as recent as its data in that journal. A
+/// tombstone for this key gives an empty keyspace such a table.
 const NO_KEY: &[u8] = b"\0";
 
 fn open(database: &Database, name: &str, options: KeyspaceCreateOptions) -> Result<Keyspace, TableError> {
@@ -53,19 +56,19 @@ fn open(database: &Database, name: &str, options: KeyspaceCreateOptions) -> Resu
     database.keyspace(name, options).map_err(engine_error)
 }
 
-/// Takes away the tables that lie in a range as a whole. Of the tree below, since a keyspace has no call for it.
+/// Drops the tables that are entirely inside the range. Only the underlying tree has a call for this.
 fn drop_tables<'a>(keyspace: &Keyspace, range: impl RangeBounds<&'a [u8]>) -> Result<(), TableError> {
     keyspace.tree.drop_range(range).map_err(|error| engine_error(error.into()))
 }
 
-/// The engine's keyspaces. Copies are handles on the same.
+/// The engine's keyspaces. Clones share them.
 #[derive(Clone)]
 pub(super) struct Tables {
     pub meta: Keyspace,
     log: Keyspace,
     rest: Keyspace,
     kinds: [(u8, Keyspace); KINDS.len()],
-    /// Shared, so that handles that were copied before they were made have them, too.
+    /// Shared, so that earlier clones also see keyspaces that are created later.
     later: Arc<[OnceLock<Keyspace>; LATER.len()]>,
 }
 
@@ -99,16 +102,16 @@ impl Tables {
         missing.find(|kind| key.first() == Some(kind))
     }
 
-    /// Opens the keyspace of a later kind, and makes it if need be.
+    /// Opens or creates the keyspace of a kind in `LATER`.
     pub fn add(&self, database: &Database, kind: u8) -> Result<(), TableError> {
         for ((_, name, _), keyspace) in LATER.iter().zip(&*self.later).filter(|((known, ..), _)| *known == kind) {
-            // Another handle on the same one does as well.
+            // If the cell is set already, it holds the same keyspace.
             let _ = keyspace.set(open(database, name, KeyspaceCreateOptions::default())?);
         }
         Ok(())
     }
 
-    /// The kinds of which there are many, in order, and what is buffered of each.
+    /// The kinds that have their own keyspace, sorted, with their memtable sizes.
     fn kinds(&self) -> impl DoubleEndedIterator<Item = (u8, &Keyspace, u64)> {
         let later = LATER.iter().zip(&*self.later);
         let later = later.filter_map(|((kind, _, bytes), keyspace)| Some((*kind, keyspace.get()?, *bytes)));
@@ -116,8 +119,8 @@ impl Tables {
         later.chain(kinds)
     }
 
-    /// Has the buffers that are full written out. All of them must be durable in the journal, and nobody may write meanwhile: a table never
-    /// holds a part of a batch that the journal may lose.
+    /// Starts to write out the full memtables. Their data must be durable in the journal, and no write may run
+    /// meanwhile. Otherwise a table could hold part of a batch that the journal may lose.
     pub fn write_out_full(&self) -> Result<(), TableError> {
         let kinds = self.kinds().map(|(_, keyspace, bytes)| (keyspace, bytes));
         let others = [(&self.meta, META_BUFFER_BYTES), (&self.log, LOG_BUFFER_BYTES), (&self.rest, REST_BUFFER_BYTES)];
@@ -129,7 +132,6 @@ impl Tables {
         Ok(())
     }
 
-    /// Empties a keyspace.
     pub fn clear(keyspace: &Keyspace) -> Result<(), TableError> {
         // A clear alone leaves the files on the disk until the next start.
         drop_tables(keyspace, ..)?;
@@ -137,19 +139,19 @@ impl Tables {
         keyspace.remove(NO_KEY).map_err(engine_error)
     }
 
-    /// Gives each keyspace something to write out that has nothing: what it had last may be deleted and merged away.
+    /// Writes a tombstone into each empty memtable, because a merge may have removed the newest data of its keyspace.
+    /// See `NO_KEY`.
     pub fn mark_idle(&self) -> Result<(), TableError> {
         let idle = TABLES.into_iter().flat_map(|table| self.all_of(table));
         let mut idle = idle.filter(|keyspace| keyspace.tree.active_memtable().is_empty());
         idle.try_for_each(|keyspace| keyspace.remove(NO_KEY).map_err(engine_error))
     }
 
-    /// Takes away the log's tables that lie before this key as a whole.
+    /// Drops the log's tables that are entirely before this key.
     pub fn drop_log_before(&self, key: &[u8]) -> Result<(), TableError> {
         drop_tables(&self.log, ..key)
     }
 
-    /// Where a key lies.
     pub fn of(&self, table: Table, key: &[u8]) -> &Keyspace {
         match table {
             Table::Meta => &self.meta,
@@ -161,7 +163,6 @@ impl Tables {
         }
     }
 
-    /// All keyspaces in which keys of a table lie.
     pub fn all_of(&self, table: Table) -> Vec<&Keyspace> {
         match table {
             Table::Meta => vec![&self.meta],
@@ -170,7 +171,7 @@ impl Tables {
         }
     }
 
-    /// Where the keys of a range lie: parts that make it up, in the order of the scan.
+    /// Splits a range by keyspace, in the order of the scan.
     pub fn parts(&self, table: Table, range: &KeyRange, direction: Direction) -> Vec<(&Keyspace, KeyRange)> {
         let mut parts = Vec::new();
         if table != Table::Store {

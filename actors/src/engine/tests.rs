@@ -1,4 +1,4 @@
-//! Bytes that rot: one flipped bit, anywhere in a data directory, is refused, or changes nothing. Never silently wrong.
+//! Tests of bit rot and of freeing disk space. A flipped bit anywhere in a data directory is refused or has no effect.
 
 mod faults;
 
@@ -17,7 +17,6 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-/// What a directory holds, read whole.
 fn contents(directory: &Path) -> Result<(Recovered, Scan), StorageError> {
     let engine = Engine::open(directory, FaultPlan::default())?;
     let voter = Voter::Replica(NodeId(1));
@@ -26,7 +25,7 @@ fn contents(directory: &Path) -> Result<(Recovered, Scan), StorageError> {
     Ok((recovered, scan))
 }
 
-/// A directory with so many entries of so many posts each.
+/// Writes `entries` entries of `texts` posts each.
 fn filled(directory: &Path, entries: u64, texts: u64) {
     let engine = Engine::open(directory, FaultPlan::default()).expect("opens");
     let voter = Voter::Replica(NodeId(1));
@@ -41,7 +40,7 @@ fn filled(directory: &Path, entries: u64, texts: u64) {
     flush(storage.kv_mut());
 }
 
-/// As the storage's thread does it.
+/// Flushes as the storage thread does.
 fn flush(engine: &mut Engine) {
     engine.flush().and_then(|()| engine.tidy()).expect("flushes");
 }
@@ -62,8 +61,8 @@ fn is_table(path: &Path) -> bool {
     path.parent().is_some_and(|parent| parent.ends_with("tables"))
 }
 
-/// Flips one bit in each of so many places of each file, and looks at what becomes of the directory. How many were refused,
-/// and how many changed nothing.
+/// Flips one bit at a time, at `places` offsets of each file. Returns how many copies were refused, and how many read
+/// the same.
 fn flip_everywhere(directory: &Path, places: u64, wanted: impl Fn(&Path) -> bool) -> (u32, u32) {
     let sound = contents(directory).expect("it is sound");
     let (mut refused, mut unchanged) = (0, 0);
@@ -75,7 +74,7 @@ fn flip_everywhere(directory: &Path, places: u64, wanted: impl Fn(&Path) -> bool
             copy_directory(directory, left.path());
             let file = left.path().join(path.strip_prefix(directory).expect("it is below"));
             flip(&file, offset, place % 8);
-            // The engine may meet what it takes for impossible: that is loud enough.
+            // A panic of the engine counts as a refusal.
             match std::panic::catch_unwind(|| contents(left.path())) {
                 Err(_) | Ok(Err(_)) => refused += 1,
                 Ok(Ok(found)) => {
@@ -121,10 +120,10 @@ fn r11_a_flipped_bit_in_any_file_is_refused_or_changes_nothing() {
     assert!(refused > 10, "{refused} refused, {unchanged} unchanged");
 }
 
-/// Several buffers are full at the same time, under thousands of small batches: each of them asked the engine's worker for tables, filled
-/// its queue, and had it wait for ever.
+/// Thousands of small batches arrive while several memtables are full. They must not fill the worker's queue, or the
+/// worker deadlocks.
 #[test]
-fn the_worker_writes_tables_whatever_comes_meanwhile() {
+fn small_batches_do_not_deadlock_the_worker() {
     let directory = TempDir::new().expect("a directory");
     let mut engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
     for n in 0..20_000_u32 {
@@ -140,9 +139,9 @@ fn the_worker_writes_tables_whatever_comes_meanwhile() {
     engine.write_out().expect("all is written out");
 }
 
-/// Nothing of what was there before a snapshot came stays on the disk, nor the journals, whatever the snapshot lacks.
+/// Data from before a snapshot must leave the disk, even if the snapshot lacks some kinds of keys.
 #[test]
-fn r18_what_is_cleared_frees_its_disk() {
+fn r18_a_clear_frees_disk_space() {
     let directory = TempDir::new().expect("a directory");
     filled(directory.path(), 300, 500);
     let tables = || {
@@ -162,12 +161,12 @@ fn r18_what_is_cleared_frees_its_disk() {
     assert!(tables() < before / 20, "{} of {before}", tables());
 }
 
-/// A kind of key of which there is none after a clear kept all journals from then on, once the node was restarted.
+/// A keyspace that stays empty after a clear must not keep all journals after a restart.
 #[test]
 fn journals_go_after_a_clear_and_a_restart() {
     let directory = TempDir::new().expect("a directory");
     let mut n = 0_u32;
-    // It ends with the journal that has the clear full, and needed still.
+    // The first run ends when the journal with the clear is full and still needed.
     for (life, writes) in [750, 1_600, 1_600].into_iter().enumerate() {
         let mut engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
         if life == 0 {
@@ -185,15 +184,15 @@ fn journals_go_after_a_clear_and_a_restart() {
     assert!(journals <= 4, "{journals} are there");
 }
 
-/// The last batch of the newest journal did not reach the disk whole.
+/// Tears the last batch of the newest journal.
 fn tear(directory: &Path) {
     let journal = files(directory).into_iter().rfind(|path| is_journal(path)).expect("one is there");
     let last = std::fs::read(&journal).expect("reads").iter().rposition(|byte| *byte != 0).expect("it holds something");
     File::options().write(true).open(&journal).and_then(|file| file.write_all_at(&[0], last as u64)).expect("writes");
 }
 
-/// The engine counts on from what it finds, and a clear takes what was written last with it: the next life wrote under numbers that the
-/// journal had already, and the one after it took all that followed for torn.
+/// A clear removes the data with the highest sequence numbers. If the next run reused them, the run after it would
+/// treat the journal as torn.
 #[test]
 fn section_9_two_crashes_within_clears_leave_a_directory_that_opens() {
     let directory = TempDir::new().expect("a directory");
@@ -213,7 +212,7 @@ fn section_9_two_crashes_within_clears_leave_a_directory_that_opens() {
     assert_eq!(open().get(Table::Meta, b"vote"), Ok(Some(b"yes".to_vec())));
 }
 
-/// What was deleted last of a kind leaves nothing behind once it is merged: the journals with it were kept from then on.
+/// A merge removes all traces of a deleted key. The empty keyspace must not keep the journals forever.
 #[test]
 fn journals_go_although_a_kind_of_key_is_gone() {
     let directory = TempDir::new().expect("a directory");

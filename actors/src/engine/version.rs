@@ -1,6 +1,6 @@
-//! The version file of the engine, checked before anything in the directory is rewritten.
+//! Checks the engine's version file before anything in the directory is rewritten.
 //!
-//! Another version may write journals that `journal.rs` does not know. It would take them for torn, and cut them.
+//! Another version may have another journal format. `journal.rs` would treat such journals as torn, and truncate them.
 
 use super::at;
 use lockstep_protocol::storage::kv::TableError;
@@ -12,10 +12,7 @@ const MAGIC: &[u8] = b"FJL";
 /// The only version that `journal.rs` reads.
 const KNOWN: u8 = 3;
 
-/// Refuses every version but the known one.
-///
-/// # Errors
-/// When the version is another one, when the file is damaged or missing, and when the disk fails.
+/// Refuses an unknown version, and a damaged or missing version file.
 pub(super) fn check(place: &Path) -> Result<(), TableError> {
     let path = place.join("version");
     let damaged = |reason: &str| TableError::Damaged { place: path.display().to_string(), reason: reason.into() };

@@ -1,9 +1,7 @@
 //! A thread that notices when the engine's worker has failed.
 //!
-//! A write waits inside the engine while four full buffers, or thirty unmerged tables, wait for the worker. The engine does not end this
-//! wait when the worker fails, as it does on a full disk: the write would never return, and neither would a stop that waits for it.
-//!
-//! Not here: what follows from a failure. The thread that writes cannot be freed, so the process must end.
+//! A write blocks while four full memtables, or 30 unmerged tables, wait for the worker. If the worker fails, for
+//! example on a full disk, the write never returns. A graceful stop would hang too, so the process must end.
 
 use super::fault::{cause, engine_error};
 use super::tables::Tables;
@@ -14,21 +12,17 @@ use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-/// How often the engine is asked.
 const INTERVAL: Duration = Duration::from_millis(500);
 
-/// The thread. It ends when this is dropped.
+/// Dropping this stops the thread.
 pub(super) struct Watch {
-    /// Never used: its end is the signal.
+    /// Dropping the sender is the signal to stop.
     stop: Option<Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Watch {
-    /// Starts to watch. `on_failure` is called at most once, on the new thread.
-    ///
-    /// # Errors
-    /// When the system gives no thread.
+    /// `on_failure` is called at most once, on the new thread.
     pub fn start(
         database: Database,
         tables: Tables,

@@ -1,10 +1,10 @@
-//! The gateway's actor: finds out who leads, has clients' calls done there, and holds them while nobody does (section 10).
+//! The gateway's actor: finds the primary, sends it the clients' calls, and holds them while there is no primary
+//! (section 10).
 //!
-//! Each known data node is asked whether it leads, about once a second; while nobody is known to lead, every few
-//! milliseconds. Calls that wait do not ask themselves: they wait for the answer to that, so a thousand held requests are no
-//! load on a cluster that elects.
+//! The actor probes each known data node about once a second, or every few milliseconds while it knows no primary. Held
+//! calls only wait for these probes, so they put no load on a cluster during an election.
 //!
-//! Not here: what a try's outcome means (`judge.rs`), who leads (`follow.rs`), and any socket: a [`NodePort`] goes there.
+//! `judge.rs` decides about retries, `follow.rs` tracks the primary, and a [`NodePort`] does the I/O.
 
 use super::feed::FeedSource;
 use super::figures::GatewayFigures;
@@ -28,40 +28,38 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::sync::watch;
 
-/// How long a node may take to say whether it leads, before it is asked again.
+/// After this timeout, a probe is repeated.
 const PROBE_PATIENCE: Duration = Duration::from_millis(500);
 
-/// How long a node may take to say how it is.
 const REPORT_PATIENCE: Duration = Duration::from_millis(1_000);
 
-/// How long a node may be silent that is asked for events, beyond the time that it may wait for some.
+/// A request for events times out after its own `wait` plus this time.
 const FEED_PATIENCE: Duration = Duration::from_secs(2);
 
-/// While nobody leads, each node is asked this often at first; later half as often, and so on, up to the longest.
+/// The first pause between probes while no primary is known. Later it doubles up to `SEEK_LONGEST`.
 const SEEK_SHORTEST: Duration = Duration::from_millis(5);
 const SEEK_LONGEST: Duration = Duration::from_millis(100);
 
-/// For so many rounds the shortest is kept: about a second.
+/// The number of rounds before the pause grows: about one second.
 const SEEK_ROUNDS_SHORTEST: u32 = 200;
 
-/// What a gateway is made from.
 #[derive(Clone, Debug)]
 pub struct GatewayConfig {
-    /// Data nodes to begin with; one that answers is enough.
+    /// The first data nodes to ask. One that answers is enough.
     pub data_nodes: Vec<Address>,
-    /// Their cluster, if it is known; else that of the first one heard of.
+    /// If `None`, the gateway follows the first cluster that answers.
     pub cluster: Option<ClusterId>,
-    /// How long a request is held. Then its outcome is told as unknown, or as refused.
+    /// After this time, a held request is answered as refused, or with an unknown outcome.
     pub request_timeout: Duration,
     /// How often each node is asked whether it leads.
     pub refresh: Duration,
-    /// How many requests may be under way or held at once; one more is told `overloaded`.
+    /// The limit of requests in flight or held. Further requests get `overloaded`.
     pub requests_max: usize,
 }
 
-/// Goes to the nodes. Lives on the actor's thread.
+/// Sends requests to the nodes. Lives on the actor's thread.
 pub trait NodePort: 'static {
-    /// Has a call done. Waits as long as the node does.
+    /// Sends a call, and waits as long as the node takes.
     fn call(
         &self,
         to: &Address,
@@ -72,10 +70,9 @@ pub trait NodePort: 'static {
     /// Asks whether the node leads.
     fn leading(&self, of: &Address, known: ViewNumber) -> LocalBoxFuture<'static, Result<Leading, CallFailed>>;
 
-    /// Asks how the node is.
     fn report(&self, of: &Address) -> LocalBoxFuture<'static, Result<NodeReport, CallFailed>>;
 
-    /// Asks what comes after a position in the events of the cluster. The node waits up to `wait` until there is something.
+    /// Asks for the events after a position. The node waits up to `wait` for new ones.
     fn feed(
         &self,
         of: &Address,
@@ -112,7 +109,7 @@ struct AskFeed(Option<Position>, Duration);
 #[rtype(result = "bool")]
 struct AskReady;
 
-/// The actor. Its handlers wait, so that its state is shared between them: they only ever touch it between two waits.
+/// The handlers are async and share their state. They never borrow it across an `await`.
 pub struct GatewayActor {
     shared: Rc<Shared>,
 }
@@ -129,7 +126,7 @@ struct Shared {
 }
 
 impl GatewayActor {
-    /// Knows its data nodes and nothing of them yet. `seed` spreads the tries of several gateways. It alone counts `figures`.
+    /// `seed` spreads the retries of several gateways. Only this actor may update `figures`.
     pub fn new(config: GatewayConfig, port: Box<dyn NodePort>, seed: u64, figures: Arc<GatewayFigures>) -> Self {
         let follow = RefCell::new(Follow::new(config.data_nodes.iter().cloned(), config.cluster));
         let shared = Shared {
@@ -197,7 +194,7 @@ impl Handler<AskReady> for GatewayActor {
 }
 
 impl Shared {
-    /// Something was heard: tells those who wait for a primary, and asks nodes that were not known before.
+    /// Updates `follow`, wakes the calls that wait for a primary, and starts to probe new nodes.
     fn heard(self: &Rc<Self>, hear: impl FnOnce(&mut Follow)) {
         hear(&mut self.follow.borrow_mut());
         let target = self.follow.borrow().target().cloned();
@@ -211,7 +208,7 @@ impl Shared {
         self.probe_all();
     }
 
-    /// One task for each data node: one that hangs must not keep the others' answers.
+    /// Each data node has its own task, so that a hung node does not delay the others.
     fn probe_all(self: &Rc<Self>) {
         let follow = self.follow.borrow();
         for node in follow.nodes() {
@@ -229,21 +226,21 @@ impl Shared {
             match timeout(PROBE_PATIENCE, self.port.leading(&node, known)).await {
                 Ok(Ok(leading)) => self.heard(|follow| follow.on_leading(&node, &leading)),
                 Ok(Err(_)) => self.heard(|follow| follow.on_leading(&node, &Leading::default())),
-                Err(_) => {} // Slow is not dead; if another leads meanwhile, that one says so.
+                Err(_) => {} // A slow node may be alive. Another probe will find a new primary.
             }
             let is_led = target.borrow_and_update().is_some();
             rounds = if is_led { 0 } else { rounds + 1 };
             let pause = if is_led { self.config.refresh } else { self.jitter(seek_pause(rounds)) };
             let lost = target.wait_for(Option::is_none);
             if is_led {
-                let _ = timeout(pause, lost).await; // Whichever comes first: time to ask again.
+                let _ = timeout(pause, lost).await; // Probes again after the pause, or when the primary is lost.
             } else {
                 sleep(pause).await;
             }
         }
     }
 
-    /// Between half and all of it, so that many do not ask at once. A xorshift is random enough for that.
+    /// A random 50 to 100 % of `pause`, so that retries do not coincide. A xorshift is random enough.
     fn jitter(&self, pause: Duration) -> Duration {
         let mut dice = self.dice.borrow_mut();
         *dice ^= *dice << 13;
@@ -252,13 +249,13 @@ impl Shared {
         pause / 2 + pause.mul_f64((*dice % 1_000) as f64 / 2_000.0)
     }
 
-    /// Has the call done, if there is room for it.
+    /// Runs the call, unless `requests_max` is reached.
     async fn answer(self: Rc<Self>, call: ClientCall) -> Answer {
         let is_write = call.operation().is_some();
-        // The gateway's own questions are no reads of clients.
+        // The gateway's own queries do not count as reads of clients.
         let is_own = match &call {
             ClientCall::Read(query) => matches!(query.split().1, Query::Access | Query::Token(_) | Query::Password(_)),
-            _ => false, // Writes are those of clients.
+            _ => false, // All writes come from clients.
         };
         let is_full = self.figures.under_way.get() >= self.config.requests_max as u64;
         let answer = if is_full { Answer::Failed(OperationError::Overloaded) } else { self.hold(call).await };
@@ -268,7 +265,7 @@ impl Shared {
         answer
     }
 
-    /// Has the call done, and holds it while nobody leads.
+    /// Retries the call until its deadline, and holds it while there is no primary.
     async fn hold(self: &Rc<Self>, call: ClientCall) -> Answer {
         let _under_way = self.figures.under_way.enter();
         let mut was_held = false;
@@ -303,7 +300,7 @@ impl Shared {
                     if pause_ms > 0 {
                         sleep(self.jitter(Duration::from_millis(2 * pause_ms))).await;
                     }
-                    // One more try would be cut short, and leave a write in doubt that was refused.
+                    // Another try would time out at once, and turn a refused write into an unknown outcome.
                     if Instant::now() >= deadline {
                         return tries.give_up(false, self.nobody_leads());
                     }
@@ -330,7 +327,7 @@ impl Shared {
         OperationError::NotPrimary { view: follow.view_number(), primary: follow.view().map(|view| view.primary) }
     }
 
-    /// Asks everybody, and then whoever is known from their answers alone: seeds may name one node of many.
+    /// Asks all known nodes, and then the nodes that their answers reveal. The seeds may name only one node.
     async fn cluster(self: Rc<Self>) -> ClusterReport {
         let mut nodes: Vec<NodeAnswer> = Vec::new();
         loop {
@@ -380,7 +377,7 @@ impl Shared {
         }
     }
 
-    /// From the primary; while none answers, from whoever knows the latest view, and of two the one that knows more of it.
+    /// Asks the primary. If no primary answers, uses the node with the latest view and the fullest record of it.
     async fn view_changes(self: Rc<Self>, limit: usize) -> Option<Vec<Change>> {
         let primary = self.target.borrow().as_ref().map(|target| target.address.clone());
         if let Some(primary) = primary
@@ -400,15 +397,16 @@ fn seek_pause(rounds: u32) -> Duration {
     (SEEK_SHORTEST * 2_u32.pow(doublings)).min(SEEK_LONGEST)
 }
 
-/// Another primary is known to lead. While nobody is, the one that was asked may still answer.
+/// Completes when another primary is known. While no primary is known, the old one may still answer.
 async fn deposed(target: &mut watch::Receiver<Option<Target>>, primary: &Target) {
     let other = |current: &Option<Target>| current.as_ref().is_some_and(|current| current.address != primary.address);
     if target.wait_for(other).await.is_err() {
-        std::future::pending::<()>().await; // The actor is gone, and this with it.
+        std::future::pending::<()>().await; // The actor is gone, so this future is dropped soon.
     }
 }
 
-/// A handle on the actor, for any thread. Made before the actor, which is best started on the thread that serves clients.
+/// A handle to the actor, for any thread. It exists before the actor, which should start on the thread that serves
+/// clients.
 #[derive(Clone, Default)]
 pub struct Gateway(Arc<OnceLock<Addr<GatewayActor>>>);
 
@@ -418,7 +416,7 @@ impl Gateway {
         self.0.get_or_init(|| make().start());
     }
 
-    /// What the actor answers; none when it does not run, or not any more.
+    /// Returns `None` if the actor is not running.
     fn ask<M>(&self, message: M) -> impl Future<Output = Option<M::Result>> + Send + use<M>
     where
         M: Message<Result: Send> + Send + 'static,
@@ -464,7 +462,7 @@ mod tests {
     use std::collections::BTreeMap;
     use std::sync::Mutex;
 
-    /// What a fake node does with a call.
+    /// The behaviour of a fake node.
     #[derive(Clone, Debug)]
     enum Node {
         Dead,
@@ -472,7 +470,7 @@ mod tests {
         Serves,
         Hangs,
         Resets,
-        /// Leads, and has too few replicas for a write; says so once, and then nothing.
+        /// A primary with too few replicas. It refuses the first call, and then hangs.
         Alone,
     }
 
@@ -565,7 +563,7 @@ mod tests {
             std::future::ready(Ok(report)).boxed_local()
         }
 
-        /// A node has the events of as many entries as its view's number; one that hangs has none.
+        /// The node's view number doubles as the index of its last entry.
         fn feed(
             &self,
             of: &Address,
@@ -671,7 +669,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn section_10_the_time_limit_tells_what_is_known() {
+    async fn section_10_after_a_timeout_only_a_sent_write_has_an_unknown_outcome() {
         let fake = Fake::default();
         let gateway = gateway(&fake, 60, 10);
         let nobody = OperationError::NotPrimary { view: ViewNumber(0), primary: None };
@@ -688,7 +686,7 @@ mod tests {
     async fn section_10_a_write_that_was_refused_until_the_end_is_not_called_unknown() {
         let fake = Fake::default();
         fake.set(1, Node::Alone, 1);
-        // Its time is over in the pause before the next try.
+        // The request times out in the pause before the retry.
         let gateway = gateway(&fake, FEW_REPLICAS_PAUSE_MS - 10, 10);
         while !gateway.ready().await {
             sleep(Duration::from_millis(1)).await;
@@ -751,7 +749,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn section_12_while_nobody_leads_whoever_knows_the_latest_view_tells_of_it() {
+    async fn section_12_without_a_primary_view_changes_come_from_the_node_with_the_latest_view() {
         let fake = Fake::default();
         let gateway = gateway(&fake, 100, 10);
         assert_eq!(gateway.view_changes(5).await, None, "nobody answers");

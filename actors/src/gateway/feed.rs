@@ -1,24 +1,22 @@
-//! Which data node a gateway asks for events.
+//! Chooses the data node that a gateway asks for events.
 //!
-//! It stays with one replica, and spares the primary. A replica that was set offline gets no more entries, so the gateway leaves it when a later
-//! view does not list it. It also leaves a node that fails, is silent, or is behind.
+//! The gateway stays with one replica, and avoids the primary. It switches if the node fails, is silent, or is behind.
+//! It also switches if a later view leaves the node out, because that node gets no more entries.
 
 use super::follow::Follow;
 use lockstep_protocol::ids::Address;
 use std::collections::BTreeSet;
 
-/// The node that is asked.
 #[derive(Debug)]
 pub struct FeedSource {
     node: Option<Address>,
-    /// Nodes that did not answer since one last did.
+    /// Nodes that failed since the last successful answer.
     left: BTreeSet<Address>,
     /// Spreads several gateways over the replicas.
     dice: u64,
 }
 
 impl FeedSource {
-    /// None yet.
     #[must_use]
     pub fn new(dice: u64) -> Self {
         Self { node: None, left: BTreeSet::new(), dice }
@@ -46,12 +44,12 @@ impl FeedSource {
         self.node.clone()
     }
 
-    /// The node answered. Those that did not before may be asked again.
+    /// Records a success. Nodes that failed earlier may be chosen again.
     pub fn stay(&mut self) {
         self.left.clear();
     }
 
-    /// This one was of no use: another one is next.
+    /// Records a failure, so that another node is asked next.
     pub fn leave(&mut self, node: &Address) {
         if self.node.as_ref() == Some(node) {
             self.node = None;

@@ -1,11 +1,9 @@
-//! What a gateway counts of its clients' calls, for people.
-//!
-//! Not here: HTTP requests, of which some never become a call (`src/http` counts those).
+//! A gateway's metrics of client calls. The binary counts HTTP requests, some of which never become a call.
 
 use crate::figures::{Counter, Level};
 use lockstep_protocol::operation::{Answer, OperationError, Outcome};
 
-/// What a call was answered, in the order of [`GatewayFigures::writes`].
+/// The labels of the outcomes, in the order of [`GatewayFigures::writes`].
 pub const ANSWERS: [&str; 12] = [
     "done",
     "aborted",
@@ -21,25 +19,22 @@ pub const ANSWERS: [&str; 12] = [
     "refused",
 ];
 
-/// Calls, by what became of them.
 #[derive(Debug, Default)]
 pub struct GatewayFigures {
     /// Calls under way or held.
     pub under_way: Level,
-    /// Those of them that wait because nobody is known to lead.
+    /// Calls that are waiting for a primary now.
     pub on_hold: Level,
-    /// Calls that had to wait for that.
+    /// All calls that ever waited for a primary.
     pub held: Counter,
-    /// Tries after a call's first.
     pub retries: Counter,
-    /// Writes that were answered. See [`ANSWERS`].
+    /// Answered writes, by outcome. See [`ANSWERS`].
     pub writes: [Counter; ANSWERS.len()],
-    /// The same of reads.
+    /// Answered reads, by outcome.
     pub reads: [Counter; ANSWERS.len()],
 }
 
 impl GatewayFigures {
-    /// A call is answered.
     pub fn answered(&self, is_write: bool, answer: &Answer) {
         let counters = if is_write { &self.writes } else { &self.reads };
         counters[place(answer)].add(1);

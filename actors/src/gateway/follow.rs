@@ -1,7 +1,7 @@
-//! Where the cluster is: the data nodes that a gateway knows, the last view that any told of, and who leads.
+//! A gateway's knowledge of the cluster: the data nodes, the latest view, and the primary. `actor.rs` does the I/O.
 //!
-//! Plain values, no waiting: what `actor.rs` hears goes in, whom to ask comes out. A view of another cluster than the first
-//! one heard of is refused: a gateway with a wrong address in its settings must not mix two clusters.
+//! The gateway ignores views of any cluster but its first one. So a wrong address in the settings cannot mix two
+//! clusters.
 
 use super::Leading;
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
@@ -12,17 +12,14 @@ use std::sync::Arc;
 /// The primary that serves, as far as is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Target {
-    /// Where.
     pub address: Address,
-    /// In which view.
     pub view: ViewNumber,
 }
 
-/// What a gateway knows.
 #[derive(Debug)]
 pub struct Follow {
     nodes: BTreeSet<Address>,
-    /// Those that were said to belong to another cluster.
+    /// Nodes that were logged as members of another cluster.
     strangers: BTreeSet<Address>,
     cluster: Option<ClusterId>,
     view: Option<Arc<View>>,
@@ -30,38 +27,35 @@ pub struct Follow {
 }
 
 impl Follow {
-    /// Knows these data nodes, and nothing of them but their cluster, if that is known.
     #[must_use]
     pub fn new(nodes: impl IntoIterator<Item = Address>, cluster: Option<ClusterId>) -> Self {
         let (nodes, strangers) = (nodes.into_iter().collect(), BTreeSet::new());
         Self { nodes, strangers, cluster, view: None, target: None }
     }
 
-    /// All data nodes that it was told of or learnt, members of the view or not.
+    /// All known data nodes, in the view or not.
     #[must_use]
     pub fn nodes(&self) -> &BTreeSet<Address> {
         &self.nodes
     }
 
-    /// The last view that it heard of.
     #[must_use]
     pub fn view(&self) -> Option<&Arc<View>> {
         self.view.as_ref()
     }
 
-    /// The number of the last view that it heard of; 0 for none.
+    /// Returns 0 if no view is known.
     #[must_use]
     pub fn view_number(&self) -> ViewNumber {
         self.view.as_ref().map_or(ViewNumber(0), |view| view.number)
     }
 
-    /// Who leads.
     #[must_use]
     pub fn target(&self) -> Option<&Target> {
         self.target.as_ref()
     }
 
-    /// Data nodes, and the view's witnesses, with what the view says of them.
+    /// All data nodes and the view's witnesses, each with its identity in the view.
     #[must_use]
     pub fn everybody(&self) -> Vec<(Address, Option<Voter>)> {
         let witnesses = self.view.iter().flat_map(|view| view.voters()).filter(|peer| peer.voter.node().is_none());
@@ -70,7 +64,7 @@ impl Follow {
         all.into_iter().map(|address| (address.clone(), voter_at(&address))).collect()
     }
 
-    /// A node told of a view. A later one with another primary ends the trust in the old one.
+    /// Adopts a later view. Drops the target if that view has another primary.
     pub fn on_view(&mut self, view: &Arc<View>) {
         let is_ours = *self.cluster.get_or_insert(view.cluster) == view.cluster;
         if !is_ours || !view.is_well_formed() || view.number <= self.view_number() {
@@ -82,7 +76,7 @@ impl Follow {
         self.target = self.target.take().filter(|target| Some(&target.address) == primary.as_ref());
     }
 
-    /// A node said whether it leads. Of two that say so, the one of the later view does.
+    /// Handles the answer to a probe. If two nodes claim to be primary, the later view wins.
     pub fn on_leading(&mut self, address: &Address, leading: &Leading) {
         if let (Some(ours), Some(other)) = (self.cluster, leading.cluster)
             && ours != other
@@ -99,7 +93,7 @@ impl Follow {
         }
     }
 
-    /// People hear of it once: nobody else can tell which of the two is meant.
+    /// Logs the conflict once. Only an operator knows which cluster is meant.
     fn on_stranger(&mut self, address: &Address, ours: ClusterId, other: ClusterId) {
         if self.strangers.insert(address.clone()) {
             log::error!(
@@ -109,7 +103,7 @@ impl Follow {
         }
     }
 
-    /// It did not answer as a primary does.
+    /// Drops a target that did not answer as a primary.
     pub fn on_trouble(&mut self, target: &Target) {
         self.target = self.target.take().filter(|current| current != target);
     }
@@ -181,9 +175,9 @@ mod tests {
         assert_eq!(follow.strangers.len(), 1, "and people hear of it");
     }
 
-    /// Of two clusters in its seeds a gateway served the one that answered first.
+    /// If the seeds name two clusters, the gateway must not simply follow the first one that answers.
     #[test]
-    fn whose_witness_knows_the_cluster_follows_no_other() {
+    fn a_gateway_follows_only_the_cluster_of_its_witness() {
         let mut follow = Follow::new([address(1), address(2)], Some(ClusterId(8)));
         follow.on_leading(&address(2), &serves(5, 2));
         assert_eq!((follow.target(), follow.view_number()), (None, ViewNumber(0)));

@@ -1,7 +1,7 @@
-//! What a gateway does with the outcome of one try (section 10): tell the client, or hold the request and try again.
+//! Decides after each try whether a gateway answers the client or retries (section 10).
 //!
-//! Tries repeat the same idempotency key, so a write that took effect twice is no danger; that the client is told the truth
-//! is: once one try *may* have taken effect, nothing that says "it never did" is passed on.
+//! All tries use the same idempotency key, so a write cannot take effect twice. Once a try *may* have taken effect, the
+//! gateway passes on no refusal that could wrongly deny this.
 
 use super::CallFailed;
 use lockstep_protocol::operation::{Answer, OperationError, Refusal};
@@ -9,29 +9,23 @@ use lockstep_protocol::operation::{Answer, OperationError, Refusal};
 /// How one try ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The node answered.
     Answered(Answer),
-    /// It did not.
     Failed(CallFailed),
-    /// A later view named another primary meanwhile: this one will not answer, or not with anything that counts.
+    /// A later view named another primary, so an answer of the old one no longer counts.
     Deposed,
 }
 
-/// What comes next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// The client is told this.
     Tell(Answer),
-    /// Try again, where somebody leads.
+    /// Retry after at least `pause_ms`. With `is_trouble`, first check again which node is the primary.
     Again {
-        /// Whether the node that was asked leads must be asked first.
         is_trouble: bool,
-        /// The shortest wait before.
         pause_ms: u64,
     },
 }
 
-/// The shortest wait after a try that a node refused. Milliseconds; the caller adds a random part of the same size.
+/// The shortest wait after a refused try. The caller adds jitter of up to the same length.
 const PAUSE_MS: u64 = 4;
 
 /// The wait after `TooFewReplicas`: a node joins in seconds, not in milliseconds.
@@ -41,19 +35,17 @@ pub(super) const FEW_REPLICAS_PAUSE_MS: u64 = 50;
 #[derive(Clone, Debug)]
 pub struct Tries {
     is_write: bool,
-    /// Whether one of them may have taken effect.
+    /// Whether any try may have taken effect.
     in_doubt: bool,
     last_refusal: Option<OperationError>,
 }
 
 impl Tries {
-    /// None yet.
     #[must_use]
     pub fn new(is_write: bool) -> Self {
         Self { is_write, in_doubt: false, last_refusal: None }
     }
 
-    /// A try ended.
     pub fn judge(&mut self, outcome: Outcome) -> Next {
         match outcome {
             Outcome::Answered(Answer::Failed(error)) => self.on_error(error),
@@ -89,7 +81,7 @@ impl Tries {
             OperationError::Overloaded if self.in_doubt => {
                 Next::Again { is_trouble: false, pause_ms: FEW_REPLICAS_PAUSE_MS }
             }
-            // The store did not look whether an earlier try took effect.
+            // The store did not check whether an earlier try took effect.
             OperationError::Refused(Refusal::Unauthenticated | Refusal::TokenTooWeak | Refusal::AdminNeeded)
                 if self.in_doubt =>
             {
@@ -106,7 +98,7 @@ impl Tries {
         }
     }
 
-    /// The time is over, while a try was under way or between two.
+    /// The answer after a timeout. `is_under_way` means that a try was in flight.
     #[must_use]
     pub fn give_up(self, is_under_way: bool, nobody_leads: OperationError) -> Answer {
         if self.is_write && (self.in_doubt || is_under_way) {

@@ -1,11 +1,10 @@
-//! What the web tier asks of the cluster, and what it is told (section 10).
+//! The requests of a gateway to the cluster, and their answers (section 10).
 //!
-//! Not here: HTTP in any direction. Handlers of the client port hold a [`GatewayHandle`]; what goes to the nodes goes
-//! through a [`NodePort`] that the binary provides.
+//! This module has no HTTP. Handlers of the client port hold a [`GatewayHandle`], and the binary provides a
+//! [`NodePort`] to reach the nodes.
 //!
-//! Reading order: the words here, [`follow`] (who leads), [`judge`] (what a try's outcome means), [`feed`] (where events come from), [`actor`];
-//! [`figures`] are
-//! for people.
+//! Reading order: the types here, [`follow`] (finding the primary), [`judge`] (retries), [`feed`] (the source of
+//! events), [`actor`], [`figures`] (metrics).
 
 pub mod actor;
 pub mod feed;
@@ -32,16 +31,14 @@ use std::time::Duration;
 /// The cluster version that brought proofs.
 const PROOFS_SINCE: u16 = 9;
 
-/// What a client wants done. An operation carries its idempotency key already.
+/// A request for the primary. An operation already has its idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClientCall {
-    /// A write.
     Write(Operation),
-    /// A query.
     Read(Query),
-    /// An operator's call: never a client's.
+    /// Comes only from operators, never from clients.
     Operator(OperatorCall),
-    /// A write whose caller proves the name. The first release does not know it.
+    /// A write with a proof of the caller's identity. The first release cannot read it.
     ProvenWrite(Proof, Operation),
 }
 
@@ -55,7 +52,6 @@ impl ClientCall {
         }
     }
 
-    /// The operation of a write.
     #[must_use]
     pub fn operation(&self) -> Option<&Operation> {
         match self {
@@ -64,7 +60,7 @@ impl ClientCall {
         }
     }
 
-    /// The cluster version with which it came. Nodes of an older cluster may be unable to read it.
+    /// The cluster version that introduced this call. Older nodes may be unable to read it.
     #[must_use]
     pub fn since(&self) -> u16 {
         match self {
@@ -79,7 +75,6 @@ impl ClientCall {
 /// A node's answer to a call, and the view when the caller seems to know an older one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CallReply {
-    /// What the client is told, or why to look elsewhere.
     pub answer: Answer,
     /// The last decided view that the node knows.
     pub view: Option<Arc<View>>,
@@ -90,7 +85,6 @@ pub struct CallReply {
 pub struct CallRequest {
     /// The last view that the caller knows.
     pub known: ViewNumber,
-    /// The calls.
     pub calls: Vec<ClientCall>,
 }
 
@@ -103,11 +97,11 @@ pub struct CallReplies {
     pub view: Option<Arc<View>>,
 }
 
-/// What most answers take at most. Bytes.
+/// Most encoded answers fit into this size.
 const ANSWER_BYTES: usize = 512;
 
 impl CallReplies {
-    /// How large they are, roughly: what grows as it is encoded is copied twice. Bytes.
+    /// Estimates the encoded size in bytes. A buffer that must grow during encoding costs an extra copy.
     #[must_use]
     pub fn room(&self) -> usize {
         let pages = self.answers.iter().map(|answer| match answer {
@@ -121,52 +115,50 @@ impl CallReplies {
 /// Why a node did not answer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CallFailed {
-    /// Nothing was sent: it refused the connection, or could not be found. Certainly without effect.
+    /// The node refused the connection or was not found. The call had no effect.
     #[error("cannot be reached")]
     Unreached,
-    /// The connection broke, or no answer came. It may have taken effect.
+    /// The connection broke, or no answer came. The call may have taken effect.
     #[error("no answer")]
     Lost,
-    /// It refused the request unread: another secret, cluster or version. Without effect.
+    /// The node refused the request unread: wrong secret, cluster or version. The call had no effect.
     #[error("refused: {0}")]
     Refused(String),
 }
 
-/// Whether a node leads: cheap to ask and to answer.
+/// The answer to a cheap probe: is this node the primary?
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Leading {
-    /// Its cluster.
     pub cluster: Option<ClusterId>,
-    /// The view in which it serves as primary.
+    /// The view in which the node serves as primary.
     pub serving: Option<ViewNumber>,
-    /// The last decided view that it knows, when the caller knows an older one.
+    /// The node's last decided view, if the caller knows only an older one.
     pub view: Option<Arc<View>>,
 }
 
-/// One node, witness or data node, as it sees itself.
+/// The report of a data node or witness about itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReport {
-    /// Who answers.
     pub me: Peer,
-    /// Its cluster; none before it knows one.
+    /// `None` until the node knows its cluster.
     pub cluster: Option<ClusterId>,
-    /// Its machines' state.
     pub status: NodeStatus,
-    /// The records of the last view changes that are applied there, oldest first.
+    /// The last view changes that the node has applied, oldest first.
     pub changes: Vec<Change>,
-    /// What its data directory takes, and what room there is; none when the system does not tell.
+    /// `None` if the operating system gives no figures.
     #[serde(default)]
     pub disk: Option<DiskReport>,
-    /// The gateways that it heard of lately. The first release does not tell them.
+    /// The gateways that called recently. The first release omits this field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gateways: Vec<GatewaySeen>,
-    /// The certificates of its process, and of the gateways that it heard of lately. The first release does not tell them.
+    /// The certificates of this process and of the gateways that called recently. The first release omits this field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<CertificateSeen>,
-    /// The highest cluster version that its program knows. Told beside the report, since the first release does not tell it.
+    /// The highest cluster version that the program knows. Sent outside the report, because the first release
+    /// lacks it.
     #[serde(skip)]
     pub speaks: u16,
-    /// The version of its cluster, as far as its store is applied. Told beside the report, too.
+    /// The cluster version in the node's store. Also sent outside the report.
     #[serde(skip)]
     pub cluster_version: u16,
 }
@@ -174,47 +166,43 @@ pub struct NodeReport {
 /// A gateway, and how browsers reach it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct GatewaySeen {
-    /// Its name.
     pub name: String,
     /// Such as `http://10.0.0.5:8080`.
     pub url: String,
 }
 
-/// A certificate, and when it ends.
+/// The expiry of a certificate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CertificateSeen {
-    /// The process that shows it, such as `node-1`.
+    /// The process that presents the certificate, such as `node-1`.
     pub process: String,
-    /// To whom: `clients` or `peers`.
+    /// `clients` or `peers`.
     pub port: String,
     /// Seconds since 1970.
     pub ends_at: u64,
 }
 
-/// A node's disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskReport {
-    /// What the data directory takes. Bytes.
+    /// The size of the data directory.
     pub used_bytes: u64,
-    /// What may still be written to its disk. Bytes.
+    /// The space that is still available on its disk.
     pub free_bytes: u64,
 }
 
 /// One node that was asked for its report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeAnswer {
-    /// Where it was asked.
     pub address: Address,
-    /// Who it is: as it says itself, else as the last known view says.
+    /// Taken from the report, or else from the last known view.
     pub voter: Option<Voter>,
-    /// Its report, or why there is none.
+    /// The report, or the reason why there is none.
     pub report: Result<NodeReport, String>,
 }
 
-/// What a gateway knows of the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClusterReport {
-    /// The last decided view that any node told of.
+    /// The last decided view that any node reported.
     pub view: Option<Arc<View>>,
     /// All known data nodes, members of the view or not, and the view's witnesses; in order of address.
     pub nodes: Vec<NodeAnswer>,
@@ -231,20 +219,21 @@ impl ClusterReport {
     }
 }
 
-/// What the handlers of the client port hold. Cheap to call from any thread.
+/// The cluster, as the handlers of the client port use it. Cheap to call from any thread.
 pub trait GatewayHandle: Send + Sync {
-    /// Has the cluster do it; holds and retries with the same key while nobody leads, until `request_timeout`.
+    /// Sends a call to the primary. Without a primary, holds the call and retries with the same key until
+    /// `request_timeout`.
     fn call(&self, call: ClientCall) -> BoxFuture<'static, Answer>;
 
-    /// Asks all known nodes how they are; takes about a second at most.
+    /// Collects the reports of all known nodes. Takes about a second at most.
     fn cluster(&self) -> BoxFuture<'static, ClusterReport>;
 
-    /// The records of the last view changes, oldest first, from the primary, or from whoever of the nodes knows most; none
-    /// when no node answers. Takes about a second at most.
+    /// The last view changes, oldest first, from the primary or else the most up-to-date node. `None` if no node
+    /// answers. Takes about a second at most.
     fn view_changes(&self, limit: usize) -> BoxFuture<'static, Option<Vec<Change>>>;
 
-    /// What comes after a position in the events of the cluster, from one of its data nodes. Waits up to `wait` until there is something. None
-    /// when that node does not know; another one is asked next.
+    /// Gets the events after a position from a data node, and waits up to `wait` for new ones. `None` if the node fails
+    /// or is behind. The next call then asks another node.
     fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>>;
 
     /// Whether a primary with a confirmed view is known.

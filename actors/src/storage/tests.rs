@@ -1,4 +1,4 @@
-//! The storage on a real disk: what a killed process leaves, what a failed flush ends, and how it behaves when it is large.
+//! Tests of the storage on a real disk: killed processes, failed flushes, and large stores.
 
 use super::{OnEvents, OnFailure, StorageHandle, start, start_with_faults};
 use crate::engine::{Engine, FaultPlan};
@@ -34,7 +34,7 @@ fn open(directory: &Path) -> (Storage<Engine>, Recovered) {
 }
 
 #[test]
-fn section_9_a_killed_process_leaves_all_that_was_told() {
+fn section_9_a_killed_process_keeps_all_acknowledged_writes() {
     let directory = TempDir::new().expect("a directory");
     let (mut storage, _) = open(directory.path());
     let entries = history(50);
@@ -49,7 +49,7 @@ fn section_9_a_killed_process_leaves_all_that_was_told() {
     assert_eq!((again.digest(), again.log_span()), (storage.digest(), storage.log_span()));
 }
 
-/// A copy of a directory whose journal somebody changes.
+/// Copies a directory, and changes the journal of the copy.
 fn with_journal(directory: &Path, change: impl FnOnce(&fs::File)) -> TempDir {
     let left = TempDir::new().expect("a directory");
     copy_directory(directory, left.path());
@@ -66,14 +66,14 @@ fn section_9_a_torn_journal_loses_only_what_was_not_flushed() {
     storage.perform(vec![write_log(&entries[0]), apply(&entries[0])]).expect("performs");
     let flushed = journal_length(directory.path());
     storage.perform(vec![apply(&entries[1])]).expect("performs, and flushes nothing");
-    drop(storage); // Hands over to the system what it gathered, without a flush.
+    drop(storage); // Writes the engine's buffer to the kernel, without a flush.
     let written = journal_length(directory.path());
     assert!(flushed < written, "{flushed} {written}");
     let middle = (flushed + written) / 2;
     let mut torn: Vec<_> = [written - 1, middle, flushed + 1, flushed]
         .map(|length| with_journal(directory.path(), |journal| journal.set_len(length).expect("cuts")))
         .into();
-    // A part that never reached the disk, though what lies behind it did.
+    // A hole: later bytes reached the disk, but these did not.
     torn.extend(
         (flushed..written - 16).step_by(16).map(|hole| {
             with_journal(directory.path(), |journal| journal.write_all_at(&[0; 16], hole).expect("writes"))
@@ -90,12 +90,12 @@ fn section_9_a_torn_journal_loses_only_what_was_not_flushed() {
 }
 
 #[test]
-fn section_9_what_was_not_flushed_goes_with_the_process_whole() {
+fn section_9_a_kill_loses_unflushed_batches_only_as_a_whole() {
     let directory = TempDir::new().expect("a directory");
     let (mut storage, _) = open(directory.path());
     let entries = history(200);
     storage.perform(vec![write_log(&entries[0]), apply(&entries[0])]).expect("performs");
-    // More than the engine gathers: the last batch that is handed over is torn.
+    // More than the engine buffers, so the last batch that reaches the kernel is torn.
     let unflushed = entries[1..].iter().map(apply).collect();
     storage.perform(unflushed).expect("performs, and flushes nothing");
     let left = TempDir::new().expect("a directory");
@@ -161,7 +161,7 @@ fn section_9_a_journal_that_lost_what_was_flushed_is_refused_again_and_again() {
     }
 }
 
-/// How far the journal is written; what follows are zeros.
+/// The length of the journal without its trailing zeros.
 fn journal_length(directory: &Path) -> u64 {
     let bytes = fs::read(directory.join("engine/0.jnl")).expect("reads");
     bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last as u64 + 1)
@@ -266,7 +266,6 @@ fn r19_a_pinned_snapshot_stays_and_an_installed_one_survives_a_kill() {
     assert_eq!((again.digest(), recovered.committed.0), (source.digest(), Index(40)));
 }
 
-/// A running storage, and what it says.
 fn started(directory: &Path, faults: FaultPlan) -> (StorageHandle, Receiver<StorageEvent>, Receiver<TableError>) {
     let (events, heard) = channel();
     let (failures, failed) = channel();
@@ -342,7 +341,7 @@ fn r5_a_failing_flush_is_reported_once_and_nothing_is_said_to_be_durable() {
     assert!(heard.try_recv().is_err() && failed.try_recv().is_err());
 }
 
-/// The engine's worker may be the only one who meets a failure, and it tells nobody by itself.
+/// A failure may hit only the engine's worker, which does not report it.
 #[test]
 fn section_9_a_failed_worker_is_told_although_nothing_is_asked() {
     let directory = TempDir::new().expect("a directory");
@@ -350,7 +349,7 @@ fn section_9_a_failed_worker_is_told_although_nothing_is_asked() {
     for keyspace in fs::read_dir(directory.path().join("engine/keyspaces")).expect("reads") {
         fs::remove_dir_all(keyspace.expect("reads").path().join("tables")).expect("no table can be written");
     }
-    // More than a buffer holds. It is sealed after the next flush, which is the last thing that the storage is asked for.
+    // More than a memtable holds. The memtable is sealed after the flush of the last request.
     let large = post(1, Hash::default(), 120_000);
     let last = post(2, large.hash, 1);
     [write_log(&large), apply(&large), write_log(&last)].into_iter().for_each(|request| handle.ask(request));
@@ -359,11 +358,11 @@ fn section_9_a_failed_worker_is_told_although_nothing_is_asked() {
 }
 
 #[test]
-fn r7_what_needs_no_flush_does_not_wait_for_the_one_behind_it() {
+fn r7_an_apply_does_not_wait_for_the_flush_of_a_later_request() {
     let directory = TempDir::new().expect("a directory");
     let file = directory.path().join("fail-flush");
     let faults = FaultPlan { fail_flush_file: Some(file.clone()) };
-    // What is said is taken one by one, and the storage waits so long: what is asked meanwhile is one group.
+    // The storage blocks until the test takes each event. Requests that arrive meanwhile form one group.
     let (events, heard) = sync_channel(0);
     let on_events: OnEvents = Box::new(move |batch| batch.into_iter().for_each(|event| drop(events.send(event))));
     let (handle, _) = start_with_faults(

@@ -1,5 +1,7 @@
-//! Queries that look into every channel. With thousands of channels they take long, and the storage's thread also writes the votes. So
-//! another thread answers them, one after the other, from copies that were frozen when it was their turn at the storage.
+//! Answers queries over all channels on a separate thread, one at a time.
+//!
+//! With thousands of channels, these queries would delay votes on the storage thread. Each query reads a snapshot that
+//! was taken at its turn in the storage's queue.
 
 use super::{OnEvents, TellOnce};
 use crate::engine::{Engine, Frozen};
@@ -14,16 +16,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::{Builder, JoinHandle};
 
-/// One query, and what it is answered from.
 struct Walk {
     request: RequestId,
     query: Query,
     frozen: Frozen,
-    /// The last entry that the copy holds.
+    /// The last entry in the snapshot.
     index: Index,
 }
 
-/// The thread. It ends with this.
+/// Dropping this stops the thread.
 pub struct Walks {
     walks: Option<Sender<Walk>>,
     is_over: Arc<AtomicBool>,
@@ -31,8 +32,6 @@ pub struct Walks {
 }
 
 impl Walks {
-    /// # Errors
-    /// When the system gives no thread.
     pub fn start(on_events: Arc<OnEvents>, failure: TellOnce) -> io::Result<Self> {
         let (walks, waiting) = channel();
         let is_over = Arc::new(AtomicBool::new(false));
@@ -53,14 +52,14 @@ impl Walks {
         requests.extract_if(.., is_walk).collect()
     }
 
-    /// Has them answered from the store as it is now.
+    /// Queues the queries, each with a snapshot of the current store.
     pub fn answer(&self, requests: Vec<StorageRequest>, storage: &mut Storage<Engine>) {
         for request in requests {
             let StorageRequest::Query { request, query } = request else { continue };
             let (index, _) = storage.applied();
             let walk = Walk { request, query, frozen: storage.kv_mut().freeze(), index };
             if let Some(walks) = &self.walks {
-                let _ = walks.send(walk); // The thread has ended after a failure, which ends the node.
+                let _ = walks.send(walk); // Fails only after an error that ends the node.
             }
         }
     }

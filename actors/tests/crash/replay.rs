@@ -1,7 +1,7 @@
-//! What a disk holds after each recorded change: replayed in memory, written out as a directory.
+//! Replays recorded file changes on a disk in memory, and writes the result out as a directory.
 //!
-//! The model: a flush of a file makes its contents durable, and a flush of a directory its names; nothing else does. What is
-//! not durable may be lost, and is lost here in the worst of three ways (`Way`).
+//! In this model, only flushes make data durable: the contents of a file, or the names in a directory. `Way` lists the
+//! three kinds of crash.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -13,9 +13,9 @@ use std::path::Path;
 pub enum Way {
     /// The process is killed: the kernel keeps all that was written.
     Stop,
-    /// The same, in the middle of the last write.
+    /// Like `Stop`, in the middle of the last write.
     Tear,
-    /// The power fails: what was not flushed is lost.
+    /// The power fails, and all unflushed data is lost.
     Lose,
 }
 
@@ -30,7 +30,7 @@ pub struct Change {
 }
 
 impl Change {
-    /// Whether it removes a table of an engine in use.
+    /// Whether the change removes a table of the running engine.
     pub fn removes_table(&self) -> bool {
         self.kind == b'u' && self.first.starts_with("data/engine/") && self.first.contains("/tables/")
     }
@@ -70,7 +70,7 @@ fn below(path: &str, root: &Path) -> String {
 
 type Id = usize;
 
-/// A file's bytes; zeros behind the last that was written take no room.
+/// A file's bytes. Unwritten zeros at the end take no memory.
 #[derive(Clone, Debug, Default)]
 struct Bytes {
     written: Vec<u8>,
@@ -104,7 +104,6 @@ fn directory() -> Node {
     Node::Directory { now: BTreeMap::new(), durable: BTreeMap::new() }
 }
 
-/// A disk.
 #[derive(Clone)]
 pub struct Disk {
     nodes: Vec<Node>,
@@ -114,7 +113,7 @@ pub struct Disk {
 const ROOT: Id = 0;
 
 impl Disk {
-    /// With nothing but its root, which is durable.
+    /// An empty disk with a durable root.
     pub fn new() -> Self {
         Self { nodes: vec![directory()], handles: BTreeMap::new() }
     }
@@ -150,12 +149,11 @@ impl Disk {
         names.remove(&name).unwrap_or_else(|| panic!("{path} was there"))
     }
 
-    /// What the change does.
     pub fn apply(&mut self, change: &Change) {
         self.apply_part(change, change.second.len());
     }
 
-    /// The same, but of a write only the first half.
+    /// Like `apply`, but applies only the first half of a write.
     pub fn apply_torn(&mut self, change: &Change) {
         let bytes = if change.kind == b'w' { change.second.len() / 2 } else { change.second.len() };
         self.apply_part(change, bytes);
@@ -209,7 +207,7 @@ impl Disk {
         }
     }
 
-    /// What lies in a file now; nothing when there is none.
+    /// The current contents of a file. Empty if it does not exist.
     pub fn contents(&self, path: &str) -> Vec<u8> {
         match self.find(path).map(|id| &self.nodes[id]) {
             Some(Node::File { now, .. }) => now.written.clone(),
@@ -217,7 +215,7 @@ impl Disk {
         }
     }
 
-    /// Writes out a folder of it as it is found after such an end.
+    /// Writes out a folder as this kind of crash would leave it.
     pub fn write_out(&self, folder: &str, way: Way, to: &Path) {
         let mut id = Some(ROOT);
         for part in folder.split('/') {

@@ -1,8 +1,8 @@
-//! What the recorded process does to its data directory, step by step, and what must be found after an end between any two:
-//! votes, entries, entries that replace another, commits, restarts, a snapshot, and tables that are written and merged.
+//! The steps of the recorded process, and the states that a crash may leave. The steps cover votes, entries, replaced
+//! entries, commits, restarts, a snapshot, and the writing and merging of tables.
 //!
-//! `History` knows each state without any disk. What is found (`Found`) is held against the states that the end could leave:
-//! that of the last step that was acknowledged, or of the one that was under way.
+//! `History` holds the expected state after each step. After a crash, the directory (`Found`) must match the last
+//! acknowledged step, or the step in progress.
 
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_protocol::change::Cause;
@@ -23,11 +23,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Entries of the history.
 const ENTRIES: u64 = 90;
 /// The entry at which a snapshot is taken, from another directory.
 const SNAPSHOT_AT: u64 = 60;
-/// Every so many entries all buffers are written out.
+/// The number of entries between two `Step::WriteOut`.
 const WRITTEN_OUT_EVERY: u64 = 5;
 
 fn limits() -> Limits {
@@ -44,7 +43,6 @@ pub fn open(directory: &Path) -> Result<Storage<Engine>, StorageError> {
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 pub enum Step {
-    /// One request; that it is answered is its acknowledgement.
     Ask(StorageRequest),
     /// The directory is closed and opened again.
     Restart,
@@ -52,23 +50,23 @@ pub enum Step {
     WriteOut,
 }
 
-/// What a directory may hold between two steps.
+/// The expected state between two steps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct State {
     /// The view of the vote; 0 without one.
     vote: u64,
-    /// The log up to its end, the first entry first.
+    /// The hashes of all log entries, oldest first.
     chain: Vec<Hash>,
-    /// As much is known to be committed, whatever happens.
+    /// The lowest commit index that a restart may find.
     known: u64,
-    /// No more than this was ever decided.
+    /// The highest commit index that a restart may find.
     decided: u64,
 }
 
 /// The steps, and the states between them.
 pub struct History {
     pub steps: Vec<Step>,
-    /// The state after so many steps.
+    /// `states[n]` is the state after `n` steps.
     states: Vec<State>,
     /// The first and the last step of the installation of a snapshot.
     install: (usize, usize),
@@ -80,7 +78,7 @@ pub struct History {
 fn entry(index: u64, prev_hash: Hash, text: &str) -> Arc<Entry> {
     let channel = ChannelName::new("general").expect("a name");
     let at = Timestamp(index * 1_000);
-    // So long that a few of them fill a buffer, and some more than what the engine gathers before it hands over.
+    // A few short texts fill the engine's write buffer, and a long one exceeds it.
     let length = if index % 16 == 9 { 400 } else { 12 };
     let text = Text::new(&format!("{text} {index} {}", "so that it takes some room. ".repeat(length))).expect("a text");
     let action = Action::Post(Post { channel: channel.clone(), text, create_channel: true });
@@ -110,7 +108,7 @@ fn vote(number: u64) -> StorageRequest {
 }
 
 impl History {
-    /// Runs it once on a directory that nothing happens to, to know what each state looks like.
+    /// Computes the expected states with a run without faults in `reference`.
     pub fn new(reference: &Path) -> Self {
         let mut storage = open(reference).expect("opens");
         let mut own = Self {
@@ -164,7 +162,7 @@ impl History {
         self.states.push(state);
     }
 
-    /// The node begins from scratch, with what another holds by now.
+    /// Adds the steps that replace the node's data with a snapshot of `source`.
     fn install(&mut self, source: &mut Storage<Engine>) {
         let (session, bytes_max) = (SessionId(1), 4_000);
         source.perform(vec![StorageRequest::Pin { session }]).expect("performs");
@@ -187,10 +185,7 @@ impl History {
         source.perform(vec![StorageRequest::Unpin { session }]).expect("performs");
     }
 
-    /// Does all of it, and tells of each step that is done.
-    ///
-    /// # Errors
-    /// The first that the storage meets.
+    /// Runs all steps, and calls `acknowledge` after each. Stops at the first error.
     pub fn run(&self, directory: &Path, mut acknowledge: impl FnMut()) -> Result<(), StorageError> {
         let mut storage = open(directory)?;
         for step in &self.steps {
@@ -207,7 +202,7 @@ impl History {
         Ok(())
     }
 
-    /// Why what a directory holds cannot be after so many acknowledged steps; none when it can.
+    /// Explains why `found` is wrong after `acknowledged` steps. `None` if it is valid.
     pub fn objection(&self, found: &Found, acknowledged: usize) -> Option<String> {
         let may_be = self.may_be(acknowledged);
         let objections: Vec<_> = may_be.iter().filter_map(|state| self.objection_to(found, state)).collect();
@@ -215,10 +210,10 @@ impl History {
         (!is_one).then(|| format!("after {acknowledged} steps: {}", objections.join("; or ")))
     }
 
-    /// The states that an end may leave after so many acknowledged steps, while the next is under way.
+    /// The states that a crash may leave after `acknowledged` steps, while the next is in progress.
     fn may_be(&self, acknowledged: usize) -> Vec<State> {
         let at = |steps: usize| self.states.get(steps).cloned();
-        // From its beginning to its end there is nothing but the vote.
+        // During the installation of a snapshot, only the vote survives a crash.
         let empty = at(acknowledged).map(|state| State { vote: state.vote, ..State::default() });
         let (begin, end) = self.install;
         let two = match acknowledged {
@@ -230,7 +225,7 @@ impl History {
         two.into_iter().flatten().collect()
     }
 
-    /// S1: what was durable is there. S4, S5: what was not decided is not shown, and the store is the log applied.
+    /// S1: durable data is present. S4, S5: undecided entries are not visible, and the store matches the log.
     fn objection_to(&self, found: &Found, state: &State) -> Option<String> {
         let (committed, hash) = found.committed;
         if found.vote != state.vote {
@@ -267,7 +262,7 @@ fn chunk(mut events: Vec<StorageEvent>) -> (Vec<Pair>, bool) {
     }
 }
 
-/// Waits until a directory is let go of: a process that another test is just starting holds all that this one has open until it runs.
+/// Waits for the directory lock. A child process of another test holds this process's open files between fork and exec.
 fn open_engine(directory: &Path) -> Result<Engine, TableError> {
     loop {
         match Engine::open(directory, FaultPlan::default()) {
@@ -279,7 +274,7 @@ fn open_engine(directory: &Path) -> Result<Engine, TableError> {
     }
 }
 
-/// What a directory holds.
+/// The contents of a directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
     vote: u64,
@@ -290,10 +285,8 @@ pub struct Found {
 }
 
 impl Found {
-    /// Opens it as a node does, and reads all of it; and sees to it that the node's next lives remember, too.
-    ///
-    /// # Errors
-    /// Why it is refused.
+    /// Opens and reads a directory as a node does. Also checks that its contents and a new vote survive another
+    /// restart.
     pub fn read(directory: &Path) -> Result<Self, StorageError> {
         let (found, mut storage) = Self::open(directory)?;
         let later = found.vote + 1_000;

@@ -1,4 +1,4 @@
-//! Damage and failures while the engine works: they are told apart, and none of them lets a node hang.
+//! Tests that the engine distinguishes damage from failures, and that neither makes a node hang.
 
 use super::{contents, copy_directory, files, filled, flip, is_journal, is_table};
 use crate::engine::{Engine, FaultPlan};
@@ -13,10 +13,9 @@ use std::time::Duration;
 use tempfile::TempDir;
 
 const PATIENCE: Duration = Duration::from_secs(60);
-/// Tables with which the engine has nothing to merge yet.
+/// Too few tables to start a merge.
 const TABLES_UNMERGED: u8 = 4;
 
-/// An open engine, and what it says of a failure.
 fn watched(directory: &Path) -> (Engine, Receiver<TableError>) {
     let mut engine = Engine::open(directory, FaultPlan::default()).expect("opens");
     let (failures, failed) = channel();
@@ -28,8 +27,8 @@ fn put(engine: &mut Engine, key: &[u8], value: Vec<u8>) {
     engine.write(WriteBatch { writes: vec![(Table::Store, key.to_vec(), Some(value))] }).expect("writes");
 }
 
-/// A write waits inside the engine while four full buffers wait for the worker. When the worker failed meanwhile, the write never returned,
-/// and nobody heard of it.
+/// A write blocks while four full memtables wait for the worker. If the worker then fails, the write never returns, but
+/// the failure must be reported.
 #[test]
 fn section_9_a_write_that_waits_for_a_failed_worker_is_told() {
     let directory = TempDir::new().expect("a directory");
@@ -41,7 +40,7 @@ fn section_9_a_write_that_waits_for_a_failed_worker_is_told() {
         keyspace.rotate_memtable().expect("seals");
     }
     fs::remove_dir_all(keyspace.path().join("tables")).expect("no table can be written");
-    // This thread is never freed.
+    // This thread blocks forever.
     std::thread::spawn(move || put(&mut engine, b"m-last", vec![7]));
     while keyspace.get(b"m-last").expect("reads").is_none() {
         std::thread::yield_now();
@@ -51,7 +50,7 @@ fn section_9_a_write_that_waits_for_a_failed_worker_is_told() {
     assert!(matches!(&told, Ok(TableError::Engine(reason)) if reason.contains("log line")), "{told:?}");
 }
 
-/// Has the engine merge tables one of which was changed, and returns what it says.
+/// Damages one table and provokes a merge. Returns the reported error and the table's path.
 fn merge_with(change: impl Fn(&Path)) -> (TableError, String) {
     let directory = TempDir::new().expect("a directory");
     let (mut engine, failed) = watched(directory.path());
@@ -65,13 +64,13 @@ fn merge_with(change: impl Fn(&Path)) -> (TableError, String) {
     (0..TABLES_UNMERGED).for_each(|n| write_table(n).expect("writes a table"));
     let changed = files(&tables).pop().expect("there are tables");
     change(&changed);
-    // A write may be the first to hear of the merge that failed.
+    // A write may notice the failed merge first.
     while write_table(0).is_ok() {}
     let told = failed.recv_timeout(PATIENCE).expect("the merge fails");
     (told, changed.display().to_string())
 }
 
-/// The engine keeps the error of its worker to itself: damage looked like a failing disk, and the node restarted for ever.
+/// The engine hides the error of its worker. If damage looked like a failing disk, the node would restart forever.
 #[test]
 fn section_9_damage_that_a_merge_meets_is_damage() {
     let empty = |table: &Path| drop(File::create(table).expect("empties"));
@@ -100,7 +99,7 @@ fn section_9_a_table_that_is_emptied_or_cut_is_damage_when_it_is_read() {
     assert!(matches!(read, Err(TableError::Damaged { .. })), "{read:?}");
 }
 
-/// An emptied table counted as a failing disk, so the process manager started the node again and again.
+/// If an emptied table counted as a failing disk, the process manager would restart the node forever.
 #[test]
 fn section_9_a_file_that_is_emptied_or_cut_is_damage_at_the_start() {
     let directory = TempDir::new().expect("a directory");

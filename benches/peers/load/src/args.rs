@@ -127,7 +127,7 @@ pub struct FloorPart {
     pub next: Vec<String>,
 }
 
-/// Who is measured. The order is the table's.
+/// The measured system, in the order of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Target {
@@ -143,7 +143,7 @@ pub enum Target {
 }
 
 impl Target {
-    /// How many connections serve so many clients best: each was tried on two cores.
+    /// The best number of connections for `clients` clients, as measured on two cores.
     pub fn connections(self, clients: usize) -> usize {
         match self {
             Self::Sockets => crate::sockets::CONNECTIONS_MAX.min(clients),
@@ -155,7 +155,7 @@ impl Target {
     }
 }
 
-/// What is asked for. The order is the table's.
+/// The workload, in the order of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Work {

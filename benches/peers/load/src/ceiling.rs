@@ -1,4 +1,4 @@
-//! The ceiling: what actix-web gives at most on one thread, for a post of which nothing is stored.
+//! The ceiling: the highest throughput of actix-web on one thread, for posts that are not stored.
 
 use actix_web::web::{self, Json};
 use actix_web::{App, HttpResponse, HttpServer};
@@ -9,7 +9,6 @@ use crate::args::Work;
 use crate::http::{self, Http};
 use crate::work::{Client, TEXT_BYTES, Texts};
 
-/// A body has so many bytes in all.
 const BODY_BYTES: usize = 280;
 
 #[derive(Deserialize)]
@@ -21,25 +20,17 @@ async fn handle(Json(body): Json<Body>) -> HttpResponse {
     if body.text.len() < TEXT_BYTES { HttpResponse::BadRequest().finish() } else { HttpResponse::Ok().finish() }
 }
 
-/// Serves until it is killed.
-///
-/// # Errors
-/// The port is taken.
+/// Serves until the process is killed.
 pub fn serve(listen: &str) -> Result<()> {
     let server = HttpServer::new(|| App::new().route("/", web::post().to(handle))).workers(1).bind(listen)?;
     Ok(actix_web::rt::System::new().block_on(server.run())?)
 }
 
-/// One client.
 pub struct CeilingClient {
     http: Http,
     texts: Texts,
 }
 
-/// Connects so many.
-///
-/// # Errors
-/// It does not answer.
 pub async fn connect(at: &[String], count: usize) -> Result<Vec<CeilingClient>> {
     let mut clients = Vec::new();
     for _ in 0..count {

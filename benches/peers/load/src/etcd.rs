@@ -1,8 +1,8 @@
 //! etcd: gRPC, keys that sort the newest first, linearizable reads (its default).
 //!
-//! etcd sorts by nothing but the key without reading the whole range, so a message's key counts down. And it counts all keys of a range for
-//! every answer, so the range ends at the 100th of the messages that the client knows already: what is newer comes before those,
-//! and the limit makes it the newest 100 whatever was posted since. Without that end it slows down with every message.
+//! Message keys count down, because any order other than by key makes etcd read the whole range. etcd also counts all
+//! keys of a range for every answer, so an open range gets slower with every message. The range therefore ends at the
+//! 100th message that the client already knows. Newer messages sort first, so the limit still gives the newest 100.
 
 use anyhow::{Result, ensure};
 use etcd_client::{GetOptions, KvClient, Txn, TxnOp};
@@ -10,16 +10,15 @@ use etcd_client::{GetOptions, KvClient, Txn, TxnOp};
 use crate::args::Work;
 use crate::work::{Client, PAGE, Texts};
 
-/// Connections that all clients share: few are slower, more than these not faster.
+/// All clients share these connections. Fewer are slower, and more are not faster.
 pub const CONNECTIONS_MAX: usize = 16;
 /// The channel that is read.
 const READ: &str = "read/";
-/// How many keys it has.
+/// The number of keys under `READ`.
 pub const KEYS: u64 = 20_000;
 /// Writes of one transaction while filling; etcd takes up to 128.
 const FILL_BATCH: u64 = 100;
 
-/// One client.
 pub struct EtcdClient {
     kv: KvClient,
     /// Different for each client and run, so that every post is a key of its own.
@@ -28,10 +27,6 @@ pub struct EtcdClient {
     texts: Texts,
 }
 
-/// Connects so many clients over so many connections.
-///
-/// # Errors
-/// It does not answer.
 pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<Vec<EtcdClient>> {
     let mut shared = Vec::new();
     for at in at.iter().cycle().take(connections) {
@@ -51,10 +46,7 @@ fn key(number: u64) -> String {
     format!("{READ}{:020}", u64::MAX - number)
 }
 
-/// Writes the channel that is read.
-///
-/// # Errors
-/// A write fails.
+/// Fills the channel that is read.
 pub async fn fill(at: &[String], count: u64) -> Result<()> {
     let mut kv = etcd_client::Client::connect([format!("http://{}", at[0])], None).await?.kv_client();
     let mut texts = Texts::new();

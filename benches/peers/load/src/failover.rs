@@ -1,7 +1,7 @@
-//! A process is killed (`kill -9`) under 8 writers: how long until a write succeeds that began after that.
+//! Kills a process (`kill -9`) under 8 writers, and measures the time until a new write succeeds.
 //!
-//! A writer whose call fails, or takes longer than [`ATTEMPT`], goes to the next address at once, over a new connection: so a server that
-//! holds its calls until somebody leads again is asked anew, four times a second.
+//! If a call fails or takes longer than [`ATTEMPT`], the writer connects to the next address. So if servers hold calls
+//! during an election, the writer retries four times a second.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -17,13 +17,13 @@ use crate::work::Client;
 use crate::{etcd, lockstep, nats};
 
 const WRITERS: usize = 8;
-/// They write so long before the kill.
+/// How long the writers run before the kill.
 const BEFORE: Duration = Duration::from_secs(1);
 /// How long a call may take.
 const ATTEMPT: Duration = Duration::from_millis(250);
 /// Between a failed call and the next.
 const PAUSE: Duration = Duration::from_millis(5);
-/// How long the cluster may take.
+/// How long the cluster may take to recover.
 const LIMIT: Duration = Duration::from_secs(30);
 
 /// One kill: a line in the file.
@@ -42,10 +42,7 @@ struct Written {
     done: Instant,
 }
 
-/// Kills once.
-///
-/// # Errors
-/// Nothing was written before, or nothing in time after it.
+/// Measures one failover. Fails if no write succeeds before the kill, or none in time after it.
 pub async fn measure(target: Target, at: &[String], pid: u32, round: u32) -> Result<Failover> {
     let failover_ms = match target {
         Target::Lockstep | Target::Sockets => {
@@ -85,14 +82,14 @@ where
     Ok(after.context("nothing was written after the kill")?.as_secs_f64() * 1e3)
 }
 
-/// The moment of the kill.
+/// Returns the moment of the kill.
 async fn kill_later(pid: u32) -> Result<Instant> {
     tokio::time::sleep(BEFORE).await;
     kill(Pid::from_raw(i32::try_from(pid)?), Signal::SIGKILL).context("it cannot be killed")?;
     Ok(Instant::now())
 }
 
-/// Writes until it is over, and until its last write has succeeded: so each writer has one that began after the kill.
+/// Writes until a write succeeds that began after `is_over` was set, and so after the kill.
 async fn write<C: Client>(
     at: Vec<String>,
     connect: impl AsyncFn(String) -> Result<Vec<C>>,

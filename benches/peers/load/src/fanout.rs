@@ -1,6 +1,7 @@
-//! How many messages a second reach 1,000 clients of one channel: Lockstep's events, and the group chat of Prosody (XMPP).
+//! Measures how many messages a second reach 1,000 clients of one channel: Lockstep's events, and Prosody's group chat
+//! (XMPP).
 //!
-//! Both are read as bytes, and one text is counted that each delivery has once. So the client costs the same for both.
+//! The client only counts a byte string that occurs once in each delivery. So it costs the same for both servers.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -47,7 +48,7 @@ impl Reader {
         Ok(Self { stream, buffer: BytesMut::new() })
     }
 
-    /// Sends a text, and reads until another one came.
+    /// Sends `text`, and reads until `expected` arrives.
     async fn ask(&mut self, text: &str, expected: &str) -> Result<()> {
         self.stream.write_all(text.as_bytes()).await?;
         let finder = Finder::new(expected);
@@ -63,7 +64,7 @@ impl Reader {
         Ok(self.stream.read_buf(&mut self.buffer).await?)
     }
 
-    /// How often a text has come since the last time. A part of it at the end stays for the next time.
+    /// Counts the matches since the last call. A partial match at the end stays in the buffer.
     fn count(&mut self, finder: &Finder<'_>) -> u64 {
         let found =
             finder.find_iter(&self.buffer).fold((0, 0), |(count, _), at| (count + 1, at + finder.needle().len()));
@@ -90,15 +91,11 @@ async fn join_room(at: &str, name: usize) -> Result<Reader> {
     reader.ask("<iq type='set' id='bind'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>", "<jid>").await?;
     let join =
         format!("<presence to='room@rooms.localhost/n{name}'><x xmlns='http://jabber.org/protocol/muc'/></presence>");
-    // The room says last which of its members the newcomer is.
+    // The newcomer's own presence (status 110) comes last.
     reader.ask(&join, "code='110'").await?;
     Ok(reader)
 }
 
-/// Measures once.
-///
-/// # Errors
-/// A server does not answer, or ends a connection.
 pub async fn measure(target: Target, at: &[String], followers: usize, round: u32) -> Result<Fanout> {
     let needle = match target {
         Target::Lockstep => r#""type":"message_posted""#,
@@ -148,7 +145,7 @@ async fn write(target: Target, at: &[String], followers: usize) -> Result<()> {
                     "<message id='{id}' to='room@rooms.localhost' type='groupchat'><body>{text}</body></message>"
                 );
                 if writer.ask(&message, &id).await.is_err() {
-                    return; // The window is over, or shows that nothing comes.
+                    return; // The window is over, or the result will show the failure.
                 }
             }
         });

@@ -1,4 +1,4 @@
-//! What the reads need: a channel with messages in it.
+//! Fills a channel with messages for the read benchmarks.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,13 +9,9 @@ use crate::args::{Target, Work};
 use crate::work::Client as _;
 use crate::{etcd, lockstep, nats, postgres};
 
-/// How many post to Lockstep at once: as its users do, since it has no other way in.
+/// The number of concurrent clients that fill Lockstep with ordinary posts.
 const FILLERS: usize = 256;
 
-/// Makes it.
-///
-/// # Errors
-/// A write fails, or the target has nothing to be filled.
 pub async fn fill(target: Target, count: u64, at: &[String]) -> Result<()> {
     match target {
         Target::Lockstep | Target::Sockets => fill_lockstep(at, count).await,

@@ -1,7 +1,8 @@
-//! The floor: the same hops and flushes as a post's, with nothing decided on the way. No replicated post can be quicker.
+//! The floor: the network hops and flushes of a post, without any logic. No replicated post can be faster.
 //!
-//! client -> gateway -> primary, which appends and flushes while both replicas do the same, and back. The second round of a two-phase
-//! commit is not in it. Blocking threads, one a connection: a lone record wakes as few as can be.
+//! A record goes from the client through the gateway to the primary. The primary and both replicas append and flush it
+//! in parallel. The second round of two-phase commit is left out. Each connection has a blocking thread, which keeps
+//! wake-ups to a minimum.
 
 use std::fs::File;
 use std::io::{Read as _, Write as _};
@@ -14,15 +15,12 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use crate::args::{FloorPart, Work};
 use crate::work::Client;
 
-/// A text with what a log keeps beside it. Bytes.
+/// The size of a text plus the metadata of a log record.
 const RECORD_BYTES: usize = 300;
 /// How long the next process may take to listen.
 const START: Duration = Duration::from_secs(10);
 
-/// Serves until it is killed.
-///
-/// # Errors
-/// The port is taken, the next one does not answer, or the file cannot be written.
+/// Serves until the process is killed.
 pub fn serve(part: &FloorPart) -> Result<()> {
     let listener = TcpListener::bind(&part.listen)?;
     for stream in listener.incoming() {
@@ -31,7 +29,7 @@ pub fn serve(part: &FloorPart) -> Result<()> {
         let next = part.next.iter().map(|at| dial(at)).collect::<Result<Vec<_>>>()?;
         let open = |path| File::options().create(true).append(true).open(path);
         let file = part.file.as_ref().map(open).transpose()?;
-        // It ends with its connection: nothing to report.
+        // The thread ends with its connection, so its error is expected.
         std::thread::spawn(move || pass(stream, next, file));
     }
     Ok(())
@@ -71,15 +69,11 @@ fn pass(mut from: TcpStream, mut next: Vec<TcpStream>, mut file: Option<File>) -
     }
 }
 
-/// One client.
 pub struct FloorClient {
     stream: tokio::net::TcpStream,
 }
 
-/// Connects so many to the gateway, which is the first.
-///
-/// # Errors
-/// It does not answer.
+/// The first address is the gateway.
 pub async fn connect(at: &[String], count: usize) -> Result<Vec<FloorClient>> {
     let mut clients = Vec::new();
     for _ in 0..count {

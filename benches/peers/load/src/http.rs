@@ -1,4 +1,4 @@
-//! HTTP/1.1 over one kept connection, and nothing more: a client that costs as little as can be, since it has the servers' cores.
+//! A minimal HTTP/1.1 client with one keep-alive connection. It must be cheap, because it shares the servers' cores.
 
 use anyhow::{Context as _, Result, bail, ensure};
 use bytes::BytesMut;
@@ -8,36 +8,27 @@ use tokio::net::TcpStream;
 
 /// More headers than any server here sends.
 const HEADERS_MAX: usize = 64;
-/// What a read asks for at least. Bytes.
+/// The least free buffer space for a read.
 const READ_BYTES: usize = 16 * 1024;
 
-/// One connection.
 pub struct Http {
     stream: TcpStream,
     buffer: BytesMut,
 }
 
-/// An answer.
 pub struct Answer {
     pub status: u16,
     pub body: BytesMut,
 }
 
 impl Http {
-    /// Connects; every request goes out at once.
-    ///
-    /// # Errors
-    /// Nobody listens.
     pub async fn connect(at: &str) -> Result<Self> {
         let stream = TcpStream::connect(at).await.with_context(|| format!("{at}: does not answer"))?;
         stream.set_nodelay(true)?;
         Ok(Self { stream, buffer: BytesMut::with_capacity(READ_BYTES) })
     }
 
-    /// Sends a whole request, and reads a whole answer.
-    ///
-    /// # Errors
-    /// The connection ended, or the answer is not HTTP of a known length.
+    /// Sends a request and reads the answer, which must have a `Content-Length`.
     pub async fn call(&mut self, request: &[u8]) -> Result<Answer> {
         self.stream.write_all(request).await?;
         loop {
@@ -59,7 +50,7 @@ impl Http {
     }
 }
 
-/// Status, length of the head, length of the body; none while the head is not whole.
+/// Returns the status and the lengths of head and body. `None` while the head is incomplete.
 fn parse(bytes: &[u8]) -> Result<Option<(u16, usize, usize)>> {
     let mut headers = [httparse::EMPTY_HEADER; HEADERS_MAX];
     let mut response = httparse::Response::new(&mut headers);
@@ -84,10 +75,7 @@ pub fn get(path: &str) -> Vec<u8> {
     format!("GET {path} HTTP/1.1\r\nHost: load\r\n\r\n").into_bytes()
 }
 
-/// Asks once, on a connection of its own that ends with the answer, and expects JSON. HTTP/1.0: some servers write pieces otherwise.
-///
-/// # Errors
-/// No answer, another status than 200, or no JSON.
+/// Sends one request on a new connection, and expects status 200 with JSON. Uses HTTP/1.0 to avoid chunked answers.
 pub async fn ask(at: &str, request: &[u8]) -> Result<Value> {
     let mut http = Http::connect(at).await?;
     let old = String::from_utf8_lossy(request).replacen("HTTP/1.1", "HTTP/1.0", 1);

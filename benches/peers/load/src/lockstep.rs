@@ -1,4 +1,4 @@
-//! Lockstep: its HTTP API, one connection a client, the clients spread over the gateways.
+//! Lockstep over its HTTP API. Each client has one connection, and the clients are spread over the gateways.
 
 use std::sync::Arc;
 
@@ -9,14 +9,13 @@ use crate::args::Work;
 use crate::http::{self, Http};
 use crate::work::{Client, PAGE, Texts};
 
-/// Where posts go, so that the channel that is read keeps its size.
+/// Posts go to this channel, so that the channel that is read keeps its size.
 const POSTED: &str = "posted";
 /// The channel that is read.
 pub const READ: &str = "read";
-/// Of so many of the newest messages one is read by its id, pages of 1,000: as many as etcd has keys.
+/// Reads by id choose from this number of pages of 1,000 messages. That matches the number of keys in etcd.
 const ID_PAGES: usize = 20;
 
-/// One client.
 pub struct LockstepClient {
     http: Http,
     channel: &'static str,
@@ -24,19 +23,12 @@ pub struct LockstepClient {
     ids: Arc<Vec<String>>,
 }
 
-/// Connects so many clients.
-///
-/// # Errors
-/// A gateway does not answer.
 pub async fn connect(at: &[String], count: usize, work: Work) -> Result<Vec<LockstepClient>> {
     let ids = Arc::new(if work == Work::One { ids(&at[0]).await? } else { Vec::new() });
     connect_to(POSTED, at, count, &ids).await
 }
 
 /// Connects clients that fill the channel that is read.
-///
-/// # Errors
-/// A gateway does not answer.
 pub async fn connect_fillers(at: &[String], count: usize) -> Result<Vec<LockstepClient>> {
     connect_to(READ, at, count, &Arc::default()).await
 }
@@ -70,7 +62,6 @@ async fn ids(at: &str) -> Result<Vec<String>> {
     Ok(ids)
 }
 
-/// A page, as far as it matters here.
 #[derive(Deserialize)]
 struct Page {
     messages: Vec<Message>,
@@ -97,7 +88,7 @@ impl Client for LockstepClient {
         let answer = self.http.call(&request).await?;
         ensure!(answer.status == expected, "status {}: {}", answer.status, String::from_utf8_lossy(&answer.body));
         if work == Work::Newest {
-            // Each of its messages has the text at least.
+            // Each message is at least as long as its text.
             ensure!(answer.body.len() > PAGE * crate::work::TEXT_BYTES, "a page of {} bytes", answer.body.len());
         }
         Ok(())

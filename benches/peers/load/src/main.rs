@@ -1,7 +1,8 @@
-//! `load`: does the same work against Lockstep and its peers, and measures all of them with the same code.
+//! `load` runs the same workloads against Lockstep and its peers, and measures all with the same code.
 //!
-//! `benches/peers/run.sh` starts the servers and calls this, once for each figure. A figure is one line of JSON; `report` makes
-//! the table of them. What each peer is asked for, and over how many connections, stands in the file of its name.
+//! `benches/peers/run.sh` starts the servers, and calls this program once for each figure. A figure is one line of
+//! JSON, and `report` turns these lines into a table. Each peer's module defines its requests and its number of
+//! connections.
 
 #![forbid(unsafe_code)]
 
@@ -56,7 +57,7 @@ fn main() -> Result<()> {
     }
 }
 
-/// One thread is best for all but the peers for which `run.sh` says so: the servers have the same cores.
+/// One thread is usually best, because the servers share the cores. `run.sh` sets the exceptions.
 fn runtime(threads: usize) -> Result<tokio::runtime::Runtime> {
     let mut builder = match threads {
         1 => tokio::runtime::Builder::new_current_thread(),

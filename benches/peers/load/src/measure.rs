@@ -1,8 +1,8 @@
-//! Measuring: clients in a closed loop, a warm-up, a window.
+//! Runs clients in a closed loop: first a warm-up, then the measured window.
 //!
-//! Counted is what ends within the window; timed is what begins in it, to its end. The servers' CPU is taken at both ends of the
-//! window and their memory at its end, on a thread of its own, so that it does not wait for a busy runtime. One wrong answer makes the
-//! figure void: there are no errors to be reported beside it.
+//! Throughput counts the calls that end in the window. Latency covers the calls that begin in it. CPU time is sampled
+//! at both ends of the window, and memory at its end. A separate thread does this, so that a busy runtime cannot delay
+//! it. One wrong answer fails the whole measurement.
 
 use std::time::{Duration, Instant};
 
@@ -14,12 +14,11 @@ use crate::args::{Run, Target, Work};
 use crate::usage;
 use crate::work::Client;
 
-/// The longest time that is told apart, one minute: in microseconds.
+/// The histogram saturates at one minute.
 const LATENCY_US_MAX: u64 = 60_000_000;
 /// How long the last answers may take after the window.
 const GRACE: Duration = Duration::from_secs(30);
 
-/// What is measured, and how long.
 pub struct Plan {
     target: Target,
     work: Work,
@@ -32,7 +31,6 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// As the command line says.
     pub fn new(run: &Run, connections: usize) -> Self {
         Self {
             target: run.target,
@@ -59,15 +57,15 @@ pub struct Outcome {
     pub p50_ms: f64,
     pub p99_ms: f64,
     pub max_ms: f64,
-    /// CPU seconds of all server processes together, a thousand operations.
+    /// CPU seconds of all server processes per 1,000 operations.
     pub server_cpu_s: f64,
-    /// The same of this process.
+    /// CPU seconds of this process per 1,000 operations.
     pub client_cpu_s: f64,
-    /// Of all server processes together, shared pages counted once.
+    /// The sum over all server processes. Shared pages count once.
     pub memory_mib: f64,
 }
 
-/// What one client saw.
+/// The results of one client.
 struct Tally {
     count: u64,
     latency_us: Histogram<u32>,
@@ -79,10 +77,7 @@ impl Tally {
     }
 }
 
-/// Lets all clients work at once.
-///
-/// # Errors
-/// Any wrong answer, and no answer for [`GRACE`] after the window.
+/// Runs all clients concurrently. Fails if an answer is wrong, or is still missing [`GRACE`] after the window.
 pub async fn measure<C: Client>(clients: Vec<C>, plan: &Plan) -> Result<Outcome> {
     let begin = Instant::now() + plan.warm;
     let end = begin + plan.window;
@@ -90,7 +85,7 @@ pub async fn measure<C: Client>(clients: Vec<C>, plan: &Plan) -> Result<Outcome>
     let watch = std::thread::spawn(move || watch(&pids, begin, end));
     let tasks: Vec<_> = clients.into_iter().map(|client| tokio::spawn(drive(client, plan.work, begin, end))).collect();
     let mut all = Tally::new()?;
-    let mut kept = Vec::new(); // Connections stay until memory was taken: a server forgets with them.
+    let mut kept = Vec::new(); // Closing connections would free server memory before it is measured.
     for task in tasks {
         let limit = tokio::time::Instant::from_std(end + GRACE);
         let (client, tally) = tokio::time::timeout_at(limit, task).await.context("no answer")???;
@@ -121,7 +116,7 @@ async fn drive<C: Client>(mut client: C, work: Work, begin: Instant, end: Instan
     }
 }
 
-/// What the servers and this process used in the window.
+/// The resources that were used in the window.
 struct Used {
     server_cpu_s: f64,
     client_cpu_s: f64,

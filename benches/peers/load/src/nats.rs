@@ -9,23 +9,18 @@ use async_nats::jetstream::{self, Context};
 use crate::args::Work;
 use crate::work::{Client, Texts};
 
-/// One connection that all clients share: the more there are, the slower it is.
+/// All clients share one connection, because more connections are slower.
 pub const CONNECTIONS_MAX: usize = 1;
 /// The stream, and its only subject.
 pub const STREAM: &str = "posted";
 /// How long the servers may take to agree on a new stream.
 const FILL_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// One client.
 pub struct NatsClient {
     context: Context,
     texts: Texts,
 }
 
-/// Connects so many clients over so many connections.
-///
-/// # Errors
-/// A server does not answer.
 pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<Vec<NatsClient>> {
     let mut shared = Vec::new();
     for at in at.iter().cycle().take(connections) {
@@ -36,10 +31,7 @@ pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<
     Ok(shared.iter().cycle().take(count).map(client).collect())
 }
 
-/// Makes the stream.
-///
-/// # Errors
-/// The servers do not agree on one in time.
+/// Creates the stream.
 pub async fn fill(at: &[String]) -> Result<()> {
     let context = jetstream::new(async_nats::connect(format!("nats://{}", at[0])).await?);
     let config = || Config {
@@ -54,7 +46,7 @@ pub async fn fill(at: &[String]) -> Result<()> {
         match context.create_stream(config()).await {
             Ok(_) => return Ok(()),
             Err(error) if tokio::time::Instant::now() > limit => bail!("no stream: {error}"),
-            Err(_) => tokio::time::sleep(Duration::from_millis(200)).await, // They have not met yet.
+            Err(_) => tokio::time::sleep(Duration::from_millis(200)).await, // The cluster has not formed yet.
         }
     }
 }

@@ -1,20 +1,17 @@
-//! Free ports, none of them among those that the system gives to outgoing connections: there one may be taken while its server
-//! restarts, and whoever asks whether somebody listens on it may meet himself.
+//! Finds free ports outside the ephemeral range. An ephemeral port may be taken while its server restarts, and a probe
+//! of it may connect to itself.
 
 use std::net::TcpListener;
 use std::ops::RangeInclusive;
 
 use anyhow::{Context as _, Result, ensure};
 
-/// How many are tried for each that is wanted.
+/// Attempts for each wanted port.
 const TRIES: usize = 100;
-/// Below are ports of well-known services.
+/// Lower ports belong to well-known services.
 const LOWEST: u16 = 10_000;
 
-/// Prints so many, on one line.
-///
-/// # Errors
-/// There are not so many.
+/// Prints `count` free ports on one line.
 pub fn print(count: usize) -> Result<()> {
     let outgoing = outgoing()?;
     let mut held = Vec::new();
@@ -26,12 +23,12 @@ pub fn print(count: usize) -> Result<()> {
     }
     ensure!(held.len() == count, "only {} of {count} ports are free", held.len());
     let ports: Result<Vec<_>, _> = held.iter().map(|held| held.local_addr().map(|at| at.port().to_string())).collect();
-    drop(held); // Before anybody learns of them.
+    drop(held); // The ports must be free before they are printed.
     println!("{}", ports?.join(" "));
     Ok(())
 }
 
-/// What the system gives to outgoing connections.
+/// The ephemeral port range.
 fn outgoing() -> Result<RangeInclusive<u16>> {
     let text = std::fs::read_to_string("/proc/sys/net/ipv4/ip_local_port_range")?;
     let (low, high) = text.trim().split_once(char::is_whitespace).context("no range of outgoing ports")?;

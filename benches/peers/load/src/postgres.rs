@@ -12,13 +12,13 @@ use tokio_postgres::{Config, NoTls, Statement};
 use crate::args::Work;
 use crate::work::{Client, PAGE, Texts};
 
-/// Connections, of which a client takes a free one for each call; with as many clients each has its own.
+/// The size of the pool. A client takes a free connection for each call.
 pub const CONNECTIONS_MAX: usize = 256;
-/// Who is asked: the database's owner.
+/// The owner of the database.
 const USER: &str = "postgres";
 const POSTED: &str = "posted";
 const READ: &str = "read";
-/// The id of the first message of the channel that is read; they follow without a gap.
+/// The first id in the channel that is read. The other ids follow without a gap.
 const FIRST: i64 = 1;
 
 /// One connection with its statements.
@@ -33,20 +33,16 @@ struct Connection {
 struct Pool {
     free: Mutex<Vec<Connection>>,
     count: Semaphore,
-    /// How many messages the channel that is read has.
+    /// The number of messages in the channel that is read.
     messages: i64,
 }
 
-/// One client.
 pub struct PostgresClient {
     pool: Arc<Pool>,
     texts: Texts,
 }
 
-/// Connects so many clients over so many connections to the primary, which is the first.
-///
-/// # Errors
-/// It does not answer, or there is no table.
+/// The first address is the primary. The table must exist.
 pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<Vec<PostgresClient>> {
     let mut free = Vec::new();
     for _ in 0..connections {
@@ -73,10 +69,7 @@ async fn open(at: &str) -> Result<tokio_postgres::Client> {
     Ok(client)
 }
 
-/// Makes the table, and in it the channel that is read.
-///
-/// # Errors
-/// A statement fails.
+/// Creates the table, and fills the channel that is read.
 pub async fn fill(at: &[String], count: u64) -> Result<()> {
     let client = open(&at[0]).await?;
     let table = "CREATE TABLE messages (id bigint GENERATED ALWAYS AS IDENTITY, channel text NOT NULL, text text NOT NULL, \

@@ -1,4 +1,5 @@
-//! Who leads, once all replicas serve: what `run.sh` waits for, and whom it kills.
+//! Waits until all replicas serve, and finds the primary. `run.sh` uses this to await a cluster and to choose the
+//! process to kill.
 
 use std::time::{Duration, Instant};
 
@@ -9,17 +10,15 @@ use crate::args::{Target, Work};
 use crate::work::Client as _;
 use crate::{http, nats, redis_stream};
 
-/// How long a cluster may take until all of it serves.
+/// The timeout for the whole cluster to serve.
 const LIMIT: Duration = Duration::from_secs(60);
-/// How long it is left alone between two questions.
+/// The pause between two probes.
 const PAUSE: Duration = Duration::from_millis(100);
-/// How long one question may take.
+/// The timeout of one probe.
 const ANSWER: Duration = Duration::from_secs(2);
 
-/// Prints the position of the primary among the addresses, from 1; of Lockstep, whose gateways are asked, its id.
-///
-/// # Errors
-/// Not all of them serve in time.
+/// Prints the primary's position in `at`, counted from 1. For Lockstep, `at` lists gateways, and the node id is
+/// printed.
 pub async fn print(target: Target, at: &[String]) -> Result<()> {
     let limit = Instant::now() + LIMIT;
     loop {
@@ -51,7 +50,7 @@ async fn find(target: Target, at: &[String]) -> Result<u64> {
     }
 }
 
-/// Every gateway sees three replicas, led by the highest.
+/// Succeeds if every gateway sees three replicas, and the highest is the primary.
 async fn find_lockstep(at: &[String]) -> Result<u64> {
     let mut primary = 0;
     for at in at {
@@ -65,7 +64,7 @@ async fn find_lockstep(at: &[String]) -> Result<u64> {
     Ok(primary)
 }
 
-/// All members agree on who leads, and have applied the same.
+/// Succeeds if all members agree on the primary and on the applied index.
 async fn find_etcd(at: &[String]) -> Result<u64> {
     let mut states: Vec<Value> = Vec::new();
     for at in at {
@@ -77,8 +76,8 @@ async fn find_etcd(at: &[String]) -> Result<u64> {
     Ok(position.context("it is none of them")? as u64 + 1)
 }
 
-/// The stream has somebody who leads, and that one says that both others are current. Servers are called `n1` and so on; asked are
-/// their monitoring ports.
+/// Succeeds if the stream's primary reports both other replicas as current. `at` lists the monitoring ports of the
+/// servers `n1`, `n2` and so on.
 async fn find_nats(at: &[String]) -> Result<u64> {
     for position in 1..=at.len() {
         let state = http::ask(&at[position - 1], &http::get("/jsz?accounts=true&streams=true")).await?;

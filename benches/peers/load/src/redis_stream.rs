@@ -1,4 +1,5 @@
-//! Redis: XADD to a stream, then WAIT for both replicas, sent as one. WAIT holds its connection up, so each client has its own.
+//! Redis: XADD to a stream and WAIT for both replicas, in one pipeline. WAIT blocks its connection, so each client has
+//! its own.
 
 use anyhow::{Result, ensure};
 use redis::aio::MultiplexedConnection;
@@ -8,20 +9,16 @@ use redis::{AsyncConnectionConfig, IntoConnectionInfo as _};
 use crate::args::Work;
 use crate::work::{Client, Texts};
 
-/// How long WAIT may take; then a replica is missing, and the figure void. Milliseconds.
+/// If WAIT takes longer, a replica is missing, and the measurement fails.
 const WAIT_MS: u64 = 10_000;
 const REPLICAS: u64 = 2;
 
-/// One client.
 pub struct RedisClient {
     connection: MultiplexedConnection,
     texts: Texts,
 }
 
-/// Connects so many clients to the primary, which is the first.
-///
-/// # Errors
-/// It does not answer.
+/// The first address is the primary.
 pub async fn connect(at: &[String], count: usize) -> Result<Vec<RedisClient>> {
     let info = format!("redis://{}", at[0]).into_connection_info()?;
     let client = redis::Client::open(info.set_tcp_settings(TcpSettings::default().set_nodelay(true)))?;

@@ -1,6 +1,6 @@
-//! The table: medians of all rounds with the lowest and the highest, and what Lockstep is to each peer.
+//! Prints the result table: the median, minimum and maximum of all rounds, and the ratio of Lockstep to each peer.
 //!
-//! The ratio is taken within each round, since the machine's speed differs between them, and then the median of those.
+//! The ratio is the median of the ratios within each round, because the machine's speed varies between rounds.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -13,12 +13,11 @@ use crate::failover::Failover;
 use crate::fanout::Fanout;
 use crate::measure::Outcome;
 
-/// A work with how many clients.
+/// A workload and its number of clients.
 type Key = (Work, usize);
 /// Figures of all rounds.
 type Rows = BTreeMap<(Work, std::cmp::Reverse<usize>, Target), Vec<Outcome>>;
 
-/// Median, lowest, highest.
 #[derive(Clone, Copy, Serialize)]
 struct Spread {
     median: f64,
@@ -27,7 +26,7 @@ struct Spread {
 }
 
 impl Spread {
-    /// None of nothing.
+    /// `None` if there are no values.
     fn of(mut values: Vec<f64>) -> Option<Self> {
         values.sort_by(f64::total_cmp);
         let (low, high) = (*values.first()?, *values.last()?);
@@ -41,10 +40,6 @@ impl Spread {
     }
 }
 
-/// Prints it.
-///
-/// # Errors
-/// The file cannot be read, or holds something else.
 pub fn print(file: &Path) -> Result<()> {
     let text = std::fs::read_to_string(file).with_context(|| file.display().to_string())?;
     let (mut rows, mut failovers) = (Rows::new(), BTreeMap::<Target, Vec<f64>>::new());
@@ -78,7 +73,7 @@ pub fn print(file: &Path) -> Result<()> {
     Ok(())
 }
 
-/// A table of its own: a figure of each server.
+/// Prints a separate table with one figure for each server.
 fn print_all(title: &str, figures: &BTreeMap<Target, Vec<f64>>, write: fn(f64) -> String) {
     if figures.is_empty() {
         return;
@@ -91,7 +86,7 @@ fn print_all(title: &str, figures: &BTreeMap<Target, Vec<f64>>, write: fn(f64) -
     }
 }
 
-/// What Lockstep did at the same work, by round.
+/// Lockstep's throughput for the same workload, by round.
 fn lockstep(rows: &Rows, (work, clients): Key) -> BTreeMap<u32, f64> {
     let figures = rows.get(&(work, std::cmp::Reverse(clients), Target::Lockstep)).into_iter().flatten();
     figures.map(|figure| (figure.round, figure.ops_per_s)).collect()

@@ -13,7 +13,6 @@ use tokio_tungstenite::tungstenite::Message;
 use crate::args::Work;
 use crate::work::{Client, Texts};
 
-/// Over how many sockets.
 pub const CONNECTIONS_MAX: usize = 4;
 
 type Waiting = Arc<Mutex<HashMap<u64, oneshot::Sender<u16>>>>;
@@ -26,23 +25,17 @@ struct Socket {
     last: Arc<AtomicU64>,
 }
 
-/// One client.
 pub struct SocketClient {
     socket: Socket,
     texts: Texts,
 }
 
-/// An answer, as far as it matters here.
 #[derive(Deserialize)]
 struct Answer {
     n: Option<u64>,
     status: Option<u16>,
 }
 
-/// Connects so many clients over so many sockets.
-///
-/// # Errors
-/// A gateway does not answer.
 pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<Vec<SocketClient>> {
     let mut sockets = Vec::new();
     for at in at.iter().cycle().take(connections) {
@@ -59,7 +52,7 @@ async fn open(at: &str) -> Result<Socket> {
     let (requests, mut due) = mpsc::unbounded_channel();
     let waiting = Waiting::default();
     let answered = waiting.clone();
-    // All that waits goes with one write.
+    // Sends all waiting requests with one write.
     tokio::spawn(async move {
         while let Some(first) = due.recv().await {
             let mut next = Some(first);
@@ -81,7 +74,7 @@ async fn open(at: &str) -> Result<Socket> {
             let client = answered.lock().unwrap_or_else(PoisonError::into_inner).remove(&n);
             client.map(|client| client.send(status));
         }
-        answered.lock().unwrap_or_else(PoisonError::into_inner).clear(); // Their clients fail.
+        answered.lock().unwrap_or_else(PoisonError::into_inner).clear(); // Fails the waiting calls.
     });
     Ok(Socket { requests, waiting, last: Arc::default() })
 }

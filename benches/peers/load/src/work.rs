@@ -1,22 +1,18 @@
-//! The work that all are given: texts of 256 bytes, and what a client of any server can do.
+//! The workload for all servers: texts of 256 bytes, and the common interface of the clients.
 
 use anyhow::Result;
 
 use crate::args::Work;
 
-/// Bytes of a message's text.
 pub const TEXT_BYTES: usize = 256;
-/// How many messages a page of the newest has.
+/// The number of messages in a page.
 pub const PAGE: usize = 100;
-/// Texts that a client has ready, so that making them costs nothing while it is measured.
+/// Each client prepares this number of texts, so that generating them is not measured.
 const TEXTS: usize = 64;
 
-/// One client: it asks, waits for the answer, checks it, and may then ask again.
+/// A client with one request in flight at a time.
 pub trait Client: Send + 'static {
-    /// Does the work once.
-    ///
-    /// # Errors
-    /// Any answer but the one expected.
+    /// Sends one request. Any unexpected answer is an error.
     fn call(&mut self, work: Work) -> impl Future<Output = Result<()>> + Send;
 }
 
@@ -33,7 +29,6 @@ impl Texts {
         Self { texts: (0..TEXTS).map(|_| text()).collect(), next: 0 }
     }
 
-    /// The next one.
     pub fn take(&mut self) -> &str {
         self.next = (self.next + 1) % TEXTS;
         &self.texts[self.next]
