@@ -1,7 +1,10 @@
-//! Writes what coverage alone is slow to come to into `seeds`: one letter of each kind that a cluster says while it writes, reads, loses
-//! its primary and lets a node join; records of a log; settings, bodies, queries and cursors. `cargo run --example seeds`, here.
+//! Writes inputs that the fuzzer is slow to find into `seeds`. Run `cargo run --example seeds` in the folder `fuzz`.
 //!
-//! The seeds of targets whose bytes are choices (`node`, `cluster`, `disk`, ...) come from a corpus: `run.sh --keep`.
+//! The inputs are log records, settings, bodies, queries, cursors and peer messages. There is one message of each kind
+//! that a cluster sends during writes, a failover and a join.
+//!
+//! Some targets read their bytes as choices (`node`, `cluster`, `disk`, ...). Their seeds come from a corpus:
+//! `run.sh --keep`.
 
 use lockstep_fuzz::letters::node;
 use lockstep_fuzz::{client, store};
@@ -32,7 +35,7 @@ struct Play {
 }
 
 impl Play {
-    /// Deadlines and letters in their order.
+    /// Runs for `us` microseconds, with peer messages and timers in order.
     fn go_on(&mut self, us: u64) {
         let end = self.stage.now() + us;
         loop {

@@ -1,5 +1,7 @@
-//! The body of a post. A JSON object with one valid `text` is posted as it stands there, whatever the header says of the body. All other
-//! bodies are posted as a text or refused with a code, and a refused one asks the cluster nothing. The first byte picks the header.
+//! Fuzzes the body of a post. The first byte picks the `Content-Type`.
+//!
+//! A JSON object with one valid `text` is posted unchanged, under every `Content-Type`. Any other body is posted as
+//! text, or refused with an error code. A refused request never reaches the cluster.
 
 #![no_main]
 
@@ -31,7 +33,6 @@ fn post(kind: Option<&str>, body: &[u8]) -> Reply {
     call(request.set_payload(body.to_vec()))
 }
 
-/// What was posted.
 fn posted(reply: &Reply) -> Option<&str> {
     match &reply.calls[..] {
         [] => None,
@@ -56,7 +57,7 @@ fuzz_target!(|data: &[u8]| {
         (Some(_), None) => assert!(object.is_none(), "no text became {reply:?}"),
         (None, None) => {}
         (None, Some(text)) => {
-            // A key that stands there twice is the only reason that a reader of JSON does not see.
+            // The only valid reason is a duplicate key, which the JSON parser above does not report.
             let once = serde_json::to_vec(&object).expect("it encodes");
             assert_eq!(posted(&post(KINDS[0], &once)), Some(text));
         }

@@ -1,5 +1,7 @@
-//! The query of a list: the first byte picks the list. What is let through asks for a page within bounds; its `next` is taken, and
-//! asks for what follows the last message, in the same list and order, and within the same bounds.
+//! Fuzzes the query string of a list. The first byte picks the list.
+//!
+//! An accepted query asks for a page within bounds. Its cursor `next` must be accepted too. The cursor continues after
+//! the last message, with the same list, order and bounds.
 
 #![no_main]
 
@@ -33,7 +35,7 @@ fn page(query: &Query) -> Option<Page> {
     }
 }
 
-/// What a page's `next` must ask for, with no other limit than the default.
+/// The query that the page's cursor `next` must produce, with the default limit.
 fn follows(query: &Query) -> Query {
     let mut next = query.clone();
     match &mut next {

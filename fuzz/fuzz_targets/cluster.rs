@@ -1,6 +1,7 @@
-//! The machines of a whole cluster, three data nodes, a witness and one that joins, on the simulator's stage: bytes say which letter
-//! arrives, is lost or repeated, whose deadline comes, who dies, starts, stops, hangs, is asked, removed or drained. Every promise
-//! that the simulator watches holds after each step (`invariant.rs`); and in some runs, once all is well again, a write is done.
+//! Fuzzes a cluster on the simulator's `Stage`: three data nodes, a witness and a joiner.
+//!
+//! The bytes choose deliveries, losses, duplicates, timers, crashes, starts, disk faults and requests. All invariants
+//! must hold after each step (`invariant.rs`). In some runs the faults end, and a write must then succeed.
 
 #![no_main]
 
@@ -18,14 +19,14 @@ use lockstep_protocol::sim::stage::{Happening, Letter, Stage};
 
 const NODES: usize = 5;
 const EVENTS_MAX: usize = 200;
-/// A cluster that nobody disturbs any more serves within this. Microseconds.
+/// A cluster without faults must serve within this time.
 const CALM_US: u64 = 60_000_000;
 
 struct Run {
     stage: Stage,
     letters: Vec<Letter>,
     writes: u64,
-    /// Somebody was removed, drained, or stopped: not all are to serve.
+    /// A node was removed, drained or stopped, so liveness is not checked.
     is_reduced: bool,
 }
 
@@ -43,7 +44,7 @@ impl Run {
         run
     }
 
-    /// Whoever lives stays: what a node takes for impossible, nobody here made it do.
+    /// Collects the sent messages. No fault of this target may make a node halt.
     fn gather(&mut self) {
         self.letters.extend(self.stage.take_letters());
         for (place, happening) in self.stage.take_happened() {
@@ -60,7 +61,7 @@ impl Run {
         self.gather();
     }
 
-    /// Everything arrives at once, and deadlines come in their order, for so long.
+    /// Runs for `us` microseconds: messages arrive at once, and timers fire in order.
     fn calm(&mut self, us: u64) {
         let end = self.stage.now() + us;
         loop {
@@ -118,7 +119,7 @@ impl Run {
         Ok(())
     }
 
-    /// A disk that was to fail may do that while it is opened.
+    /// An injected disk fault may strike while the disk is opened.
     fn start(&mut self, place: usize) {
         match self.stage.start(place) {
             Err(violation) if violation.rule == Rule::Stopped && violation.what.contains("simulated fault") => {
@@ -145,9 +146,9 @@ impl Run {
         Ok(())
     }
 
-    /// All start and hang no more: after a while somebody serves, and a write is done.
+    /// Ends all faults, and checks that a write succeeds.
     fn end_well(&mut self) {
-        // Disks that were to fail fail now, and their nodes start again.
+        // Pending disk faults strike now, and their nodes restart.
         for us in [CALM_US / 4, CALM_US / 4, CALM_US] {
             for place in 0..NODES {
                 must(self.stage.hold_disk(place, false));

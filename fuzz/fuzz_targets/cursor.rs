@@ -1,5 +1,7 @@
-//! A cursor: bytes behind its hexadecimal form, and any text. One is taken by at most one list; whatever it says, the page that
-//! it asks for is within bounds, and the cursor of the page after it is taken, too.
+//! Fuzzes cursors, as hex-encoded bytes and as arbitrary text.
+//!
+//! At most one list accepts a cursor. The requested page is within bounds, and the cursor of the next page is accepted
+//! too.
 
 #![no_main]
 

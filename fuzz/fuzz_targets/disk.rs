@@ -1,5 +1,6 @@
-//! A data directory's tables, with records that were changed, cut, moved or lost. A start finds what it would have found, or
-//! refuses it; what it finds holds together, and a second start finds the same.
+//! Fuzzes the tables of a data directory with changed, truncated, moved or lost records.
+//!
+//! A start either refuses the directory or recovers a consistent state. A second start recovers the same state.
 
 #![no_main]
 
@@ -14,10 +15,10 @@ use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Ta
 use lockstep_protocol::storage::{Recovered, StorageRequest, VoteRecord};
 use std::ops::ControlFlow;
 
-/// What a sealed record begins with.
+/// A sealed record begins with its checksum.
 const CHECKSUM_BYTES: usize = 16;
 
-/// So many entries in the log, of which so many are applied; and a vote.
+/// A disk with a vote and `logged` entries, of which `applied` are applied.
 fn filled(logged: usize, applied: usize) -> SimDisk {
     let disk = store::disk();
     let (mut storage, _) = store::open(&disk);
@@ -46,7 +47,7 @@ fn pairs(disk: &SimDisk, table: Table) -> Vec<Pair> {
     found
 }
 
-/// Changes one pair. Of values, some are sealed anew, so that their checksum is right.
+/// Changes one pair. Some changed values get a correct checksum.
 fn change(bytes: &mut Unstructured<'_>, disk: &mut SimDisk) -> arbitrary::Result<()> {
     let table = *bytes.choose(&TABLES)?;
     let known = pairs(disk, table);
@@ -119,5 +120,5 @@ fn run(data: &[u8]) -> arbitrary::Result<()> {
 }
 
 fuzz_target!(|data: &[u8]| {
-    let _ = run(data); // Too few bytes are no run.
+    let _ = run(data); // Input that is too short is skipped.
 });

@@ -1,5 +1,7 @@
-//! Idempotency keys: which text is one, and what the store says of it. A map of first requests is the model: of whatever came
-//! before, a key is known with its first answer, refused for another request, or new (S3, S4). Only what is new gets into the log.
+//! Fuzzes the syntax of idempotency keys, and the store's verdict on them (S3, S4).
+//!
+//! The model is a map of first requests. A key is new, known with its first answer, or refused because the request
+//! differs. Only a request with a new key enters the log.
 
 #![no_main]
 
@@ -16,7 +18,7 @@ use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use std::collections::BTreeMap;
 
-/// What a key stands for: the request and its answer; none for an aborted one.
+/// The first request of a key and its answer. `None` if it was aborted.
 type First = Option<(Action, Outcome)>;
 
 struct Run {
@@ -115,5 +117,5 @@ fn run(data: &[u8]) -> arbitrary::Result<()> {
 
 fuzz_target!(|data: &[u8]| {
     let _ = std::str::from_utf8(data).map(check_text);
-    let _ = run(data); // Too few bytes are a shorter run.
+    let _ = run(data); // The run ends when the input is used up.
 });

@@ -1,6 +1,9 @@
-//! The engine's journals, walked before the engine reads them: any bytes, and whole batches that were changed. What is kept is
-//! the beginning of what was there; what is cut is zeros, or kept beside it; a second walk changes nothing; and of journals
-//! that nobody touched nothing is lost.
+//! Fuzzes the check of the engine's journals, with arbitrary bytes and with damaged batches.
+//!
+//! - The check keeps a prefix of the journal.
+//! - The dropped rest is all zeros, or is saved in a separate file.
+//! - A second check changes nothing.
+//! - An intact journal loses nothing.
 
 #![no_main]
 
@@ -21,12 +24,12 @@ thread_local! {
     static FOLDER: OnceCell<TempDir> = const { OnceCell::new() };
 }
 
-/// As the engine names what failed.
+/// Formats errors as the engine does.
 fn at(path: &Path) -> impl Fn(io::Error) -> TableError {
     move |error| TableError::Engine(format!("{}: {error}", path.display()))
 }
 
-/// Nothing is lost here with the power.
+/// Does nothing, because this target has no power loss.
 fn sync_directory(_: &Path) -> Result<(), TableError> {
     Ok(())
 }
@@ -60,7 +63,7 @@ fn batch(bytes: &mut Unstructured<'_>, number: u64, to: &mut Vec<u8>) -> arbitra
     Ok(())
 }
 
-/// True when it is as it was written.
+/// Returns true if the journal is unchanged.
 fn change(bytes: &mut Unstructured<'_>, journal: &mut Vec<u8>) -> arbitrary::Result<bool> {
     match bytes.int_in_range(0..=5)? {
         0 if !journal.is_empty() => {
@@ -127,6 +130,6 @@ fuzz_target!(|data: &[u8]| {
         for found in fs::read_dir(folder).expect("a folder") {
             fs::remove_file(found.expect("a file").path()).expect("a file");
         }
-        let _ = run(data, folder); // Too few bytes are no run.
+        let _ = run(data, folder); // Input that is too short is skipped.
     });
 });

@@ -1,5 +1,7 @@
-//! A record of the log: what decodes is sealed and unsealed to the same, one flipped bit is noticed, and its batch, in its place
-//! in a log, is written, found after a restart, and applied by two replicas to equal stores (S5), or refused by both.
+//! Fuzzes log records.
+//!
+//! A decoded record survives `seal` and `unseal`, and one flipped bit is detected. Its batch can be logged, and is
+//! found after a restart. Two replicas apply the batch with equal results (S5), or both refuse it.
 
 #![no_main]
 
@@ -21,7 +23,7 @@ fn check_seal(record: &LogRecord, data: &[u8]) {
     assert_eq!(unseal::<LogRecord>(&flipped), Err(RecordError::Checksum));
 }
 
-/// The same batch as the first entry of a log.
+/// Logs and applies the record's batch as the first entry of a log.
 fn check_applied(record: &LogRecord) {
     let entry = Arc::new(Entry::new(Index(1), Hash::default(), record.entry.batch.clone()));
     assert!(entry.is_intact());

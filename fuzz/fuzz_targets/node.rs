@@ -1,5 +1,6 @@
-//! `step` and `tick` of every machine: one node, to which bytes send letters of all kinds from all peers, ask for writes, reads,
-//! removals and drains, let time go by, have its disk hang, and kill it. What must hold is in `lone.rs`.
+//! Fuzzes `step` and `tick` of every machine of one node. The checks are in `lone.rs`.
+//!
+//! The bytes choose peer messages, writes, reads, removals, drains, pauses, disk hangs and crashes.
 
 #![no_main]
 
@@ -17,7 +18,8 @@ use lockstep_protocol::storage::{Storage, StorageRequest, VoteRecord};
 
 const EVENTS_MAX: usize = 64;
 
-/// Data node 1, 2 or 3 of view 1, or 4, which is outside of it; with or without a log, or with an empty disk.
+/// Starts one of the data nodes 1 to 4. View 1 does not list node 4. The disk is empty, or holds the view and perhaps a
+/// log.
 fn begin(bytes: &mut Unstructured<'_>) -> arbitrary::Result<Lone> {
     let (me, disk) = (node(bytes.int_in_range(1..=4)?), store::disk());
     let state = bytes.int_in_range(0..=3)?;
@@ -112,5 +114,5 @@ fn run(data: &[u8]) -> arbitrary::Result<()> {
 }
 
 fuzz_target!(|data: &[u8]| {
-    let _ = run(data); // Too few bytes are a shorter run.
+    let _ = run(data); // The run ends when the input is used up.
 });

@@ -1,5 +1,7 @@
-//! The peer port's body: bytes that decode are letters that encode to no more bytes, and decode to the same again. A letter is
-//! let through only of this version and cluster, and with a view only that could be one (section 11).
+//! Fuzzes the request body of the peer port.
+//!
+//! Decoded messages survive encoding and decoding, and do not grow. A message is accepted only with this protocol
+//! version, this cluster and a well-formed view (section 11).
 
 #![no_main]
 

@@ -1,5 +1,7 @@
-//! A settings file, and after its first zero byte variables of the environment, one a line. What is let through keeps every
-//! bound and every relation, and is read again as the same; what is not names what is wrong.
+//! Fuzzes settings. The input is a file, then a zero byte, then one environment variable a line.
+//!
+//! Accepted settings keep all bounds and relations, and a second load gives the same result. A refusal has an error
+//! message.
 
 #![no_main]
 

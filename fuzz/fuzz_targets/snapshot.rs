@@ -1,5 +1,7 @@
-//! A snapshot on its way: chunks of any size, and pairs that were changed. Unchanged, it installs, and both stores are equal.
-//! Changed, it is refused, or what is read from it is an error or an answer, after a restart too.
+//! Fuzzes the transfer of a snapshot, with chunks of any size and with changed pairs.
+//!
+//! An unchanged snapshot installs, and both stores are equal. A changed snapshot may be refused, but never causes a
+//! panic, even after a restart.
 
 #![no_main]
 
@@ -13,7 +15,7 @@ use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::sync::chunk_checksum;
 
-/// Every chunk is as large as it may be, or one pair; together they are all pairs, in order.
+/// Reads all pairs in order. Only a chunk with a single pair may exceed `bytes_max`.
 fn chunks(storage: &mut Storage<SimDisk>, bytes_max: usize) -> Vec<Vec<Pair>> {
     let session = SessionId(1);
     let (mut chunks, mut cursor) = (Vec::new(), None);
@@ -32,7 +34,7 @@ fn chunks(storage: &mut Storage<SimDisk>, bytes_max: usize) -> Vec<Vec<Pair>> {
     }
 }
 
-/// True when something is different.
+/// Returns true if a chunk was changed.
 fn change(bytes: &mut Unstructured<'_>, chunks: &mut [Vec<Pair>]) -> arbitrary::Result<bool> {
     let before = chunks.to_vec();
     for _ in 0..bytes.int_in_range(0..=3)? {
@@ -94,5 +96,5 @@ fn run(data: &[u8]) -> arbitrary::Result<()> {
 }
 
 fuzz_target!(|data: &[u8]| {
-    let _ = run(data); // Too few bytes are no run.
+    let _ = run(data); // Input that is too short is skipped.
 });

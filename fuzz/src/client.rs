@@ -1,4 +1,5 @@
-//! The client API in this process, over a cluster that answers everything, and says of each list that there is more.
+//! The client API in this process, over a mock cluster. The mock answers every call, and its message and channel lists
+//! never end.
 
 use actix_rt::SystemRunner;
 use actix_web::body::to_bytes;
@@ -29,10 +30,10 @@ use std::time::Duration;
 
 /// The newest message of every page.
 pub const NEWEST: Timestamp = Timestamp(1_700_000_000_000_000);
-/// The oldest of it.
+/// The oldest message of every page.
 pub const OLDEST: Timestamp = Timestamp(1_600_000_000_000_000);
 
-/// Codes of `docs/api.md` that this cluster can bring about.
+/// The error codes of `docs/api.md` that are possible with this mock.
 const CODES: [&str; 6] =
     ["malformed", "invalid_argument", "not_found", "method_not_allowed", "too_large", "unsupported_media_type"];
 
@@ -154,7 +155,7 @@ impl GatewayHandle for Cluster {
         ready(Some(Vec::new())).boxed()
     }
 
-    /// It has none, since a stream of events would never end.
+    /// The mock has no events, because a stream would never end.
     fn feed(&self, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
         ready(Some(Feed::NoEvents)).boxed()
     }
@@ -191,21 +192,21 @@ impl Api {
     }
 }
 
-/// What came back.
+/// The API's response to one request.
 #[derive(Debug)]
 pub struct Reply {
-    /// The status.
+    /// The HTTP status.
     pub status: u16,
     /// The body.
     pub body: Value,
-    /// What the cluster was asked.
+    /// The calls that reached the cluster.
     pub calls: Vec<ClientCall>,
 }
 
-/// Sends a request. What is refused asks the cluster nothing, and says why by a code of the API; nothing fails inside.
+/// Sends a request.
 ///
 /// # Panics
-/// When that does not hold.
+/// If a refusal is not a 4xx with a known error code, or if a refused request reached the cluster.
 #[must_use]
 pub fn call(request: TestRequest) -> Reply {
     thread_local! {
@@ -233,7 +234,7 @@ pub fn call(request: TestRequest) -> Reply {
     })
 }
 
-/// Bytes as they may stand in a query.
+/// Encodes every byte for a query string.
 #[must_use]
 pub fn percent_encoded(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("%{byte:02x}")).collect()

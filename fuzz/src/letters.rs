@@ -1,5 +1,7 @@
-//! Letters made of bytes, as no machine would send them: of any kind, from any peer, with small numbers, and with what the node
-//! under test said itself (its rounds, sessions, ballots, entries and views), so that some of them fit.
+//! Builds arbitrary peer messages from fuzzer bytes.
+//!
+//! The messages use small numbers, and values that the node under test has sent: rounds, sessions, ballots, entries and
+//! views. So some of them fit the node's state.
 
 use crate::store;
 use arbitrary::{Result, Unstructured};
@@ -17,10 +19,10 @@ use lockstep_protocol::sync::chunk_checksum;
 use lockstep_protocol::view::View;
 use std::sync::Arc;
 
-/// So much is remembered of each kind.
+/// The limit for each list of the pool.
 const POOL_MAX: usize = 16;
 
-/// What was said.
+/// Values that the node under test has sent.
 #[derive(Debug)]
 pub struct Pool {
     numbers: Vec<u64>,
@@ -46,7 +48,7 @@ impl Default for Pool {
 }
 
 impl Pool {
-    /// The node said this.
+    /// Remembers the values of a message that the node sent.
     pub fn learn(&mut self, message: &P) {
         match message {
             P::Prepare { entry, .. } => keep(&mut self.entries, entry.clone()),
@@ -62,7 +64,7 @@ impl Pool {
             | P::BeginSync { nonce: number, .. }
             | P::Hello { round: number, .. }
             | P::SyncOk { session: SessionId(number), .. } => keep(&mut self.numbers, *number),
-            _ => {} // They name nothing that an answer must name.
+            _ => {} // The other messages hold no value that an answer must repeat.
         }
     }
 
@@ -145,10 +147,7 @@ impl Pool {
         }))
     }
 
-    /// A letter.
-    ///
-    /// # Errors
-    /// When the bytes are used up.
+    /// Draws a peer message.
     pub fn letter(&self, bytes: &mut Unstructured<'_>) -> Result<Envelope> {
         let cluster = match bytes.int_in_range(0..=15)? {
             0 => None,
@@ -250,10 +249,7 @@ fn number(bytes: &mut Unstructured<'_>) -> Result<ViewNumber> {
     Ok(ViewNumber(bytes.int_in_range(0..=5)?))
 }
 
-/// One of four data nodes, a witness, or a data node with another disk.
-///
-/// # Errors
-/// When the bytes are used up.
+/// Draws one of four data nodes, a witness, or another incarnation of a data node.
 pub fn peer(bytes: &mut Unstructured<'_>) -> Result<Peer> {
     Ok(match bytes.int_in_range(0..=5)? {
         0 => Peer {
@@ -276,10 +272,7 @@ pub fn node(n: u32) -> Peer {
     }
 }
 
-/// Whose write it is.
-///
-/// # Errors
-/// When the bytes are used up.
+/// Draws one of three idempotency keys.
 pub fn owner(bytes: &mut Unstructured<'_>) -> Result<KeyOwner> {
     Ok(KeyOwner::new("ada", bytes.choose(&["x", "y", "z"])?).expect("a key"))
 }

@@ -1,7 +1,9 @@
-//! What the targets share. Each target is a file in `fuzz_targets`, and says in its opening what it reads and what must hold.
+//! Shared code of the fuzz targets. Each file in `fuzz_targets` describes its input and its checks.
 //!
-//! [`client`]: the client API over a cluster that answers everything. [`store`]: a storage in memory, with something in it.
-//! [`letters`]: letters that are nearly right, made of bytes. [`lone`]: one node, and bytes for all the others.
+//! - [`client`]: the client API over a mock cluster
+//! - [`store`]: a storage in memory, with sample data
+//! - [`letters`]: nearly valid peer messages
+//! - [`lone`]: one node, whose peers the fuzzer plays
 
 pub mod client;
 pub mod letters;

@@ -1,8 +1,9 @@
-//! One node, whose peers are bytes: all its machines, its storage on a disk in memory, and nothing else. What it says is compared with
-//! what its disk holds, and what it answers with what it was asked; it may end, by a `Halt`, a `Retire` or a damaged disk, but it
-//! never panics, and never tells itself the same for ever.
+//! One node with all its machines and a disk in memory. The fuzzer plays its peers.
 //!
-//! Not here: what a cluster promises. Peers that lie can break that, and are none of its faults.
+//! The node's messages are checked against its disk, and its answers against the open requests. The node may end by
+//! `Halt`, `Retire` or a damaged disk. It must never panic or loop for ever.
+//!
+//! Cluster invariants are not checked. Lying peers can break them, and are outside the fault model.
 
 use crate::letters::Pool;
 use lockstep_protocol::ids::{Millis, Now, Peer, RequestId, Timestamp, ViewNumber};
@@ -18,7 +19,6 @@ use std::collections::{BTreeSet, VecDeque};
 /// More turns than any event needs.
 const TURNS_MAX: usize = 20_000;
 
-/// A living process.
 struct Process {
     machines: Machines,
     storage: Storage<SimDisk>,
@@ -29,15 +29,15 @@ struct Process {
     open: BTreeSet<RequestId>,
 }
 
-/// The node.
+/// The node under test.
 pub struct Lone {
     me: Peer,
     disk: SimDisk,
     mirror: Mirror,
     process: Option<Process>,
-    /// What it said.
+    /// Values that the node has sent.
     pub pool: Pool,
-    /// Whether its disk hangs: nothing that it is asked is served.
+    /// Whether the disk hangs and serves no request.
     pub is_held: bool,
     now: u64,
     last_request: u64,
@@ -45,26 +45,26 @@ pub struct Lone {
 }
 
 impl Lone {
-    /// A node over this disk, which has not started.
+    /// The node is not started yet.
     #[must_use]
     pub fn new(me: Peer, disk: SimDisk) -> Self {
         let (mirror, pool) = (Mirror::default(), Pool::default());
         Self { me, disk, mirror, process: None, pool, is_held: false, now: 0, last_request: 0, lives: 0 }
     }
 
-    /// Who it is.
+    /// The node's identity.
     #[must_use]
     pub fn me(&self) -> &Peer {
         &self.me
     }
 
-    /// Whether it runs.
+    /// Whether the process runs.
     #[must_use]
     pub fn is_alive(&self) -> bool {
         self.process.is_some()
     }
 
-    /// It starts, or cannot.
+    /// Starts the process, unless the storage refuses the disk.
     pub fn start(&mut self) {
         let limits = Limits { queue_ops_max: 8, batch_ops_max: 3, chunk_bytes: 200, ..Limits::default() };
         let opened = Storage::open(self.disk.clone(), self.me.voter.clone(), self.me.incarnation, &limits);
@@ -85,14 +85,14 @@ impl Lone {
         self.wait(0);
     }
 
-    /// The process dies, and so many of the batches that were not flushed stay.
+    /// Kills the process. The first `kept` unflushed batches survive.
     pub fn crash(&mut self, kept: usize) {
         self.process = None;
         self.is_held = false;
         self.disk.crash_keeping(kept);
     }
 
-    /// Time goes by, and every machine whose deadline has come is ticked.
+    /// Advances the clock, and ticks every machine that is due.
     pub fn wait(&mut self, ms: u64) {
         self.now += ms;
         for name in MachineName::ALL {
@@ -106,7 +106,7 @@ impl Lone {
         }
     }
 
-    /// A letter comes.
+    /// Delivers a peer message.
     pub fn open(&mut self, letter: Envelope) {
         let Some(process) = &mut self.process else { return };
         if let Ok(deliveries) = route::letter(&process.known, letter) {
@@ -115,7 +115,7 @@ impl Lone {
         self.settle();
     }
 
-    /// Somebody asks something.
+    /// Delivers a request of a client or an operator.
     pub fn ask(&mut self, delivery: impl FnOnce(RequestId) -> Delivery) {
         self.last_request += 1;
         let request = RequestId(self.last_request);
@@ -125,7 +125,7 @@ impl Lone {
         self.hear(vec![delivery(request)]);
     }
 
-    /// The network or the process's owner says something.
+    /// Delivers inputs to the machines.
     pub fn hear(&mut self, deliveries: Vec<Delivery>) {
         if let Some(process) = &mut self.process {
             process.queue.extend(deliveries);
@@ -138,7 +138,7 @@ impl Lone {
         Now { elapsed: Millis(self.now - born), wall: Timestamp(WALL_AT_START + self.now * 1_000) }
     }
 
-    /// Runs until it waits for others.
+    /// Runs the node until it is idle.
     pub fn settle(&mut self) {
         for _ in 0..TURNS_MAX {
             let now = self.clock();
@@ -168,7 +168,7 @@ impl Lone {
     }
 
     fn perform(&mut self, effect: Effect) {
-        let Some(process) = &mut self.process else { return }; // It ended in the middle of its turn.
+        let Some(process) = &mut self.process else { return }; // An earlier effect ended the process.
         match effect {
             Effect::Send { to, message } => self.send(&to, message),
             Effect::Tell(note) => {
@@ -200,7 +200,7 @@ impl Lone {
         }
     }
 
-    /// what is said is on the disk.
+    /// votes, promises and acceptances are durable before they are sent.
     fn check_durable(&self, message: &PeerMessage) {
         let is_durable = match message {
             PeerMessage::Vote { view, attempt, index, refusal: None } => {

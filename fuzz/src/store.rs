@@ -1,4 +1,4 @@
-//! A storage in memory, of data node 1, and something that lies in it.
+//! The storage of data node 1 in memory, and sample data for it.
 
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{
@@ -19,18 +19,12 @@ pub fn disk() -> SimDisk {
     SimDisk::new()
 }
 
-/// What a start of data node 1 finds, if it starts.
-///
-/// # Errors
-/// When the disk holds what cannot be.
+/// Opens the storage as data node 1. Fails if the disk is damaged.
 pub fn try_open(disk: &SimDisk) -> Result<(Storage<SimDisk>, Recovered), StorageError> {
     Storage::open(disk.clone(), Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())
 }
 
-/// The same, of a disk on which nothing strange was put.
-///
-/// # Panics
-/// When it does not start.
+/// Like `try_open`, but panics if the disk is damaged.
 #[must_use]
 pub fn open(disk: &SimDisk) -> (Storage<SimDisk>, Recovered) {
     try_open(disk).expect("a disk that was written by the storage is read by it")
@@ -50,10 +44,7 @@ pub fn view(number: u64, primary: u32) -> View {
     }
 }
 
-/// A post to `general` by ada under this key, which is its text too.
-///
-/// # Panics
-/// When the key is none.
+/// A post by ada to `general`. `key` must be a valid idempotency key, and is also the text.
 #[must_use]
 pub fn post(key: &str) -> Operation {
     let channel = ChannelName::new("general").expect("a name");
@@ -61,10 +52,7 @@ pub fn post(key: &str) -> Operation {
     Operation::new(KeyOwner::new("ada", key).expect("a key"), action)
 }
 
-/// These operations on `general`, as a batch.
-///
-/// # Panics
-/// Never.
+/// A batch of operations on `general`.
 #[must_use]
 pub fn batch(operations: Vec<Operation>, first_at: u64) -> Batch {
     let channel = ChannelName::new("general").expect("a name");
@@ -76,10 +64,7 @@ pub fn batch(operations: Vec<Operation>, first_at: u64) -> Batch {
     Batch::Operations { operations: logged.collect(), keys_at: Timestamp(0), expire_keys_before: Timestamp(0) }
 }
 
-/// A view entry, posts, a star, an abort: each entry follows the one before.
-///
-/// # Panics
-/// Never.
+/// A chain of four entries: a view, two posts, a star and an abort.
 #[must_use]
 pub fn entries() -> Vec<Arc<Entry>> {
     let star = Operation::new(KeyOwner::new("bob", "star").expect("a key"), Star { id: Timestamp(10) });
@@ -100,9 +85,6 @@ pub fn entries() -> Vec<Arc<Entry>> {
 }
 
 /// A storage that has applied [`entries`].
-///
-/// # Panics
-/// Never.
 #[must_use]
 pub fn filled() -> Storage<SimDisk> {
     let (mut storage, _) = open(&disk());

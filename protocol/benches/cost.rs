@@ -1,10 +1,11 @@
-//! A guard: what `step()`, encoding and locking cost, in allocations and allocated bytes. Unlike time, they are the same on every
-//! machine, however busy: so they are compared with the figures that are checked in beside this, and 1 % more fails.
+//! Counts the allocations and allocated bytes of `step()`, encoding and locking.
 //!
-//! `cargo bench -p lockstep-protocol --features sim`; after a change that is worth its price, the same with
-//! `LOCKSTEP_FIGURES=write`.
+//! Unlike times, these figures are the same on every machine. The benchmark fails if one exceeds `figures.txt` by more
+//! than 1 %.
 //!
-//! Not here: how long anything takes (`lockstep bench`, `benches/peers`).
+//! Run `cargo bench -p lockstep-protocol --features sim`. To accept new figures, add `LOCKSTEP_FIGURES=write`.
+//!
+//! Not here: times (`lockstep bench`, `benches/peers`).
 
 use allocation_counter::{AllocationInfo, measure};
 use lockstep_protocol::ids::{Address, Incarnation, Millis, NodeId, Now, Peer, RequestId, Timestamp, Voter};
@@ -22,16 +23,14 @@ use std::fmt::Write;
 use std::hint::black_box;
 use std::process::ExitCode;
 
-/// Where the figures lie.
 const FIGURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/figures.txt");
-/// How much more than these is too much: one in so many.
+/// A figure may grow by `1 / SLACK`.
 const SLACK: u64 = 100;
 /// Data nodes.
 const NODES: usize = 3;
 /// Posts of a large batch, and messages of a page.
 const MANY: usize = 100;
 
-/// Allocations, and bytes of all of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Cost {
     allocations: u64,
@@ -69,14 +68,14 @@ fn post(key: usize) -> Operation {
     Operation::new(owner, Post { channel: channel(), text: text(), create_channel: true })
 }
 
-/// Three processes that have founded a cluster; letters arrive in the order of sending, disks are quick, time stands still.
+/// Three processes that serve as a cluster. Messages arrive in order, disks answer at once, and the clock stands still.
 struct Cluster {
     nodes: Vec<(Peer, Process)>,
     now: Now,
     letters: VecDeque<(usize, Envelope)>,
     requests: u64,
     answered: usize,
-    /// Of the machines alone: neither disks nor letters.
+    /// Counts only the machines, without storage and network.
     cost: Cost,
     prepares: Vec<PeerMessage>,
 }
@@ -110,7 +109,7 @@ impl Cluster {
         Self { nodes: living.collect(), now, letters, requests: 0, answered: 0, cost, prepares: Vec::new() }
     }
 
-    /// What the machines of all nodes allocate until everything that is asked of the primary together is answered.
+    /// Sends all requests to the primary at once, and measures the machines of all nodes until the last answer.
     fn cost_of(&mut self, asked: Vec<route::Delivery>) -> Cost {
         let count = asked.len();
         (self.cost, self.answered) = (Cost::default(), 0);
@@ -187,7 +186,7 @@ impl Cluster {
     }
 }
 
-/// So many tickets for one channel's lock, one after the other.
+/// Acquires and releases one channel's lock for `count` tickets.
 fn locking(count: u64) -> Cost {
     let mut table = LockTable::new();
     let now = Now { elapsed: Millis(0), wall: Timestamp(0) };
@@ -199,10 +198,9 @@ fn locking(count: u64) -> Cost {
     })
 }
 
-/// All that is measured, by name.
 fn found() -> Vec<(&'static str, Cost)> {
     let mut cluster = Cluster::new();
-    cluster.writes(MANY); // What grows once has grown.
+    cluster.writes(MANY); // Warm-up, so that buffers have their final size.
     let mut found = vec![
         ("1 post: all machines of 3 nodes", cluster.writes(1)),
         ("100 posts at once: likewise", cluster.writes(MANY)),
@@ -215,7 +213,7 @@ fn found() -> Vec<(&'static str, Cost)> {
     found
 }
 
-/// An entry of a hundred posts, on its way and in the log.
+/// An entry of 100 posts, as a `Prepare` and as a log record.
 fn entry(prepares: &[PeerMessage]) -> [(&'static str, Cost); 4] {
     let size = |letter: &&PeerMessage| postcard::to_stdvec(letter).map_or(0, |bytes| bytes.len());
     let letter = prepares.iter().max_by_key(size).expect("entries were sent");
@@ -249,7 +247,7 @@ fn page() -> [(&'static str, Cost); 3] {
     ]
 }
 
-/// A line is the name, a tabulator, allocations, a tabulator, bytes.
+/// A line holds name, allocations and bytes, separated by tabs.
 fn parse(line: &str) -> Option<(&str, Cost)> {
     let (name, numbers) = line.split_once('\t')?;
     let (allocations, bytes) = numbers.split_once('\t')?;

@@ -1,8 +1,8 @@
-//! Runs a range of seeds of the simulator, on one thread, until one breaks a promise: `seeds FROM TO`, or for liveness
-//! `seeds FROM TO lasting`.
+//! Runs simulator seeds on one thread, until one violates an invariant: `seeds FROM TO`. For liveness, run
+//! `seeds FROM TO lasting`. Prints `kept` and the number of seeds, or `broken` with the seed and the violation.
 //!
-//! `lockstep sim` does the same and more. This one needs nothing but the protocol, so that a changed rule is tried quickly
-//! (`tests/audit/run.sh`). Prints `kept` and how many seeds were run, or `broken`, the seed and what it broke.
+//! `lockstep sim` does more. This example needs only the protocol crate, so it rebuilds quickly after a change
+//! (`tests/audit/run.sh`).
 
 use lockstep_protocol::sim::{self, plan::Shape};
 use std::cell::Cell;
@@ -20,7 +20,7 @@ fn main() -> ExitCode {
     };
     let is_lasting = std::env::args().nth(3).is_some_and(|word| word == "lasting");
     let shape = Shape { is_lasting, ..Shape::default() };
-    // A machine that finds the impossible panics, and the process ends.
+    // A failed assertion ends the process, so the hook reports the seed.
     std::panic::set_hook(Box::new(|info| println!("broken: seed {}: panic: {info}", RUNNING.get())));
     for seed in from..to {
         RUNNING.set(seed);

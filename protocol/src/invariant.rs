@@ -1,12 +1,12 @@
-//! What must hold in every run: S1 to S6 (section 1), and what they rest on, as plain records that refuse what cannot be.
+//! The invariants of every run: S1 to S6 (section 1), and the properties behind them.
 //!
-//! Whoever watches a cluster tells these records what happened, in order of time: what was prepared, decided, applied,
-//! begun and answered. The first thing that breaks a promise comes back as a [`Violation`], which names it.
+//! An observer reports to these types, in order of time, what was prepared, decided, applied, begun and answered. The
+//! first report that breaks an invariant returns a [`Violation`]. A real node does not use this code.
 //!
-//! Not here: how the run is watched, and what a read should have found (`sim`). Nothing here is part of a node.
+//! Not here: the observer, and the expected results of reads (`sim`).
 //!
-//! Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990: the decided log is
-//! the witness order, so checking a history is comparing places in it.
+//! Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990. The decided log
+//! is the linearization order, so a check only compares log indexes.
 
 mod records;
 
@@ -18,40 +18,40 @@ use crate::view::View;
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// Which promise was broken.
+/// The invariant that was violated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rule {
-    /// S1: what a client was told is done was lost.
+    /// S1: a confirmed write was lost.
     Lost,
     /// S2: a read, or the order of writes, contradicts real time.
     Stale,
-    /// S2: an answer is not what the store held.
+    /// S2: an answer does not match the store.
     WrongAnswer,
     /// S3: an idempotency key took effect twice.
     Twice,
-    /// S4: what was told `aborted`, or refused, took effect.
+    /// S4: an aborted or refused operation took effect.
     Resurrected,
-    /// S5: two replicas applied different entries in one place.
+    /// S5: two replicas applied different entries at one index.
     Diverged,
-    /// S6: a client that follows events missed one, was told one twice, or was told what never was.
+    /// S6: a client missed an event, got one twice, or got one that never happened.
     Missed,
     /// Section 2: two decided views of one number differ.
     TwoViews,
     /// Section 4: one `(view, attempt)` names two entries.
     TwoContents,
-    /// Section 2: a replica of a view that acts lacks a committed entry.
+    /// Section 2: a replica of an active view lacks a committed entry.
     Lacks,
-    /// Section 12: a view change has no record, or one that cannot be.
+    /// Section 12: the record of a view change is missing or wrong.
     Untold,
-    /// who was removed for good is back.
+    /// a removed node is back.
     Returned,
-    /// said before it was durable.
+    /// a message was sent before its state was durable.
     NotDurable,
-    /// A request was answered twice, or by nobody's request.
+    /// A request was answered twice, or an answer or a logged write has no request.
     Unasked,
-    /// A node stopped itself, or its disk was unreadable, although nothing forbidden was done to it.
+    /// A node halted or could not read its disk, although all faults were within the fault model.
     Stopped,
-    /// A changed byte of a disk was taken for what had been written.
+    /// A corrupted byte on a disk was not detected.
     Unnoticed,
     /// The faults ended, or left a healthy core, and the cluster did not come back.
     Liveness,
@@ -83,65 +83,56 @@ impl Rule {
     }
 }
 
-/// A broken promise, and how.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}: {what}", rule.name())]
 pub struct Violation {
-    /// Which.
     pub rule: Rule,
-    /// What happened, for people.
+    /// A description for people.
     pub what: String,
 }
 
 impl Violation {
-    /// Names what happened.
     #[must_use]
     pub fn new(rule: Rule, what: impl Into<String>) -> Self {
         Self { rule, what: what.into() }
     }
 }
 
-/// Nothing, or the promise that was broken.
 pub type Checked = Result<(), Violation>;
 
-/// Breaks `rule` unless `holds`; the text is only made when it is needed.
-///
-/// # Errors
-/// When it does not hold.
+/// Reports a violation of `rule` unless `holds`.
 pub fn require(holds: bool, rule: Rule, what: impl FnOnce() -> String) -> Checked {
     if holds { Ok(()) } else { Err(Violation::new(rule, what())) }
 }
 
-/// One slot that is decided for ever.
+/// A decided slot. It never changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Decided {
-    /// The chain there.
+    /// The chain hash at this slot.
     pub hash: Hash,
     /// The first view in which it was decided.
     pub view: ViewNumber,
 }
 
-/// The one log that all replicas apply (S5): slot by slot, in the order in which they were decided.
+/// The one log that all replicas apply (S5).
 #[derive(Clone, Debug, Default)]
 pub struct DecidedLog(Vec<Decided>);
 
 impl DecidedLog {
-    /// The last decided place; 0 when there is none.
+    /// The last decided index, or 0.
     #[must_use]
     pub fn last(&self) -> Index {
         Index(self.0.len() as u64)
     }
 
-    /// What was decided there.
     #[must_use]
     pub fn get(&self, index: Index) -> Option<Decided> {
         usize::try_from(index.0).ok().and_then(|place| self.0.get(place.checked_sub(1)?)).copied()
     }
 
-    /// A primary decided this. True when the slot is new; a slot may be decided again, in a later view, as the same.
+    /// Records a decision, and returns true if the slot is new. A later view may decide the same entry again.
     ///
-    /// # Errors
-    /// When the slot was decided otherwise (S5), or one before it was not.
+    /// Fails if the slot was decided with another hash (S5), or if an earlier slot is undecided.
     pub fn decide(&mut self, view: ViewNumber, index: Index, hash: Hash) -> Result<bool, Violation> {
         if let Some(known) = self.get(index) {
             require(known.hash == hash, Rule::Diverged, || {
@@ -159,10 +150,7 @@ impl DecidedLog {
         Ok(true)
     }
 
-    /// A replica applied this.
-    ///
-    /// # Errors
-    /// When it was not decided, or otherwise (S5).
+    /// S5: checks that a replica applied the decided entry.
     pub fn applied(&self, who: &dyn fmt::Display, index: Index, hash: Hash) -> Checked {
         match self.get(index) {
             Some(known) => require(known.hash == hash, Rule::Diverged, || {
@@ -172,7 +160,7 @@ impl DecidedLog {
         }
     }
 
-    /// Whether a log holds all that was decided in views before `view`: the first slot that it lacks.
+    /// The first slot that was decided before `view` and that a log lacks.
     pub fn lacking(&self, view: ViewNumber, mut holds: impl FnMut(Index, Hash) -> bool) -> Option<Index> {
         let places = self.0.iter().enumerate().rev().take(LOOK_BACK);
         let slots = places.map(|(place, slot)| (Index(place as u64 + 1), slot));
@@ -180,18 +168,14 @@ impl DecidedLog {
     }
 }
 
-/// How far back a log is compared; what lies before was compared when it was near.
+/// How many of the last slots `lacking` compares. Older slots were compared earlier.
 const LOOK_BACK: usize = 64;
 
-/// Decided views, by number.
 #[derive(Clone, Debug, Default)]
 pub struct DecidedViews(BTreeMap<ViewNumber, View>);
 
 impl DecidedViews {
-    /// Somebody acts on this view.
-    ///
-    /// # Errors
-    /// When another one of this number was acted on.
+    /// Records that a node acts on this view. Fails if a different view has the same number.
     pub fn learnt(&mut self, view: &View) -> Checked {
         match self.0.get(&view.number) {
             Some(known) => {
@@ -204,28 +188,24 @@ impl DecidedViews {
         }
     }
 
-    /// The view of this number, if somebody acted on it.
     #[must_use]
     pub fn get(&self, number: ViewNumber) -> Option<&View> {
         self.0.get(&number)
     }
 
-    /// The highest that anybody acted on.
+    /// The latest view that a node acted on.
     #[must_use]
     pub fn last(&self) -> Option<&View> {
         self.0.last_key_value().map(|(_, view)| view)
     }
 }
 
-/// What was sent for votes: `(view, attempt)` names one entry for ever (section 4).
+/// The entries of all vote requests. `(view, attempt)` always names the same entry (section 4).
 #[derive(Clone, Debug, Default)]
 pub struct Contents(BTreeMap<(ViewNumber, Attempt), (Index, Hash)>);
 
 impl Contents {
-    /// A primary asks for votes on this.
-    ///
-    /// # Errors
-    /// When the same attempt of the view named another entry.
+    /// Records a vote request. Fails if this attempt named another entry before.
     pub fn prepared(&mut self, view: ViewNumber, attempt: Attempt, slot: (Index, Hash)) -> Checked {
         let known = *self.0.entry((view, attempt)).or_insert(slot);
         require(known == slot, Rule::TwoContents, || {
@@ -234,18 +214,17 @@ impl Contents {
     }
 }
 
-/// What became of an idempotency key in the decided log.
+/// The result of an idempotency key in the decided log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fate {
-    /// Where.
     pub index: Index,
-    /// When, by the keys' clock; the key is kept as long as the log's expiry has not passed it.
+    /// The time on the clock by which keys expire.
     pub at: Timestamp,
-    /// Whether it took effect; else it was aborted.
+    /// False if the operation was aborted.
     pub effect: bool,
 }
 
-/// S3 and S4: what the decided log says of each key.
+/// S3 and S4: the result of each key in the decided log.
 #[derive(Clone, Debug, Default)]
 pub struct Keys {
     fates: BTreeMap<KeyOwner, Fate>,
@@ -258,10 +237,8 @@ impl Keys {
         self.expired_before = self.expired_before.max(before);
     }
 
-    /// A decided entry holds this key.
-    ///
-    /// # Errors
-    /// When the key, not expired, took effect before (S3) or was aborted before (S4).
+    /// Records a key of a decided entry. Fails if the key has not expired, and already took effect (S3) or was aborted
+    /// (S4).
     pub fn decided(&mut self, owner: &KeyOwner, fate: Fate) -> Checked {
         if let Some(first) = self.fate(owner).filter(|first| first.at >= self.expired_before) {
             let rule = if first.effect && fate.effect { Rule::Twice } else { Rule::Resurrected };
@@ -271,22 +248,17 @@ impl Keys {
         Ok(())
     }
 
-    /// What the log says of it.
     #[must_use]
     pub fn fate(&self, owner: &KeyOwner) -> Option<Fate> {
         self.fates.get(owner).copied()
     }
 
-    /// Whether the log has dropped keys of this fate.
     #[must_use]
     pub fn is_expired(&self, fate: Fate) -> bool {
         fate.at < self.expired_before
     }
 
-    /// A client is told `aborted`.
-    ///
-    /// # Errors
-    /// When no abort of the key is decided (S4).
+    /// S4: checks the answer `aborted` against the decided log.
     pub fn told_aborted(&self, owner: &KeyOwner) -> Checked {
         match self.fate(owner) {
             Some(fate) => require(!fate.effect || self.expired_before > Timestamp(0), Rule::Resurrected, || {
@@ -300,38 +272,32 @@ impl Keys {
     }
 }
 
-/// S2, the part about real time: what completed before something began comes before it in the log.
+/// The real-time order of S2: if one operation ends before another begins, it comes first in the log.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RealTime {
     floor: Index,
 }
 
 impl RealTime {
-    /// The place that whatever begins now must see.
+    /// The index that every request must see if it begins now.
     #[must_use]
     pub fn now(&self) -> Index {
         self.floor
     }
 
-    /// Something that shows this place was answered.
+    /// Records that an answer showed the state at `index`.
     pub fn completed(&mut self, index: Index) {
         self.floor = self.floor.max(index);
     }
 
-    /// A read that began when `floor` was known is answered from the state at `index`.
-    ///
-    /// # Errors
-    /// When that state is older than what was known.
+    /// Checks a read of the state at `index`. `floor` is the value of `now` when the read began.
     pub fn read(floor: Index, index: Index) -> Checked {
         require(index >= floor, Rule::Stale, || {
             format!("a read is answered from slot {index}, and slot {floor} was known before it began")
         })
     }
 
-    /// A write that began when `floor` was known is decided at `index`.
-    ///
-    /// # Errors
-    /// When it stands before what was completed before it began.
+    /// Checks a write that is decided at `index`. `floor` is the value of `now` when the write began.
     pub fn write(floor: Index, index: Index) -> Checked {
         require(index > floor, Rule::Stale, || {
             format!("a write is decided in slot {index}, and slot {floor} was known before it began")
@@ -395,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn s4_aborted_is_told_only_of_what_the_log_aborted() {
+    fn s4_the_answer_aborted_needs_an_abort_in_the_log() {
         let owner = KeyOwner::new("ada", "k").expect("valid");
         let mut keys = Keys::default();
         assert_eq!(rule(keys.told_aborted(&owner)), Some(Rule::Resurrected));
@@ -405,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn s2_what_completed_comes_before_what_began_later() {
+    fn s2_a_completed_request_is_ordered_before_later_requests() {
         let mut time = RealTime::default();
         time.completed(Index(4));
         time.completed(Index(2));

@@ -1,11 +1,12 @@
-//! Checks small clusters in every order in which letters, crashes and deadlines can come, within bounds.
+//! Model checking of small clusters: every order of peer messages, crashes and timers, within bounds.
 //!
-//! `cargo test --release -p lockstep-protocol --features sim --test model -- --ignored --nocapture` runs the large models, each for
-//! `LOCKSTEP_MODEL_SECONDS` at most (60 by default), and prints how many states there were, how deep, and whether that was all.
+//! `cargo test --release -p lockstep-protocol --features sim --test model -- --ignored --nocapture` runs the large
+//! models, each for at most `LOCKSTEP_MODEL_SECONDS` (default 60). It prints the number of states, the depth, and
+//! whether the search was exhaustive.
 //!
-//! Not here: the model itself (`model/cluster.rs`), and long runs with many faults, which the simulator draws.
+//! Not here: the model itself (`model/cluster.rs`), and long runs with many faults (the simulator).
 //!
-//! Source: the crate `stateright`; Lamport, "Specifying Systems", 2002, for what exhaustive means.
+//! Source: the crate `stateright`; Lamport, "Specifying Systems", 2002, for the meaning of exhaustive.
 
 #![allow(clippy::disallowed_types, reason = "a run is bounded by time; no machine sees that clock")]
 
@@ -18,19 +19,19 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering as MemoryOrdering;
 use std::time::{Duration, Instant};
 
-/// In which order states are looked at: nearest first finds the shortest counterexample; deepest first needs little memory.
+/// Breadth-first search finds the shortest counterexample. Depth-first search needs little memory.
 #[derive(Clone, Copy)]
 enum Order {
     NearestFirst,
     DeepestFirst,
 }
 
-/// What a model came to.
+/// The result of a search.
 struct Found {
     states: usize,
     /// Nothing was left out, within the model's bounds.
     is_exhaustive: bool,
-    /// What should happen some time, and did.
+    /// The `sometimes` properties that were reached.
     reached: Vec<&'static str>,
 }
 
@@ -42,7 +43,7 @@ const SHAPES: [(u32, u32); 2] = [(2, 1), (3, 0)];
 /// Deeper than any model goes by itself.
 const DEPTH_MAX: usize = 10_000;
 
-/// Checks a model until it is done, down to a depth, or for so long.
+/// Searches all states, unless `depth_max` or `time_max` is reached first.
 fn check(shape: (u32, u32), budget: Budget, order: Order, depth_max: usize, time_max: Duration) -> Found {
     let began = Instant::now();
     let (data, witnesses) = shape;

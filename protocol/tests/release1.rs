@@ -1,7 +1,7 @@
-//! The log of release 1, replayed with today's program: the same records, the same store after each entry, the same answers.
+//! Replays the log of release 1. The records, the store after each entry, and the answers must be unchanged.
 //!
-//! Release 1 wrote `tests/release1/log.txt` and `questions.txt`; `README.md` there explains them. A difference means that a node with
-//! a new binary would hold another store than a node with the old one (S5), or could not read its own log after the upgrade.
+//! Release 1 wrote `tests/release1/log.txt` and `questions.txt`; `README.md` there explains them. With a difference,
+//! old and new nodes would hold different stores (S5), or an upgraded node could not read its log.
 
 mod release1 {
     pub mod table;
@@ -18,9 +18,9 @@ use serde::{Deserialize, Serialize};
 /// One entry of release 1.
 struct Logged {
     index: Index,
-    /// Of the store, once the entry is applied.
+    /// The store's digest after this entry.
     digest: Hash,
-    /// The record as it lies on disk.
+    /// The record's bytes on disk.
     sealed: Vec<u8>,
 }
 

@@ -1,12 +1,14 @@
-//! Golden scripts: stories of `tests/scripts/*.txt`, each of which shows one rule, or one counterexample of the design.
+//! Runs the golden scripts `tests/scripts/*.txt`. Each shows one rule or one counterexample.
 //!
-//! A story is prose (`#`), commands and expectations, then `---`, then what every node did; a line that comes again
-//! after the same command is only counted. The shipped machines play it through
-//! the shipped `route.rs`, on the simulator's stage, where every promise (S1 to S5) is watched. `rNN-` in a story's name is the
-//! rule that it shows, `dNN-` the counterexample that the rules' first draft allowed; `sN-` stands for a section without a number.
+//! A script has comments (`#`), commands and expectations. After `---` follows the transcript of all nodes. A line that
+//! repeats after the same command is only counted. The real machines and `route.rs` run on the simulator's `Stage`,
+//! which checks S1 to S5.
 //!
-//! `LOCKSTEP_SCRIPTS=write` writes what follows `---` anew. It writes nothing of a story whose expectations fail; who checks
-//! it in has read it.
+//! In a file name, `rNN-` is a rule, and `dNN-` a counterexample that the first draft of the rules allowed. `sN-` is a
+//! section without numbered rules.
+//!
+//! `LOCKSTEP_SCRIPTS=write` rewrites the transcripts, except for scripts whose expectations fail. Read the changes
+//! before you commit them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -32,7 +34,7 @@ fn stories() -> BTreeMap<String, PathBuf> {
     stories.map(|path| (path.file_stem().expect("a name").to_string_lossy().into_owned(), path)).collect()
 }
 
-/// What every node did; or at which line the story fails, and why.
+/// Returns the transcript, or the failing line and the reason.
 fn play(script: &str) -> Result<String, String> {
     let mut play = Play::new();
     let mut expectations = 0;
@@ -56,7 +58,7 @@ fn play(script: &str) -> Result<String, String> {
     Ok(folded(&play.lines))
 }
 
-/// What nodes did after each command, without what they did again word for word: letters are repeated until they are answered.
+/// Drops duplicate lines after each command, because peer messages are repeated until they are answered.
 fn folded(lines: &[String]) -> String {
     let (mut told, mut known, mut again) = (Vec::new(), BTreeSet::new(), 0);
     for line in lines {
@@ -117,7 +119,7 @@ fn every_rule_and_every_counterexample_has_a_story() {
 }
 
 #[test]
-fn a_story_that_expects_what_does_not_happen_fails() {
+fn a_story_with_a_wrong_expectation_fails() {
     let begin = "cluster 1 2\nwrite k \"a\" at 2\nstep\n";
     assert!(play(&format!("{begin}expect k: done")).is_ok());
     for wrong in ["expect k: aborted", "expect primary 1", "expect never Commit", "expect store of 1: \"b\"", "expect"]

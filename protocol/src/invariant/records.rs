@@ -1,6 +1,7 @@
-//! What the records of view changes must say (section 12): each view that served has one, and it fits the views around it.
+//! Checks the records of view changes (section 12). Each view that served has one record, which fits the views around
+//! it.
 //!
-//! Not here: whether all replicas keep the same (S5, the store's digest).
+//! Not here: whether all replicas keep the same records (S5, the store's digest).
 
 use super::{Checked, Rule, require};
 use crate::change::{Cause, Change, Course, Fault, Reason, Sign};
@@ -10,24 +11,19 @@ use crate::store::VIEWS_MAX;
 use crate::view::View;
 use std::collections::BTreeMap;
 
-/// The records that the decided log makes.
+/// The records that follow from the decided log.
 #[derive(Clone, Debug, Default)]
 pub struct Records(BTreeMap<ViewNumber, Change>);
 
 impl Records {
-    /// A view entry is decided.
-    ///
-    /// # Errors
-    /// When the view has one already.
+    /// Records a decided view entry. Each view has only one.
     pub fn begun(&mut self, view: &View) -> Checked {
         let before = self.0.insert(view.number, Change::new(view));
         require(before.is_none(), Rule::Untold, || format!("view {} begins twice", view.number))
     }
 
-    /// A primary told how a view came about, decided by the voters of the one `before`, if anybody acted in that.
-    ///
-    /// # Errors
-    /// When it tells of a view that never served, or of votes that decide nothing.
+    /// Records how a view was decided. The view must have served, and its votes must be a quorum of the view `before`,
+    /// if that is known.
     pub fn told(&mut self, course: &Course, before: Option<&View>) -> Checked {
         let view = course.view;
         let Some(change) = self.0.get_mut(&view) else {
@@ -42,15 +38,12 @@ impl Records {
         })
     }
 
-    /// The last of them, oldest first, as every store should have them.
+    /// The records that every store must keep, oldest first.
     pub fn last(&self) -> impl Iterator<Item = &Change> {
         self.0.values().skip(self.0.len().saturating_sub(VIEWS_MAX))
     }
 
-    /// Whether a store has them.
-    ///
-    /// # Errors
-    /// When it has others.
+    /// Checks that a store keeps exactly these records.
     pub fn are(&self, who: &Voter, kept: &[Change]) -> Checked {
         require(self.last().eq(kept), Rule::Untold, || {
             let expected: Vec<_> = self.last().collect();
@@ -59,10 +52,7 @@ impl Records {
     }
 }
 
-/// Whether the cause of a view names everyone who came and went, rightly.
-///
-/// # Errors
-/// When somebody is missing, or what it says cannot be.
+/// Checks that the cause of a view is plausible, and names every voter that joined or left.
 pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
     let wrong = |what: &str| format!("view {}, after {before:?}, is {what}: {after:?}", after.number);
     let cause = &after.cause;
@@ -104,7 +94,7 @@ fn names_left(cause: &Cause, who: &Voter) -> bool {
 
 fn can_be(reason: &Reason, before: &View, after: &View, timing: &Timing) -> bool {
     match reason {
-        Reason::Founded | Reason::Recovered { .. } | Reason::Restored { .. } => false, // Not after another view.
+        Reason::Founded | Reason::Recovered { .. } | Reason::Restored { .. } => false, // Only for a first view.
         Reason::PrimaryLost { primary } => *primary == before.primary && !after.cause.seen.is_empty(),
         Reason::SetOffline { voter, fault } => {
             let long_enough = match fault {
@@ -139,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn section_12_a_cause_names_who_came_and_who_went() {
+    fn section_12_a_cause_names_the_voters_that_joined_or_left() {
         let timing = Timing::default();
         let before = view(1, 3, &[1, 2, 3], 1);
         let offline = |fault| Reason::SetOffline { voter: Voter::Replica(NodeId(2)), fault };
@@ -156,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn section_12_a_record_tells_of_a_view_that_served_and_of_votes_that_decide() {
+    fn section_12_a_record_needs_a_view_that_served_and_a_quorum_of_votes() {
         let before = view(1, 3, &[1, 2, 3], 0);
         let voters = |ids: &[u32]| ids.iter().map(|id| Voter::Replica(NodeId(*id))).collect::<BTreeSet<_>>();
         let course = |accepted: &[u32]| {

@@ -1,11 +1,11 @@
-//! How a run ends: the faults stop, and the cluster has to come back.
+//! The end of a run: the faults stop, and the cluster must recover. Each step has a limit in simulated time:
 //!
-//! In order, each within a bound of simulated time: a write that began after the faults is answered; every data node is
-//! listed, and the witnesses for which there is room; in some runs, all but a quorum die at one moment and those who are
-//! left answer a write; everything comes to rest, and all listed replicas hold the same store, which is the one that the
-//! decided log makes.
+//! 1. A write that began after the faults is answered.
+//! 2. The view lists every data node, and as many witnesses as fit.
+//! 3. In some runs, all voters but a quorum die at once. The survivors answer a write.
+//! 4. The cluster becomes idle. All listed replicas hold the store that follows from the decided log.
 //!
-//! Not here: what the promises demand at every moment (`checker.rs`, `observe.rs`).
+//! Not here: the invariants that hold at every moment (`checker.rs`, `observe.rs`).
 
 use super::met::Met;
 use super::plan::{Ending, MS, SECOND};
@@ -19,38 +19,38 @@ use crate::store::VIEWS_MAX;
 use crate::view::View;
 use std::collections::BTreeSet;
 
-/// How long a write may take once the faults stop. Microseconds.
+/// How long a write may take after the faults stop.
 pub const WRITE_BOUND_US: u64 = 30 * SECOND;
-/// How long it may take until every data node is listed: joins come one at a time, and with back-off. Microseconds.
+/// How long it may take to list every data node. Nodes join one at a time, and with back-off.
 pub const WHOLE_BOUND_US: u64 = 180 * SECOND;
-/// How long it may take until nothing happens any more. Microseconds.
+/// How long the cluster may take to become idle.
 pub const REST_BOUND_US: u64 = 60 * SECOND;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Phase {
-    /// Faults, till the plan says.
+    /// Until `Plan::faults_end_us`.
     #[default]
     Faults,
-    /// Till a write is answered.
+    /// Until a write is answered.
     Writes,
-    /// Till every data node is listed.
+    /// Until every data node is listed.
     Whole,
-    /// Till the survivors answer a write.
+    /// Until the survivors answer a write.
     Survivors,
-    /// Till nothing is in flight.
+    /// Until nothing is in flight.
     Rest,
     /// Some of the faults stay for ever, and a healthy core serves (`lasting.rs`).
     Core,
 }
 
-/// Where the run stands on its way to its end.
+/// The progress of the recovery.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Calm {
     phase: Phase,
     since: u64,
-    /// When the last answered pulse began.
+    /// When the last answered probe write began.
     answered: Option<u64>,
-    /// Looks in a row at which all was at rest.
+    /// Consecutive checks that found the cluster idle.
     quiet: u32,
 }
 
@@ -60,7 +60,7 @@ impl Calm {
         self.phase != Phase::Faults
     }
 
-    /// A pulse that began then is answered.
+    /// Records the answer to a probe write.
     pub(super) fn written(&mut self, began: u64) {
         self.answered = self.answered.max(Some(began));
     }
@@ -71,7 +71,7 @@ impl Calm {
 }
 
 impl World {
-    /// One look, and the next one later.
+    /// Checks the progress, and schedules the next check.
     pub(super) fn look(&mut self) -> Checked {
         let waited = self.now - self.calm.since;
         match self.calm.phase {
@@ -127,7 +127,7 @@ impl World {
         }
     }
 
-    /// A node that knows nobody any more but those who were removed is restarted with other seeds, as an operator would.
+    /// Restarts an unlisted node with new seeds if its other seeds were all removed. An operator would do the same.
     fn give_seeds(&mut self) {
         let Some(view) = self.checker.views().last().cloned() else { return };
         for node in 0..self.nodes.len() {
@@ -140,7 +140,7 @@ impl World {
         }
     }
 
-    /// What the cluster lacks to be whole.
+    /// Describes why the cluster is not complete yet.
     fn missing(&self) -> Option<String> {
         let Some(view) = self.checker.views().last() else { return Some("nobody knows a view".to_owned()) };
         let behind = self.nodes.iter().find(|node| {
@@ -163,8 +163,10 @@ impl World {
         }
     }
 
-    /// As many voters as section 3 lets die, drawn, die for ever at this moment. False when none may: either too few are left,
-    /// or a next view may be half-decided, of which they might be no quorum.
+    /// Kills as many random voters as section 3 allows, for ever.
+    ///
+    /// Returns false if too few voters are left, or if a next view may be half decided. The survivors might be no
+    /// quorum of that view.
     fn lose_all_but_a_quorum(&mut self) -> bool {
         let Some(view) = self.checker.views().last().cloned() else { return false };
         if self.nodes.iter().any(|node| node.campaigned >= view.number) {
@@ -202,7 +204,7 @@ impl World {
         Ok(())
     }
 
-    /// What is still in flight.
+    /// Describes why the cluster is not idle yet.
     fn restless(&self) -> Option<String> {
         if self.clients.open_calls() > 0 {
             return Some(format!("{} calls are open", self.clients.open_calls()));
@@ -240,7 +242,7 @@ impl World {
         Ok(())
     }
 
-    /// Every channel and message of a replica is as the decided log makes it (S1).
+    /// S1: checks every channel and message of a replica against the decided log.
     fn compare_with_oracle(&mut self, place: usize, view: &View) -> Checked {
         let page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
         let mut queries: Vec<Query> = vec![Query::Channels { limit: PAGE_MAX, after: None }];

@@ -1,12 +1,16 @@
-//! Watches one run: what was asked, prepared, decided and answered; refuses what breaks S1 to S5.
+//! Checks the requests, decisions and answers of one run against S1 to S5.
 //!
-//! The decided log is the witness order. A write must stand in it after all that was known when its first copy reached a
-//! node; a read must show the state at the index that its receipt names, and that state may not be older than what was
-//! known when the read reached the node (S2), from answers or, of the same channel, from events (S6). Reaching a node and leaving it are used, not the client's clock: the window
-//! is narrower than the client's, so nothing that the client could notice is missed.
+//! The decided log is the linearization order. The *floor* of a request is the highest index that clients knew when the
+//! request reached a node.
 //!
-//! Not here: what each disk holds (`node.rs` mirrors it, `observe.rs` compares), and whether the cluster comes back
-//! (`calm.rs`).
+//! - A write must be logged after the floor of its first copy.
+//! - A read must show the state at the index of its receipt. This index must not be below the floor (S2). For a read,
+//!   events of the same channel also raise the floor (S6).
+//!
+//! A request begins when it reaches a node, and ends when the node answers. The client's window is wider, so the
+//! checker misses nothing that a client could notice.
+//!
+//! Not here: the contents of each disk (`node.rs`, `observe.rs`), and liveness (`calm.rs`).
 
 use super::oracle::Oracle;
 use super::told::Events;
@@ -30,35 +34,27 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 struct Write {
     action: Option<Action>,
-    /// What was known when its first copy reached a node.
+    /// The floor of the first copy.
     floor: Index,
-    /// How many copies reached a node, and how many of those were told that they took no effect.
+    /// Copies that reached a node. `refused` counts those that were reported to have no effect.
     copies: u32,
     refused: u32,
-    /// What was known when its first answer came.
+    /// The highest known index at the time of the first answer.
     answered: Option<Index>,
-    /// Where it took effect, and what it did.
     effect: Option<(Index, Outcome)>,
 }
 
-/// One copy of a request, at one node.
+/// One copy of a request at one node. `floor` is the highest index that clients knew when the copy arrived.
 #[derive(Clone, Debug)]
 pub enum Asked {
-    /// A write.
     Write {
-        /// What.
         operation: Operation,
-        /// What was known when it came.
         floor: Index,
     },
-    /// A query.
     Read {
-        /// What.
         query: Query,
-        /// What was known when it came.
         floor: Index,
     },
-    /// An operator's call.
     Operator(OperatorCall),
 }
 
@@ -75,53 +71,47 @@ pub struct Checker {
     oracle: Oracle,
     pub(super) events: Events,
     writes: BTreeMap<KeyOwner, Write>,
-    /// Every disk that a view entry listed, and those that were removed since.
+    /// Every incarnation that a view entry listed. `removed` holds those that were removed since.
     members: BTreeSet<(Voter, Incarnation)>,
     removed: BTreeSet<(Voter, Incarnation)>,
     last_instant: Timestamp,
-    /// The cluster version, as far as the log is decided; 0 for that of the first release.
     version: u16,
     acknowledged: u64,
 }
 
 impl Checker {
-    /// The decided log.
     #[must_use]
     pub fn log(&self) -> &DecidedLog {
         &self.log
     }
 
-    /// The decided views.
     #[must_use]
     pub fn views(&self) -> &DecidedViews {
         &self.views
     }
 
-    /// What the records of view changes should be.
+    /// The expected records of view changes.
     #[must_use]
     pub fn records(&self) -> &Records {
         &self.records
     }
 
-    /// What the store should hold.
     #[must_use]
     pub fn oracle(&self) -> &Oracle {
         &self.oracle
     }
 
-    /// The last entry that is decided.
     #[must_use]
     pub fn last_decided(&self) -> Index {
         self.log.last()
     }
 
-    /// What this attempt asked votes for.
     #[must_use]
     pub fn entry(&self, view: ViewNumber, attempt: Attempt) -> Option<&Arc<Entry>> {
         self.entries.get(&(view, attempt))
     }
 
-    /// The cluster version, as far as the log is decided; 0 for that of the first release.
+    /// The cluster version in the decided log. 0 stands for the first release.
     #[must_use]
     pub fn version(&self) -> u16 {
         self.version
@@ -133,10 +123,7 @@ impl Checker {
         self.acknowledged
     }
 
-    /// A node acts on a view.
-    ///
-    /// # Errors
-    /// When it is not the only one of its number.
+    /// Records that a node acts on a view. Fails if another view has its number, or if it does not fit the view before.
     pub fn view(&mut self, view: &View, timing: &Timing) -> Checked {
         match self.views.get(ViewNumber(view.number.0.saturating_sub(1))) {
             Some(before) if self.views.get(view.number).is_none() => {
@@ -148,33 +135,27 @@ impl Checker {
         self.views.learnt(view)
     }
 
-    /// a removed data node leaves as soon as that can be, and no view takes it in again. (A witness may be listed by a
-    /// view that was on its way, and be left out by the next.)
+    /// no view adds a removed data node again. A removed witness may be listed by a view that was already
+    /// proposed. The next view leaves it out.
     fn lets_nobody_in_again(&self, before: &View, view: &View) -> Checked {
         let back = view.replica_peers().find(|peer| !before.lists(peer) && self.is_removed(peer));
         require(back.is_none(), Rule::Returned, || format!("view {} takes in {back:?}", view.number))
     }
 
-    /// Whether this very disk was removed.
+    /// Whether this incarnation was removed.
     #[must_use]
     pub fn is_removed(&self, peer: &Peer) -> bool {
         self.removed.contains(&(peer.voter.clone(), peer.incarnation))
     }
 
-    /// A primary asks for votes.
-    ///
-    /// # Errors
-    /// When the attempt named another entry before.
+    /// Records a vote request. Fails if this attempt named another entry before.
     pub fn prepared(&mut self, view: ViewNumber, attempt: Attempt, entry: &Arc<Entry>) -> Checked {
         self.contents.prepared(view, attempt, (entry.index, entry.hash))?;
         self.entries.entry((view, attempt)).or_insert_with(|| entry.clone());
         Ok(())
     }
 
-    /// A primary says that an attempt is decided. True when its slot is new.
-    ///
-    /// # Errors
-    /// When it cannot be decided.
+    /// Records and checks a commit. Returns true if the slot is new.
     pub fn decided(&mut self, slot: (ViewNumber, Attempt), index: Index, hash: Hash) -> Result<bool, Violation> {
         let (view, attempt) = slot;
         if self.log.get(index).is_some_and(|known| known.hash == hash) {
@@ -251,7 +232,7 @@ impl Checker {
             let event = Event { at: logged.at, user: owner.user.clone(), change };
             self.events.push(index, event);
         }
-        // An operation that comes too late for the state that others left has no effect, and its client is told so.
+        // An operation that earlier operations made invalid has no effect, and is answered `aborted`.
         let effect = outcome != Outcome::Aborted;
         write.effect = effect.then_some((index, outcome));
         self.keys.decided(owner, Fate { index, at: keys_at, effect })
@@ -300,10 +281,7 @@ impl Checker {
         Asked::Read { query: query.clone(), floor: self.time.now().max(told) }
     }
 
-    /// A node answers what it was asked.
-    ///
-    /// # Errors
-    /// When the answer breaks a promise.
+    /// Checks a node's answer.
     pub fn answered(&mut self, asked: &Asked, answer: &Answer) -> Checked {
         match (asked, answer) {
             (Asked::Write { operation, .. }, Answer::Written(Outcome::Aborted, _)) => self.told_aborted(operation),
@@ -335,7 +313,8 @@ impl Checker {
         }
     }
 
-    /// Whether an answer tells what the write did. A former member is told again that it was done, and not what was written. So is the author of a message that was not kept.
+    /// Whether an answer matches the effect of the write. The answer is only the id if the author is no longer a
+    /// member, or if the message has expired.
     fn tells(&self, (user, floor): (&UserName, Index), outcome: &Outcome, (index, did): (Index, &Outcome)) -> bool {
         let people = self.oracle.people();
         match did.message() {
@@ -414,7 +393,7 @@ impl Checker {
                 // A conversation is also refused in this way if its name is taken.
                 let is_taken = match &operation.action {
                     Action::OpenConversation(open) => self.oracle.channel_or_removed(&open.channel).is_some(),
-                    _ => false, // Others take no name.
+                    _ => false, // Only `OpenConversation` needs a free name.
                 };
                 if is_taken { Ok(()) } else { self.not_found(&caller, floor, error) }
             }
@@ -457,7 +436,7 @@ impl Checker {
         }
     }
 
-    /// It was told that this copy took no effect.
+    /// Records the answer that this copy took no effect.
     fn refused(&mut self, operation: &Operation) -> Checked {
         let Some(write) = self.writes.get_mut(&operation.owner) else { return Ok(()) };
         if write.action.as_ref() == Some(&operation.action) {
@@ -476,7 +455,7 @@ impl Checker {
         })
     }
 
-    /// What is refused was not there, or not for this user, in some state since `floor`.
+    /// Checks that the refusal was right for this caller in some state since `floor`.
     fn not_found(&self, caller: &Caller, floor: Index, error: &OperationError) -> Checked {
         let people = self.oracle.people();
         let is_seen = |channel: &ChannelName| !people.was_hidden_since(channel, &caller.user, floor);

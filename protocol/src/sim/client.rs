@@ -1,8 +1,8 @@
-//! The clients and their gateway: calls begin, are sent to some node, follow hints, are tried again with the same key, and
-//! are given up.
+//! The simulated clients and their gateway. A call goes to some node, follows redirects, is retried with the same key,
+//! and may be given up.
 //!
-//! Copies of one request reach nodes late and twice, so that S3 and S4 are tried; many go to a node that does not lead, so
-//! that a deposed primary is asked too (S2).
+//! Requests arrive late and twice, which tests S3 and S4. Many go to a node that is not the primary, so a deposed
+//! primary gets requests too (S2).
 //!
 //! Not here: whether an answer is right (`checker.rs`).
 
@@ -28,25 +28,24 @@ use crate::version::FIRST;
 use fastrand::Rng;
 use lockstep_chat::ops::draw::Scene;
 
-/// What a client wants.
 #[derive(Clone, Debug, PartialEq)]
 enum Want {
     Write { operation: Operation, is_reuse: bool },
     Read(Query),
 }
 
-/// One call, from its beginning till its answer or its end.
+/// One call with all its retries.
 #[derive(Clone, Debug)]
 struct Call {
     want: Want,
-    /// Which sending of it is the last one.
+    /// The number of the latest attempt.
     attempt: u32,
     is_done: bool,
-    /// When it began, if it is one of those by which the calm is measured.
+    /// The start time, if the call is a probe write for a liveness check.
     pulse: Option<u64>,
-    /// Whom to ask next.
+    /// The node to ask next.
     target: usize,
-    /// The gateway that asks, where it matters which.
+    /// Set only for the probe writes of `lasting.rs`.
     gateway: Option<Gateway>,
 }
 
@@ -54,13 +53,12 @@ struct Call {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Gateway {
     host: usize,
-    /// Whether the last node that it asked has answered, so that the next one to ask is known.
+    /// Whether the last attempt was answered. If so, `target` is already the next node to ask.
     has_heard: bool,
-    /// Of which view it was last told who leads: who says so of no later one is not followed again.
+    /// The view of the last redirect. The gateway follows only redirects from later views.
     hinted: ViewNumber,
 }
 
-/// All clients of a run.
 #[derive(Debug)]
 pub(super) struct Clients {
     calls: Vec<Option<Call>>,
@@ -68,23 +66,22 @@ pub(super) struct Clients {
     users: Vec<UserName>,
     data: usize,
     writes_permille: u32,
-    /// Whether no key expires in this run: only then is a key that is used again refused for certain.
+    /// Whether no key expires in this run. Only then is a reused key certain to be refused.
     keys_last: bool,
-    /// Whether some of them have accounts.
+    /// Whether some users have accounts.
     has_people: bool,
-    /// Ids of messages that somebody was told of.
+    /// Message ids from earlier answers.
     known: Vec<Timestamp>,
     /// Calls whose key has an answer.
     answered: Vec<usize>,
     requests: u64,
-    /// Who led, as far as the last answer told.
+    /// The primary, according to the last redirect.
     believed: usize,
 }
 
-/// How often one call is sent.
 const ATTEMPTS_MAX: u32 = 8;
 
-/// After how long a gateway whose question was not answered asks another node too. Microseconds.
+/// How long a gateway waits for an answer before it also asks another node.
 const GATEWAY_PATIENCE_US: u64 = 400 * MS;
 
 impl Clients {
@@ -109,7 +106,6 @@ impl Clients {
         }
     }
 
-    /// The name of a channel that calls touch.
     pub(super) fn channel(&self, number: u32) -> Option<ChannelName> {
         self.channels.get(number as usize).cloned()
     }
@@ -119,7 +115,7 @@ impl Clients {
         self.calls.iter().flatten().filter(|call| !call.is_done).count()
     }
 
-    /// A write that measures the calm, or what the core does.
+    /// Creates a probe write for a liveness check.
     fn pulse(&mut self, now: u64, host: Option<usize>) -> Option<usize> {
         let call = self.calls.len();
         let action = Action::Post(Post {
@@ -127,7 +123,7 @@ impl Clients {
             text: Text::new("are you there?").ok()?,
             create_channel: true,
         });
-        // It measures the cluster, and not the rights.
+        // The probe tests the cluster, not the permissions.
         let proof = if self.has_people { Proof::Operator } else { Proof::Claimed };
         let operation = Operation::new(KeyOwner::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
         let want = Want::Write { operation, is_reuse: false };
@@ -137,7 +133,6 @@ impl Clients {
         Some(call)
     }
 
-    /// Draws what a call wants.
     fn draw(&self, call: usize, dice: u64, (version, oracle): (u16, &Oracle)) -> Option<Want> {
         let (mut rng, people) = (Rng::with_seed(dice), oracle.people());
         let has_accounts = self.has_people && version > FIRST;
@@ -167,7 +162,7 @@ impl Clients {
         Some(Want::Write { operation: Operation::new(owner, action).with_proof(proof), is_reuse: false })
     }
 
-    /// A user asks. Half of the time, the question is about the private channel.
+    /// Adds a caller to the query. About half of the queries are changed to a private conversation.
     fn draw_reader(&self, rng: &mut Rng, query: Query) -> Query {
         let user = self.users[rng.usize(0..self.users.len())].clone();
         let query = match query {
@@ -191,7 +186,7 @@ impl Clients {
         Action::draw(rng, &scene, version)
     }
 
-    /// Mostly a message that is there, of late more often.
+    /// Usually draws an existing message, and prefers recent ones.
     fn draw_id(&self, rng: &mut Rng) -> Timestamp {
         let recent = self.known.len().saturating_sub(5);
         let from = if rng.bool() { recent } else { 0 };
@@ -234,7 +229,6 @@ fn draw_terms(rng: &mut Rng, channel: ChannelName, user: Option<UserName>) -> Ve
 }
 
 impl World {
-    /// A call begins.
     pub(super) fn call(&mut self, call: usize) {
         let dice = self.plan.calls[call].dice;
         let known = (self.checker.version().max(FIRST), self.checker.oracle());
@@ -244,21 +238,21 @@ impl World {
         self.try_call(call);
     }
 
-    /// A write begins by which the calm is measured.
+    /// Sends a probe write.
     pub(super) fn pulse(&mut self) {
         if let Some(call) = self.clients.pulse(self.now, None) {
             self.try_call(call);
         }
     }
 
-    /// A write begins at the gateway beside a node.
+    /// Sends a probe write through the gateway beside `host`.
     pub(super) fn pulse_at(&mut self, host: usize) {
         if let Some(call) = self.clients.pulse(self.now, Some(host)) {
             self.try_call(call);
         }
     }
 
-    /// How long what a gateway asks is on its way; none when it gets lost. Without a gateway nothing is cut.
+    /// The network delay of a request or an answer. `None` if the link is cut, which affects only calls with a gateway.
     fn way_us(&mut self, gateway: Option<Gateway>, node: usize, is_answer: bool) -> Option<u64> {
         let wait = 50 + self.rng.u64(0..=self.weather.delay_us);
         let Some(Gateway { host, .. }) = gateway else { return Some(wait) };
@@ -270,7 +264,7 @@ impl World {
         if self.rng.u8(0..3) == 0 { self.rng.usize(0..self.clients.data) } else { self.clients.believed }
     }
 
-    /// Sends a call, once more.
+    /// Sends the next attempt of a call.
     fn try_call(&mut self, call: usize) {
         let Some(open) = self.clients.calls[call].as_mut() else { return };
         open.attempt += 1;
@@ -295,13 +289,13 @@ impl World {
         self.after(patience, Event::Again { call, attempt });
     }
 
-    /// An operator's call reaches a node. Nobody waits for its answer, but it must be true.
+    /// Delivers an operator's call. Nobody waits for the answer, but it is checked.
     pub(super) fn operate(&mut self, node: usize, life: u32, call: OperatorCall) {
         let asked = call.clone();
         self.ask_operator(node, life, asked, |id| route::operator(id, call));
     }
 
-    /// The same, with what the node's machines hear of it.
+    /// Like `operate`, but `heard` builds the input for the machines.
     pub(super) fn ask_operator(
         &mut self,
         node: usize,
@@ -384,7 +378,7 @@ impl World {
         }
     }
 
-    /// The same call again, in a little while.
+    /// Schedules a retry.
     fn soon(&mut self, call: usize, attempt: u32, hint: Option<(ViewNumber, usize)>) {
         let wait = self.rng.u64(100..=1_000 + self.plan.beat_us() / 8);
         let data = self.clients.data;
@@ -422,7 +416,7 @@ impl World {
             self.told_gateway(host, began, is_done);
             return;
         }
-        // A client that lost the answer asks again, much later, and anywhere.
+        // A client that lost the answer repeats the request much later, at any node.
         if matches!(open.want, Want::Write { .. }) && self.weather.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
             let attempt = open.attempt;
             let (wait, node) = (self.rng.u64(0..=3 * self.plan.beat_us()), self.draw_target());
@@ -430,7 +424,7 @@ impl World {
         }
     }
 
-    /// The client has waited long enough: it tries again, elsewhere, or gives up.
+    /// The client's timer has expired. It retries, perhaps at another node, or gives up.
     pub(super) fn again(&mut self, call: usize, attempt: u32) {
         let Some(open) = self.clients.calls[call].as_ref() else { return };
         if open.is_done || open.attempt != attempt {

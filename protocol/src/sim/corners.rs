@@ -1,6 +1,6 @@
-//! Counts the corners that a run reaches: what faults are for.
+//! Counts the corner cases that a run reaches.
 //!
-//! Not here: the names (`met.rs`).
+//! Not here: their names (`met.rs`).
 
 use super::checker::Asked;
 use super::met::Met;
@@ -15,12 +15,11 @@ use crate::storage::Recovered;
 use crate::view::View;
 
 impl World {
-    /// A letter is sent.
     pub(super) fn count_letter(&mut self, (from, to): (usize, usize), message: &PeerMessage) {
         match message {
             PeerMessage::Promised { answer: BallotAnswer::Outbid(_), .. }
             | PeerMessage::Accepted { answer: BallotAnswer::Outbid(_), .. } => self.met.add(Met::Outbids),
-            // A candidate asks itself first, and that once.
+            // A candidate sends `Accept` to itself first, and only once.
             PeerMessage::Accept { view, proposal, .. } if from == to => self.count_proposal(from, *view, proposal),
             PeerMessage::SyncOk { from, .. } => {
                 self.met.add(Met::JoinsBegun);
@@ -39,7 +38,7 @@ impl World {
                 }
                 Batch::View(_) | Batch::Courses(_) | Batch::Remove(_) => {}
             },
-            _ => {} // Says nothing of a corner.
+            _ => {} // No corner case.
         }
     }
 
@@ -57,17 +56,17 @@ impl World {
         }
     }
 
-    /// A machine tells the others, before anybody heard it.
+    /// Must be called before the note is delivered or observed.
     pub(super) fn count_note(&mut self, note: &Note) {
         match note {
             Note::ViewChanged { view } => self.count_view(view),
             Note::Lead { tail, .. } if !tail.is_empty() => self.met.add(Met::Inherited),
             Note::NotServing { can_lead: false, .. } => self.met.add(Met::StepDowns),
-            _ => {} // Says nothing of a corner.
+            _ => {} // No corner case.
         }
     }
 
-    /// A view of which nobody knew comes into force somewhere.
+    /// Counts a view only when the first node adopts it.
     fn count_view(&mut self, view: &View) {
         let Some(before) = self.checker.views().last().filter(|before| before.number < view.number) else { return };
         let joined = view.replica_peers().filter(|peer| !before.lists(peer)).count();
@@ -86,7 +85,6 @@ impl World {
         found.into_iter().filter(|(is_met, _)| *is_met).for_each(|(_, met)| self.met.add(met));
     }
 
-    /// A start found this on its disk.
     pub(super) fn count_recovered(&mut self, found: &Recovered) {
         if !found.tail.is_empty() {
             self.met.add(Met::RestartsWithTail);
@@ -96,7 +94,7 @@ impl World {
         }
     }
 
-    /// A process is about to die.
+    /// Must be called before the process dies.
     pub(super) fn count_death(&mut self, node: usize) {
         let Some(process) = self.nodes[node].process.as_ref() else { return };
         let gives = process.serving.is_some() && process.status().sync.is_some();
@@ -106,14 +104,13 @@ impl World {
         }
     }
 
-    /// The run is over.
+    /// Called once, at the end of the run.
     pub(super) fn count_removals(&mut self) {
         for _ in 0..self.checker.oracle().people().removals() {
             self.met.add(Met::MembersRemoved);
         }
     }
 
-    /// A node answers a request.
     pub(super) fn count_refusal(&mut self, asked: &Asked, answer: &Answer) {
         let user = match asked {
             Asked::Write { operation, .. } => Some(&operation.owner.user),

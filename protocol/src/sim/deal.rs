@@ -1,42 +1,40 @@
-//! What goes wrong in a run, as its seed draws it.
+//! Draws the faults of a run from its seed.
 //!
-//! Each seed draws how many kinds of fault there are at all, each kind is in or out as a whole, and a kind that is in comes now
-//! and then or all the time (swarm testing): a run with much of one kind goes deeper than one with a little of each.
+//! Each kind of fault is switched on or off for the whole run, and is rare or frequent (swarm testing). Many faults of
+//! one kind reach deeper states than a few of every kind.
 //!
-//! Not here: what a fault does (`faults.rs`).
+//! Not here: the effect of a fault (`faults.rs`).
 //!
 //! Source: Groce and others, "Swarm Testing", 2012.
 
 use super::plan::{Fault, Ill, Lasting, MS, Moment, SECOND, pick};
 use fastrand::Rng;
 
-/// What faults are drawn for.
+/// The properties of the run that the faults must fit.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Ground {
-    /// How many nodes there are.
     pub nodes: usize,
     /// The data node with the highest id.
     pub highest: usize,
-    /// A heartbeat's timeout. Microseconds.
+    /// The heartbeat timeout, in microseconds.
     pub beat: u64,
-    /// How many channels there are.
     pub channels: u32,
     /// When the faults end. Microseconds.
     pub end: u64,
 }
 
-/// An hour. Microseconds.
+/// Microseconds.
 const HOUR: i64 = 3_600 * SECOND.cast_signed();
-/// The most that a timer runs too fast or too slow. Parts in a million.
+/// The largest drift of a timer, in either direction.
 pub(super) const DRIFT_PPM_MAX: i32 = 50_000;
 
-/// How many of a kind at most, where it comes now and then, and how one is drawn.
+/// A kind of fault: its highest count in a run where it is rare, and its generator.
 type Kind<'a> = (u8, fn(&mut Dealer<'a>) -> Fault);
 
 struct Dealer<'a> {
     rng: &'a mut Rng,
     ground: Ground,
-    /// How many kinds of a hundred are in.
+    /// The probability that a kind is switched on.
     kinds_percent: u8,
     faults: Vec<(u64, Fault)>,
 }
@@ -51,13 +49,13 @@ pub(super) fn faults(rng: &mut Rng, ground: &Ground) -> Vec<(u64, Fault)> {
     faults
 }
 
-/// In every other run all timers are true.
+/// In half of the runs, no timer drifts.
 pub(super) fn drifts_ppm(rng: &mut Rng, nodes: usize) -> Vec<i32> {
     let most = if rng.bool() { DRIFT_PPM_MAX } else { 0 };
     (0..nodes).map(|_| rng.i32(-most..=most)).collect()
 }
 
-/// What ails whom for ever. In some runs all that are ill have the same.
+/// Draws a permanent fault for each node. In some runs, all nodes get the same fault.
 pub(super) fn lasting(rng: &mut Rng, ground: &Ground) -> Lasting {
     let same = (rng.u8(0..3) == 0).then(|| ill(rng, ground));
     let ills = (0..ground.nodes).map(|_| same.unwrap_or_else(|| ill(rng, ground))).collect();
@@ -133,13 +131,13 @@ impl<'a> Dealer<'a> {
         self.rng.usize(0..self.ground.nodes)
     }
 
-    /// Shorter and longer than what others wait for.
+    /// A duration that may be shorter or longer than the heartbeat timeout.
     fn while_us(&mut self) -> u64 {
         let most = self.ground.beat * pick(self.rng, &[1, 2, 4]);
         self.rng.u64(most / 20..=most)
     }
 
-    /// The same, or until the faults end.
+    /// Like `while_us`, or until the faults end.
     fn long_us(&mut self) -> u64 {
         if self.rng.u8(0..6) == 0 { u64::MAX } else { self.while_us() }
     }
@@ -180,7 +178,7 @@ impl<'a> Dealer<'a> {
         Fault::Mute { node: self.node(), lasts_us: self.long_us() }
     }
 
-    /// Mostly the highest, since that one takes over again and again.
+    /// Prefers the node with the highest id, because it takes over after each return.
     fn flap(&mut self) -> Fault {
         let node = if self.rng.u8(0..4) > 0 { self.ground.highest } else { self.node() };
         let beat = self.ground.beat;

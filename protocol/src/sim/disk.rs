@@ -1,8 +1,8 @@
-//! A disk that forgets what was not flushed: the engine of the simulator and of the tests.
+//! The storage engine of the simulator and the tests: a disk in memory that can lose unflushed writes.
 //!
-//! It keeps the current tables, and how to undo each batch that is not flushed yet. A crash undoes a random number of the
-//! last ones: batches are whole and in order, as those of an engine with one journal are. A batch that a power loss tore, or that
-//! lies behind a hole, is dropped by that engine with all after it, so that it counts as one of those.
+//! The disk keeps the current tables, and an undo record for each unflushed batch. A crash undoes a random number of
+//! the last batches. Batches are atomic and ordered, as in an engine with one journal. Such an engine drops everything
+//! from a torn batch or a hole on, so these faults are covered too.
 //!
 //! Not here: a disk that is copied or rolled back (section 1).
 
@@ -15,11 +15,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 type Bytes = Arc<[u8]>;
 type Pairs = BTreeMap<Bytes, Bytes>;
 
-/// A disk in memory. A handle: clones are the same disk, which survives the `Storage` that ran on it.
+/// A handle to a disk in memory. Clones share the disk, so it outlives the `Storage` that used it.
 #[derive(Clone, Default)]
 pub struct SimDisk(Arc<Mutex<Disk>>);
 
-/// What was there before a batch.
+/// The state before a write.
 #[derive(Clone, Debug)]
 enum Undo {
     Pair(Table, Bytes, Option<Bytes>),
@@ -32,9 +32,9 @@ struct Disk {
     log: Arc<Pairs>,
     store: Arc<Pairs>,
     pinned: Option<Arc<Pairs>>,
-    /// The log's pairs before this key go with the next flush.
+    /// The next flush drops the log's pairs before this key.
     retired: Option<Bytes>,
-    /// One element a batch that is not flushed, oldest first.
+    /// One element for each unflushed batch, oldest first.
     undo: Vec<Vec<Undo>>,
     store_bytes: usize,
     fault: Option<Fault>,
@@ -44,17 +44,17 @@ struct Disk {
     flushes: u64,
 }
 
-/// What goes wrong next. The disk fails from then on, until it crashes.
+/// An injected fault. After it strikes, the disk keeps failing until a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// The next batch is refused: no space, a device error.
     Write,
-    /// The next flush fails: none, some or all of what it should cover is durable.
+    /// The next flush fails. None, some or all of its batches are durable.
     Flush,
 }
 
 impl fmt::Debug for SimDisk {
-    /// A hash over all that it holds, and over what a crash would take back.
+    /// A hash of the contents and the undo records.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let disk = self.disk();
         let mut hasher = blake3::Hasher::new();
@@ -75,25 +75,24 @@ impl SimDisk {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Another disk that holds the same.
+    /// An independent copy of the disk.
     #[must_use]
     pub fn duplicate(&self) -> Self {
         Self(Arc::new(Mutex::new(self.disk().clone())))
     }
 
-    /// An empty disk.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Power loss, or `kill -9`: what was flushed stays, and of the batches after it a random number from the front.
+    /// Power loss or `kill -9`. Flushed batches survive, and so does a random prefix of the others.
     pub fn crash(&self, rng: &mut fastrand::Rng) {
         let unflushed = self.unflushed();
         self.crash_keeping(rng.usize(0..=unflushed));
     }
 
-    /// A crash after which so many of the batches that were not flushed are there.
+    /// A crash that the first `kept` unflushed batches survive.
     pub fn crash_keeping(&self, kept: usize) {
         let mut disk = self.disk();
         while disk.undo.len() > kept {
@@ -106,36 +105,34 @@ impl SimDisk {
         disk.failed = false;
     }
 
-    /// A new, empty disk in the place of this one.
+    /// Replaces the disk with an empty one.
     pub fn wipe(&self) {
         *self.disk() = Disk::default();
     }
 
-    /// Has the next write or flush fail, and everything after it.
+    /// Makes the next write or flush fail, and everything after it.
     pub fn fail_next(&self, fault: Fault) {
         self.disk().fault = Some(fault);
     }
 
-    /// Whether there is no space: no batch is taken, those of a start neither.
+    /// A full disk refuses every batch, even during a start.
     pub fn fill(&self, is_full: bool) {
         self.disk().full = is_full;
     }
 
-    /// Whether there is no space.
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.disk().full
     }
 
-    /// Whether it failed at a flush.
     #[must_use]
     pub fn failed_at_flush(&self) -> bool {
         let disk = self.disk();
         disk.failed && disk.fault == Some(Fault::Flush)
     }
 
-    /// Flips one bit of a record of the vote or the log, which its checksum covers. (What covers the store's pairs is the engine's.)
-    /// False when there is none.
+    /// Flips one bit in a checksummed record of the vote or the log. Returns false if there is no record. The store is
+    /// left alone, because the engine's own checksums protect it.
     #[must_use]
     pub fn flip_bit(&self, dice: u64) -> bool {
         let mut disk = self.disk();
@@ -153,7 +150,7 @@ impl SimDisk {
         true
     }
 
-    /// How many batches a crash could take back.
+    /// How many batches a crash could undo.
     #[must_use]
     pub fn unflushed(&self) -> usize {
         self.disk().undo.len()
@@ -184,7 +181,7 @@ impl Disk {
         }
     }
 
-    /// Sets or removes a pair; says what was there.
+    /// Sets or removes a pair, and returns the old value.
     fn set(&mut self, table: Table, key: &Bytes, value: Option<Bytes>) -> Option<Bytes> {
         let added = value.as_ref().map_or(0, |value| key.len() + value.len());
         // Copies the table when it is pinned, once.

@@ -1,16 +1,16 @@
-//! What goes wrong, when the plan says so: processes die, links are cut, clocks jump, disks fail and are lost.
+//! Injects the faults of the plan: crashes, cut links, clock jumps, and failed or lost disks.
 //!
-//! A disk is lost (`wipe`) only where the promises allow it. S1 holds while one replica of the last view keeps its disk,
-//! and a lost disk is a vote lost for ever, so a node is wiped when
+//! S1 holds only while one replica of the last view keeps its disk, and a lost disk is a lost vote. So a node is wiped
+//! only in two cases:
 //!
-//! - the last view that anybody acts on does not list it, and in that view no other such node was wiped. A view after that
-//!   one, not learnt yet, may list it only beside voters of this view, whose primary proposed it, and one vote more never
-//!   costs them the quorum. Two would: one step may take in several voters, and let one go; or
-//! - that view lists it, not as primary, and is at rest: every voter lives and acts in it, none has asked for promises in
-//!   it, and those who stay are a quorum with the primary among them.
+//! - The latest adopted view does not list the node, and no other unlisted node was wiped in this view. A next view
+//!   that nobody knows yet may list the node, beside voters of this view. One lost newcomer never costs these voters
+//!   the quorum. Two could, because one view change may add several voters and drop one.
+//! - That view lists the node, not as primary, and is stable. Every voter runs and has adopted the view, and none has
+//!   asked for promises in it. The remaining voters are a quorum that includes the primary.
 //!
-//! And never so that no other seed knows the last view: seeds are all that a lost node can ask, and if every one of them
-//! is empty, founding anew is what bootstrap promises (section 9).
+//! In both cases, another seed must know the last view. A wiped node can ask only the seeds. If all of them are empty,
+//! the bootstrap founds a new cluster (section 9).
 
 use super::met::Met;
 use super::network::NODES_MAX;
@@ -33,7 +33,7 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Somebody dies at a letter.
+/// A pending `Fault::Ambush`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Ambush {
     at: Moment,
@@ -42,10 +42,9 @@ pub(super) struct Ambush {
     away_us: u64,
 }
 
-/// How many times as long everything takes on a node that is slow.
+/// The factor by which a slow node is slower.
 pub(super) const HUNDREDFOLD: u32 = 100;
 
-/// A step of a clock by this, or more, is one of an hour. Microseconds.
 const HOUR_US: u64 = 3_600 * super::plan::SECOND;
 
 impl World {
@@ -121,7 +120,7 @@ impl World {
         self.cut(ways, lasts_us);
     }
 
-    /// Of time: clocks that jump, and nodes that are slow.
+    /// Injects timing faults: clock jumps, slow disks and slow nodes.
     fn disturb(&mut self, fault: Fault) {
         match fault {
             Fault::ClockStep { node, by_us } => {
@@ -167,7 +166,8 @@ impl World {
         self.network.slow_down(node, slowness);
     }
 
-    /// What was slow is itself again. Once the faults are over all is, but for what stays for ever.
+    /// Restores a node's normal speed. Does nothing after the faults have ended, because any slowness is permanent
+    /// then.
     pub(super) fn quicken(&mut self, node: usize) {
         if self.calm.has_begun() {
             return;
@@ -207,7 +207,7 @@ impl World {
         self.flap(node, self.nodes[node].flapping, ways, times);
     }
 
-    /// It crashes, and will again, so many times in all.
+    /// Crashes the node and schedules its next crash, `times` crashes in total.
     pub(super) fn flap(&mut self, node: usize, round: u32, (up_us, away_us): (u64, u64), times: u32) {
         if times == 0 || round != self.nodes[node].flapping {
             return;
@@ -220,7 +220,7 @@ impl World {
         self.after(away_us + up_us, Event::Flap { node, round, ways: (up_us, away_us), times: times - 1 });
     }
 
-    /// Whether somebody dies at this letter.
+    /// Triggers the first ambush that waits for this kind of message.
     pub(super) fn spring(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
         if self.ambushes.is_empty() || sender == receiver {
             return;
@@ -234,13 +234,13 @@ impl World {
         }
     }
 
-    /// Who serves, in the latest view in which anybody does.
+    /// The serving primary with the highest view number.
     pub(super) fn primary(&self) -> Option<usize> {
         let serving = |place: &usize| self.nodes[*place].serving();
         (0..self.nodes.len()).filter(|place| serving(place).is_some()).max_by_key(serving)
     }
 
-    /// All ways between a group of nodes and the others.
+    /// All links between the nodes in the bit mask `side` and the others.
     fn ways_between(&self, side: u32) -> Vec<(usize, usize)> {
         let is_on_side = |place: usize| side >> place & 1 == 1;
         let places = self.nodes.len().min(NODES_MAX);
@@ -248,7 +248,7 @@ impl World {
         pairs.filter(|(from, to)| is_on_side(*from) != is_on_side(*to)).collect()
     }
 
-    /// Some cuts are noticed at once by who keeps a request open across them, as a reset is; others by nobody, as a lost link.
+    /// Some cuts end open watches at once, like a connection reset. Other cuts are silent.
     pub(super) fn cut(&mut self, ways: Vec<(usize, usize)>, lasts_us: u64) {
         let is_reset = self.rng.u8(0..3) == 0;
         for (from, to) in &ways {
@@ -262,7 +262,7 @@ impl World {
         }
     }
 
-    /// What this node keeps open at that one ends.
+    /// Ends the watch that `node` keeps open at `target`.
     fn end_watches(&mut self, node: usize, target: usize) {
         let address = &self.nodes[target].me.address;
         let process = self.nodes[node].process.as_ref();
@@ -281,7 +281,7 @@ impl World {
         }
     }
 
-    /// As a read by somebody who never lets go in time.
+    /// Holds a channel's lock in the name of a read that does not release it in time.
     fn hold_lock(&mut self, node: usize, channel: u32, lasts_us: u64) {
         let owner = LockOwner::Read(RequestId(u64::MAX - self.now));
         let Some(channel) = self.clients.channel(channel) else { return };
@@ -293,7 +293,7 @@ impl World {
         self.after(lasts_us, Event::LetGo { node, life, owner });
     }
 
-    /// The entry of a vote request is not what its hash says.
+    /// Corrupts the entry hash of a vote request, if a `Fault::Garble` is pending.
     pub(super) fn garble(&mut self, node: usize, message: &mut PeerMessage) {
         if self.nodes[node].garble == 0 {
             return;
@@ -319,8 +319,10 @@ impl World {
         self.operate(node, life, OperatorCall::Drain { on });
     }
 
-    /// The operator asks whoever serves to remove a node, as often as the plan says. Another seed must be in the view: whoever
-    /// lost its disk, starts late or was away has only the seeds to ask, when all whom it knew are gone.
+    /// The operator asks the primary to remove a node, `times` times.
+    ///
+    /// Another seed must be in the view. A node that was wiped, started late or was away may have only the seeds to
+    /// ask.
     pub(super) fn remove(&mut self, node: usize, times: u8) {
         if times == 0 || self.calm.has_begun() {
             return;
@@ -336,7 +338,7 @@ impl World {
         self.operate(primary, life, OperatorCall::Remove { voter });
     }
 
-    /// the operator asks whoever serves to raise the cluster version, until the log says so.
+    /// the operator asks the primary to raise the cluster version, until the log has the upgrade.
     pub(super) fn upgrade(&mut self, times: u8) {
         if times == 0 || self.checker.version() >= NEWEST {
             return;
@@ -349,7 +351,8 @@ impl World {
         self.ask_operator(primary, life, OperatorCall::Upgrade, |id| route::upgrade(Some(id), speakers));
     }
 
-    /// A removed node ends. It is started again, in vain, on the same disk; or on an empty one, which makes it a new node; or never.
+    /// Ends a removed node. It restarts on the same disk and is refused again, or restarts empty as a new node, or
+    /// stays down.
     pub(super) fn retire(&mut self, node: usize, why: &str) -> Checked {
         let me = &self.nodes[node].me;
         require(self.checker.is_removed(me), Rule::Stopped, || format!("{} retires: {why}", me.voter))?;
@@ -369,7 +372,7 @@ impl World {
         Ok(())
     }
 
-    /// A node whose other seeds were all removed is given others: whoever the last view lists.
+    /// If its other seeds were all removed, a node also gets the replicas of the last view.
     pub(super) fn seeds_of(&self, node: usize) -> Vec<Address> {
         let seeds = self.nodes.iter().take(self.plan.seeds as usize).map(|seed| seed.me.address.clone());
         let view = self.checker.views().last().filter(|_| self.has_no_seeds(node));
@@ -389,7 +392,8 @@ impl World {
         seeds.filter(|(place, _)| *place != node).any(|(_, known)| stays(known))
     }
 
-    /// The process dies; its disk keeps what was flushed, and what was not at random. `torn`: while it served requests.
+    /// Kills the process. The disk keeps a random prefix of the unflushed batches. With `torn`, the crash interrupts
+    /// storage requests.
     pub(super) fn kill(&mut self, node: usize, torn: bool, away_us: u64) {
         self.count_death(node);
         let known = &mut self.nodes[node];
@@ -402,7 +406,7 @@ impl World {
             let count = self.rng.usize(1..=process.asks.len());
             let asked = process.asks.drain(..count).collect();
             known.disk.fail_next(if self.rng.bool() { disk::Fault::Write } else { disk::Fault::Flush });
-            // Whatever it says, nobody hears it.
+            // The process is dead, so no machine gets the result.
             let _unheard = process.storage.perform(asked);
         }
         let unflushed = known.disk.unflushed();
@@ -445,8 +449,11 @@ impl World {
         self.met.add(Met::LostDisks);
     }
 
-    /// A bit flips. The start reads the vote and the log's end; all of the log is read by `scan`, as the engine's walk and
-    /// `lockstep verify` do. The node is refused, and has an empty disk from then on; so only where it may lose its own.
+    /// Flips a bit, and checks that the damage is detected. The node then gets an empty disk, so it must be allowed to
+    /// lose its disk.
+    ///
+    /// A start reads only the vote and the end of the log. `scan` reads the whole log, like the engine's journal check
+    /// and `lockstep verify`.
     fn flip_bit(&mut self, node: usize, dice: u64, away_us: u64) -> Checked {
         if !self.may_lose_disk(node) || self.nodes[node].gone {
             return Ok(());
@@ -454,10 +461,10 @@ impl World {
         self.kill(node, false, away_us);
         let known = &self.nodes[node];
         let rotten = known.disk.duplicate();
-        // What a snapshot was replacing is thrown away unread.
+        // A start drops a half-installed store without reading it.
         if !is_half_installed(&rotten).unwrap_or(false) && scan::scan(&rotten).is_ok() && rotten.flip_bit(dice) {
             let me = &known.me;
-            // Read first: a start may let the very record go.
+            // Scan first, because a start may drop the damaged record.
             let read = scan::scan(&rotten);
             let opened = Storage::open(rotten.clone(), me.voter.clone(), me.incarnation, &self.plan.limits);
             if read.is_ok() && opened.is_ok() {
@@ -510,7 +517,7 @@ impl World {
             && view.is_quorum(&stay)
     }
 
-    /// All that the plan did is over: links are whole, locks free, processes up.
+    /// Heals all links, releases the held locks, and starts the dead processes.
     pub(super) fn end_faults(&mut self) {
         self.network.heal_all();
         self.weather = self.weather.calm();
@@ -527,11 +534,11 @@ impl World {
             known.flapping += 1;
             known.disk.fill(false);
             if let Some(process) = known.process.as_mut() {
-                // What waits for a slow turn or disk waits no longer.
+                // Do not wait for a slow turn or disk operation that is already scheduled.
                 (process.turn_pending, process.disk_busy) = (false, false);
             }
             if known.disk_away.is_some() {
-                // Its fault has not shown yet: it takes the process with it now.
+                // The disk fault has not struck yet. A crash clears it.
                 self.kill(node, false, 0);
             }
             self.stir(node);
@@ -542,7 +549,6 @@ impl World {
     }
 }
 
-/// Whether a letter is of this kind.
 fn is_at(moment: Moment, message: &PeerMessage) -> bool {
     match moment {
         Moment::Prepare => matches!(message, PeerMessage::Prepare { .. }),

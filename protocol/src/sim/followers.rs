@@ -1,11 +1,11 @@
 //! Clients that follow events through two gateways (S6).
 //!
-//! Each gateway asks any data node at all, also one that no view lists; that must cost time alone. Gateways die with their buffers. Clients move
-//! to the other one, or come back much later with an old position.
+//! A gateway asks any data node, even one that no view lists. This may only cost time. Gateways crash and lose their
+//! buffers. Clients change the gateway, or return much later with an old position.
 //!
-//! These draw from a generator of their own, so that the rest of a run does not depend on them.
+//! This module has its own random generator, so that it does not affect the rest of a run.
 //!
-//! Not here: what the events should be (`told.rs`).
+//! Not here: the expected events (`told.rs`).
 
 use super::met::Met;
 use super::people::private_channels;
@@ -21,7 +21,7 @@ use std::rc::Rc;
 
 const GATEWAYS: usize = 2;
 
-/// Small, so that clients often need what a gateway has no more.
+/// Small, so that clients often need events that the buffer has dropped.
 const LIMITS: BufferLimits = BufferLimits { bytes_max: 2_000, age_max_ms: 600_000 };
 
 #[derive(Debug)]
@@ -38,18 +38,17 @@ struct Client {
     /// A position that it had earlier.
     remembered: Option<Position>,
     user: UserName,
-    /// Its private conversations, and after which entry they were read. None until it is told something.
+    /// The user's private conversations, and the index at which they were read. `None` until an event needs them.
     private: Option<(Private, Index)>,
 }
 
 impl Client {
-    /// Goes on from here, as after a new connection.
+    /// Simulates a new connection.
     fn connect(&mut self, follower: Option<Follower>) {
         (self.follower, self.private) = (follower, None);
     }
 }
 
-/// All of them.
 #[derive(Debug)]
 pub(super) struct Followers {
     rng: Rng,
@@ -89,7 +88,7 @@ impl Followers {
         self.page = Some(Position::after_entry(receipt.view, receipt.index));
     }
 
-    /// Up to where each client has everything.
+    /// The position up to which each client has all events.
     pub(super) fn positions(&self) -> impl Iterator<Item = Position> {
         self.clients.iter().filter_map(|client| client.follower.as_ref().map(Follower::position))
     }
@@ -100,7 +99,7 @@ impl World {
         Millis(self.now / MS)
     }
 
-    /// A gateway asks its data node what comes next.
+    /// A gateway asks its data node for the next events.
     pub(super) fn follow(&mut self, gateway: usize) -> Checked {
         let known = &self.followers.gateways[gateway];
         let (node, after) = (known.node, known.buffer.wants());
@@ -110,7 +109,7 @@ impl World {
         Ok(())
     }
 
-    /// What a data node answers; none when it is dead.
+    /// `None` if the data node is dead.
     fn read_feed(&mut self, node: usize, after: Option<Position>) -> Result<Option<Feed>, Violation> {
         let bytes_max = self.followers.rng.usize(1..4_000);
         let Some(process) = self.nodes[node].process.as_ref() else { return Ok(None) };
@@ -165,7 +164,7 @@ impl World {
             if is_dead || rng.u8(0..20) == 0 {
                 client.gateway = rng.usize(0..GATEWAYS);
                 let back = if rng.u8(0..4) == 0 { client.remembered } else { position };
-                // Now and then one comes that followed another cluster.
+                // Sometimes a client brings a position from another cluster.
                 let is_strange = rng.u8(0..16) == 0;
                 let view = |known: ViewNumber| if is_strange { known.next() } else { known };
                 client.connect(back.map(|back| Follower::after(Position { view: view(back.view), ..back })));
@@ -173,7 +172,7 @@ impl World {
         }
     }
 
-    /// Tells a client all that its gateway has for it.
+    /// Delivers all events that the gateway has for a client.
     fn tell(&mut self, client: usize) -> Checked {
         let now = self.elapsed();
         if self.followers.clients[client].follower.is_none() {
@@ -233,7 +232,8 @@ impl World {
         self.checker.shown_event((user, *as_of), told, is_shown)
     }
 
-    /// A client is told to load its pages again: lawful when its events are gone, or when nobody could say for long whether they are.
+    /// Checks a `reset`. It is allowed if the client's events are gone, or if no node could confirm its position for a
+    /// long time.
     fn reset(&mut self, position: Position, through: Option<Position>) -> Checked {
         self.met.add(Met::Resets);
         let is_ahead = through.is_some_and(|through| through.place() < position.place());
@@ -241,7 +241,7 @@ impl World {
         require(is_lawful, Rule::Missed, || format!("a client at {position} is reset, and all events are there"))
     }
 
-    /// Reads what the gateway does not have any more. False when the client has to wait.
+    /// Reads events that the buffer has dropped from a data node. Returns false if the client must wait.
     fn read_older(&mut self, client: usize, before: Position) -> Result<bool, Violation> {
         let node = self.followers.rng.usize(0..self.followers.data);
         let Some(feed) = self.read_feed(node, Some(before))? else { return Ok(false) };
@@ -268,7 +268,7 @@ impl World {
         Ok(true)
     }
 
-    /// A client that has not been told everything.
+    /// Describes a client that still lacks an event.
     pub(super) fn uninformed(&self) -> Option<String> {
         let missing = |position: Position| self.checker.event_after(position).map(|event| (position, event));
         let (position, event) = self.followers.positions().find_map(missing)?;
@@ -276,5 +276,5 @@ impl World {
     }
 }
 
-/// Where the events of a run are, as a client sees it.
+/// The log index of an event, and its number within the entry.
 pub(super) type Place = (Index, u32);

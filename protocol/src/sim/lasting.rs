@@ -1,19 +1,20 @@
-//! Liveness: from some instant on the faults last for ever, and leave a healthy core, which has to serve.
+//! Liveness under permanent faults: a healthy core must serve while the other nodes stay faulty.
 //!
-//! The core is what the protocol promises to serve with (section 1): nodes that see each other, a quorum of the last decided view
-//! among them (section 3), with one data node of it at least. Chosen are as few as that allows, or more. Everybody else is
-//! ill for ever, each in a way of its own: dead, cut off, in one direction or from some only, 100 times slower, crashing and
-//! restarting, out of disk; and may disturb as much as it can.
+//! The *core* is a set of nodes that reach each other (section 1). It contains a quorum of the last decided view, with
+//! at least one data node (section 3). The core is often minimal. Every other node gets a permanent fault (`Ill`), and
+//! may disturb the core.
 //!
-//! Each write that begins at a gateway beside a node of the core is answered within [`SERVED_WITHIN_US`], round after round. In
-//! the end no voter is listed that the primary cannot talk to: else the next failure would be one too many. In some runs
-//! others of the core fall ill then, as the view that is left allows (the cluster shrinks, down to one data node).
+//! In each round, every write at a gateway beside a core node must be answered within [`SERVED_WITHIN_US`]. At the end,
+//! the view must list no voter that the primary cannot reach. Otherwise the next failure could stop the cluster. In
+//! some runs, more core nodes fail then, as far as the view allows, down to one data node.
 //!
-//! What was begun before the instant may still decide a view in which the core is no quorum, since some of it were dead or
-//! unreachable a moment ago. Then, for a while after the instant, the choice is made anew in that view. So it is when others came and went, and were
-//! listed in such numbers that they are a quorum without the core.
+//! A later view may leave the core without a quorum. A new core is then chosen in two cases:
 //!
-//! Not here: safety, which is watched as in any run.
+//! - The core was chosen a short time ago. A campaign may have begun earlier, while core nodes were dead or
+//!   unreachable.
+//! - Enough faulty nodes were listed to form a quorum without the core.
+//!
+//! Not here: safety, which is checked as in any run.
 
 use super::faults::HUNDREDFOLD;
 use super::met::Met;
@@ -26,49 +27,49 @@ use crate::view::View;
 use fastrand::Rng;
 use std::collections::BTreeSet;
 
-/// How long a write at a gateway of the core may take. Microseconds.
+/// How long a write at a gateway of the core may take.
 pub const SERVED_WITHIN_US: u64 = 10 * SECOND;
-/// How long a voter that the primary cannot talk to may stay listed. Microseconds.
+/// How long an unreachable voter may stay listed.
 pub const LISTED_WITHIN_US: u64 = 30 * SECOND;
 
 /// How many rounds of writes a core has to serve.
 const ROUNDS: u32 = 3;
-/// How often a core is chosen anew before the run counts for nothing.
+/// After this many choices of a core, the run ends without a result.
 const CHOICES_MAX: u32 = 6;
 
-/// What the core has to do, and how far it is.
+/// The core and its progress.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Duty {
     core: BTreeSet<usize>,
     ill: BTreeSet<usize>,
-    /// When it was chosen, and the last view then.
+    /// When the core was chosen. `view` was the last view then.
     since: u64,
     view: ViewNumber,
     choices: u32,
-    /// Whether others of the core fell ill after it had served.
+    /// Whether the core was already reduced after it had served.
     is_last: bool,
     rounds: u32,
     asked_at: u64,
-    /// Whose gateways wait for an answer.
+    /// The nodes whose gateways wait for an answer.
     waiting: BTreeSet<usize>,
     next_round_at: u64,
-    /// Since when a voter is listed in vain, once all rounds are over.
+    /// When the check for unreachable voters began, after the last round.
     in_vain_since: Option<u64>,
 }
 
 impl World {
-    /// Whether all that is over which began before the core was chosen.
+    /// Whether the permanent faults have replaced the temporary ones.
     pub(super) fn is_past(&self) -> bool {
         self.plan.lasting.is_some() && self.calm.has_begun()
     }
 
-    /// The instant: from here on it lasts.
+    /// Begins the permanent faults.
     pub(super) fn begin_duty(&mut self) {
         let all = (0..self.nodes.len()).filter(|place| !self.nodes[*place].gone).collect();
         self.choose(&all);
     }
 
-    /// Chooses the core among these, and lets the others fall ill.
+    /// Chooses the core from `among`, and gives the other nodes their faults.
     fn choose(&mut self, among: &BTreeSet<usize>) {
         let Some(Lasting { ills, dice }) = self.plan.lasting.clone() else { return };
         self.duty.choices += 1;
@@ -97,8 +98,10 @@ impl World {
         self.begin_round();
     }
 
-    /// The views of which these must be a quorum: the last one that any of them knows, all that are decided after it, and what may
-    /// be decided already. (Who decides a view and dies before anybody hears of it has taken its vote in the one before along.)
+    /// The views in which `places` must be a quorum: the latest one that they know, all later ones, and proposals that
+    /// may be decided.
+    ///
+    /// A node may decide a view and die before it tells anybody. Its vote is then missing in the previous view.
     fn views_in_doubt(&self, places: &BTreeSet<usize>) -> Vec<View> {
         let Some(last) = self.checker.views().last().map(|view| view.number) else { return Vec::new() };
         let known = places.iter().map(|place| self.nodes[*place].mirror.view()).max().unwrap_or_default();
@@ -114,16 +117,16 @@ impl World {
         view.is_quorum(&votes) && votes.iter().any(|voter| voter.node().is_some())
     }
 
-    /// Leaves out one after the other, in a drawn order, while the rest suffices. None when nobody does.
+    /// Drops nodes in random order while the rest is a quorum. `None` if `among` itself is no quorum.
     fn draw_core(&self, rng: &mut Rng, among: &BTreeSet<usize>) -> Option<BTreeSet<usize>> {
         let last = self.checker.views().last().cloned();
-        let Some(last) = last else { return Some(among.clone()) }; // Nobody knows a view: all have to be there (section 9).
+        let Some(last) = last else { return Some(among.clone()) }; // A bootstrap needs all nodes (section 9).
         let suffices = |core: &BTreeSet<usize>| {
             let views = self.views_in_doubt(core);
             !views.is_empty() && views.iter().all(|view| self.is_quorum(view, core))
         };
         if !suffices(among) {
-            return self.is_quorum(&last, among).then(|| among.clone()); // What was proposed is not what these can decide.
+            return self.is_quorum(&last, among).then(|| among.clone()); // No quorum of some other view in doubt.
         }
         let mut order: Vec<usize> = among.iter().copied().collect();
         rng.shuffle(&mut order);
@@ -137,8 +140,8 @@ impl World {
         Some(core)
     }
 
-    /// Whether those outside the core, with those of it whom one of them can talk to, are a quorum: then that one may rightly lead
-    /// without the others, who would see nobody lead.
+    /// Whether the faulty nodes form a quorum with the core nodes that they reach. A faulty node could then rightly be
+    /// primary, out of reach for the rest of the core.
     fn partial_links_suffice(&self, ills: &[Ill]) -> bool {
         let two_way = |place: &usize| match ills.get(*place) {
             Some(Ill::Partial { hears, heard_by }) => hears & heard_by,
@@ -190,7 +193,7 @@ impl World {
         }
     }
 
-    /// Its links to the core are cut, or whole again.
+    /// Cuts or heals the node's links to the core, and schedules the opposite.
     pub(super) fn blink(&mut self, node: usize, round: u32, (up_us, away_us): (u64, u64), is_cut: bool) {
         if round != self.nodes[node].flapping {
             return;
@@ -208,7 +211,7 @@ impl World {
         );
     }
 
-    /// All are well again.
+    /// Ends all permanent faults.
     fn recover_all(&mut self) {
         self.network.heal_all();
         for node in 0..self.nodes.len() {
@@ -223,8 +226,8 @@ impl World {
         self.duty.ill.clear();
     }
 
-    /// Those of the core who are told of the last view, since it lists them, or who know the address of one who is. (A node whose
-    /// seeds are all dead, and that no view lists any more, finds nobody.)
+    /// The core nodes that can learn the last view: it lists them, or they know the address of an informed node. An
+    /// unlisted node whose seeds are all dead finds nobody.
     fn informed(&self) -> BTreeSet<usize> {
         let Some(last) = self.checker.views().last() else { return self.duty.core.clone() };
         let (mut informed, mut lost): (BTreeSet<usize>, BTreeSet<usize>) =
@@ -255,7 +258,7 @@ impl World {
         }
     }
 
-    /// A write at a gateway was answered. One that took no effect is begun again.
+    /// Handles the answer to a probe write. A write that took no effect is sent again.
     pub(super) fn told_gateway(&mut self, host: usize, began: Option<u64>, is_done: bool) {
         if began.is_none_or(|began| began < self.duty.asked_at) || !self.duty.waiting.contains(&host) {
             return;
@@ -275,7 +278,7 @@ impl World {
         }
     }
 
-    /// One look at what the core does.
+    /// Checks the progress of the core.
     pub(super) fn look_at_core(&mut self) -> Checked {
         if self.is_left_out() && (self.now < self.duty.since + self.grace_us() || self.is_outvoted()) {
             if self.duty.choices < CHOICES_MAX {
@@ -316,12 +319,12 @@ impl World {
         }
     }
 
-    /// Whether the last view counts the core as no quorum.
+    /// Whether the core is no quorum of the last view.
     fn is_left_out(&self) -> bool {
         self.checker.views().last().is_some_and(|view| !self.is_quorum(view, &self.duty.core))
     }
 
-    /// Whether the others alone were a quorum of a view that came since: they were well enough to be listed, and may rightly go on without the core.
+    /// Whether the faulty nodes alone were a quorum of a later view. They may then rightly continue without the core.
     fn is_outvoted(&self) -> bool {
         let views = self.checker.views();
         let last = views.last().map_or(ViewNumber(0), |view| view.number);
@@ -329,13 +332,13 @@ impl World {
         since.any(|view| self.is_quorum(view, &self.duty.ill))
     }
 
-    /// How long what was noticed before the instant may still have effects.
+    /// How long failures from before the choice of the core may still have effects.
     fn grace_us(&self) -> u64 {
         2 * self.plan.beat_us() + 2 * self.plan.timing.vote_timeout_ms * MS
     }
 
-    /// A voter with which the primary, who is of the core, cannot talk, and which its view still lists. (Of a full disk nobody
-    /// knows before something is written to it.)
+    /// Describes a listed voter that a primary in the core cannot reach. A full disk does not count, because only a
+    /// write reveals it.
     fn listed_in_vain(&self) -> Option<String> {
         let view = self.checker.views().last()?;
         let place_of = |voter: &Voter| self.nodes.iter().position(|node| node.me.voter == *voter);

@@ -1,14 +1,14 @@
-//! How often a run met each kind of fault, and each corner that faults are meant to drive it into.
+//! Coverage counters: how often a run met each kind of fault and each corner case.
 //!
-//! A simulator that never reaches a corner shows nothing about it; so `lockstep sim` prints these, and a test demands that
-//! each of them occurs.
+//! The simulator proves nothing about a case that it never reaches. So `lockstep sim` prints the counters, and a test
+//! demands that each case occurs.
 //!
-//! Not here: where they are counted (`corners.rs`, `faults.rs`, `lasting.rs`).
+//! Not here: the counting (`corners.rs`, `faults.rs`, `lasting.rs`).
 
-/// One table: what there is, in order, and its name for people.
+/// Defines the enum, its list and its display names from one table.
 macro_rules! met {
     ($($met:ident => $name:literal,)*) => {
-        /// A kind of fault that took effect, or a corner that was reached.
+        /// A kind of fault that took effect, or a corner case that was reached.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[allow(missing_docs, reason = "each has its name for people below")]
         pub enum Met {
@@ -16,10 +16,8 @@ macro_rules! met {
         }
 
         impl Met {
-            /// All of them, in order.
             pub const ALL: [Self; [$($name),*].len()] = [$(Self::$met),*];
 
-            /// For people.
             #[must_use]
             pub fn name(self) -> &'static str {
                 match self {
@@ -118,7 +116,7 @@ impl Met {
     }
 }
 
-/// How often each was met.
+/// The counters of one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Meetings([u32; Met::ALL.len()]);
 
@@ -129,19 +127,17 @@ impl Default for Meetings {
 }
 
 impl Meetings {
-    /// One more.
     pub fn add(&mut self, met: Met) {
         self.0[met as usize] = self.0[met as usize].saturating_add(1);
     }
 
-    /// How many.
     #[must_use]
     pub fn count(&self, met: Met) -> u32 {
         self.0[met as usize]
     }
 }
 
-/// What many runs met.
+/// The counters of many runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Totals {
     runs: u64,
@@ -156,7 +152,6 @@ impl Default for Totals {
 }
 
 impl Totals {
-    /// One more run.
     pub fn add(&mut self, run: &Meetings) {
         self.runs += 1;
         for met in Met::ALL {
@@ -166,7 +161,6 @@ impl Totals {
         }
     }
 
-    /// What others met, too.
     pub fn merge(&mut self, other: &Self) {
         self.runs += other.runs;
         for ((runs, times), (more_runs, more_times)) in self.of.iter_mut().zip(other.of) {
@@ -181,7 +175,7 @@ impl Totals {
         self.of[met as usize].0
     }
 
-    /// A table: in how many of a hundred runs, how often in all, what.
+    /// One line for each counter: percentage of runs, total count, name.
     #[must_use]
     pub fn table(&self) -> Vec<String> {
         let is_possible = |met: &Met| {

@@ -1,17 +1,19 @@
-//! The deterministic simulator: the shipped machines, in a world that loses, delays, repeats, cuts, crashes and wipes.
+//! The deterministic simulator. It runs the real state machines with network faults, crashes and lost disks.
 //!
-//! One seed is one run, bit for bit. The seed draws a [`plan`]; the world runs it, the checker watches; the first broken
-//! promise ends it. Each machine has its own queue, and whose turn it is is drawn, as six actors on threads would have it.
+//! A seed always produces the same run. The seed draws a [`plan`], the world runs it, and the first violation ends it.
+//! Each machine has its own queue. The next machine to run is chosen at random, to imitate actors on threads.
 //!
 //! # Reading order
 //!
-//! [`plan`] and `deal`: what a seed draws. `world`: events (`schedule`) and effects; `node`: a node and its disk's mirror; [`disk`]; [`network`];
-//! `faults`; `client`. What must hold: [`checker`], [`oracle`] and [`people`] (S1 to S5), `followers` and `told` (S6), `observe` (what they rest on), [`calm`] (the
-//! cluster comes back), `lasting` (a healthy core serves whatever ails the others). [`met`] and `corners`: what was reached. [`story`]: what happened, for people.
+//! - The inputs of a run: [`plan`], `deal`.
+//! - The simulation: `world`, `schedule`, `node`, [`disk`], [`network`], `faults`, `client`.
+//! - Safety: [`checker`], [`oracle`] and [`people`] (S1 to S5), `followers` and `told` (S6), `observe` (the rules
+//!   behind them).
+//! - Liveness: [`calm`] (after the faults), `lasting` (under permanent faults).
+//! - Reports: [`met`] and `corners` (coverage), [`story`] (traces).
+//! - [`stage`]: the same nodes without randomness, driven by golden scripts and the model checker.
 //!
-//! [`stage`]: the same nodes in hand, without a seed: whoever holds them says what happens next (golden scripts, model).
-//!
-//! Not here: threads, clocks and printing, which belong to whoever runs seeds.
+//! Not here: threads, clocks and printing. They belong to the caller.
 
 pub mod calm;
 pub mod checker;
@@ -48,24 +50,21 @@ use world::World;
 
 pub use world::Counts;
 
-/// What one run came to.
+/// The result of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The seed.
     pub seed: u64,
-    /// The promise that was broken, if one was.
     pub violation: Option<Violation>,
-    /// What was counted.
     pub counts: Counts,
-    /// Which faults and corners were met, and how often.
+    /// How often each fault and corner case occurred.
     pub met: Meetings,
-    /// How many writes were acknowledged, and how many slots of the log decided.
+    /// Acknowledged writes.
     pub acknowledged: u64,
     /// Decided slots of the log.
     pub decided: u64,
     /// The last decided view's number.
     pub views: u64,
-    /// How long the run was. Simulated microseconds.
+    /// Simulated time.
     pub lasted_us: u64,
 }
 
@@ -75,13 +74,13 @@ pub fn run(seed: u64, shape: Shape) -> Report {
     run_plan(Plan::new(seed, shape), Trace::off())
 }
 
-/// Runs one seed, and tells what happens while it does.
+/// Runs one seed, and writes its trace to `sink`.
 #[must_use]
 pub fn run_traced(seed: u64, shape: Shape, most: Weight, sink: Sink) -> Report {
     run_plan(Plan::new(seed, shape), Trace::to(most, sink))
 }
 
-/// The shortest story of how a seed fails: its lines, the last of which names what was broken. Empty when it does not.
+/// Shrinks a failing seed, and returns the trace. The last line names the violation. Empty if the seed passes.
 #[must_use]
 pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
     let plan = Plan::new(seed, shape);
@@ -101,7 +100,6 @@ pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
     lines
 }
 
-/// Runs a plan.
 #[must_use]
 pub fn run_plan(plan: Plan, trace: Trace) -> Report {
     let seed = plan.seed;

@@ -1,85 +1,75 @@
-//! Links between nodes: which are cut, how long a letter takes, and in which order letters arrive.
+//! The links between nodes: cuts, delays, and the order of peer messages.
 //!
-//! Not here: what a letter does (`world.rs`), and who is dead.
+//! Not here: the effect of a message, and dead nodes (`world.rs`).
 
 use super::plan::Weather;
 use crate::message::Lane;
 use fastrand::Rng;
 
-/// The most nodes of a run.
 pub const NODES_MAX: usize = 8;
 const LANES: usize = 3;
 
-/// What becomes of one copy of a letter.
+/// The fate of one copy of a peer message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// Nobody hears of it.
     Lost,
-    /// The sender hears that the connection was reset.
+    /// The sender sees a connection reset.
     Reset,
-    /// It arrives then. Microseconds from the start of the run.
+    /// The arrival time, in microseconds from the start of the run.
     Arrives(u64),
 }
 
-/// All links.
 #[derive(Clone, Debug)]
 pub struct Network {
-    /// How many faults cut the way from one node to another.
+    /// How many faults cut the link from one node to another.
     cuts: [[u8; NODES_MAX]; NODES_MAX],
-    /// When the last letter of a lane arrives, so that the next comes no earlier.
+    /// The arrival time of each lane's last message. The next one must not arrive earlier.
     last: [[[u64; LANES]; NODES_MAX]; NODES_MAX],
-    /// How many times as long letters from and to a node take.
+    /// The factor on the delay of messages from and to each node.
     slowness: [u32; NODES_MAX],
-    /// Whose letters get lost.
     is_lossy: [bool; NODES_MAX],
 }
 
 impl Network {
-    /// All links whole.
     #[must_use]
     pub fn new() -> Self {
         let last = [[[0; LANES]; NODES_MAX]; NODES_MAX];
         Self { cuts: [[0; NODES_MAX]; NODES_MAX], last, slowness: [1; NODES_MAX], is_lossy: [false; NODES_MAX] }
     }
 
-    /// Cuts one direction, once more.
+    /// Cuts one direction. Each cut needs its own `heal`.
     pub fn cut(&mut self, from: usize, to: usize) {
         self.cuts[from][to] = self.cuts[from][to].saturating_add(1);
     }
 
-    /// Takes one cut back.
     pub fn heal(&mut self, from: usize, to: usize) {
         self.cuts[from][to] = self.cuts[from][to].saturating_sub(1);
     }
 
-    /// Takes all cuts back.
     pub fn heal_all(&mut self) {
         self.cuts = [[0; NODES_MAX]; NODES_MAX];
     }
 
-    /// Letters from and to this node take so many times as long.
     pub fn slow_down(&mut self, node: usize, slowness: u32) {
         self.slowness[node] = slowness;
     }
 
-    /// Half of the letters from and to this node get lost, or none.
+    /// A lossy node loses half of the messages from and to it.
     pub fn make_lossy(&mut self, node: usize, is_lossy: bool) {
         self.is_lossy[node] = is_lossy;
     }
 
-    /// How many times as long a letter takes on this way.
     #[must_use]
     pub fn slowness(&self, from: usize, to: usize) -> u64 {
         self.slowness[from].max(self.slowness[to]).into()
     }
 
-    /// Whether letters get through in this direction.
     #[must_use]
     pub fn is_open(&self, from: usize, to: usize) -> bool {
         self.cuts[from][to] == 0
     }
 
-    /// Draws what becomes of one copy of a letter that is sent now.
+    /// Draws the fate of a message that is sent now.
     pub fn fate(&mut self, rng: &mut Rng, weather: &Weather, now: u64, way: (usize, usize, Lane)) -> Fate {
         let (from, to, lane) = way;
         if !self.is_open(from, to) || happens(rng, weather.loss_ppm) {
@@ -114,7 +104,7 @@ impl Default for Network {
     }
 }
 
-/// Draws whether something happens that does so many times in a million.
+/// Returns true with a probability of `ppm` parts per million.
 pub fn happens(rng: &mut Rng, ppm: u32) -> bool {
     ppm > 0 && rng.u32(0..super::plan::PPM) < ppm
 }

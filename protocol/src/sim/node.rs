@@ -1,10 +1,10 @@
-//! One simulated node: its disk, its process with nine machines and nine queues, and a mirror of what the disk holds.
+//! One simulated node: its disk, its process with nine machines and nine queues, and a mirror of the disk's contents.
 //!
-//! Queues are first in, first out; which one has its turn is drawn. What a step wants done is done piece by piece by the executor of
-//! the actor that hosts its machine; whatever is left when somebody else comes between waits for a later turn, and none of that
-//! actor's machines is stepped before. A process dies with its queues; the disk stays, less what was not flushed.
+//! Each queue is FIFO, and the next queue to run is chosen at random. An actor's executor carries out the effects of a
+//! step one by one. If the executor is preempted, the actor's machines wait until it has finished. A crash loses the
+//! queues and unflushed writes.
 //!
-//! Not here: when anything happens, and what an effect does (`world.rs`).
+//! Not here: timing, and the meaning of effects (`world.rs`).
 
 use super::checker::Asked;
 use super::disk::SimDisk;
@@ -25,22 +25,21 @@ const MACHINES: usize = MachineName::ALL.len();
 /// A client's request at this process.
 #[derive(Clone, Debug)]
 pub struct Request {
-    /// Which call it is of; none of a late copy whose client has long gone.
+    /// The call and its attempt. `None` if no simulated client waits for the answer.
     pub call: Option<(usize, u32)>,
-    /// What was asked, and what was known then.
     pub asked: Asked,
 }
 
-/// Who carries out effects, or passes inputs on, one piece after the other.
+/// Carries out effects or passes on inputs, one piece at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Executor {
-    /// Of a step of one of this actor's machines.
+    /// For the effects of this actor's machines.
     Actor(ActorName),
-    /// What the disk says.
+    /// For storage events.
     Disk,
-    /// Letters of other nodes.
+    /// For peer messages.
     Letters,
-    /// Clients' calls, and what becomes of connections.
+    /// For client calls and connection failures.
     Network,
 }
 
@@ -63,36 +62,32 @@ impl Executor {
     }
 }
 
-/// What executor have to do, undivided.
+/// An atomic unit of an executor's work.
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 pub enum Piece {
-    /// What a machine wants done.
     Effect(Effect),
     /// Inputs for one actor's machines.
     Inputs(Vec<Delivery>),
 }
 
-/// What had its turn.
+/// A turn that has begun.
 #[derive(Debug)]
 pub struct Begun {
-    /// Whose executor are at work now.
     pub executor: Executor,
-    /// The machine that was stepped for it, if one was, and what it heard, if that was asked for.
+    /// The machine that was stepped, if any. Its input is included only for a full trace.
     pub step: Option<(MachineName, Option<Delivery>)>,
 }
 
-/// So many ticks in a millisecond may do nothing: several deadlines may have come at once.
+/// How many ticks in one millisecond may do nothing. Several deadlines may be due at once.
 const IDLE_TICKS_MAX: u32 = 2;
 
-/// What one turn was.
+/// One step or tick of a machine.
 #[derive(Debug)]
 pub struct Turn {
-    /// Whose.
     pub name: MachineName,
-    /// What it heard, if that was asked for; none for a tick.
+    /// A copy of the input, if it was requested. `None` for a tick.
     pub input: Option<Delivery>,
-    /// What it wants done.
     pub effects: Effects,
 }
 
@@ -100,29 +95,28 @@ pub struct Turn {
 #[derive(Clone, Debug)]
 pub struct Process {
     machines: Machines,
-    /// Its half of the disk.
     pub storage: Storage<SimDisk>,
     queues: [VecDeque<Delivery>; MACHINES],
     executors: [VecDeque<Piece>; Executor::COUNT],
-    /// Until when executor rest. Microseconds.
+    /// Until when each executor is paused, in microseconds.
     rests: [u64; Executor::COUNT],
-    /// Where the log stands, by who is to hear it: told with the next input for one of that actor's machines, or before its next tick.
+    /// Pending updates of the log state for each actor. They are delivered with its next input, or before its next
+    /// tick.
     states: [Vec<Delivery>; ACTORS],
     due: [bool; MACHINES],
     deadlines: [Option<Millis>; MACHINES],
-    /// How many ticks each has had in this millisecond that did nothing, and not even moved its deadline.
+    /// For each machine, the ticks in this millisecond that had no effect and left the deadline due.
     idle_ticks: [(Millis, u32); MACHINES],
-    /// What the disk was asked and has not served.
+    /// Pending storage requests.
     pub asks: VecDeque<StorageRequest>,
-    /// Whether the disk is at work.
     pub disk_busy: bool,
-    /// Whether a turn is on its way.
+    /// Whether a turn is scheduled.
     pub turn_pending: bool,
-    /// For when a wake-up is set. Microseconds.
+    /// The time of the scheduled wake-up, in microseconds.
     pub wake_at: Option<u64>,
-    /// What it puts on its letters.
+    /// The cluster and the view number for outgoing peer messages.
     pub known: Known,
-    /// The request that it keeps open, and which opening that was.
+    /// The target and the serial number of the open watch.
     pub watch: Option<(Address, u32)>,
     /// Requests not answered yet.
     pub requests: BTreeMap<RequestId, Request>,
@@ -133,7 +127,6 @@ pub struct Process {
 }
 
 impl Process {
-    /// The machines over what was found on disk.
     #[must_use]
     pub fn new(setup: &Setup, storage: Storage<SimDisk>, recovered: &Recovered, born: u64) -> Self {
         let machines = Machines::new(setup, recovered);
@@ -166,7 +159,7 @@ impl Process {
         self.queues[delivery.machine() as usize].push_back(delivery);
     }
 
-    /// Keeps the news of where the log stands for the next input; of one machine's, the last counts.
+    /// Keeps updates of the log state until the next input. Only the latest for each machine is kept.
     pub fn keep_states(&mut self, deliveries: Vec<Delivery>) {
         for delivery in deliveries {
             let states = &mut self.states[ActorName::hosting(delivery.machine()) as usize];
@@ -175,7 +168,7 @@ impl Process {
         }
     }
 
-    /// True when there were any.
+    /// Queues the actor's pending state updates. Returns true if there were any.
     fn tell_states(&mut self, actor: ActorName) -> bool {
         let states = std::mem::take(&mut self.states[actor as usize]);
         let is_any = !states.is_empty();
@@ -183,21 +176,21 @@ impl Process {
         is_any
     }
 
-    /// Has executor pass inputs on, after all else that they have to do.
+    /// Appends inputs to the executor's work.
     pub fn give(&mut self, executor: Executor, deliveries: Vec<Delivery>) {
         let pieces = route::by_actor(deliveries).into_iter().map(|(_, inputs)| Piece::Inputs(inputs));
         self.executors[executor.place()].extend(pieces);
     }
 
-    /// The same, before all else.
+    /// Puts inputs in front of the executor's work.
     pub fn give_first(&mut self, executor: Executor, deliveries: Vec<Delivery>) {
         for (_, inputs) in route::by_actor(deliveries).into_iter().rev() {
             self.executors[executor.place()].push_front(Piece::Inputs(inputs));
         }
     }
 
-    /// Puts together what was to be passed on one after the other, as of letters that come in one bundle: each actor hears all that is for
-    /// it at once.
+    /// Merges the executor's next inputs, as if their peer messages came in one request. Each actor gets its part at
+    /// once.
     pub fn bundle(&mut self, executor: Executor) {
         let mut inputs = Vec::new();
         let pieces = &mut self.executors[executor.place()];
@@ -209,17 +202,15 @@ impl Process {
         self.give_first(executor, inputs);
     }
 
-    /// Has executor do nothing before this moment.
+    /// Pauses the executor.
     pub fn rest(&mut self, executor: Executor, until: u64) {
         self.rests[executor.place()] = until;
     }
 
-    /// What executor do next.
     pub fn next_piece(&mut self, executor: Executor) -> Option<Piece> {
         self.executors[executor.place()].pop_front()
     }
 
-    /// Whether executor have anything left to do.
     #[must_use]
     pub fn has_work(&self, executor: Executor) -> bool {
         !self.executors[executor.place()].is_empty()
@@ -255,14 +246,14 @@ impl Process {
         waiting.filter_map(|(deadline, _)| *deadline).min()
     }
 
-    /// Whether any machine, or any executor, have something to do now.
+    /// Whether any machine or executor can run now.
     #[must_use]
     pub fn is_busy(&self, now_us: u64) -> bool {
         (0..MACHINES).any(|place| self.is_ready(place))
             || Executor::all().any(|executor| self.has_turn(executor, now_us))
     }
 
-    /// Whether executor have something to do, and do not rest.
+    /// Whether the executor has work and is not paused.
     fn has_turn(&self, executor: Executor, now_us: u64) -> bool {
         self.has_work(executor) && self.rests[executor.place()] <= now_us
     }
@@ -273,8 +264,8 @@ impl Process {
         self.queues.iter().map(VecDeque::len).sum()
     }
 
-    /// Gives one machine or pair of executor, drawn among those with something to do, its turn. What a step wants done is its actor's
-    /// executor' to do then. `is_told`: with a copy of what a machine heard.
+    /// Gives a random ready machine or executor its turn. The effects of a step go to the actor's executor. With
+    /// `is_told`, the result has a copy of the input.
     pub fn turn(&mut self, rng: &mut Rng, now_us: u64, now: Now, is_told: bool) -> Option<Begun> {
         let ready = (0..MACHINES).filter(|place| self.is_ready(*place)).count();
         let busy = Executor::all().filter(|executor| self.has_turn(*executor, now_us)).count();
@@ -295,13 +286,12 @@ impl Process {
         Some(Begun { executor, step: Some((name, input)) })
     }
 
-    /// Gives the first machine with something to do its turn: its tick, then what waits for it.
+    /// Runs the first ready machine. A due tick comes before queued inputs.
     pub fn first_turn(&mut self, now: Now) -> Option<Turn> {
         let place = (0..MACHINES).find(|place| self.is_ready(*place))?;
         self.take_turn(place, self.due[place], now, false)
     }
 
-    /// What the node says of itself.
     #[must_use]
     pub fn status(&self) -> NodeStatus {
         self.machines.status()
@@ -333,7 +323,7 @@ impl Process {
         Some(Turn { name, input, effects })
     }
 
-    /// Whether a machine keeps its thread busy with nothing: it asks for ticks at once, again and again.
+    /// Whether a machine is in a busy loop: it keeps asking for immediate ticks, and does nothing.
     #[must_use]
     pub fn spins(&self) -> bool {
         self.idle_ticks.iter().any(|(_, ticks)| *ticks > IDLE_TICKS_MAX)
@@ -349,13 +339,12 @@ struct Slot {
     attempt: Attempt,
 }
 
-/// What a disk holds for certain: told by what it was asked and served, so that letters can be compared with it.
+/// The durable state of a disk, derived from the served requests. Outgoing peer messages are checked against it.
 #[derive(Clone, Debug, Default)]
 pub struct Mirror {
     slots: VecDeque<Slot>,
     /// The last applied entry.
     pub applied: Index,
-    /// The vote.
     pub vote: Option<VoteRecord>,
 }
 
@@ -363,7 +352,6 @@ pub struct Mirror {
 const SLOTS_KEPT: usize = 32;
 
 impl Mirror {
-    /// What a restart found.
     #[must_use]
     pub fn recovered(found: &Recovered) -> Self {
         let slot = |record: &crate::log::LogRecord| Slot {
@@ -375,7 +363,7 @@ impl Mirror {
         Self { slots: found.tail.iter().map(slot).collect(), applied: found.committed.0, vote: found.vote.clone() }
     }
 
-    /// The disk served this, and flushed it. Says what was applied.
+    /// Records a served and flushed request. Returns the applied entries.
     pub fn served(&mut self, request: &StorageRequest) -> Vec<Arc<Entry>> {
         match request {
             StorageRequest::WriteVote { vote, .. } => self.vote = Some(vote.clone()),
@@ -417,13 +405,13 @@ impl Mirror {
         }
     }
 
-    /// Whether the log holds this entry: what is applied was compared when it was.
+    /// Whether the log holds this entry. The hash of an applied entry was checked when it was applied.
     #[must_use]
     pub fn holds(&self, index: Index, hash: Hash) -> bool {
         index <= self.applied || self.slots.iter().any(|slot| slot.index == index && slot.hash == hash)
     }
 
-    /// Whether the slot bears this attempt, or a later one.
+    /// Whether the slot has this attempt or a later one.
     #[must_use]
     pub fn voted(&self, view: ViewNumber, attempt: Attempt, index: Index) -> bool {
         self.slots.iter().any(|slot| slot.index == index && (slot.view, slot.attempt) >= (view, attempt))
@@ -454,41 +442,37 @@ impl Mirror {
 /// A node, alive or not.
 #[derive(Clone, Debug)]
 pub struct Node {
-    /// Who it is.
     pub me: Peer,
-    /// Its disk.
     pub disk: SimDisk,
-    /// What the disk holds.
     pub mirror: Mirror,
-    /// Its process, when it lives.
     pub process: Option<Box<Process>>,
-    /// Counts its processes: what belonged to an earlier one is dropped.
+    /// Counts the node's processes. Events for an earlier process are dropped.
     pub life: u32,
-    /// What its wall clock is ahead. Microseconds.
+    /// How far the wall clock is ahead, in microseconds.
     pub clock_ahead: i64,
-    /// How much faster its timers run than they should. Parts in a million.
+    /// How much too fast the timers run.
     pub drift_ppm: i32,
-    /// How many times as long its steps, letters and disk take.
+    /// The factor on the duration of steps, peer messages and disk operations.
     pub slowness: u32,
-    /// Which flapping of it is under way: an earlier one has no effect any more.
+    /// Numbers the series of crashes or link cuts. Events of an earlier series are ignored.
     pub flapping: u32,
-    /// It does not start while this lasts.
+    /// The node does not start while this is set.
     pub is_off: bool,
-    /// The longest that a step waits for its turn; none for the weather's.
+    /// Overrides `Weather::turn_us`.
     pub turn_us: Option<u64>,
-    /// The longest that the disk takes; none for the weather's.
+    /// Overrides `Weather::disk_us`.
     pub disk_us: Option<u64>,
-    /// After how many more effects it dies, whether torn, and how long it stays away.
+    /// A pending crash: `effects`, `torn` and `away_us` of `Fault::Crash`.
     pub dies: Option<(u32, bool, u64)>,
-    /// How many of its vote requests are garbled.
+    /// How many of the next vote requests will be corrupted.
     pub garble: u32,
     /// The last view in which it asked for promises.
     pub campaigned: ViewNumber,
-    /// The last view after which it said that it accepted another: it votes on nothing there any more.
+    /// The last view in which the node reported an accepted next view. It must not vote there any more.
     pub left: Option<ViewNumber>,
-    /// How long it stays away when its disk fails, as the plan said it will.
+    /// The downtime after a pending disk fault, in microseconds.
     pub disk_away: Option<u64>,
-    /// It is not to live again.
+    /// The node never starts again.
     pub gone: bool,
     /// An operator asked for its removal.
     pub unwanted: bool,
@@ -535,7 +519,7 @@ impl Node {
         let _events = opened.map(|(mut storage, _)| storage.perform(vec![request]));
     }
 
-    /// The same node once more, with a disk of its own.
+    /// A copy of the node with its own disk.
     #[must_use]
     pub fn duplicate(&self) -> Self {
         let mut copy = self.clone();
@@ -546,13 +530,11 @@ impl Node {
         copy
     }
 
-    /// Its place in a view.
     #[must_use]
     pub fn seat(&self) -> Seat {
         Seat { incarnation: self.me.incarnation, address: self.me.address.clone() }
     }
 
-    /// Whether it holds data.
     #[must_use]
     pub fn is_data(&self) -> bool {
         self.me.voter.node().is_some()
@@ -573,19 +555,19 @@ impl Node {
     }
 }
 
-/// What wall clocks show when a run begins.
+/// The wall clock at the start of a run.
 pub const WALL_AT_START: u64 = 1_700_000_000_000_000;
 
-/// A second of the run, as a timer counts it that is true. Microseconds.
+/// A second without drift, in microseconds.
 const TRUE_SECOND: i64 = 1_000_000;
 
-/// What a timer shows that runs so much too fast, after so long. Microseconds.
+/// The time that a drifting timer shows after `elapsed_us`.
 fn shown_us(elapsed_us: u64, drift_ppm: i32) -> u64 {
     let speed = (TRUE_SECOND + i64::from(drift_ppm)).unsigned_abs();
     if drift_ppm == 0 { elapsed_us } else { elapsed_us.saturating_mul(speed) / TRUE_SECOND.unsigned_abs() }
 }
 
-/// When the timer of a process that was born then first shows this. Microseconds of the run.
+/// When the timer of a process that started at `born` first reaches `deadline`. Microseconds of the run.
 pub(super) fn when_shows(born: u64, deadline: Millis, drift_ppm: i32) -> u64 {
     let wanted = deadline.0.saturating_mul(1_000);
     if drift_ppm == 0 {

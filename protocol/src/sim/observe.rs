@@ -1,8 +1,11 @@
-//! What is compared while a run goes on: what nodes say, with what their disks hold; what they apply, with what was decided.
+//! Checks the messages of nodes against their disks, and applied entries against the decided log.
 //!
-//! These are the promises under S1 to S5: a vote, a promise and an acceptance are durable before they are said (R-5,
-//! R-13); a decided entry is on the disk of every replica of its view; a replica of a view that acts lacks nothing
-//! that was decided before it (section 2), nor does a primary that begins to serve.
+//! S1 to S5 depend on these rules:
+//!
+//! - A vote, a promise and an acceptance are durable before they are sent.
+//! - A decided entry is on the disk of every replica of its view.
+//! - A replica of an active view holds every entry that was decided earlier (section 2). So does a primary that begins
+//!   to serve.
 //!
 //! Not here: S1 to S5 themselves (`checker.rs`).
 
@@ -17,15 +20,11 @@ use crate::storage::{Recovered, StorageRequest};
 use crate::view::View;
 use std::sync::Arc;
 
-/// Who looks: at the nodes of one run, with its record.
 pub(super) struct Observer<'a> {
-    /// The nodes.
     pub nodes: &'a mut [Node],
-    /// What was decided and answered.
     pub checker: &'a mut Checker,
-    /// Where lines go, if anywhere.
     pub trace: Option<&'a mut Trace>,
-    /// Time limits, which say what a record may tell.
+    /// Needed to check the durations in the records of view changes.
     pub timing: &'a Timing,
     /// Microseconds from the start of the run.
     pub now: u64,
@@ -39,7 +38,7 @@ impl Observer<'_> {
         }
     }
 
-    /// A node says this.
+    /// Checks a peer message that a node sends.
     pub(super) fn said(&mut self, node: usize, message: &PeerMessage) -> Checked {
         match message {
             PeerMessage::Prepare { view, attempt, entry, .. } => self.checker.prepared(*view, *attempt, entry),
@@ -70,7 +69,7 @@ impl Observer<'_> {
 
     fn voted(&self, node: usize, view: ViewNumber, attempt: Attempt, index: Index) -> Checked {
         let known = &self.nodes[node];
-        // What is committed already needs no new attempt: nothing replaces it.
+        // A committed entry is never replaced, so the new attempt need not be durable.
         let is_decided = self.checker.entry(view, attempt).is_some_and(|entry| {
             let decided = self.checker.log().get(index).is_some_and(|slot| slot.hash == entry.hash);
             decided && known.mirror.holds(index, entry.hash)
@@ -110,7 +109,7 @@ impl Observer<'_> {
         Ok(())
     }
 
-    /// A node tells its machines this.
+    /// Checks a note between the machines of a node.
     pub(super) fn note(&mut self, node: usize, note: &Note) -> Checked {
         match note {
             Note::ViewChanged { view } => self.acts_in(node, view),
@@ -119,8 +118,8 @@ impl Observer<'_> {
                     process.serving = Some(*view);
                 }
                 self.say(node, || format!("serves in view {view}"));
-                // A coordinator may be the last to hear that its view is over. Nobody confirms it then, and what it needs may be gone: the
-                // node takes a snapshot already.
+                // The coordinator may learn last that its view is over. No quorum confirms that view any more. The node
+                // may already have dropped its log for a snapshot.
                 let is_over = self.nodes[node].mirror.view() > *view;
                 if is_over { Ok(()) } else { self.lacks_nothing(node, view.next(), Rule::Lost) }
             }
@@ -131,7 +130,7 @@ impl Observer<'_> {
                 self.say(node, || format!("stops serving in view {view}"));
                 Ok(())
             }
-            // Between the machines of one node; what matters of it becomes a letter or a write.
+            // The other notes are checked when they lead to a peer message or a write.
             _ => Ok(()),
         }
     }
@@ -163,7 +162,7 @@ impl Observer<'_> {
         }
     }
 
-    /// A disk served this.
+    /// Updates the mirror, and checks the applied entries.
     pub(super) fn served(&mut self, node: usize, requests: &[StorageRequest]) -> Checked {
         let known = &mut self.nodes[node];
         for request in requests {
@@ -177,7 +176,7 @@ impl Observer<'_> {
         if applied > Index(0) { self.checker.log().applied(&known.me.voter, applied, hash) } else { Ok(()) }
     }
 
-    /// A restart found this.
+    /// Checks the state that a restart found.
     pub(super) fn recovered(&mut self, node: usize, found: &Recovered) -> Checked {
         let (applied, hash) = found.committed;
         let known = &mut self.nodes[node];

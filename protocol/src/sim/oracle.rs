@@ -1,9 +1,9 @@
-//! What the store should hold: a second, plain reading of what operations mean, which remembers every state that it was in.
+//! The reference model of the store: a second, simple implementation of the operations that remembers every state.
 //!
-//! It is fed the decided log and asked what a query should have found at an index (S2). It shares no code with
-//! `store.rs`, on purpose: one mistake in both would have to be made twice.
+//! The oracle applies the decided log, and gives the expected result of a query at any index (S2). It shares no code
+//! with `store.rs`, so that the two are unlikely to share a bug.
 //!
-//! Not here: what was decided (`checker.rs`), and idempotency keys (`invariant.rs`).
+//! Not here: the decisions (`checker.rs`), and idempotency keys (`invariant.rs`).
 
 use super::people::{People, hidden};
 use super::uploads::Uploads;
@@ -19,7 +19,7 @@ use crate::operation::{
 use crate::page::Messages;
 use std::collections::BTreeMap;
 
-/// A message, and when each star was set and taken back.
+/// A message and its history.
 #[derive(Clone, Debug)]
 struct Posted {
     index: Index,
@@ -35,16 +35,16 @@ struct Posted {
     /// When each reply to it was posted.
     replies: Vec<(Index, Timestamp)>,
     stars: BTreeMap<UserName, Vec<(Index, bool)>>,
-    /// Each edit with its instant and text. That of a deletion, the last one, has no text.
+    /// The time and text of each edit. A deletion is the last edit, and has no text.
     edits: Vec<(Index, Timestamp, Option<Text>)>,
-    /// The users who ever reacted, the first one first; and the reactions after each change.
+    /// All users who ever reacted, in order. `reactions` holds the state after each change.
     reacted: Vec<UserName>,
     reactions: Vec<(Index, Vec<Reaction>)>,
-    /// It was too old to be kept.
+    /// The entry at which the message expired.
     removed: Option<Index>,
 }
 
-/// Whether a message has what a search looks for. The simulator's texts are plain words with one blank between them.
+/// Whether a message matches all search terms. The simulator's texts are plain words with single spaces.
 fn has_all(message: &Message, terms: &[Term]) -> bool {
     let text = format!(" {}", message.text.as_str());
     let has = |term: &Term| match term {
@@ -150,7 +150,7 @@ fn with_notes(outcome: Outcome, notes: &[Note]) -> Outcome {
     if notes.is_empty() { outcome } else { Outcome::WithNotes(Box::new(outcome), notes.to_vec()) }
 }
 
-/// A channel, and when it came and went.
+/// A channel, and when it was created and removed.
 #[derive(Clone, Debug)]
 struct Known {
     channel: Channel,
@@ -170,7 +170,6 @@ pub struct Oracle {
     is_upgraded: bool,
     channels: BTreeMap<ChannelName, Known>,
     messages: BTreeMap<Timestamp, Posted>,
-    /// What the last operation changed, as clients are told it.
     change: Option<Change>,
     people: People,
     uploads: Uploads,
@@ -183,35 +182,31 @@ pub struct Oracle {
 enum Reader<'a> {
     /// A user; none for a caller without a proof.
     Is(Option<&'a UserName>),
-    /// A gateway.
     Gateway,
 }
 
 impl Oracle {
-    /// Who may see what.
     #[must_use]
     pub fn people(&self) -> &People {
         &self.people
     }
 
-    /// All files.
     #[must_use]
     pub fn uploads(&self) -> &Uploads {
         &self.uploads
     }
 
-    /// What the last operation changed, as clients are told it.
+    /// Takes the change of the last operation, as its event reports it.
     pub fn take_change(&mut self) -> Option<Change> {
         self.change.take()
     }
 
-    /// The channel of a message.
     #[must_use]
     pub fn channel_of(&self, id: Timestamp) -> Option<&ChannelName> {
         self.messages.get(&id).map(|posted| &posted.message.channel)
     }
 
-    /// A channel that there is, or was.
+    /// Also finds a removed channel.
     #[must_use]
     pub fn channel_or_removed(&self, name: &ChannelName) -> Option<&Channel> {
         self.channels.get(name).map(|known| &known.channel)
@@ -222,7 +217,7 @@ impl Oracle {
         self.is_upgraded = true;
     }
 
-    /// The decided operations, in order; says what each did. None when it could not be done, which no decided one may be.
+    /// Applies the next decided operation. `None` means that the operation is impossible, which is a violation.
     pub fn apply(&mut self, index: Index, logged: &LoggedOperation) -> Option<Outcome> {
         let user = &logged.operation.owner.user;
         match &logged.operation.action {
@@ -307,7 +302,7 @@ impl Oracle {
         Outcome::Channel { channel: known.channel.clone(), created: false }
     }
 
-    /// The messages of one entry go together, when the newest of them is too old.
+    /// The messages of one entry expire together, when the newest of them is too old.
     fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName) -> Outcome {
         if !self.has_channel(channel, index) {
             return Outcome::Aborted;
@@ -393,7 +388,7 @@ impl Oracle {
         Outcome::Done(logged.at)
     }
 
-    /// A member comes or goes. `may`: the caller can do that.
+    /// Adds or removes a member. `may` says whether the caller is allowed to.
     fn set_member(
         &mut self,
         (index, logged): (Index, &LoggedOperation),
@@ -418,7 +413,7 @@ impl Oracle {
             return Some(Outcome::Aborted);
         }
         if !create_channel && !self.has_channel(channel, index) {
-            // Only a removal can have come between.
+            // This is possible only if the channel was removed after the validation.
             return self.is_upgraded.then_some(Outcome::Aborted);
         }
         if self.people.details(channel, index).is_archived {
@@ -571,7 +566,7 @@ impl Oracle {
         states.any(|at| posted.text_at(at) == message.text && posted.notes_at(at) == notes)
     }
 
-    /// Whether this change of a message can be refused like this, if its user knew of this entry.
+    /// Whether this refusal to change a message is justified in some state since `floor`.
     #[must_use]
     pub fn forbids(&self, refusal: &Refusal, operation: &Operation, floor: Index) -> bool {
         let user = &operation.owner.user;
@@ -613,7 +608,7 @@ impl Oracle {
         self.messages.get(&id).is_some_and(|posted| posted.index <= at && posted.removed.is_none())
     }
 
-    /// Whether the message was too old to be kept.
+    /// Whether the message has expired.
     #[must_use]
     pub fn is_removed(&self, id: Timestamp) -> bool {
         self.messages.get(&id).is_some_and(|posted| posted.removed.is_some())
@@ -632,15 +627,12 @@ impl Oracle {
         stars.filter(|changes| changes.iter().any(|(_, starred)| *starred)).count()
     }
 
-    /// The channels that there are now.
+    /// All channels, including removed ones.
     pub fn channels(&self) -> impl Iterator<Item = &ChannelName> {
         self.channels.keys()
     }
 
-    /// What the query should find in the state after `at`.
-    ///
-    /// # Errors
-    /// As the store's: when the channel or the message is not there.
+    /// The expected result of the query in the state after `at`, with the same errors as the store.
     pub fn query(&self, query: &Query, at: Index) -> Result<Found, OperationError> {
         let (caller, query) = query.split();
         let is_known = caller.is_some_and(|caller| match caller.proof {
@@ -654,10 +646,7 @@ impl Oracle {
         self.answer(query, Reader::Is(caller.map(|caller| &caller.user)), at)
     }
 
-    /// The same for a gateway, which shows each user what this user may see.
-    ///
-    /// # Errors
-    /// As the store's: when the channel or the message is not there.
+    /// Like `query`, but without access checks. A gateway filters for each user itself.
     pub fn query_all(&self, query: &Query, at: Index) -> Result<Found, OperationError> {
         self.answer(query, Reader::Gateway, at)
     }

@@ -1,6 +1,8 @@
-//! Who may see what at each entry of the log: accounts, and the members of a private channel. A part of the oracle, written apart from the store.
+//! The oracle's model of access at each log index: accounts, and the members of private channels. It shares no code
+//! with the store.
 //!
-//! Some runs have people. Their cluster is closed on the way, and members come and go while they read, write and repeat requests.
+//! In runs with `has_people`, the cluster is closed at some point. Members are added and removed while they read, write
+//! and retry.
 
 use crate::ids::Index;
 use crate::operation::{
@@ -11,14 +13,13 @@ use crate::operation::{
 use fastrand::Rng;
 use std::collections::BTreeMap;
 
-/// When something came and went.
+/// The indexes at which a membership began (true) or ended (false).
 type Changes = Vec<(Index, bool)>;
 
 fn holds(changes: Option<&Changes>, at: Index) -> bool {
     changes.and_then(|changes| changes.iter().rev().find(|(index, _)| *index <= at)).is_some_and(|(_, is)| *is)
 }
 
-/// What the log says of people.
 #[derive(Clone, Debug, Default)]
 pub struct People {
     closed: Option<Index>,
@@ -52,7 +53,7 @@ impl People {
         self.accounts.get(user).is_some_and(|added| *added <= at)
     }
 
-    /// A member comes or goes. False when nothing changes.
+    /// Adds or removes a member. Returns false if nothing changes.
     pub fn set_member(&mut self, channel: &ChannelName, user: &UserName, at: Index, is: bool) -> bool {
         let changes = self.members.entry((channel.clone(), user.clone())).or_default();
         let is_news = holds(Some(changes), at) != is;
@@ -88,7 +89,7 @@ impl People {
         changes.and_then(|changes| changes.last()).is_some_and(|(_, is)| !is)
     }
 
-    /// What must still happen before members can come and go, by its number in [`draw`].
+    /// The next setup step before members can change, by its number in [`draw`].
     fn lack(&self, users: &[UserName]) -> Option<usize> {
         let [channel, _] = private_channels();
         let without_account = users.iter().position(|user| !self.accounts.contains_key(user));
@@ -137,7 +138,7 @@ impl People {
         known.rev().find(|(index, _)| *index <= at).and_then(|(_, details)| details.clone())
     }
 
-    /// The same, if it is only the usual.
+    /// Like `known_details`, with the default if there are none.
     #[must_use]
     pub fn details(&self, channel: &ChannelName, at: Index) -> Details {
         self.known_details(channel, at).unwrap_or_default()
@@ -155,7 +156,7 @@ impl People {
         self.with_details(Found::Channel(channel.clone()), [&channel.name], at)
     }
 
-    /// The answer with what is known of these channels after this entry.
+    /// Adds the details of these channels at `at` to the answer.
     pub fn with_details<'c>(
         &self,
         found: Found,
@@ -179,7 +180,7 @@ impl People {
         user.as_str() == "u0" && self.has_account(user, at)
     }
 
-    /// Whether a caller who knew of this entry can be refused like this.
+    /// Whether this refusal is justified in some state since `floor`.
     #[must_use]
     pub fn explains(&self, refusal: &Refusal, caller: &Caller, floor: Index) -> bool {
         let Caller { user, proof } = caller;
@@ -200,25 +201,25 @@ impl People {
     }
 }
 
-/// The private conversations of such runs: a channel, and a direct one of the first two users.
+/// The private conversations of a run: a channel, and a direct conversation of the first two users.
 #[must_use]
 pub fn private_channels() -> [ChannelName; 2] {
     [ChannelName::of_private([7; 20]), ChannelName::of_direct([9; 20])]
 }
 
-/// One of them; mostly the channel, whose members change.
+/// Draws a private conversation. Prefers the channel, because its members change.
 pub fn draw_channel(rng: &mut Rng) -> ChannelName {
     let [channel, direct] = private_channels();
     if rng.u8(0..4) == 0 { direct } else { channel }
 }
 
-/// The error as clients see it.
+/// A hidden channel looks like a missing one.
 #[must_use]
 pub fn hidden(channel: &ChannelName) -> OperationError {
     OperationError::ChannelNotFound { channel: channel.clone() }
 }
 
-/// Draws what somebody does in such a run: who, with which proof, and what. Half of the time, it is what the others still wait for.
+/// Draws a caller, a proof and an action. While a setup step is missing, half of the draws pick that step.
 pub fn draw(rng: &mut Rng, users: &[UserName], people: &People) -> Option<(UserName, Proof, Action)> {
     let operator = UserName::new("operator").ok()?;
     let (caller, other) = (users[rng.usize(0..users.len())].clone(), users[rng.usize(0..users.len())].clone());

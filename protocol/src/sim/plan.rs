@@ -1,7 +1,8 @@
-//! What one seed draws before anything runs: the cluster, its settings, its weather, its faults and its clients' calls.
+//! Everything that a seed decides before the run: the cluster, its settings, the network conditions, the faults and the
+//! calls.
 //!
-//! All times scale with the cluster's heartbeat, so a quick cluster sees as many failures as a slow one. A plan is plain data,
-//! so that a failing one can be made smaller and run again (`story.rs`).
+//! All times scale with the heartbeat, so a fast cluster sees as many failures as a slow one. A plan is plain data, so
+//! a failing plan can be shrunk and run again (`story.rs`).
 //!
 //! Not here: how faults are drawn (`deal.rs`).
 
@@ -16,10 +17,9 @@ pub const SECOND: u64 = 1_000_000;
 /// Parts in a million.
 pub const PPM: u32 = 1_000_000;
 
-/// The most witnesses of a run.
 pub const WITNESSES_MAX: u32 = 3;
 
-/// What whoever runs a seed fixes of it.
+/// The parts of a plan that the caller can fix.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Shape {
     /// Data nodes, 1 to 5; drawn when not given.
@@ -28,39 +28,38 @@ pub struct Shape {
     pub witnesses: Option<u32>,
     /// Whether faults become permanent at the end, and leave a core that has to serve (`lasting.rs`).
     pub is_lasting: bool,
-    /// Whether there are accounts and a private channel, and the cluster is closed on the way.
+    /// Whether there are accounts and a private channel, and the cluster is closed during the run.
     pub has_people: bool,
 }
 
-/// How letters and processes fare while the faults last. `ppm`: parts in a million, of letters.
+/// The behaviour of network, scheduler and disks while the faults last. Rates are in parts per million.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Weather {
-    /// Lost.
     pub loss_ppm: u32,
-    /// Repeated, the copy after a delay of its own.
+    /// Duplicated messages. The copy has its own delay.
     pub repeat_ppm: u32,
     /// Delayed by up to `late_us`.
     pub late_ppm: u32,
     /// Not delivered, and reported as a reset connection.
     pub reset_ppm: u32,
-    /// A letter to a dead process is reported as refused; else it is only lost.
+    /// Messages to a dead process that are reported as refused. The others are lost silently.
     pub refused_ppm: u32,
     /// The longest extraordinary delay.
     pub late_us: u64,
     /// The longest ordinary delay.
     pub delay_us: u64,
-    /// Whether letters of one lane may overtake each other.
+    /// Whether messages of one lane may overtake each other.
     pub overtake: bool,
     /// The longest that a machine's step waits for its turn.
     pub turn_us: u64,
-    /// The longest that the disk takes to serve.
+    /// The longest duration of a disk operation.
     pub disk_us: u64,
-    /// After a piece of what a step wants done, others have their turns before the next.
+    /// The probability that an executor is preempted between two pieces of work.
     pub between_ppm: u32,
 }
 
 impl Weather {
-    /// What is left when the faults stop.
+    /// The conditions after the faults stop.
     #[must_use]
     pub fn calm(&self) -> Self {
         Self {
@@ -79,198 +78,143 @@ impl Weather {
     }
 }
 
-/// One thing that goes wrong. Nodes are places in the list: data nodes first, then witnesses.
+/// One injected fault.
+///
+/// Nodes are indexes into the node list: data nodes first, then witnesses. `away_us` is the downtime before a restart.
+/// A cut with `lasts_us == u64::MAX` lasts until the faults end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// The process dies while it carries out its next effects, after so many of them; it is back later.
+    /// The process dies after `effects` more effects. With `torn`, the crash interrupts storage requests.
     Crash {
-        /// Who.
         node: usize,
-        /// How many effects are still carried out.
         effects: u32,
-        /// How long it stays away.
         away_us: u64,
-        /// Whether the disk is caught in the middle of what it was asked.
         torn: bool,
     },
-    /// As `Crash`, of whoever serves as primary then.
+    /// Like `Crash`, for the current primary.
     CrashPrimary {
-        /// How many effects are still carried out.
         effects: u32,
-        /// How long it stays away.
         away_us: u64,
-        /// Whether the disk is caught in the middle of what it was asked.
         torn: bool,
     },
-    /// Two groups lose sight of each other.
+    /// The nodes in the bit mask `side` are cut off from the others.
     Partition {
-        /// Who is on one side.
         side: u32,
-        /// How long.
         lasts_us: u64,
     },
-    /// Nobody can reach whoever serves as primary then, nor it them.
+    /// The current primary is cut off in both directions.
     IsolatePrimary {
-        /// How long.
         lasts_us: u64,
     },
-    /// Letters of one node to another are lost.
+    /// One link is cut in one direction.
     Cut {
-        /// From.
         from: usize,
-        /// To.
         to: usize,
-        /// How long; `u64::MAX`, here and in other cuts: until the faults end.
         lasts_us: u64,
     },
-    /// Two nodes lose sight of each other, and both see all others.
+    /// One link is cut in both directions.
     CutPair {
-        /// One.
         one: usize,
-        /// The other.
         other: usize,
-        /// How long.
         lasts_us: u64,
     },
-    /// No letter reaches the node; its own arrive.
+    /// All messages to the node are lost.
     Deaf {
-        /// Who.
         node: usize,
-        /// How long.
         lasts_us: u64,
     },
-    /// No letter of the node arrives; it hears all others.
+    /// All messages from the node are lost.
     Mute {
-        /// Who.
         node: usize,
-        /// How long.
         lasts_us: u64,
     },
-    /// A process crashes, starts again, and crashes again.
+    /// The process crashes `times` times, and runs for `up_us` in between.
     Flap {
-        /// Who.
         node: usize,
-        /// How long it lives each time.
         up_us: u64,
-        /// How long it stays away each time.
         away_us: u64,
-        /// How often it crashes.
         times: u32,
     },
-    /// When the next letter of a kind is sent, its sender or its receiver dies.
+    /// At the next message of the kind `at`, its receiver or its sender dies after `effects` more effects.
     Ambush {
-        /// Which kind.
         at: Moment,
-        /// The receiver, else the sender.
         receiver: bool,
-        /// How many effects are still carried out.
         effects: u32,
-        /// How long it stays away.
         away_us: u64,
     },
     /// The wall clock jumps.
     ClockStep {
-        /// Whose.
         node: usize,
-        /// By how much. Microseconds.
         by_us: i64,
     },
-    /// The disk takes long.
+    /// Each disk operation takes up to `disk_us`.
     SlowDisk {
-        /// Whose.
         node: usize,
-        /// How long at most, each time.
         disk_us: u64,
-        /// How long this lasts.
         lasts_us: u64,
     },
-    /// The machines get their turn late.
+    /// Each turn of a machine is delayed by up to `turn_us`.
     SlowNode {
-        /// Whose.
         node: usize,
-        /// How late at most.
         turn_us: u64,
-        /// How long this lasts.
         lasts_us: u64,
     },
-    /// A node's steps, letters and disk take 100 times as long.
+    /// The node's steps, messages and disk take 100 times as long.
     Hundredfold {
-        /// Whose.
         node: usize,
-        /// How long this lasts.
         lasts_us: u64,
     },
-    /// There is no space on the disk: every write fails, those of a start too.
+    /// Every write fails, even during a start.
     DiskFull {
-        /// Whose.
         node: usize,
-        /// How long.
         lasts_us: u64,
     },
-    /// A bit of the disk flips while the process is down. It is found at the start, which is refused; the operator gives the node
-    /// an empty disk, where the promise allows it.
+    /// A bit flips on the disk while the process is down. `dice` picks the bit. The damage must be detected, and the
+    /// node then gets an empty disk. Skipped if the node must not lose its disk.
     FlipBit {
-        /// Whose.
         node: usize,
-        /// Which bit.
         dice: u64,
-        /// How long it stays away.
         away_us: u64,
     },
     /// The disk's next write or flush fails; the process ends.
     DiskFails {
-        /// Whose.
         node: usize,
-        /// The write, else the flush.
         write: bool,
-        /// How long it stays away.
         away_us: u64,
     },
-    /// Somebody holds a channel's lock, so that votes on it are no.
+    /// A channel's lock is held from outside, so that the node votes no.
     HoldLock {
-        /// Where.
         node: usize,
-        /// Which channel.
         channel: u32,
-        /// How long.
         lasts_us: u64,
     },
-    /// The next vote request that the primary sends is not what it means, so that the vote is no and the batch aborted.
+    /// The primary's next vote request is corrupted, so that the vote is no and the batch is aborted.
     Garble,
-    /// The node loses its disk, where the promise allows it, and is back as another voter.
+    /// The node loses its disk, if S1 allows it, and returns as a new voter.
     Wipe {
-        /// Who.
         node: usize,
-        /// How long it stays away.
         away_us: u64,
     },
-    /// The operator stops a node: it hands over first, if it leads.
+    /// The operator stops a node. A primary hands over first. The process ends after `grace_us`.
     Stop {
-        /// Who.
         node: usize,
-        /// How long after the request the process ends.
         grace_us: u64,
-        /// How long it stays away.
         away_us: u64,
     },
-    /// The operator removes a node for good.
+    /// The operator asks `times` times to remove a node for good.
     Remove {
-        /// Whom.
         node: usize,
-        /// How often the operator asks.
         times: u8,
     },
-    /// The operator drains a node for a while.
+    /// The operator drains a node. A restart ends the drain early.
     Drain {
-        /// Whom.
         node: usize,
-        /// How long, unless it is restarted before.
         lasts_us: u64,
     },
 }
 
 impl Fault {
-    /// Whom it befalls, when that is drawn beforehand.
+    /// The affected nodes, if the plan names them.
     #[must_use]
     pub fn places(&self) -> [Option<usize>; 2] {
         match *self {
@@ -300,7 +244,7 @@ impl Fault {
         }
     }
 
-    /// How long it lasts, of one that may as well last until the faults end.
+    /// The duration, if this fault may also last until the faults end.
     pub fn lasts_us_mut(&mut self) -> Option<&mut u64> {
         match self {
             Self::Partition { lasts_us, .. }
@@ -330,84 +274,66 @@ impl Fault {
     }
 }
 
-/// A letter that decides much: what dies with it is half done.
+/// A kind of peer message at which a crash leaves a protocol step half done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment {
-    /// A vote request.
     Prepare,
-    /// A commit.
     Commit,
-    /// A promise asked for.
     Promise,
-    /// A view proposed.
     Accept,
-    /// A view decided.
     Victory,
-    /// A join let in.
     SyncOk,
-    /// Entries for a joiner.
     Entries,
-    /// A joiner that has everything.
     EndSync,
 }
 
-/// What is wrong for ever with a node outside the core that has to serve.
+/// The permanent fault of a node outside the healthy core.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ill {
-    /// Nothing; but nobody relies on it.
+    /// No fault, but the core does not rely on the node.
     Well,
-    /// It is dead.
     Dead,
-    /// No letter passes between it and the core.
+    /// All messages between the node and the core are lost.
     Cut,
-    /// It hears nothing from the core, and the core hears it.
+    /// Messages from the core are lost.
     Deaf,
-    /// It hears the core, and the core hears nothing from it.
+    /// Messages to the core are lost.
     Mute,
-    /// Of the core, it hears those whose bit is set in one mask, and those whose bit is set in the other hear it.
+    /// Some links work. `hears` and `heard_by` are bit masks of core nodes.
     Partial {
-        /// Whom it hears.
         hears: u8,
-        /// Who hears it.
         heard_by: u8,
     },
-    /// Its steps, letters and disk take 100 times as long.
+    /// The node's steps, messages and disk take 100 times as long.
     Hundredfold,
-    /// It crashes and starts again and again.
+    /// The node repeatedly runs for `up_us`, and is down for `away_us`.
     Flaps {
-        /// How long it lives each time.
         up_us: u64,
-        /// How long it stays away each time.
         away_us: u64,
     },
-    /// Its disk is full.
     DiskFull,
-    /// Of the letters between it and anybody, half are lost, and some are reported as a reset connection.
+    /// Half of the messages from and to the node are lost. Some others cause a connection reset.
     Lossy,
-    /// Its links to the core are cut, whole, and cut again.
+    /// The links to the core repeatedly work for `up_us`, and are cut for `away_us`.
     Blinks {
-        /// How long they are whole each time.
         up_us: u64,
-        /// How long they are cut each time.
         away_us: u64,
     },
 }
 
-/// How a run for liveness ends: what ails whom, once a core is chosen.
+/// The permanent faults of a liveness run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lasting {
-    /// Of each node, in case that it is not in the core.
+    /// One for each node. It applies only if the node is outside the core.
     pub ills: Vec<Ill>,
-    /// What the core is drawn from.
+    /// The seed for the choice of the core.
     pub dice: u64,
 }
 
-/// One thing that a client wants. Its details are drawn from `dice` when it begins.
+/// One client call. Its details are drawn from the seed `dice` when it begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Call {
-    /// When.
     pub at_us: u64,
-    /// Where its randomness comes from.
     pub dice: u64,
 }
 
@@ -416,53 +342,44 @@ pub struct Call {
 pub enum Ending {
     /// All nodes live.
     All,
-    /// Once all is well, all but a quorum with one data node die at the same moment.
+    /// After the recovery, all nodes die at once, except a quorum with a data node.
     Survivors,
 }
 
 /// Everything that a seed decides beforehand.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// The seed.
     pub seed: u64,
     /// Data nodes.
     pub data: u32,
-    /// Witnesses.
     pub witnesses: u32,
     /// How many of the data nodes are seeds; the others join.
     pub seeds: u32,
-    /// Whether the run begins with a view that lists all seeds, and witnesses as there is room; else with empty disks.
+    /// Whether the run begins with a view of all seeds and as many witnesses as fit. Otherwise all disks are empty.
     pub is_born: bool,
     /// When each process starts first.
     pub starts: Vec<u64>,
-    /// How much faster each node's timers run than they should. Parts in a million, at most 5 % either way.
+    /// How much too fast each node's timers run. At most 5 % either way.
     pub drifts_ppm: Vec<i32>,
-    /// The protocol's times.
     pub timing: Timing,
-    /// The protocol's limits.
     pub limits: Limits,
-    /// The weather till `faults_end_us`.
+    /// Applies until `faults_end_us`.
     pub weather: Weather,
-    /// What goes wrong, in order of time.
+    /// Sorted by time.
     pub faults: Vec<(u64, Fault)>,
-    /// What clients want, in order of time.
+    /// Sorted by time.
     pub calls: Vec<Call>,
-    /// How many of a thousand calls are writes.
     pub writes_permille: u32,
-    /// How many channels there are.
     pub channels: u32,
-    /// When the faults stop.
     pub faults_end_us: u64,
-    /// What comes then.
     pub ending: Ending,
-    /// What stays for ever, in a run for liveness.
+    /// Set only in a liveness run.
     pub lasting: Option<Lasting>,
     /// Whether there are accounts and a private channel.
     pub has_people: bool,
 }
 
 impl Plan {
-    /// What this seed draws.
     #[must_use]
     pub fn new(seed: u64, shape: Shape) -> Self {
         let mut rng = Rng::with_seed(seed ^ 0x10c4_57e9_5eed_0001);
@@ -514,7 +431,7 @@ impl Plan {
         }
     }
 
-    /// Takes the last witness away, and what was to befall it.
+    /// Removes the last witness and its faults.
     pub fn without_a_witness(&mut self) {
         if self.witnesses == 0 {
             return;
@@ -529,30 +446,29 @@ impl Plan {
         }
     }
 
-    /// All processes: data nodes, then witnesses.
+    /// The number of data nodes and witnesses.
     #[must_use]
     pub fn nodes(&self) -> usize {
         (self.data + self.witnesses) as usize
     }
 
-    /// A heartbeat's timeout: the measure of all waiting in a run. Microseconds.
+    /// The heartbeat timeout. All waits of a run scale with it.
     #[must_use]
     pub fn beat_us(&self) -> u64 {
         self.timing.heartbeat_timeout_ms * MS
     }
 }
 
-/// One of these.
 pub(super) fn pick<T: Copy>(rng: &mut Rng, of: &[T]) -> T {
     of[rng.usize(0..of.len())]
 }
 
-/// Whether ids go up with the places of the data nodes, else down: so a joiner may be the highest or the lowest.
+/// Whether ids rise or fall along the list of data nodes. So a joiner may have the highest or the lowest id.
 pub(super) fn ids_go_up(seed: u64) -> bool {
     seed.is_multiple_of(2)
 }
 
-/// The default times, up to twelve times as short.
+/// The default times, divided by up to 12.
 fn timing(rng: &mut Rng) -> Timing {
     let by = pick(rng, &[1, 2, 4, 8, 12]);
     let default = Timing::default();
@@ -589,7 +505,7 @@ fn limits(rng: &mut Rng, faults_end_us: u64) -> Limits {
     }
 }
 
-/// The seeds begin at about the same time, the others whenever they like.
+/// The seeds start at about the same time. The other nodes may start later.
 fn starts(rng: &mut Rng, nodes: usize, seeds: usize, end: u64) -> Vec<u64> {
     let together = rng.bool();
     let latest = |node: usize| match (node < seeds, together) {

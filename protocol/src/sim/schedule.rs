@@ -1,6 +1,6 @@
-//! What will happen in a run, in order of time.
+//! The future events of a run, in order of time.
 //!
-//! Not here: what an event does (`world.rs`).
+//! Not here: the effect of an event (`world.rs`).
 
 use super::plan::Fault;
 use crate::feed::Feed;
@@ -10,40 +10,39 @@ use crate::message::Envelope;
 use crate::operation::Answer;
 use std::cmp::Ordering;
 
-/// One thing that will happen.
 #[derive(Debug)]
 pub(super) enum Event {
     /// A machine of this node has its turn.
     Turn { node: usize, life: u32 },
     /// A machine of this node has its deadline.
     Wake { node: usize, life: u32 },
-    /// Executor of this node have rested.
+    /// The pause of an executor ends.
     Rested { node: usize, life: u32 },
-    /// The disk serves some of what it was asked.
+    /// The disk serves some pending requests.
     Disk { node: usize, life: u32 },
-    /// A letter arrives. `life`: the sender's.
+    /// A peer message arrives. `life` is the sender's.
     Letter { from: usize, life: u32, to: usize, envelope: Box<Envelope> },
     /// A connection was refused or reset.
     Unreachable { node: usize, life: u32, address: Address },
-    /// A request kept open ended.
+    /// The connection of a watch was closed.
     WatchEnded { node: usize, life: u32, watch: u32 },
     /// A process starts, unless it lives.
     Start { node: usize },
-    /// The process dies, if it is still this one.
+    /// The process dies, unless the node has restarted meanwhile.
     Die { node: usize, life: u32, away_us: u64 },
     /// The plan's next fault.
     Fault(Fault),
-    /// A cut or a partition ends: these ways open.
+    /// A cut or a partition of these links ends.
     Heal(Vec<(usize, usize)>),
-    /// A slow disk or node is itself again.
+    /// A slow disk or node returns to normal speed.
     Quicken { node: usize },
     /// A full disk has space again.
     Space { node: usize },
-    /// A process that flaps crashes, and so many times more. `round`: which flapping of that node.
+    /// The first of `times` more crashes. `round` must match `Node::flapping`. `ways` is `(up_us, away_us)`.
     Flap { node: usize, round: u32, ways: (u64, u64), times: u32 },
-    /// A lock that nobody asked for is let go.
+    /// The lock of a `Fault::HoldLock` is released.
     LetGo { node: usize, life: u32, owner: LockOwner },
-    /// Links that blink are cut, or whole again. `round`: as of `Flap`.
+    /// The node's links to the core are cut or healed. `round` and `ways` are as in `Flap`.
     Blink { node: usize, round: u32, ways: (u64, u64), is_cut: bool },
     /// A call begins.
     Call { call: usize },
@@ -51,29 +50,27 @@ pub(super) enum Event {
     Ask { call: usize, attempt: u32, node: usize },
     /// An answer reaches its client; none for a connection that broke.
     Told { call: usize, attempt: u32, answer: Option<Box<Answer>> },
-    /// A client has waited long enough.
+    /// A client's retry timer expires.
     Again { call: usize, attempt: u32 },
-    /// An operator wants a node removed, and asks whoever serves; so many times more.
+    /// The operator asks the primary to remove a node, `times` more times.
     Remove { node: usize, times: u8 },
-    /// The operator asks for the next cluster version, so many times at most.
+    /// The operator asks for the next cluster version, at most `times` more times.
     Upgrade { times: u8 },
     /// An operator ends a drain.
     EndDrain { node: usize, life: u32 },
     /// A gateway asks its data node for events.
     Follow { gateway: usize },
-    /// The answer reaches the gateway; none of a dead node.
+    /// The answer reaches the gateway. `None` if the data node is dead.
     Fed { gateway: usize, feed: Option<Box<Feed>> },
-    /// A look at how the cluster comes back.
+    /// The periodic check of the cluster's recovery.
     Look,
 }
 
-/// An event and its time.
 pub(super) struct Scheduled {
-    /// When. Microseconds since the run began.
+    /// Microseconds since the run began.
     pub at: u64,
     /// Events at one instant keep the order in which they were made.
     pub order: u64,
-    /// What.
     pub event: Event,
 }
 
@@ -92,7 +89,7 @@ impl PartialOrd for Scheduled {
 }
 
 impl Ord for Scheduled {
-    /// The earliest is the greatest, since the heap gives out the greatest.
+    /// Reversed, because `BinaryHeap` is a max-heap.
     fn cmp(&self, other: &Self) -> Ordering {
         (other.at, other.order).cmp(&(self.at, self.order))
     }

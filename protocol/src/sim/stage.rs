@@ -1,11 +1,11 @@
-//! A cluster in hand: the shipped machines, and nothing happens until whoever holds the stage says so.
+//! A cluster of the real state machines that the caller drives step by step.
 //!
-//! He delivers letters, lets time go by, kills, starts and wipes. One action runs the machines of one node until they have
-//! nothing more to do, in a fixed order, with the disk served whenever they are idle; what they send is his. All promises
-//! that the simulator watches are watched here too, at every action.
+//! The caller delivers peer messages, advances the clock, and kills, starts or wipes nodes. One action runs the
+//! machines of one node in a fixed order, until they are idle. The disk is served whenever they wait. Sent messages go
+//! to the caller. Every action checks the simulator's invariants, and returns a violation as its error.
 //!
-//! Not here: when anything happens (golden scripts, the model), chance (`world.rs`), and what must hold (`checker.rs`,
-//! `observe.rs`).
+//! Not here: the order of actions (golden scripts, the model), randomness (`world.rs`), and the invariants
+//! (`checker.rs`, `observe.rs`).
 
 use super::checker::{Asked, Checker};
 use super::node::{Mirror, Node, Process, Request};
@@ -26,49 +26,45 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-/// A letter on its way.
+/// A peer message in flight.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Letter {
-    /// Counts letters.
+    /// A serial number.
     pub number: u64,
-    /// Who sent it.
     pub from: usize,
-    /// Which of its processes.
+    /// The sender's `Node::life`.
     pub life: u32,
-    /// To whom.
     pub to: usize,
-    /// What.
     pub envelope: Envelope,
 }
 
-/// Something that a node did, as others or its disk can see it.
+/// An action of a node that is visible outside its process.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Happening {
-    /// It sent a letter, not to itself.
+    /// The node sent a message to another node.
     Sent(Letter),
-    /// It refused a letter unread.
+    /// The node refused a peer message before any machine saw it.
     Refused(String),
-    /// Its disk served this, and it is flushed unless it is an `Apply`.
+    /// The disk served this request, and flushed it unless it is an `Apply`.
     Served(StorageRequest),
-    /// It acts in this view.
+    /// The node adopted this view.
     Acts(Arc<View>),
-    /// It serves as primary.
+    /// The node began to serve as primary.
     Serves(ViewNumber),
-    /// It serves no more, or could not.
+    /// The node stopped serving, or could not begin.
     Stops(ViewNumber),
-    /// It answered a request.
     Answered(RequestId, Answer),
-    /// It ended: its disk was removed for good, or its disk failed.
+    /// The process ended because the node was removed or its disk failed.
     Ended(String),
-    /// It ended: something cannot be.
+    /// The process ended because of a violated invariant.
     Halted(String),
 }
 
-/// The cluster. Nodes are places in the list that it was made from.
+/// The cluster. A node is named by its index in the list of peers.
 #[derive(Debug)]
 pub struct Stage {
     nodes: Vec<Node>,
-    /// Whose disk hangs at the next write.
+    /// For each node, whether its disk hangs at the next write.
     held_disks: Vec<bool>,
     timing: Timing,
     limits: Limits,
@@ -85,11 +81,11 @@ pub struct Stage {
 /// Holds locks that no machine asked for.
 const STRANGER: LockOwner = LockOwner::Read(RequestId(u64::MAX));
 
-/// More turns than any action needs: then a node tells itself the same for ever.
+/// No action needs this many turns, unless a node is in an endless loop.
 const TURNS_MAX: u32 = 20_000;
 
 impl Stage {
-    /// Nodes with empty disks, none of which has started. `seeds`: how many of the first are seeds.
+    /// The nodes have empty disks, and are not started. The first `seeds` peers are the seeds.
     #[must_use]
     pub fn new(peers: Vec<Peer>, seeds: usize, timing: Timing, limits: Limits) -> Self {
         let mut addresses: Vec<Address> = peers.iter().take(seeds).map(|peer| peer.address.clone()).collect();
@@ -109,7 +105,6 @@ impl Stage {
         }
     }
 
-    /// The nodes.
     #[must_use]
     pub fn nodes(&self) -> &[Node] {
         &self.nodes
@@ -121,39 +116,34 @@ impl Stage {
         self.now
     }
 
-    /// What was asked, decided and answered.
     #[must_use]
     pub fn checker(&self) -> &Checker {
         &self.checker
     }
 
-    /// The id of the next request.
     #[must_use]
     pub fn next_request(&self) -> RequestId {
         RequestId(self.last_request + 1)
     }
 
-    /// Asks a living node's disk something, past its machines; only what changes nothing.
-    ///
-    /// # Errors
-    /// When the node is dead, or its disk fails.
+    /// Sends requests directly to the storage of a running node. They must be read-only.
     pub fn ask_disk(&mut self, node: usize, requests: Vec<StorageRequest>) -> Result<Vec<StorageEvent>, String> {
         let process = self.nodes[node].process.as_mut().ok_or("the node is dead")?;
         process.storage.perform(requests).map_err(|error| error.to_string())
     }
 
-    /// The letters sent since this was called last, in order.
+    /// The peer messages since the last call, in order.
     pub fn take_letters(&mut self) -> Vec<Letter> {
         std::mem::take(&mut self.letters)
     }
 
-    /// What happened since this was called last, in order.
+    /// The actions of all nodes since the last call, in order.
     pub fn take_happened(&mut self) -> Vec<(usize, Happening)> {
         std::mem::take(&mut self.happened)
     }
 
-    /// Writes view 1 onto the disks of the first so many, which it lists, as if an earlier run had ended well. Says who is its
-    /// primary: the highest; none when there is no data node among them.
+    /// Writes view 1 of the first `count` nodes to their disks, as if an earlier run had ended cleanly. Returns the
+    /// primary: the data node with the highest id, if there is one.
     pub fn found(&mut self, count: usize) -> Option<NodeId> {
         let (mut replicas, mut witnesses) = (BTreeMap::new(), BTreeMap::new());
         for node in &self.nodes[..count] {
@@ -169,7 +159,7 @@ impl Stage {
         Some(primary)
     }
 
-    /// The same cluster once more, with disks of its own.
+    /// A copy of the cluster with its own disks.
     #[must_use]
     pub fn duplicate(&self) -> Self {
         Self {
@@ -187,26 +177,17 @@ impl Stage {
         }
     }
 
-    /// Writes down all that the future of one node depends on, but for the clock: its machines, and its disk.
-    ///
-    /// # Errors
-    /// The writer's.
+    /// Prints the whole state of one node: its machines and its disk, but not the clock.
     pub fn write_node(&self, node: usize, to: &mut dyn fmt::Write) -> fmt::Result {
         write!(to, "{:?} {}", self.nodes[node], self.held_disks[node])
     }
 
-    /// Writes down the clock, and all that was promised.
-    ///
-    /// # Errors
-    /// The writer's.
+    /// Prints the clock and the checker's state.
     pub fn write_record(&self, to: &mut dyn fmt::Write) -> fmt::Result {
         write!(to, "{} {:?}", self.now, self.checker)
     }
 
-    /// A process starts, unless it lives.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Starts the process, unless it runs.
     pub fn start(&mut self, node: usize) -> Checked {
         let known = &self.nodes[node];
         if known.process.is_some() {
@@ -229,7 +210,7 @@ impl Stage {
         self.settle(node)
     }
 
-    /// Power loss: the process dies, and its disk keeps what was flushed. Nobody hears of it.
+    /// Power loss: the process dies, and only flushed data survives. No other node is notified.
     pub fn kill(&mut self, node: usize) {
         let known = &mut self.nodes[node];
         if known.process.take().is_some() {
@@ -239,7 +220,7 @@ impl Stage {
         }
     }
 
-    /// A new, empty disk in the place of that of a dead node: another voter under the old name.
+    /// Gives a dead node an empty disk. It becomes a new voter under the old name.
     pub fn wipe(&mut self, node: usize) {
         let known = &mut self.nodes[node];
         known.disk.wipe();
@@ -248,10 +229,7 @@ impl Stage {
         known.left = None;
     }
 
-    /// Those who keep a request open at this node learn that it ended, as when its kernel closes it.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Ends all watches at `target`, as if its kernel had closed the connections.
     pub fn end_watches(&mut self, target: usize) -> Checked {
         let address = self.nodes[target].me.address.clone();
         for node in 0..self.nodes.len() {
@@ -264,55 +242,38 @@ impl Stage {
         Ok(())
     }
 
-    /// A letter arrives. To a dead process it is lost.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// A message to a dead process is lost.
     pub fn deliver(&mut self, letter: Letter) -> Checked {
         let node = letter.to;
         self.open(node, letter.envelope);
         self.settle(node)
     }
 
-    /// A node hears that the connection to that one was refused or reset.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Tells `node` that its connection to `target` was refused or reset.
     pub fn refuse(&mut self, node: usize, target: usize) -> Checked {
         let address = self.nodes[target].me.address.clone();
         self.hear(node, route::unreachable(&address))
     }
 
-    /// A client's write reaches a node.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Delivers a client's write.
     pub fn write(&mut self, node: usize, operation: Operation) -> Result<RequestId, Violation> {
         let asked = self.checker.write_came(&operation, false);
         self.ask(node, asked, |id| route::submit(id, operation))
     }
 
-    /// A client's query reaches a node.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Delivers a client's query.
     pub fn read(&mut self, node: usize, query: Query) -> Result<RequestId, Violation> {
         let asked = self.checker.read_came(&query);
         self.ask(node, asked, |id| route::query(id, query))
     }
 
-    /// An operator's call reaches a node.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Delivers an operator's call.
     pub fn operate(&mut self, node: usize, call: OperatorCall) -> Result<RequestId, Violation> {
         self.ask(node, Asked::Operator(call.clone()), |id| route::operator(id, call))
     }
 
-    /// An operator asks a node to raise the cluster version. The node has heard of these processes and versions.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Asks a node to raise the cluster version. `speakers` lists the processes and versions that the node has
+    /// heard.
     pub fn upgrade(&mut self, node: usize, speakers: Speakers) -> Result<RequestId, Violation> {
         self.ask(node, Asked::Operator(OperatorCall::Upgrade), |id| route::upgrade(Some(id), speakers))
     }
@@ -332,18 +293,12 @@ impl Stage {
         Ok(id)
     }
 
-    /// The process is asked to stop: a primary hands over.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Asks the process to stop. A primary hands over.
     pub fn stop(&mut self, node: usize) -> Checked {
         self.hear(node, route::note(Note::HandOver { to: None }))
     }
 
-    /// Somebody takes the lock of a channel at a node, or lets go of it.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Takes or releases a channel's lock from outside the machines.
     pub fn lock(&mut self, node: usize, channel: ChannelName, is_held: bool) -> Checked {
         let owner = STRANGER;
         let locks = vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel), Mode::Exclusive)];
@@ -351,10 +306,7 @@ impl Stage {
         self.hear(node, route::note(note))
     }
 
-    /// Whether a disk hangs at the next write, and at all that is asked after it. What waits is served when it does not any more.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// A held disk hangs at its next write, and blocks all later requests. They are served when the disk is released.
     pub fn hold_disk(&mut self, node: usize, is_held: bool) -> Checked {
         self.held_disks[node] = is_held;
         self.settle(node)
@@ -365,7 +317,7 @@ impl Stage {
         self.nodes[node].disk.fail_next(super::disk::Fault::Write);
     }
 
-    /// The wall clock of a node is so much ahead. Microseconds.
+    /// Sets the node's wall clock `ahead` microseconds ahead.
     pub fn set_clock(&mut self, node: usize, ahead: i64) {
         self.nodes[node].clock_ahead = ahead;
     }
@@ -380,15 +332,12 @@ impl Stage {
         self.nodes.iter().enumerate().filter_map(deadline).min()
     }
 
-    /// Time goes on; no machine is ticked for it.
+    /// Advances the clock without ticking any machine.
     pub fn advance(&mut self, now: u64) {
         self.now = self.now.max(now);
     }
 
-    /// Every machine of a node whose deadline has come is ticked.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Ticks every machine of the node that is due.
     pub fn tick(&mut self, node: usize) -> Checked {
         let elapsed = self.nodes[node].now(self.now).elapsed;
         if let Some(process) = self.nodes[node].process.as_mut() {
@@ -397,10 +346,8 @@ impl Stage {
         self.settle(node)
     }
 
-    /// One machine's deadline comes, before others that are earlier: those are late. False when it has none.
-    ///
-    /// # Errors
-    /// The promise that this broke.
+    /// Advances to one machine's deadline, and ticks this machine. Earlier deadlines of other machines become late.
+    /// Returns false if the machine has no deadline.
     pub fn fire(&mut self, node: usize, name: MachineName) -> Result<bool, Violation> {
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(false) };
         let Some(deadline) = process.deadline(name) else { return Ok(false) };
@@ -425,7 +372,7 @@ impl Stage {
         }
     }
 
-    /// Runs a node until it waits for others.
+    /// Runs a node until it is idle.
     fn settle(&mut self, node: usize) -> Checked {
         for _ in 0..TURNS_MAX {
             let now = self.nodes[node].now(self.now);
@@ -435,7 +382,7 @@ impl Stage {
                     self.perform(node, effect)?;
                 }
             } else if process.deadline(MachineName::Replica).is_some_and(|at| at <= now.elapsed) {
-                process.ring_one(MachineName::Replica); // It has heard all that came together.
+                process.ring_one(MachineName::Replica); // The replica has all inputs that arrived together.
             } else {
                 let served = process.asks.iter().take_while(|ask| !self.held_disks[node] || only_reads(ask)).count();
                 if served == 0 {
@@ -468,11 +415,11 @@ impl Stage {
 
     fn perform(&mut self, node: usize, effect: Effect) -> Checked {
         if self.nodes[node].process.is_none() {
-            return Ok(()); // It ended in the middle of its turn.
+            return Ok(()); // An earlier effect ended the process.
         }
         match effect {
             Effect::Send { to, message } => self.send(node, &to, message),
-            // Who holds it is no machine, and no machine need know.
+            // No machine owns this lock, so none needs the grant.
             Effect::Tell(Note::Granted { owner: STRANGER }) => Ok(()),
             Effect::Tell(note) => self.tell(node, note),
             Effect::Storage(request) => {
@@ -527,7 +474,7 @@ impl Stage {
             Note::ViewChanged { view } => self.happened.push((node, Happening::Acts(view.clone()))),
             Note::Serving { view } => self.happened.push((node, Happening::Serves(*view))),
             Note::NotServing { view, .. } => self.happened.push((node, Happening::Stops(*view))),
-            _ => {} // Between the machines of one node; what others can see of it follows.
+            _ => {} // The other notes are not visible outside the node.
         }
         if let Some(process) = self.nodes[node].process.as_mut() {
             route::note(note).into_iter().for_each(|delivery| process.queue(delivery));

@@ -1,7 +1,7 @@
-//! What happened, for people: the trace of one run, and the smallest run that still fails as a given one does.
+//! Readable traces, and the shrinking of a failing plan.
 //!
-//! A failing plan is made smaller by leaving out faults and calls, halves first and then one by one, and by calming the
-//! weather, by making faults simpler and the ill well, as long as the same promise breaks. What is left is told line by line.
+//! Shrinking drops faults and calls, first by halves and then one by one. It also calms the network and simplifies
+//! faults. A change is kept if the same invariant still fails.
 //!
 //! Source: Zeller, "Yesterday, my program worked. Today, it does not. Why?", 1999 (delta debugging).
 
@@ -12,23 +12,23 @@ use crate::invariant::{Rule, Violation};
 use crate::message::PeerMessage;
 use std::fmt::Write as _;
 
-/// How much a line matters.
+/// The verbosity level of a trace line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Weight {
-    /// Views, faults, decisions: what the story needs.
+    /// Views, faults and decisions.
     Story,
     /// Calls and their answers.
     Call,
-    /// Letters.
+    /// Peer messages.
     Letter,
     /// Every input of every machine.
     Full,
 }
 
-/// Takes the lines of a trace, and how much each matters.
+/// Receives the lines of a trace.
 pub type Sink = Box<dyn FnMut(Weight, &str)>;
 
-/// Where lines go; nowhere, mostly, and then none is made.
+/// The trace of a run. Lines are formatted only if their level is on.
 #[derive(Default)]
 pub struct Trace {
     sink: Option<Sink>,
@@ -36,7 +36,6 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// No trace.
     #[must_use]
     pub fn off() -> Self {
         Self::default()
@@ -48,19 +47,16 @@ impl Trace {
         Self { sink: Some(sink), most: Some(most) }
     }
 
-    /// Whether anything is told.
     #[must_use]
     pub fn is_on(&self) -> bool {
         self.most.is_some()
     }
 
-    /// Whether every input is told.
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.most == Some(Weight::Full)
     }
 
-    /// One line, made only if it is wanted.
     pub fn say(&mut self, now_us: u64, weight: Weight, text: impl FnOnce() -> String) {
         if self.most.is_none_or(|most| weight > most) {
             return;
@@ -70,7 +66,7 @@ impl Trace {
         }
     }
 
-    /// A letter leaves.
+    /// Traces a sent peer message.
     pub fn letter(&mut self, now_us: u64, from: &Voter, to: &Address, message: &PeerMessage) {
         let beats = matches!(message, PeerMessage::Heartbeat { .. } | PeerMessage::HeartbeatAnswer { .. });
         let weight = if beats { Weight::Full } else { Weight::Letter };
@@ -78,7 +74,7 @@ impl Trace {
     }
 }
 
-/// A letter on one line.
+/// A peer message on one line.
 fn letter(message: &PeerMessage) -> String {
     let mut text = match message {
         PeerMessage::Prepare { view, attempt, entry, commit_index } => {
@@ -107,25 +103,23 @@ fn letter(message: &PeerMessage) -> String {
     text
 }
 
-/// The longest letter on a line. Bytes.
 const LINE_BYTES_MAX: usize = 300;
 
-/// How many of the last letters a story keeps: what comes before them is told by views, faults and decisions.
+/// How many of the last peer messages a story keeps.
 const LETTERS_TOLD: usize = 40;
 
-/// The lines of a story, in order; of the letters, only the last.
+/// The collected lines of a trace.
 #[derive(Debug, Default)]
 pub struct Story {
     lines: Vec<(Weight, String)>,
 }
 
 impl Story {
-    /// One more line.
     pub fn push(&mut self, weight: Weight, line: &str) {
         self.lines.push((weight, line.to_owned()));
     }
 
-    /// What is to be told.
+    /// The lines in order, with only the last `LETTERS_TOLD` peer messages.
     #[must_use]
     pub fn told(self) -> Vec<String> {
         let letters = self.lines.iter().filter(|(weight, _)| *weight >= Weight::Letter).count();
@@ -139,10 +133,10 @@ impl Story {
     }
 }
 
-/// How many runs a plan's shortening may cost.
+/// How many runs the shrinking of a plan may take.
 const RUNS_MAX: u32 = 500;
 
-/// A smaller plan that breaks the same promise.
+/// A smaller plan that violates the same invariant.
 #[must_use]
 pub fn shorten(plan: &Plan, rule: Rule) -> (Plan, Option<Violation>) {
     let mut shortener = Shortener { best: plan.clone(), violation: None, rule, runs: 0 };
@@ -163,7 +157,7 @@ struct Shortener {
 }
 
 impl Shortener {
-    /// Keeps the change if the promise still breaks.
+    /// Keeps the change if the invariant still fails.
     fn attempt(&mut self, change: impl FnOnce(&mut Plan)) -> bool {
         if self.runs >= RUNS_MAX {
             return false;
@@ -200,7 +194,8 @@ impl Shortener {
         }
     }
 
-    /// One that flaps crashes less often; what is cut or slow is so until the faults end, so that its end does not matter.
+    /// Reduces the crashes of flapping nodes. Extends other faults until all faults end, so that their duration does
+    /// not matter.
     fn simplify_faults(&mut self) {
         for place in 0..self.best.faults.len() {
             while self.attempt(|plan| {
@@ -216,7 +211,7 @@ impl Shortener {
         }
     }
 
-    /// Of a run for liveness: who need not be ill, or only dead.
+    /// Tries to remove each permanent fault, or to replace it with `Ill::Dead`.
     fn make_well(&mut self) {
         for place in 0..self.best.nodes() {
             for ill in [Ill::Well, Ill::Dead] {
@@ -252,7 +247,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_story_keeps_its_last_letters_and_all_that_matters_more() {
+    fn a_story_drops_only_early_peer_messages() {
         let mut story = Story::default();
         story.push(Weight::Story, "a view");
         for letter in 0..100 {

@@ -1,4 +1,4 @@
-//! The checker refuses doctored histories, each for its own reason; and one seed is one run.
+//! Tests that the checker refuses forged histories for the right reason, and that runs are deterministic.
 
 use super::checker::{Asked, Checker};
 use super::met::Met;
@@ -51,7 +51,7 @@ fn found(messages: Vec<Message>) -> Found {
     Found::Messages { messages: Messages::of(channel(), &messages), has_more: false }
 }
 
-/// A history under the doctor's executor: one view with one replica, and a log that grows.
+/// Builds a history step by step, in one view with one replica.
 struct Doctor {
     checker: Checker,
     end: (Index, Hash),
@@ -143,7 +143,7 @@ fn s1_an_acknowledged_write_that_nobody_decided_is_lost() {
 }
 
 #[test]
-fn s2_a_read_older_than_what_was_known_is_stale() {
+fn s2_a_read_that_misses_a_confirmed_write_is_stale() {
     let mut doctor = Doctor::new();
     doctor.posted("a", 1);
     doctor.posted("b", 2);
@@ -155,7 +155,7 @@ fn s2_a_read_older_than_what_was_known_is_stale() {
 }
 
 #[test]
-fn s2_a_read_binds_those_that_begin_after_it() {
+fn s2_a_later_read_must_not_show_an_older_state() {
     let mut doctor = Doctor::new();
     let first = doctor.checker.read_came(&history());
     let _pending = doctor.came(&post("a"));
@@ -181,7 +181,7 @@ fn s2_a_read_that_does_not_show_its_index_is_wrong() {
 }
 
 #[test]
-fn s2_a_write_may_not_stand_before_what_was_known_when_it_came() {
+fn s2_a_write_must_not_be_ordered_before_a_confirmed_write() {
     let mut doctor = Doctor::new();
     doctor.posted("a", 1);
     let _asked = doctor.came(&post("b"));
@@ -202,7 +202,7 @@ fn s3_a_key_takes_effect_once() {
 }
 
 #[test]
-fn s4_what_was_aborted_is_not_resurrected() {
+fn s4_an_aborted_write_never_takes_effect() {
     let mut doctor = Doctor::new();
     let asked = doctor.came(&post("a"));
     doctor.abort(&post("a"), 1).expect("lawful");
@@ -211,7 +211,7 @@ fn s4_what_was_aborted_is_not_resurrected() {
 }
 
 #[test]
-fn s4_aborted_is_told_only_of_what_is_aborted() {
+fn s4_the_answer_aborted_needs_a_decided_abort() {
     let mut doctor = Doctor::new();
     let asked = doctor.came(&post("a"));
     let aborted = Answer::Failed(OperationError::Aborted);
@@ -221,7 +221,7 @@ fn s4_aborted_is_told_only_of_what_is_aborted() {
 }
 
 #[test]
-fn r10_what_every_copy_was_refused_never_takes_effect() {
+fn r10_a_write_never_takes_effect_if_every_copy_was_refused() {
     let mut doctor = Doctor::new();
     let asked = doctor.came(&post("a"));
     assert_eq!(doctor.checker.answered(&asked, &Answer::Failed(OperationError::Overloaded)), Ok(()));
@@ -233,7 +233,7 @@ fn r10_what_every_copy_was_refused_never_takes_effect() {
 }
 
 #[test]
-fn nobody_writes_what_nobody_sent() {
+fn a_logged_write_needs_a_request() {
     let mut doctor = Doctor::new();
     assert_eq!(rule(doctor.write(&post("a"), 1)), Some(Rule::Unasked));
 }
@@ -267,8 +267,8 @@ fn one_seed_is_one_run_bit_for_bit() {
 
 #[test]
 fn two_newcomers_that_lose_their_disks_cost_the_next_view_no_quorum() {
-    // A view that was to take in two nodes that this one does not list, and to let one go, was decided and not learnt yet; both
-    // were wiped. Since then one such node may lose its disk in each view, and no second one.
+    // A next view may be decided but still unknown. If it adds two nodes and drops one, wiping both newcomers costs its
+    // quorum. So only one unlisted node may lose its disk in each view.
     let drawn = Plan::new(2, Shape { data: Some(4), witnesses: Some(0), ..Shape::default() });
     let mut world = World::new(Plan { seeds: 2, is_born: true, ..drawn }, Trace::off());
     let replicas = (0..2).filter_map(|place| Some((world.nodes[place].me.voter.node()?, world.nodes[place].seat())));

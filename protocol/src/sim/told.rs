@@ -1,6 +1,6 @@
-//! What clients should be told: the events of the decided log, worked out by hand by the oracle (S6).
+//! Checks the events that clients get against those that the oracle derives from the decided log (S6).
 //!
-//! Not here: who follows them (`followers.rs`).
+//! Not here: the clients (`followers.rs`).
 
 use super::checker::Checker;
 use super::followers::Place;
@@ -18,7 +18,7 @@ pub(super) struct Events {
     views: BTreeMap<Index, ViewNumber>,
     /// The entry that raised the cluster version to the one that has events.
     began: Option<Index>,
-    /// Of each channel, the last entry that some client was told of.
+    /// For each channel, the last entry whose event reached a client.
     told: BTreeMap<ChannelName, Index>,
 }
 
@@ -41,7 +41,7 @@ impl Events {
         }
     }
 
-    /// A client that asks now knows of at least this entry, where this channel is concerned. None stands for all channels.
+    /// The last entry whose event in this channel reached a client. `None` stands for all channels.
     pub(super) fn known(&self, channel: Option<&ChannelName>) -> Index {
         match channel {
             Some(channel) => self.told.get(channel).copied().unwrap_or_default(),
@@ -71,7 +71,8 @@ impl Events {
     }
 }
 
-/// A former member may still be told earlier events. They show no text that was written later, and no star, reaction or reply.
+/// A former member may still get earlier events. These show no text that was written later, and no star, reaction or
+/// reply.
 fn without_later_changes(found: Found, at: Timestamp) -> Found {
     let (mut found, mut notes) = found.split();
     if let Found::Message(message) = &mut found
@@ -90,12 +91,12 @@ fn without_later_changes(found: Found, at: Timestamp) -> Found {
 }
 
 impl Checker {
-    /// The event after a position, for people.
+    /// Describes the next event after a position.
     pub(super) fn event_after(&self, position: Position) -> Option<String> {
         self.events.after(position).next().map(|(place, event)| format!("{place:?} {event:?}"))
     }
 
-    /// Whether an event is about a message that was not kept. Clients may be told it, or not.
+    /// Whether the event's message has expired. Clients may or may not get such an event.
     fn is_about_nothing(&self, event: &Event) -> bool {
         let id = match &event.change {
             Change::MessagePosted { .. } => event.at,
@@ -109,13 +110,13 @@ impl Checker {
         self.oracle().is_removed(id)
     }
 
-    /// Whether a position is one of this history, after which there are events.
+    /// Whether the position belongs to this history, and events were already recorded there.
     pub(super) fn has_events_after(&self, position: Position) -> bool {
         self.events.began.is_some_and(|began| began <= position.index)
             && self.events.view_of(position.index) == Some(position.view)
     }
 
-    /// A data node read events, in the state after `applied`.
+    /// Checks the events that a data node read in the state after `applied`.
     pub(super) fn read_events(&self, page: &Page, applied: Index) -> Checked {
         page.told.iter().try_for_each(|told| {
             let expected = match &told.event.change {
@@ -125,7 +126,7 @@ impl Checker {
                 | Change::MessageEdited { id, .. }
                 | Change::MessageDeleted { id, .. }
                 | Change::MessageReacted { id, .. } => self.oracle().query_all(&Query::Message { id: *id }, applied),
-                // The event says all of it, or the simulator does not draw it.
+                // These events have no subject to compare, or the simulator does not draw them.
                 Change::Account(_) | Change::UserChanged { .. } => return Ok(()),
                 Change::ChannelCreated { channel }
                 | Change::ChannelRemoved { channel }
@@ -164,7 +165,7 @@ impl Checker {
         })
     }
 
-    /// A client that had everything up to a position is told this event.
+    /// Checks that this event is the next one for a client at `before`.
     pub(super) fn told_event(&mut self, before: Position, told: &Told) -> Checked {
         let is_due = |(place, event): &(&Place, &Event)| **place == told.id.place() || !self.is_about_nothing(event);
         let Some((place, event)) = self.events.after(before).find(is_due) else {
@@ -183,7 +184,7 @@ impl Checker {
         Ok(())
     }
 
-    /// A gateway passed an event on to a user, or kept it back. It had read the user's conversations as they were after `as_of`.
+    /// Checks a gateway's decision to show or hide an event. The gateway read the user's conversations at `as_of`.
     pub(super) fn shown_event(&self, (user, as_of): (&UserName, Index), told: &Told, is_shown: bool) -> Checked {
         let change = &told.event.change;
         let is_news = told.id.index > as_of;
@@ -200,7 +201,7 @@ impl Checker {
         })
     }
 
-    /// A client goes on from a later position without an event between the two.
+    /// Checks that a client skips no event when it moves from `before` to `after`.
     pub(super) fn passed_over(&self, before: Position, after: Position) -> Checked {
         let mut between = self.events.after(before).take_while(|(place, _)| **place <= after.place());
         let missed = between.find(|(_, event)| !self.is_about_nothing(event));

@@ -1,4 +1,4 @@
-//! The files that should be in the store: a second, plain reading of uploads, for the oracle.
+//! The oracle's model of uploaded files.
 
 use super::people::People;
 use crate::ids::{Index, Timestamp};
@@ -9,7 +9,7 @@ use lockstep_chat::packed::Packed;
 use std::collections::BTreeMap;
 
 const DAY_US: u64 = 24 * 3_600 * 1_000_000;
-/// The largest file, and the least room for all, that the simulator's clients draw. Bytes.
+/// The largest file size and the smallest total quota that clients draw, in bytes.
 const SIZE_MAX: u64 = 19;
 const ROOM_MIN: u64 = 30;
 
@@ -36,7 +36,7 @@ impl Upload {
     }
 }
 
-/// All files that there ever were.
+/// All files, including removed ones.
 #[derive(Clone, Debug, Default)]
 pub struct Uploads(BTreeMap<Timestamp, Upload>);
 
@@ -45,7 +45,7 @@ impl Uploads {
         self.0.values().filter(|upload| upload.is_there(at)).map(|upload| u64::from(upload.info.bytes)).sum()
     }
 
-    /// Whether there was room.
+    /// Begins an upload. Returns false if the quota does not allow it.
     pub fn begin(&mut self, (index, id): (Index, Timestamp), user: &UserName, begun: &BeginFile) -> bool {
         let BeginFile { channel, info, bytes_max } = begun;
         if self.bytes(index) + u64::from(info.bytes) > *bytes_max {
@@ -61,7 +61,7 @@ impl Uploads {
         true
     }
 
-    /// Whether the part was expected, or is there.
+    /// Returns true if the part is the next one, or is already stored.
     pub fn add(&mut self, index: Index, user: &UserName, added: &AddPart, people: &People) -> bool {
         let Some(upload) = self.0.get_mut(&added.id).filter(|upload| upload.is_there(index)) else { return false };
         if upload.user != *user || !people.sees(&upload.channel, user, index) {
@@ -78,7 +78,7 @@ impl Uploads {
         is_next
     }
 
-    /// A message takes these files. None when it cannot.
+    /// Attaches files to a message. `None` if one of them cannot be attached.
     pub fn take(
         &mut self,
         index: Index,
@@ -114,19 +114,13 @@ impl Uploads {
         upload.ok_or(Refusal::FileNotFound(id))
     }
 
-    /// The properties of a file.
-    ///
-    /// # Errors
-    /// When it is not there, or not for this reader.
+    /// The properties of a file, if the reader may see it.
     pub fn state(&self, id: Timestamp, at: Index, sees: impl Fn(&ChannelName) -> bool) -> Result<Found, Refusal> {
         let upload = self.seen(id, at, sees)?;
         Ok(Found::File { file: File { id, info: upload.info.clone() }, received: upload.received(at) })
     }
 
-    /// The part that begins at this byte.
-    ///
-    /// # Errors
-    /// When it is not there, or not for this reader.
+    /// The part that begins at `offset`, if the reader may see it.
     pub fn part(
         &self,
         (id, offset): (Timestamp, u32),
@@ -138,7 +132,7 @@ impl Uploads {
         part.map(Found::FilePart).ok_or(Refusal::FileNotFound(id))
     }
 
-    /// Whether a user who knew of this entry can be refused like this.
+    /// Whether this refusal is justified in some state since `floor`.
     #[must_use]
     pub fn explain(&self, refusal: &Refusal, user: &UserName, floor: Index, people: &People) -> bool {
         let there = |id: &Timestamp| self.0.get(id).filter(|upload| upload.index <= floor);

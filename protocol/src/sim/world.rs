@@ -1,10 +1,9 @@
-//! The world of one run: events in order of time, and what becomes of each effect.
+//! The event loop of one run. It carries out the effects of all machines.
 //!
-//! One seed is one run, bit for bit: events at one instant keep the order in which they were made, all randomness comes
-//! from one generator, and nothing reads a clock. Machines are stepped through `node.rs` of the crate, letters and notes
-//! find their machines through `route.rs`, as in a real node.
+//! A run is deterministic: simultaneous events keep their order of creation, all randomness comes from the seed, and
+//! nothing reads a clock. Inputs reach the machines through the crate's `route.rs` and `node.rs`, as in a real node.
 //!
-//! Not here: faults (`faults.rs`), clients (`client.rs`), what is compared (`observe.rs`), how a run ends (`calm.rs`).
+//! Not here: faults (`faults.rs`), clients (`client.rs`), checks (`observe.rs`), and the end of a run (`calm.rs`).
 
 use super::calm::Calm;
 use super::checker::Checker;
@@ -33,20 +32,18 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 pub(super) use super::schedule::Event;
 
-/// What a run counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     /// Turns of machines.
     pub turns: u64,
-    /// Letters sent.
+    /// Peer messages sent.
     pub letters: u64,
     /// Events of all kinds.
     pub events: u64,
-    /// The longest that a gateway of a core waited for its answer. Microseconds.
+    /// The longest that a gateway of the healthy core waited for an answer.
     pub longest_wait_us: u64,
 }
 
-/// A run.
 pub(super) struct World {
     pub(super) plan: Plan,
     pub(super) rng: Rng,
@@ -64,27 +61,26 @@ pub(super) struct World {
     pub(super) trace: Trace,
     pub(super) counts: Counts,
     pub(super) met: Meetings,
-    /// Who dies at which letter.
     pub(super) ambushes: Vec<Ambush>,
-    /// What was proposed for the view after each.
+    /// The proposed successors of each view.
     pub(super) proposals: BTreeMap<ViewNumber, Vec<View>>,
-    /// What the core has to do, in a run for liveness.
+    /// Used only in a liveness run.
     pub(super) duty: Duty,
     /// Locks that a fault holds.
     pub(super) held: Vec<(usize, u32, LockOwner)>,
-    /// The view in which a node lost its disk that this view does not list.
+    /// The last view in which an unlisted node lost its disk.
     pub(super) newcomer_lost: Option<ViewNumber>,
     pub(super) finished: bool,
     watches: u32,
 }
 
-/// More events than any run needs: then something goes round in circles.
+/// No run needs this many events, unless it is in an endless loop.
 const EVENTS_MAX: u64 = 2_000_000;
 
 /// How often the operator asks for the next cluster version before giving up.
 const UPGRADE_TIMES: u8 = 50;
 
-/// More inputs than ever wait at one node: then it tells itself the same for ever.
+/// No node has this many queued inputs, unless it is in an endless loop.
 const WAITING_MAX: usize = 20_000;
 
 impl World {
@@ -140,7 +136,7 @@ impl World {
             self.at(self.plan.calls[call].at_us, Event::Call { call });
         }
         self.at(self.plan.faults_end_us, Event::Look);
-        // People come with the newer cluster version.
+        // Accounts need the newer cluster version.
         let upgrade_at = self.plan.faults_end_us / if self.plan.has_people { 20 } else { 2 };
         self.at(upgrade_at, Event::Upgrade { times: UPGRADE_TIMES });
         for gateway in 0..2 {
@@ -148,7 +144,7 @@ impl World {
         }
     }
 
-    /// Writes a first view onto the disks of those that it lists, as if an earlier run had ended well.
+    /// Writes view 1 to the disks of its voters, as if an earlier run had ended cleanly.
     fn found(&mut self) {
         let data = self.plan.data as usize;
         let seeds = &self.nodes[..self.plan.seeds as usize];
@@ -173,7 +169,7 @@ impl World {
         }
     }
 
-    /// Runs till the end, or till a promise is broken.
+    /// Runs until the end or the first violation.
     pub(super) fn run(&mut self) -> Checked {
         while !self.finished {
             let Some(Scheduled { at, event, .. }) = self.events.pop() else {
@@ -203,10 +199,10 @@ impl World {
         }
     }
 
-    /// What breaks no promise by itself.
+    /// Handles the events that cannot violate an invariant.
     fn occur(&mut self, event: Event) {
         match event {
-            // Taken above.
+            // Handled in `happen`.
             Event::Turn { .. } | Event::Disk { .. } | Event::Start { .. } | Event::Fault(_) | Event::Look => {}
             Event::Follow { .. } | Event::Fed { .. } => {}
             Event::Wake { node, life } => self.wake(node, life),
@@ -221,7 +217,7 @@ impl World {
             }
             Event::WatchEnded { node, life, watch } => self.watch_ended(node, life, watch),
             Event::Die { node, life, away_us } => {
-                // Where the core has to serve, an operator who wanted to stop a node thinks better of it.
+                // A pending stop is cancelled when the healthy core has to serve.
                 if self.lives(node, life) && !self.is_past() {
                     self.kill(node, false, away_us);
                 }
@@ -244,28 +240,27 @@ impl World {
         }
     }
 
-    /// Has something happen at an instant.
+    /// Schedules an event for the time `at`.
     pub(super) fn at(&mut self, at: u64, event: Event) {
         self.order += 1;
         self.events.push(Scheduled { at: at.max(self.now), order: self.order, event });
     }
 
-    /// Has something happen after a while.
+    /// Schedules an event in `us` microseconds.
     pub(super) fn after(&mut self, us: u64, event: Event) {
         self.at(self.now + us, event);
     }
 
-    /// Whether this very process lives.
+    /// Whether the node's process number `life` still runs.
     pub(super) fn lives(&self, node: usize, life: u32) -> bool {
         self.nodes[node].life == life && self.nodes[node].process.is_some()
     }
 
-    /// Who has this address.
     pub(super) fn place_of(&self, address: &Address) -> Option<usize> {
         self.nodes.iter().position(|node| node.me.address == *address)
     }
 
-    /// Starts a process over what its disk holds.
+    /// Starts a process from its disk.
     fn start(&mut self, node: usize) -> Checked {
         if self.nodes[node].process.is_some() || self.nodes[node].gone || self.nodes[node].is_off {
             return Ok(());
@@ -300,7 +295,7 @@ impl World {
         Ok(())
     }
 
-    /// Sees to it that a node with something to do has its turn, and one with a deadline its wake-up.
+    /// Schedules a turn if the node has work, and a wake-up for its next deadline.
     pub(super) fn stir(&mut self, node: usize) {
         let known = &mut self.nodes[node];
         let turn_us = known.turn_us.unwrap_or(self.weather.turn_us * u64::from(known.slowness));
@@ -361,7 +356,7 @@ impl World {
         Ok(())
     }
 
-    /// Has executor do what they have to do, until they are done, or somebody else comes between.
+    /// Runs the executor until it is done or preempted.
     fn carry_out(&mut self, node: usize, executor: Executor) -> Checked {
         while let Some(effect) = self.next_effect(node, executor) {
             if self.dies_now(node) {
@@ -376,7 +371,8 @@ impl World {
         Ok(())
     }
 
-    /// Has executor pass inputs on up to their next effect; none when there is none, or when somebody else comes between.
+    /// Passes on the executor's inputs up to its next effect. `None` if there is no effect, or if the executor is
+    /// preempted.
     fn next_effect(&mut self, node: usize, executor: Executor) -> Option<Effect> {
         while let Some(piece) = self.nodes[node].process.as_mut()?.next_piece(executor) {
             match piece {
@@ -393,7 +389,8 @@ impl World {
         None
     }
 
-    /// Whether others have their turns now, before these executor go on; seldom for long, as when the system lets a thread wait.
+    /// Draws whether the executor is preempted now. A few pauses are long, as when the operating system suspends a
+    /// thread.
     fn comes_between(&mut self, node: usize, executor: Executor) -> bool {
         if !happens(&mut self.rng, self.weather.between_ppm) {
             return false;
@@ -429,7 +426,7 @@ impl World {
     fn perform(&mut self, (node, executor): (usize, Executor), effect: Effect) -> Checked {
         match effect {
             Effect::Send { to, message } => self.send((node, executor), &to, message),
-            // Of a lock that a fault holds: the machine that such an owner belongs to would let go of what it did not ask for.
+            // A fault holds this lock. The machine for this kind of owner would release a lock that it did not request.
             Effect::Tell(Note::Granted { owner }) if self.held.iter().any(|(_, _, held)| *held == owner) => Ok(()),
             Effect::Tell(note) => {
                 self.count_note(&note);
@@ -466,7 +463,7 @@ impl World {
         }
     }
 
-    /// Puts inputs into the queues of a process, if it is still this one.
+    /// Delivers inputs to the process `life`, if it still runs.
     pub(super) fn deliver(&mut self, node: usize, life: u32, inputs: impl FnOnce(&Process) -> Vec<route::Delivery>) {
         if !self.lives(node, life) {
             return;
@@ -474,7 +471,7 @@ impl World {
         self.hear(node, Executor::Network, inputs);
     }
 
-    /// Has executor pass inputs on, at once or a little later; those that come meanwhile may go with them.
+    /// Gives inputs to an executor, which passes them on now or a little later. Waiting inputs may be bundled.
     fn hear(&mut self, node: usize, executor: Executor, inputs: impl FnOnce(&Process) -> Vec<route::Delivery>) {
         if let Some(process) = self.nodes[node].process.as_mut() {
             let inputs = inputs(process);
@@ -550,7 +547,7 @@ impl World {
         }
     }
 
-    /// What a letter sets off at a node.
+    /// Turns a peer message into inputs for the node's machines.
     fn open(&mut self, node: usize, envelope: Envelope) -> Vec<route::Delivery> {
         let known = &self.nodes[node];
         let Some(process) = known.process.as_ref() else { return Vec::new() };
@@ -570,7 +567,7 @@ impl World {
         let Some(target) = target else { return };
         let is_open = self.network.is_open(node, target) && self.network.is_open(target, node);
         if is_open && self.nodes[target].process.is_none() {
-            // Nobody opens it again without a pause.
+            // A real node also pauses before it opens the watch again.
             self.after(self.plan.beat_us() / 16, Event::WatchEnded { node, life, watch });
         } else if !is_open && self.rng.bool() {
             let wait = self.rng.u64(0..=self.plan.beat_us());
@@ -594,7 +591,7 @@ impl World {
         Observer { nodes, checker, trace: Some(trace), timing: &plan.timing, now: *now }
     }
 
-    /// A disk failed: the process ends, which is lawful only when the plan said so.
+    /// Ends the process after a disk error. An error that the plan did not inject is a violation.
     fn disk_failed(&mut self, node: usize, error: &lockstep_chat::kv::TableError) -> Checked {
         match self.nodes[node].disk_away.take() {
             Some(away_us) => {
@@ -628,7 +625,7 @@ impl World {
         self.after(wait, Event::Disk { node, life });
     }
 
-    /// The disk serves a random number of what waits, with one flush.
+    /// Serves a random number of the pending storage requests, with one flush.
     fn disk(&mut self, node: usize, life: u32) -> Checked {
         if !self.lives(node, life) {
             return Ok(());
@@ -650,7 +647,7 @@ impl World {
     }
 }
 
-/// Data nodes have ids 1 and up in their places' order, or reversed, so that a joiner may be the highest or the lowest.
+/// Data nodes get ids from 1, in list order or reversed. So a joiner may have the highest or the lowest id.
 fn peer(plan: &Plan, place: usize, rng: &mut Rng) -> Peer {
     let incarnation = Incarnation(rng.u64(..));
     let number = u32::try_from(place).unwrap_or(0);
@@ -663,7 +660,7 @@ fn peer(plan: &Plan, place: usize, rng: &mut Rng) -> Peer {
     Peer { voter: Voter::Witness(WitnessName::new(&name)), incarnation, address: Address::new(&name) }
 }
 
-/// A letter as it looks on the wire.
+/// Checks that a peer message survives encoding and decoding.
 fn recoded(envelope: &Envelope) -> Result<Envelope, Violation> {
     let wrong = |what: &str| Violation::new(Rule::Stopped, format!("{what}: {envelope:?}"));
     let bytes = postcard::to_stdvec(envelope).map_err(|_| wrong("a letter does not encode"))?;

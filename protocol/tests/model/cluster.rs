@@ -1,16 +1,15 @@
-//! A small cluster as a model: the shipped machines behind the shipped `route.rs`, on the simulator's stage, and everything that may
-//! happen next to it.
+//! The model of a small cluster: the real machines and `route.rs` on the simulator's `Stage`, and all possible next
+//! steps.
 //!
-//! A step delivers, loses or repeats a letter, lets one machine's deadline come, kills or starts a process, has a node hear that a
-//! connection was reset, or has a client ask. The clock is no more than that: a deadline that comes may come before earlier ones
-//! of other machines, which are late then. Letters of one lane between two nodes keep their order, but for a repeated one, which
-//! comes again behind all others. A letter that is never delivered is a lost one, so losing costs no step of its own unless
-//! something behind it is to arrive.
+//! A timer may fire before earlier timers of other machines, which are then late. There is no other model of time.
 //!
-//! Each kind of fault has a budget, which bounds the model. A state is told by a hash over the debug form of all of it: the machines
-//! are no plain data, and deriving `Hash` for everything that they hold would be for this alone.
+//! Peer messages of one lane between two nodes keep their order. A duplicate goes to the end of its lane. A message
+//! that is never delivered counts as lost. So a loss needs its own step only if a later message must arrive.
 //!
-//! Not here: what must hold (the simulator's checker and `invariant.rs`), and which models are run (`model.rs`).
+//! Each kind of fault has a budget, which bounds the model. A state is identified by a hash of its `Debug` output.
+//! Otherwise all types inside the machines would need `Hash` only for this test.
+//!
+//! Not here: the invariants (the simulator's checker and `invariant.rs`), and the list of models (`model.rs`).
 
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Voter, WitnessName};
 use lockstep_protocol::invariant::{Rule, Violation};
@@ -27,25 +26,23 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-/// The way of a letter: from, to, and which connection.
+/// Sender, receiver and lane.
 type Link = (usize, usize, Lane);
 
-/// How often each thing may happen, at most.
+/// How often each kind of step may happen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Budget {
-    /// A client's write, to whoever serves; after the first, the same under the same key.
+    /// Writes at a serving primary. All after the first are retries with the same key.
     pub writes: u8,
-    /// A client's read, to any data node.
+    /// Reads at a serving primary.
     pub reads: u8,
-    /// A crash.
     pub crashes: u8,
-    /// A dead process that starts again.
+    /// Restarts of dead processes.
     pub starts: u8,
-    /// A letter lost.
+    /// Lost peer messages.
     pub losses: u8,
-    /// A letter repeated.
+    /// Duplicated peer messages.
     pub repeats: u8,
-    /// A deadline that comes.
     pub timers: u8,
     /// A connection to a living primary that is reset.
     pub resets: u8,
@@ -53,7 +50,6 @@ pub struct Budget {
     pub views: u8,
 }
 
-/// One thing that happens.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Step {
     Deliver(Link),
@@ -68,41 +64,37 @@ pub enum Step {
     Read(usize),
 }
 
-/// A cluster, its letters, and what may still happen.
+/// A cluster, its messages in flight, and the remaining budget.
 pub struct State {
     stage: Stage,
     mail: BTreeMap<Link, VecDeque<Posted>>,
     left: Budget,
-    /// Who heard of whose death: the node, the other, and which of its processes.
+    /// The crashes that were noticed: the observer, the dead node, and its `life`.
     noticed: BTreeSet<(usize, usize, u32)>,
-    /// The promise that was broken.
     pub broken: Option<Violation>,
-    /// A client was told that its write is done; that it found something.
+    /// Whether a write was confirmed.
     pub has_written: bool,
     pub has_read: bool,
-    /// Of each node, and of all; a step changes one node.
+    /// One fingerprint for each node, because a step changes only one node. `print` covers the whole state.
     prints: Vec<blake3::Hash>,
     print: blake3::Hash,
 }
 
-/// The model.
 #[derive(Clone, Debug)]
 pub struct Cluster {
     /// Data nodes.
     pub data: u32,
-    /// Witnesses.
     pub witnesses: u32,
-    /// Bounds.
     pub budget: Budget,
-    /// When nothing new is looked at any more.
+    /// No new state is explored after this time.
     pub until: Option<Instant>,
-    /// It is done, and what it found is told: the time does not matter then, and every step must be there again.
+    /// Set after the search. `until` is then ignored, because the report replays the steps of each discovery.
     pub is_done: Arc<AtomicBool>,
 }
 
 /// The view in which a model begins: view 1 was on the disks, and being primary is not durable.
 const FIRST_VIEW: u64 = 2;
-/// How long the cluster has served then. Microseconds.
+/// How long the cluster runs before the model begins.
 const BEFORE_US: u64 = 6_000_000;
 
 /// Feeds text to a hash.
@@ -115,7 +107,7 @@ impl fmt::Write for Print {
     }
 }
 
-/// A letter, with its print.
+/// A peer message and its fingerprint.
 #[derive(Clone)]
 struct Posted {
     letter: Letter,
@@ -185,12 +177,11 @@ impl fmt::Debug for State {
 }
 
 impl State {
-    /// The number of the last view that anybody acts in.
+    /// The number of the latest view that a node has adopted.
     pub fn view(&self) -> u64 {
         self.stage.checker().views().last().map_or(0, |view| view.number.0)
     }
 
-    /// Whether one of these promises is broken.
     pub fn broke(&self, rules: &[Rule]) -> bool {
         self.broken.as_ref().is_some_and(|violation| rules.contains(&violation.rule))
     }
@@ -199,7 +190,7 @@ impl State {
         self.stage.nodes()[node].process.is_some()
     }
 
-    /// Takes in what the last action set off.
+    /// Collects the messages and results of the last action.
     fn gather(&mut self, done: Result<(), Violation>) {
         for letter in self.stage.take_letters() {
             let link = (letter.from, letter.to, letter.envelope.message.lane());
@@ -225,7 +216,7 @@ impl State {
         self.broken = done.err().or(self.broken.take());
     }
 
-    /// A step changed this node, and letters.
+    /// Updates the fingerprints after a step changed this node.
     fn seal(&mut self, node: usize) {
         self.prints[node] = print(|to| self.stage.write_node(node, to));
         let mail: Vec<_> =
@@ -245,7 +236,7 @@ impl State {
         letter.map(|posted| posted.letter)
     }
 
-    /// A letter arrives; a dead process refuses the connection.
+    /// Delivers the link's next message. A dead process refuses the connection.
     fn deliver(&mut self, link: Link) -> Result<(), Violation> {
         let Some(letter) = self.take(link) else { return Ok(()) };
         let (from, to, life) = (letter.from, letter.to, letter.life);
@@ -256,7 +247,7 @@ impl State {
         if sender.process.is_some() && sender.life == life { self.stage.refuse(from, to) } else { Ok(()) }
     }
 
-    /// Everything on its way arrives at once, and deadlines come in their order, for so long.
+    /// Runs for `us` microseconds: messages arrive at once, and timers fire in order.
     fn run_calmly(&mut self, us: u64) -> Result<(), Violation> {
         let end = self.stage.now() + us;
         loop {
@@ -320,7 +311,7 @@ impl State {
         }
     }
 
-    /// Where a node's view says that its primary is, if that is another.
+    /// The primary in the node's view, unless it is the node itself.
     fn primary_of(&self, node: usize) -> Option<usize> {
         let view = &self.stage.nodes()[node].mirror.vote.as_ref()?.view;
         let primary = view.primary_peer()?;
@@ -390,7 +381,7 @@ impl Model for Cluster {
     type State = State;
     type Action = Step;
 
-    /// A cluster that was started, and serves in its second view; nothing is on its way.
+    /// A cluster that serves in its second view, with no message in flight.
     fn init_states(&self) -> Vec<State> {
         let peers = self.peers();
         let count = peers.len();
@@ -411,7 +402,7 @@ impl Model for Cluster {
             state.gather(done);
         }
         if let Err(violation) = state.run_calmly(BEFORE_US) {
-            state.broken = Some(violation); // The model begins with a broken promise, and says so.
+            state.broken = Some(violation); // The initial state then reports the violation.
         }
         (0..count).for_each(|node| state.seal(node));
         vec![state]

@@ -1,4 +1,4 @@
-//! The ordered table in memory: what the storage needs to replay a log. Nothing is ever lost, so a flush does nothing.
+//! A minimal ordered table in memory, for replaying a log. Nothing is ever lost, so a flush does nothing.
 
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use std::collections::BTreeMap;

@@ -1,16 +1,16 @@
-//! What a story expects, in its own words:
+//! The expectations of a script:
 //!
-//! - `expect KEY: TEXT`: the last answer under this label; `waiting` for none yet
-//! - `expect primary NODE` or `expect primary none`: who serves, and nobody else does
-//! - `expect view of NODE: 3 (2 leads 1 2 w1)`: the last one on its disk
-//! - `expect seen TEXT`, `expect never TEXT`: a line since the last `mark` holds the text; `..` stands for anything in between
-//! - `expect TEXT before TEXT`: both were seen, the first line of the first text earlier than that of the second
-//! - `expect count N TEXT`: so many lines hold the text
-//! - `expect store of NODE: "TEXT" ...`, or `nothing`: the messages that its store shows
-//! - `expect same NODE...`: their stores and their logs' ends are equal
+//! - `expect KEY: TEXT`: the last answer under this label; `waiting` if there is none yet
+//! - `expect primary NODE`, `expect primary none`: the only node that serves
+//! - `expect view of NODE: 3 (2 leads 1 2 w1)`: the last view on the node's disk
+//! - `expect seen TEXT`, `expect never TEXT`: whether a line since the last `mark` has the text; `..` is a wildcard
+//! - `expect TEXT before TEXT`: both texts were seen, and their first occurrences have this order
+//! - `expect count N TEXT`: exactly N lines have the text
+//! - `expect store of NODE: "TEXT" ...`, or `nothing`: the messages in the node's store
+//! - `expect same NODE...`: the stores and the ends of the logs are equal
 //! - `expect alive NODE`, `expect dead NODE`, `expect halted NODE`
 //!
-//! Not here: how any of it comes about (`play.rs`).
+//! Not here: the commands (`play.rs`).
 
 use super::play::{Play, Told, split};
 use super::words;

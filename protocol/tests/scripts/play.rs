@@ -1,27 +1,32 @@
-//! Plays one story: a cluster on the simulator's stage, whose letters, timers and disks the story commands.
+//! Runs one script, which controls the peer messages, timers and disks of a cluster on the simulator's `Stage`.
 //!
-//! Letters take no time: `run` delivers what is on its way in the order of sending, and lets timers come when nothing is. A rule
-//! of the story (`lose`, `hold`, `cut`) decides over a letter when it is sent. What the disks served is told when it was.
+//! Messages take no time. `run` delivers them in the order of sending, and fires timers when none is in flight. The
+//! rules `lose`, `hold` and `cut` apply when a message is sent. A disk write appears in the transcript when it is
+//! served.
 //!
-//! Commands, one a line; `NODE` is `2` or `w1` (`2b`: another node with the id 2), `WHICH` is a letter's kind, or `any`, and then, each if wanted, `FROM->TO` with
-//! either end left out, `slot N`, `attempt N`:
+//! Each line has one command. `NODE` is `2` or `w1`; `2b` is another node with the id 2. `WHICH` is a kind of message
+//! or `any`, with the optional filters `FROM->TO`, `slot N` and `attempt N`. `FROM` or `TO` may be empty.
 //!
-//! - `setting NAME NUMBER`; `cluster NODE...`: it was born and serves; `empty NODE...`: all are seeds, and none has started;
-//!   `newcomer NODE`: before either of them, a node with an empty disk that has not started
-//! - `start NODE...`, `crash NODE` (its connections are reset), `power off NODE` (nobody hears of it), `wipe NODE`, `stop NODE`
-//! - `reset FROM TO`: the first hears that its connection to the other was reset
-//! - `run 500ms`, `step` (letters only)
-//! - `lose WHICH`, `hold WHICH`, `release WHICH` (a rule, or `all`), `deliver WHICH` (what is held, nothing else),
-//!   `repeat WHICH` (the last such letter arrives once more), `garble WHICH` (of what is held), `unchain WHICH` (likewise: it follows another entry), `forget WHICH` (what is held
-//!   is lost), `cut FROM TO` (both ways), `heal`
+//! - `setting NAME NUMBER`
+//! - `cluster NODE...`: a cluster that already serves
+//! - `empty NODE...`: seeds that have not started
+//! - `newcomer NODE`: an empty node that has not started; must come before `cluster` or `empty`
+//! - `start NODE...`, `crash NODE` (resets its connections), `power off NODE` (silent), `wipe NODE`, `stop NODE`
+//! - `reset FROM TO`: `FROM` sees a reset of its connection to `TO`
+//! - `run 500ms`, `step` (messages only)
+//! - `lose WHICH`, `hold WHICH`, `release WHICH` (a rule, or `all`), `cut FROM TO` (both directions), `heal`
+//! - for held messages only: `deliver WHICH`, `forget WHICH`, `garble WHICH` (wrong hash), `unchain WHICH` (wrong
+//!   `prev_hash`)
+//! - `repeat WHICH`: the last such message arrives again
 //! - `write KEY "TEXT" at NODE [without creating]`, `read NAME at NODE`, `star KEY of KEY at NODE`
 //! - `remove NODE at NODE`, `drain NODE`, `end drain NODE`
-//! - `upgrade at NODE [without NODE...]`: raise the cluster version; the nodes after `without` run the first release's program
-//! - `lock NODE`, `unlock NODE`: somebody holds the channel's lock there; `hold disk NODE`, `release disk NODE`, `break disk NODE`
-//! - `clock NODE +1h`: its wall clock is so far ahead, `-` for behind
-//! - `mark`: `seen` and `never` look back to here; `expect ...`, see `expect.rs`
+//! - `upgrade at NODE [without NODE...]`: raises the cluster version; the nodes after `without` run the first release
+//! - `lock NODE`, `unlock NODE`: takes or releases the channel's lock
+//! - `hold disk NODE`, `release disk NODE`, `break disk NODE`
+//! - `clock NODE +1h`: sets the wall clock ahead, or behind with `-`
+//! - `mark`: `seen` and `never` look back to here
 //!
-//! Not here: what is expected (`expect.rs`), and how it is said (`words.rs`).
+//! Not here: `expect ...` (`expect.rs`), and the wording of the transcript (`words.rs`).
 
 use super::words;
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, RequestId, Timestamp, Voter, WitnessName};
@@ -38,10 +43,10 @@ use lockstep_protocol::version;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// Nothing, or why the story fails.
+/// The error says why the script fails.
 pub type Told = Result<(), String>;
 
-/// Which letters a command is about.
+/// A filter for peer messages.
 #[derive(Clone, Debug, PartialEq)]
 struct Which {
     text: String,
@@ -58,17 +63,17 @@ enum Verb {
     Hold,
 }
 
-/// A story that is being played.
+/// A running script.
 pub struct Play {
     pub stage: Stage,
     pub names: Vec<String>,
-    /// What everybody did, line by line, with the commands.
+    /// The transcript, including the commands.
     pub lines: Vec<String>,
     /// Where `seen` and `never` begin to look.
     pub mark: usize,
-    /// What was answered under each label, the last one last.
+    /// The answers under each label, oldest first.
     pub answers: BTreeMap<String, Vec<String>>,
-    /// Whose process ended by itself.
+    /// Nodes that halted, and that no `expect halted` has named yet.
     pub halted: BTreeSet<String>,
     newcomers: Vec<String>,
     timing: Timing,
@@ -78,7 +83,7 @@ pub struct Play {
     sent: Vec<Letter>,
     rules: Vec<(Verb, Which)>,
     cuts: Vec<(usize, usize)>,
-    /// Whose death nobody hears of.
+    /// Nodes that are powered off. They do not refuse connections.
     silent: BTreeSet<usize>,
     labels: BTreeMap<RequestId, String>,
     ids: BTreeMap<String, Timestamp>,
@@ -86,7 +91,7 @@ pub struct Play {
 
 /// More deliveries or timers than any story needs.
 const STEPS_MAX: u32 = 200_000;
-/// How long a cluster has served when a story begins. Milliseconds.
+/// How long a cluster runs before the script begins.
 const BEFORE_MS: u64 = 6_000;
 
 fn broken(violation: Violation) -> String {
@@ -108,7 +113,7 @@ fn general() -> Result<ChannelName, String> {
     ChannelName::new("general").map_err(|error| error.to_string())
 }
 
-/// The words of a line; what stands in quotes is one, without them.
+/// Splits a line into words. Quoted text is one word, without the quotes.
 pub fn split(line: &str) -> Vec<String> {
     let mut words = Vec::new();
     for (place, part) in line.split('"').enumerate() {
@@ -121,7 +126,6 @@ pub fn split(line: &str) -> Vec<String> {
 }
 
 impl Play {
-    /// An empty stage.
     pub fn new() -> Self {
         Self {
             stage: Stage::new(Vec::new(), 0, Timing::default(), Limits::default()),
@@ -144,7 +148,7 @@ impl Play {
         }
     }
 
-    /// Carries out one line of a story. What it is no command for is an error.
+    /// Carries out one line of a script.
     pub fn command(&mut self, line: &str) -> Told {
         let words = split(line);
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
@@ -302,7 +306,7 @@ impl Play {
         self.acts(|stage| ask(stage).map(drop))
     }
 
-    /// The place of a node on the stage.
+    /// The index of a node on the stage.
     pub fn place(&self, name: &str) -> Result<usize, String> {
         self.names.iter().position(|known| known == name).ok_or(format!("there is no node {name}"))
     }
@@ -321,7 +325,7 @@ impl Play {
         Ok(())
     }
 
-    /// Newcomers stand in front when they are before a member by name, so that places are in order of names.
+    /// Creates the stage, with the members first and then the newcomers.
     fn set_up(&mut self, members: &[&str], seeds: usize) -> Told {
         self.names = members.iter().map(|name| (*name).to_owned()).chain(self.newcomers.drain(..)).collect();
         let peers = self.names.iter().enumerate().map(|(place, name)| peer(name, place));
@@ -360,7 +364,7 @@ impl Play {
         Ok(())
     }
 
-    /// Has something done, and tells what came of it.
+    /// Runs an action, and adds its results to the transcript.
     fn acts(&mut self, act: impl FnOnce(&mut Stage) -> Result<(), Violation>) -> Told {
         let done = act(&mut self.stage);
         for (node, happening) in self.stage.take_happened() {
@@ -402,7 +406,7 @@ impl Play {
         self.answers.entry(label).or_default().push(text);
     }
 
-    /// What becomes of a letter that is sent now.
+    /// Drops, holds or queues a sent message, as the rules say.
     fn sort(&mut self, letter: Letter) {
         let rule = self.rules.iter().rev().find(|(_, which)| which.fits(&letter)).map(|(verb, _)| *verb);
         let is_cut = self.cuts.contains(&(letter.from, letter.to));
@@ -432,7 +436,7 @@ impl Play {
         }
     }
 
-    /// Delivers all that is on its way, and what follows from it.
+    /// Delivers messages until none is in flight.
     fn settle(&mut self) -> Told {
         for _ in 0..STEPS_MAX {
             let Some(letter) = self.mail.pop_front() else { return Ok(()) };
@@ -514,7 +518,7 @@ impl Play {
         })
     }
 
-    /// Changes what is held.
+    /// Changes the held messages that match.
     fn alter(&mut self, words: &[&str], change: impl Fn(&mut PeerMessage) -> Told) -> Told {
         let mut taken = self.take_held(words)?;
         taken.iter_mut().try_for_each(|letter| change(&mut letter.envelope.message))?;
@@ -566,7 +570,7 @@ fn place_in_log(message: &PeerMessage) -> (Option<u64>, Option<u64>) {
         PeerMessage::Vote { attempt, index, .. }
         | PeerMessage::Commit { attempt, index, .. }
         | PeerMessage::Committed { attempt, index, .. } => (Some(index.0), Some(attempt.0)),
-        _ => (None, None), // No other letter is about one slot.
+        _ => (None, None), // No other message is about one slot.
     }
 }
 

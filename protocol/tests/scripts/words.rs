@@ -1,10 +1,9 @@
-//! What nodes did, in words: one line a letter, a write to the disk, a view, an answer.
+//! Formats the transcript: one line for each peer message, disk write, view and answer.
 //!
-//! `v2a3` is attempt 3 of view 2; `b4.1` is the ballot of round 4 of node 1; `view 3 (2 leads 1 2 w1)` is view 3, whose
-//! primary is node 2, and which lists nodes 1 and 2 and witness w1. What does not matter to any story is left out: hashes,
-//! sessions, and how long things took.
+//! `v2a3` is attempt 3 of view 2. `b4.1` is the ballot of round 4 of node 1. `view 3 (2 leads 1 2 w1)` has the primary
+//! 2, and lists nodes 1 and 2 and witness w1. Hashes, sessions and durations are left out.
 //!
-//! Not here: which lines are told (`play.rs`).
+//! Not here: which lines appear (`play.rs`).
 
 use lockstep_protocol::ids::{Peer, Voter};
 use lockstep_protocol::log::{Batch, Entry};
@@ -96,7 +95,7 @@ fn sync_refusal(reason: SyncRefusal) -> &'static str {
     }
 }
 
-/// A letter, without its sender and receiver.
+/// A peer message, without its sender and receiver.
 pub fn letter(message: &P) -> String {
     two_phase_commit(message).or_else(|| next_view(message)).unwrap_or_else(|| membership(message))
 }
@@ -185,7 +184,7 @@ fn is_last(last: bool) -> &'static str {
     if last { ", the last" } else { "" }
 }
 
-/// What the disk did; none for what only reads, and for a snapshot's chunks.
+/// Describes a disk write. `None` for reads and snapshot chunks.
 pub fn served(request: &StorageRequest) -> Option<String> {
     Some(match request {
         StorageRequest::WriteVote { vote, .. } => {
@@ -216,7 +215,6 @@ pub fn served(request: &StorageRequest) -> Option<String> {
     })
 }
 
-/// What a client or an operator is told.
 pub fn answer(answer: &Answer) -> String {
     match answer {
         Answer::Written(Outcome::Aborted, _) => "aborted".to_owned(),
