@@ -1,10 +1,8 @@
-//! Accounts: the users that an admin has added, and the tokens that prove who a caller is.
+//! Accounts, and the tokens that authenticate their users. Permissions are in `rights.rs`.
 //!
-//! - An account is a name for life. The messages and stars that are stored under this name belong to it.
-//! - A token is stored as its hash. Links for a new password and the sessions of browsers are tokens, too.
-//! - An account that is disabled has no tokens. So the record of a token says all that most requests need.
-//!
-//! Not here: who may do what (`rights.rs`).
+//! - An account never changes its name. It owns the messages and stars that are stored under this name.
+//! - Only the hash of a token is stored. Password links and browser sessions are tokens, too.
+//! - A disabled account has no tokens. So most requests need only the token's record.
 
 use crate::caller::TokenHash;
 use crate::changes::{Changes, damaged, decode, encode};
@@ -16,37 +14,31 @@ use crate::query::page_of;
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// How long a link for a new password can be used. Microseconds.
+/// How long a password link is valid.
 const LINK_US: u64 = 7 * 24 * 3_600 * 1_000_000;
 
-/// What a program's token allows.
+/// The permissions of a program's token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Scope {
-    /// All that its user may do.
+    /// All permissions of the user.
     All,
-    /// Only to read.
     Read,
-    /// Only to post messages.
     Post,
 }
 
-/// What a token is for. It is stored: new variants come at the end.
+/// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum TokenKind {
-    /// A link with which the user sets a password, once.
+    /// A single-use link for setting a password.
     Link,
     /// The session of a browser.
     Browser,
-    /// A program.
     Program {
-        /// What people call it.
         name: Label,
-        /// What it allows.
         scope: Scope,
     },
-    /// A webhook: a program that posts to this channel, or to a public one.
+    /// A program that may post to `channel` or to any public channel.
     Webhook {
-        /// The channel.
         channel: ChannelName,
     },
 }
@@ -54,59 +46,49 @@ pub enum TokenKind {
 /// A token, without its secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Token {
-    /// Its user.
     pub user: UserName,
-    /// Its id: the instant of its creation.
+    /// Also the time of creation.
     pub id: Timestamp,
-    /// What it is for.
     pub kind: TokenKind,
-    /// When it was used last, to the hour.
+    /// The last use, accurate to one hour.
     pub used_at: Option<Timestamp>,
 }
 
 impl Token {
-    /// A token that was never used.
     #[must_use]
     pub fn new(user: UserName, id: Timestamp, kind: TokenKind) -> Self {
         Self { user, id, kind, used_at: None }
     }
 
-    /// Whether it was a link, and is too old for that now.
+    /// Only links expire.
     #[must_use]
     pub fn is_expired(&self, now: Timestamp) -> bool {
         self.kind == TokenKind::Link && now.0 > self.id.0.saturating_add(LINK_US)
     }
 }
 
-/// An account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
-    /// Its name.
     pub user: UserName,
-    /// When it was added.
     pub added_at: Timestamp,
-    /// Whether the user manages accounts.
     pub is_admin: bool,
-    /// Whether the user was removed, and cannot sign in.
+    /// A disabled user cannot sign in.
     pub is_disabled: bool,
-    /// Whether the user has a password.
     pub has_password: bool,
-    /// The name that people see, in any script.
     pub display_name: Option<Label>,
-    /// When a token of the user was used last, to the hour.
+    /// The last use of any token of the user, accurate to one hour.
     pub seen_at: Option<Timestamp>,
 }
 
-/// A change of an account. It is stored: new variants come at the end.
+/// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum UserChange {
-    /// The name that people see. None: the handle.
+    /// With `None`, clients show the handle.
     DisplayName(Option<Label>),
-    /// Whether the user manages accounts.
     Admin(bool),
 }
 
-/// What is stored of an account, under its name.
+/// The stored form of an account. The name is in the key.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Record {
     added_at: Timestamp,
@@ -136,7 +118,7 @@ impl Record {
     }
 }
 
-/// Whether callers must prove their names.
+/// Whether callers must authenticate.
 pub(crate) fn is_closed<K: ReadKv>(store: &Changes<'_, K>) -> Result<bool, TableError> {
     Ok(store.get(keys::CLOSED)?.is_some())
 }
@@ -145,7 +127,6 @@ pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result
     store.read(&keys::account(user))
 }
 
-/// The account, if its user can sign in.
 pub(crate) fn find_active<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<Option<Record>, TableError> {
     Ok(find(store, user)?.filter(|account| !account.is_disabled))
 }
@@ -154,7 +135,7 @@ pub(crate) fn put<K: ReadKv>(store: &mut Changes<'_, K>, user: &UserName, record
     store.put(keys::account(user), encode(record));
 }
 
-/// Whether a user may manage what others made. Everybody may in an open cluster.
+/// Whether a user may manage the channels of others. In an open cluster, every user may.
 pub(crate) fn may_manage<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<bool, TableError> {
     Ok(!is_closed(store)? || is_admin(store, user)?)
 }
@@ -163,7 +144,7 @@ pub(crate) fn is_admin<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Re
     Ok(find_active(store, user)?.is_some_and(|account| account.is_admin))
 }
 
-/// Whether another account than this one is an admin's that can sign in.
+/// Disabled admins do not count.
 pub(crate) fn has_other_admin<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<bool, TableError> {
     for (key, value) in store.pairs(&keys::accounts(None))? {
         let record: Record = decode(&key, &value)?;
@@ -183,7 +164,7 @@ pub(crate) fn put_token<K: ReadKv>(store: &mut Changes<'_, K>, hash: TokenHash, 
     store.put(keys::token_of(&token.user, token.id), encode(&hash));
 }
 
-/// Notes when a token was used, and its user seen. False when there is no such token.
+/// Updates `used_at` of the token and `seen_at` of its user. Returns false if the token does not exist.
 pub(crate) fn note_use<K: ReadKv>(
     store: &mut Changes<'_, K>,
     hash: &TokenHash,
@@ -203,7 +184,7 @@ pub(crate) fn has_token<K: ReadKv>(store: &Changes<'_, K>, user: &UserName, id: 
     Ok(store.get(&keys::token_of(user, id))?.is_some())
 }
 
-/// Removes the token with this id. False when there is none.
+/// Returns false if the token does not exist.
 pub(crate) fn revoke<K: ReadKv>(
     store: &mut Changes<'_, K>,
     user: &UserName,
@@ -216,7 +197,6 @@ pub(crate) fn revoke<K: ReadKv>(
     Ok(true)
 }
 
-/// Removes those of a user's tokens that are chosen.
 pub(crate) fn revoke_all<K: ReadKv>(
     store: &mut Changes<'_, K>,
     user: &UserName,
@@ -246,7 +226,6 @@ pub(crate) fn list<K: ReadKv>(kv: &K, limit: u32, after: Option<&UserName>) -> R
     Ok(Found::Accounts { accounts, has_more })
 }
 
-/// One account.
 pub(crate) fn one<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<Option<Account>, TableError> {
     Ok(find(store, user)?.map(|record| record.named(user.clone())))
 }

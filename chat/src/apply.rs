@@ -1,4 +1,5 @@
-//! Applies the operations of one log entry. The result depends on the table and on the operations alone, so that all replicas agree.
+//! Applies the operations of one log entry. The result depends only on the table and the operations, so all replicas
+//! agree.
 
 use crate::audit::{self, AccountChange};
 use crate::changes::Changes;
@@ -11,33 +12,33 @@ use crate::names::{ChannelName, UserName};
 use crate::ops::Action;
 use crate::time::Timestamp;
 
-/// The operations of one log entry, while they are applied in order.
+/// Applies the operations of one log entry in order.
 pub struct Applier<'e> {
     version: u16,
     messages: NewMessages<'e>,
     events: Vec<Event>,
 }
 
-/// What one operation finds, and what it may change.
+/// The context in which one operation is applied.
 pub struct Turn<'t, 'k, 'e, K> {
     /// The table, with the changes of the operations before this one.
     pub store: &'t mut Changes<'k, K>,
-    /// The messages of this entry; they are written at its end.
+    /// The new messages of this entry. They are written after its last operation.
     pub(crate) messages: &'t mut NewMessages<'e>,
     pub(crate) hints: &'t mut Hints,
     events: &'t mut Vec<Event>,
     /// The caller.
     pub user: &'e UserName,
-    /// The instant of the operation; of a post, the message's id.
+    /// The timestamp of the operation. For a post, this is the message id.
     pub at: Timestamp,
     /// The cluster version.
     pub version: u16,
-    /// Whether this instant is later than all before it. An earlier one gives no message an id.
+    /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id.
     pub follows: bool,
 }
 
 impl<K> Turn<'_, '_, '_, K> {
-    /// Has clients told what this operation changed.
+    /// Emits an event for clients.
     pub(crate) fn tell(&mut self, change: Change) {
         if self.version >= events::SINCE {
             self.events.push(Event { at: self.at, user: self.user.clone(), change });
@@ -46,7 +47,7 @@ impl<K> Turn<'_, '_, '_, K> {
 }
 
 impl<K: ReadKv> Turn<'_, '_, '_, K> {
-    /// The last message of a channel so far.
+    /// The newest message of a channel, including the posts of this entry.
     pub(crate) fn last_message(&self, channel: &ChannelName) -> Result<Option<Timestamp>, TableError> {
         match self.messages.last(channel) {
             Some(id) => Ok(Some(id)),
@@ -54,7 +55,7 @@ impl<K: ReadKv> Turn<'_, '_, '_, K> {
         }
     }
 
-    /// Ends an operation on accounts: admins find it in the audit trail, and gateways hear of it.
+    /// Finishes an account operation: adds the change to the audit trail, and emits an event for gateways.
     pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome, TableError> {
         audit::add(self.store, (self.user, self.at), change.clone())?;
         self.tell(Change::Account(change));
@@ -63,16 +64,12 @@ impl<K: ReadKv> Turn<'_, '_, '_, K> {
 }
 
 impl<'e> Applier<'e> {
-    /// Begins an entry, in a cluster of this version. `last` is the highest instant of all entries before it.
+    /// Begins an entry. `last` is the highest timestamp of all earlier entries, and `version` is the cluster version.
     #[must_use]
     pub fn after(last: Timestamp, version: u16) -> Self {
         Self { version, messages: NewMessages::after(last), events: Vec::new() }
     }
 
-    /// Applies one operation.
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
     pub fn apply<K: ReadKv>(
         &mut self,
         store: &mut Changes<'_, K>,
@@ -86,7 +83,7 @@ impl<'e> Applier<'e> {
         action.apply(&mut Turn { store, messages, hints, events, user, at, version, follows })
     }
 
-    /// Writes the messages of the entry. Returns the segment that takes the next ones, and what clients are to be told.
+    /// Writes the messages of the entry. Returns the segment for the next messages, and the events of the entry.
     #[must_use]
     pub fn finish<K: ReadKv>(
         self,

@@ -1,4 +1,4 @@
-//! What changed of accounts: for gateways as events, and for admins as a trail that is kept.
+//! Account changes. Gateways get them as events, and admins read them in the audit trail.
 
 use crate::accounts::TokenKind;
 use crate::changes::{Changes, decode, encode};
@@ -13,67 +13,50 @@ use serde::{Deserialize, Serialize};
 /// How many entries the trail keeps.
 const ENTRIES_MAX: u64 = 100_000;
 
-/// One change. It is stored: new variants come at the end.
+/// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccountChange {
-    /// Callers must prove their names from now on.
+    /// Callers must authenticate from now on.
     Closed,
-    /// An account was added.
     Added {
-        /// Whose.
         user: UserName,
-        /// Whether it is an admin's.
         is_admin: bool,
     },
-    /// A link for a new password was made.
+    /// A password link was created.
     Linked {
-        /// For whom.
         user: UserName,
     },
-    /// An account was disabled, and its tokens are gone.
+    /// Also revokes all tokens of the user.
     Disabled {
-        /// Whose.
         user: UserName,
     },
-    /// A password was set. The sessions of the user's browsers are over.
+    /// Also ends the user's browser sessions.
     PasswordSet {
-        /// Whose.
         user: UserName,
     },
-    /// A token was created. That of a browser is a sign-in.
+    /// A new browser token means a sign-in.
     TokenCreated {
-        /// Whose.
         user: UserName,
-        /// The token.
         id: Timestamp,
-        /// What it is for.
         kind: TokenKind,
     },
-    /// A token was revoked.
     TokenRevoked {
-        /// Whose.
         user: UserName,
-        /// The token.
         id: Timestamp,
     },
-    /// A user became an admin, or is none any more.
     RoleChanged {
-        /// Whose account.
         user: UserName,
-        /// Whether the user is an admin now.
         is_admin: bool,
     },
-    /// An admin deleted another user's message.
+    /// An admin deleted a message that `user` wrote.
     MessageDeleted {
-        /// The author.
         user: UserName,
-        /// The message.
         id: Timestamp,
     },
 }
 
 impl AccountChange {
-    /// Its stable name, for programs.
+    /// A stable name for programs.
     #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
@@ -91,7 +74,7 @@ impl AccountChange {
         }
     }
 
-    /// The user whose account or message it is about. None when it is about all.
+    /// The affected user. `None` if the change affects all users.
     #[must_use]
     pub fn user(&self) -> Option<&UserName> {
         match self {
@@ -108,20 +91,17 @@ impl AccountChange {
     }
 }
 
-/// An entry of the trail.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AuditEntry {
-    /// Its place in the trail, counted from 1.
+    /// Counted from 1.
     pub number: u64,
-    /// When.
     pub at: Timestamp,
-    /// The user who did it, or `operator`.
+    /// The acting user, or `operator`.
     pub by: UserName,
-    /// What.
     pub change: AccountChange,
 }
 
-/// Adds an entry. The oldest one goes when there are too many.
+/// Adds an entry, and drops the oldest one if the trail is full.
 pub(crate) fn add<K: ReadKv>(
     store: &mut Changes<'_, K>,
     (by, at): (&UserName, Timestamp),
@@ -136,7 +116,7 @@ pub(crate) fn add<K: ReadKv>(
     Ok(())
 }
 
-/// The newest entries before the one with this number, the newest first.
+/// A page of entries with numbers below `before`, newest first.
 pub(crate) fn list<K: ReadKv>(kv: &K, limit: u32, before: Option<u64>) -> Result<Found, TableError> {
     let (entries, has_more) =
         page_of(kv, &keys::audits(before), (limit, Direction::Reverse), |key, value| decode(key, value))?;

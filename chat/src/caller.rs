@@ -1,22 +1,21 @@
-//! Who asks, and how that is proven.
+//! The caller of a request, and the proof of the caller's identity.
 
 use crate::names::UserName;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The BLAKE3 hash of a token. The token itself is known to its holder alone.
+/// The BLAKE3 hash of a token. Only the holder knows the token itself.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct TokenHash(pub [u8; 32]);
 
-/// Proves that a caller has the name that the request gives. Sent from gateways to nodes: new variants come at the end.
+/// Authenticates the user that a request names. Sent from gateways to nodes: add new variants at the end.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Proof {
-    /// None. Open clusters believe every name.
+    /// No proof. An open cluster accepts every name.
     #[default]
     Claimed,
-    /// A token of the user.
     Token(TokenHash),
-    /// The word of a gateway: it has checked the password, or a proxy that it trusts has named the user.
+    /// A gateway has checked the password, or a trusted proxy has named the user.
     Gateway,
     /// An operator, who knows the cluster's secret.
     Operator,
@@ -25,13 +24,11 @@ pub enum Proof {
 /// The caller of a query. A write names its caller itself.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Caller {
-    /// The name.
     pub user: UserName,
-    /// What proves it.
     pub proof: Proof,
 }
 
-/// Logs show the beginning: enough to tell two of them apart.
+/// Shows only a prefix, which is enough to tell hashes apart in logs.
 impl fmt::Debug for TokenHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "TokenHash({:02x}{:02x}..)", self.0[0], self.0[1])

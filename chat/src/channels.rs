@@ -8,7 +8,6 @@ use crate::names::{ChannelName, UserName};
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// What is stored of a channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ChannelRecord {
     created_at: Timestamp,
@@ -21,14 +20,13 @@ impl ChannelRecord {
     }
 }
 
-/// The channel of this name, if there is one.
 pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, name: &ChannelName) -> Result<Option<Channel>, TableError> {
     let known = find_or_removed(store, name)?;
     let is_removed = known.is_some() && store.get(&keys::removed(name))?.is_some();
     Ok(known.filter(|_| !is_removed))
 }
 
-/// The same, also of a channel that was removed: the answers to repeated requests are about it.
+/// Also finds a removed channel, because the answer to a repeated request may refer to it.
 pub(crate) fn find_or_removed<K: ReadKv>(
     store: &Changes<'_, K>,
     name: &ChannelName,
@@ -36,12 +34,12 @@ pub(crate) fn find_or_removed<K: ReadKv>(
     Ok(store.read::<ChannelRecord>(&keys::channel(name))?.map(|record| record.named(name.clone())))
 }
 
-/// Removes a channel: its record stays, with a mark beside it.
+/// Marks a channel as removed. Its record stays.
 pub(crate) fn remove<K: ReadKv>(store: &mut Changes<'_, K>, name: &ChannelName) {
     store.put(keys::removed(name), Vec::new());
 }
 
-/// The channel of this name, and whether it was missing. A channel that was removed comes back as it was.
+/// Returns the channel, and whether it was missing. A removed channel is restored with its old record.
 pub(crate) fn find_or_create<K: ReadKv>(
     store: &mut Changes<'_, K>,
     name: &ChannelName,

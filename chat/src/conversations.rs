@@ -1,8 +1,8 @@
-//! Who is in which conversation, and what a channel is called.
+//! The members of conversations, and the titles and topics of channels.
 //!
-//! - A private channel and a direct conversation are seen by their members alone. To everybody else, they do not exist.
-//! - A public channel is seen by all. Its members are those who want to find it in their list.
-//! - Each member is a record of its own, in both directions. No record grows with the number of members.
+//! - Only members see a private channel or a direct conversation. For other users, it does not exist.
+//! - All users see a public channel. Membership only puts the channel into the user's list.
+//! - Each membership has two records: one by channel, one by user. No record grows with the number of members.
 
 use crate::apply::Turn;
 use crate::changes::{Changes, damaged, decode, encode};
@@ -24,34 +24,30 @@ pub const DIRECT_MAX: usize = 9;
 /// How many conversations of a user are listed.
 pub const JOINED_MAX: usize = 10_000;
 
-/// A change of a channel. It is stored: new variants come at the end.
+/// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum ChannelChange {
-    /// What people call it, in any script. None takes the title away.
+    /// `None` removes the title.
     Title(Option<Label>),
-    /// What it is about.
     Topic(Option<Topic>),
-    /// Whether nobody can post any more.
+    /// An archived channel accepts no posts.
     Archived(bool),
-    /// How long messages are kept. None for ever. Microseconds. Only operators change this.
+    /// The retention period in microseconds. `None` keeps messages forever. Only operators may change it.
     Kept(Option<u64>),
 }
 
-/// What is known of a channel beside its record.
+/// The changeable properties of a channel, stored apart from its record.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Details {
-    /// What people call it.
     pub title: Option<Label>,
-    /// What it is about.
     pub topic: Option<Topic>,
-    /// Whether nobody can post any more.
     pub is_archived: bool,
-    /// How long messages are kept, if not for ever. Microseconds.
+    /// The retention period. `None` keeps messages forever.
     pub kept_us: Option<u64>,
 }
 
 impl Details {
-    /// How long its texts are.
+    /// The total length of title and topic.
     #[must_use]
     pub fn bytes(&self) -> usize {
         let title = self.title.as_ref().map_or(0, |title| title.as_str().len());
@@ -71,21 +67,19 @@ impl Details {
 /// A conversation in a user's list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Conversation {
-    /// The channel.
     pub channel: Channel,
-    /// What is known beside that.
     pub details: Details,
-    /// Of a direct conversation, its members.
+    /// Filled only for a direct conversation.
     pub members: Vec<UserName>,
     /// The newest message.
     pub newest: Option<Timestamp>,
     /// The last message that the user has read.
     pub read: Option<Timestamp>,
-    /// How many later ones mention the user. At most 100 are counted.
+    /// The number of unread messages that mention the user, capped at 100.
     pub mentions: u32,
 }
 
-/// None for a channel that never had any.
+/// `None` if the channel never had details.
 pub(crate) fn known_details<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -130,7 +124,7 @@ pub(crate) fn is_member<K: ReadKv>(
     Ok(store.get(&keys::member(channel, user))?.is_some())
 }
 
-/// Whether the reader may know of a conversation, if there is one of this name.
+/// Whether the reader may see a conversation. Does not check that it exists.
 pub(crate) fn may_see<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -143,7 +137,7 @@ pub(crate) fn may_see<K: ReadKv>(
     }
 }
 
-/// The conversation of this name, if there is one that the reader may know of.
+/// The conversation, if it exists and the reader may see it.
 pub(crate) fn find<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -152,7 +146,7 @@ pub(crate) fn find<K: ReadKv>(
     if may_see(store, channel, reader)? { channels::find(store, channel) } else { Ok(None) }
 }
 
-/// Whether this user can post to a channel. One that does not exist yet may be created by the post.
+/// With `creates`, a public channel need not exist, because the post creates it.
 pub(crate) fn can_post<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -172,7 +166,7 @@ pub(crate) fn add_member<K: ReadKv>(store: &mut Changes<'_, K>, channel: &Channe
     store.put(keys::joined(user, channel), Vec::new());
 }
 
-/// Ends an operation that adds a member. To add a member again is no error.
+/// Finishes an operation that adds a member. Adding an existing member is not an error.
 pub(crate) fn admit<K: ReadKv>(
     turn: &mut Turn<'_, '_, '_, K>,
     channel: &ChannelName,

@@ -1,7 +1,7 @@
-//! What becomes of a message after its post: its author changes the text, or it is deleted.
+//! Editing and deleting messages.
 //!
-//! A deleted message keeps its place, its author and its stars, because answers to repeated requests refer to them. Its text leaves the table
-//! at once. Logs and old files of the engine keep the text for longer.
+//! A deleted message keeps its id, author and stars, because answers to repeated requests refer to them. Its text is
+//! removed from the table at once. Logs and old files of the engine keep the text for longer.
 
 use crate::apply::Turn;
 use crate::changes::Changes;
@@ -23,7 +23,7 @@ pub(crate) struct Changeable {
 }
 
 impl Changeable {
-    /// The message with this id, if the user may know of it, and `refuse` finds nothing against the change.
+    /// Finds a message that the user may see. `refuse` adds the checks of the operation.
     pub(crate) fn find<K: ReadKv>(
         store: &Changes<'_, K>,
         (id, user): (Timestamp, &UserName),
@@ -44,12 +44,11 @@ impl Changeable {
         self.notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))
     }
 
-    /// When the text was changed last, if ever.
     pub(crate) fn edited_at(&self) -> Option<Timestamp> {
         self.notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None })
     }
 
-    /// Gives the message another text. Its extras stay if there are no other ones.
+    /// Replaces the text. If `extras` is `None`, the old extras stay.
     pub(crate) fn edit<K: ReadKv>(
         mut self,
         turn: &mut Turn<'_, '_, '_, K>,
@@ -74,7 +73,7 @@ impl Changeable {
         Ok(())
     }
 
-    /// Takes the content of the message away.
+    /// Removes the text, files, extras and reactions.
     pub(crate) fn delete<K: ReadKv>(mut self, turn: &mut Turn<'_, '_, '_, K>, id: Timestamp) -> Result<(), TableError> {
         messages::set_text(turn.store, &self.place, id, None)?;
         for file in self.notes.iter().filter_map(|note| if let Note::Files(all) = note { Some(all) } else { None }) {
@@ -88,7 +87,6 @@ impl Changeable {
         Ok(())
     }
 
-    /// Notes whether the message has reactions.
     pub(crate) fn note_reactions<K: ReadKv>(mut self, store: &mut Changes<'_, K>, id: Timestamp, has_any: bool) {
         self.notes.retain(|note| *note != Note::HasReactions);
         self.notes.extend(has_any.then_some(Note::HasReactions));
@@ -96,7 +94,7 @@ impl Changeable {
     }
 }
 
-/// The answer to a change: the message as it is then.
+/// The answer to a change: the updated message.
 pub(crate) fn outcome<K: ReadKv>(turn: &Turn<'_, '_, '_, K>, id: Timestamp) -> Result<Outcome, TableError> {
     match query::find(turn.store, id)? {
         Some(message) => notes::of_outcome(turn.store, Outcome::Message(message)),

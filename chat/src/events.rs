@@ -1,9 +1,9 @@
-//! Events: what the operations of a log entry changed, as clients are told it.
+//! Events tell clients about the changes that a log entry made.
 //!
-//! The record of an event names the change and holds no text. What the event is about is read when the event is sent. So the record stays
-//! small, and a client never sees a text that is gone by then.
+//! A stored event names the change and holds no text. Its subject is read when the event is sent. So the record stays
+//! small, and a client never sees a text that was deleted meanwhile.
 //!
-//! Not here: the log entry and the order of events, and how long they are kept. They belong to the crate `protocol`.
+//! The crate `protocol` decides the order of events, and how long they are kept.
 
 use crate::accounts::{self, Account};
 use crate::audit::AccountChange;
@@ -21,142 +21,104 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::LazyLock;
 
-/// The cluster version that brought events.
+/// The cluster version that introduced events.
 pub const SINCE: u16 = 9;
 
-/// How many messages are read at a time. Messages of one channel lie together, and whoever reads an event mostly reads the next one, too.
+/// How many messages are read ahead. A channel's messages are stored together, and events are mostly read in sequence.
 const AHEAD: u32 = 100;
 
-/// What one operation changed. One that changed nothing has no event.
+/// The change that one operation made. An operation without effect has no event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
-    /// The instant of the operation. Of a post, this is the message's id.
+    /// The timestamp of the operation. For a post, this is the message id.
     pub at: Timestamp,
-    /// The user who did it.
+    /// The acting user.
     pub user: UserName,
-    /// What changed.
     pub change: Change,
 }
 
-/// A kind of change. It is stored: new variants come at the end.
+/// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
-    /// A message was posted.
+    /// `is_first` means that the post created the channel.
     MessagePosted {
-        /// Its channel.
         channel: ChannelName,
-        /// Whether the post created the channel.
         is_first: bool,
     },
-    /// A user starred a message.
     MessageStarred {
-        /// Its channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
     },
-    /// A user took a star back.
     MessageUnstarred {
-        /// Its channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
     },
-    /// A channel was created, and not by a post.
+    /// Not emitted if a post created the channel.
     ChannelCreated {
-        /// The channel.
         channel: ChannelName,
     },
-    /// An empty channel was removed.
     ChannelRemoved {
-        /// The channel.
         channel: ChannelName,
     },
-    /// An account changed. Only gateways are told.
+    /// Sent only to gateways.
     Account(AccountChange),
     /// A private conversation began.
     ConversationOpened {
-        /// The channel.
         channel: ChannelName,
-        /// Its members.
         members: Vec<UserName>,
     },
-    /// A user joined a channel, or was added to it.
     MemberAdded {
-        /// The channel.
         channel: ChannelName,
-        /// The new member.
         member: UserName,
     },
-    /// A user left a channel, or was removed from it.
     MemberRemoved {
-        /// The channel.
         channel: ChannelName,
-        /// The former member.
         member: UserName,
     },
-    /// The title or the topic of a channel changed, or whether it is archived.
+    /// A field of the channel's `Details` changed.
     ChannelChanged {
-        /// The channel.
         channel: ChannelName,
     },
-    /// A user has another display name.
+    /// The display name changed.
     UserChanged {
-        /// The user.
         user: UserName,
     },
-    /// An author changed the text of a message.
     MessageEdited {
-        /// Its channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
     },
-    /// A message was deleted.
     MessageDeleted {
-        /// Its channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
     },
-    /// A user reacted to a message, or took the reaction back.
+    /// A reaction was added (`on`) or removed.
     MessageReacted {
-        /// Its channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
-        /// The reaction.
         name: Emoji,
-        /// Whether it was given.
         on: bool,
     },
-    /// A user has read a conversation up to a message. Only this user is told.
+    /// `reader` has read the conversation up to message `id`. Sent only to this user.
     ConversationRead {
-        /// The channel.
         channel: ChannelName,
-        /// The user.
         reader: UserName,
-        /// The message.
         id: Timestamp,
     },
-    /// Messages of another program were added to a channel.
     MessagesImported {
-        /// The channel.
         channel: ChannelName,
     },
 }
 
-/// What the events of accounts are filed under.
+/// The pseudo-channel of account events.
 pub static ACCOUNTS: LazyLock<ChannelName> = LazyLock::new(ChannelName::accounts);
 
 impl Change {
-    /// The change of an account, if it is one.
     #[must_use]
     pub fn account(&self) -> Option<&AccountChange> {
         if let Self::Account(change) = self { Some(change) } else { None }
     }
 
-    /// Its stable name, for programs.
+    /// A stable name for programs.
     #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
@@ -180,7 +142,6 @@ impl Change {
         }
     }
 
-    /// The channel that it is about.
     #[must_use]
     pub fn channel(&self) -> &ChannelName {
         match self {
@@ -203,24 +164,23 @@ impl Change {
     }
 }
 
-/// What an event is about, as it was when the event was read.
+/// The object that an event refers to, in its state when the event was read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Subject {
-    /// A message, with the notes about it.
     Message(Message, Vec<Note>),
-    /// A channel.
     Channel(Channel),
-    /// An account. The event says all of it.
+    /// The event itself holds all data of an account change.
     Account,
-    /// A channel, and what is known of it beside that.
     Described(Channel, Details),
-    /// A user.
     User(Account),
 }
 
 impl Subject {
-    /// What this event may show of it. A former member of a private conversation can still be told earlier events, and must not see what
-    /// happened later. The event of an edit brings the new text to all others. Stars, reactions and replies have no time here, so no event shows them.
+    /// In a private conversation, hides the changes that came after `event`. A former member can still get earlier
+    /// events, and must not see later changes.
+    ///
+    /// Current members get a new text with the event of the edit. Stars, reactions and replies have no timestamp here,
+    /// so they are always hidden.
     #[must_use]
     pub fn as_of(mut self, event: &Event) -> Self {
         if let Self::Message(message, notes) = &mut self
@@ -236,24 +196,20 @@ impl Subject {
     }
 }
 
-/// Reads what events are about, from one state of the table.
+/// Reads the subjects of events from one state of the table.
 pub struct Subjects<'k, K> {
     kv: &'k K,
-    /// Messages that were read before their events came, oldest first.
+    /// Messages that were read ahead, oldest first.
     ahead: BTreeMap<ChannelName, VecDeque<(Message, Vec<Note>)>>,
 }
 
 impl<'k, K: ReadKv> Subjects<'k, K> {
-    /// Those of this table.
     #[must_use]
     pub fn of(kv: &'k K) -> Self {
         Self { kv, ahead: BTreeMap::new() }
     }
 
-    /// The subject of an event of this table. None if that was a message which has expired.
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
+    /// The event must come from this table. Returns `None` if its message has expired.
     pub fn read(&mut self, event: &Event) -> Result<Option<Subject>, TableError> {
         Ok(self.read_now(event)?.map(|subject| subject.as_of(event)))
     }
@@ -284,7 +240,7 @@ impl<'k, K: ReadKv> Subjects<'k, K> {
                 let store = Changes::new(self.kv);
                 let found = channels::find_or_removed(&store, channel)?;
                 let found = found.ok_or_else(|| damaged(&keys::channel(channel), "an event names it"))?;
-                // An event may be read after a member was removed, who must not see a title that is newer.
+                // A removed member may still read this event, and must not see a newer title.
                 let is_public = !channel.is_private();
                 let details = if is_public { conversations::known_details(&store, channel)? } else { None };
                 match details {
@@ -310,7 +266,7 @@ impl<'k, K: ReadKv> Subjects<'k, K> {
         Ok(next.map(|(message, notes)| Subject::Message(message, notes)))
     }
 
-    /// This message, and the ones after it.
+    /// Reads up to `AHEAD` messages, starting at `id`.
     fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>, TableError> {
         let after = id.0.checked_sub(1).map(Timestamp);
         let page = Page { limit: AHEAD, before: None, after, ascending: true };

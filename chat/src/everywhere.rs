@@ -1,9 +1,7 @@
-//! The messages of all channels that one user stars.
+//! One user's starred messages across all channels. The stars of one channel are in `query.rs`.
 //!
-//! There is no index for this. The walk goes from one channel with stars to the next, and looks there for the user's own. That costs two
-//! seeks for each such channel, and nothing for messages and for the stars of others.
-//!
-//! Not here: the stars of one channel (`query.rs`).
+//! There is no index for this query. The scan visits each channel that has stars, and looks up the user's stars there.
+//! This costs two seeks for each such channel, regardless of its messages and of other users' stars.
 
 use crate::changes::damaged;
 use crate::keys;
@@ -15,7 +13,7 @@ use crate::time::Timestamp;
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-/// The page's messages in its order, and whether there are more behind them. Only of channels that the reader may see.
+/// Returns the messages of the page in order, and whether more follow. Skips channels that the reader may not see.
 pub(crate) fn starred_by<K: ReadKv>(
     kv: &K,
     user: &UserName,

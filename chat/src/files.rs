@@ -1,8 +1,9 @@
-//! Files that people attach to messages.
+//! Files that are attached to messages.
 //!
-//! - A file comes in parts, each by an operation of its own. So an upload goes on after an election, and at another gateway.
-//! - A file belongs to one channel, and to one message there once it is posted. It goes when that message is deleted.
-//! - A file that no message has after a day goes when the next upload begins.
+//! - A file is uploaded in parts, one operation each. So an upload can continue after an election, or at another
+//!   gateway.
+//! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
+//! - A file that is still unattached after one day is removed when the next upload begins.
 
 use crate::changes::{Changes, damaged, encode};
 use crate::kv::{ReadKv, TableError};
@@ -13,43 +14,35 @@ use crate::time::Timestamp;
 use crate::{conversations, keys};
 use serde::{Deserialize, Serialize};
 
-/// The largest file. Bytes.
 pub const FILE_BYTES_MAX: u32 = 10 << 20;
-/// The largest part. Bytes.
 pub const PART_BYTES_MAX: u32 = 512 << 10;
-/// How many parts a file has at most: its removal names each.
+/// Limited because removing a file deletes each part separately.
 const PARTS_MAX: u32 = 100;
 /// How many files a message has at most.
 pub const FILES_MAX: usize = 10;
-/// How long a file waits for its message. Microseconds.
+/// How long an unattached file is kept.
 const WAITS_US: u64 = 24 * 3_600 * 1_000_000;
-/// How many files that have waited too long go at once.
+/// How many expired unattached files one upload removes.
 const REMOVED_MAX: usize = 10;
 
-/// The properties of a file. The first part is stored after them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FileInfo {
-    /// Its name.
     pub name: FileName,
-    /// Its type.
     pub kind: FileKind,
-    /// Its length.
     pub bytes: u32,
-    /// Of an image, the width and the height. Pixels.
+    /// The width and height of an image.
     pub pixels: Option<(u32, u32)>,
 }
 
 /// A file, as clients see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct File {
-    /// Its id.
     pub id: Timestamp,
-    /// Its properties.
     pub info: FileInfo,
 }
 
 impl File {
-    /// Roughly how much memory it takes. Bytes.
+    /// Approximate memory use in bytes.
     #[must_use]
     pub fn weight(&self) -> usize {
         size_of::<Self>() + self.info.name.as_str().len() + self.info.kind.as_str().len()
@@ -62,15 +55,15 @@ pub(crate) struct Record {
     info: FileInfo,
     pub(crate) channel: ChannelName,
     user: UserName,
-    /// Where each part begins.
+    /// The byte offset of each part.
     parts: Vec<u32>,
-    /// How much of the file is stored.
+    /// The number of bytes stored so far.
     received: u32,
     message: Option<Timestamp>,
 }
 
 impl Record {
-    /// Whether the file goes on with a part of this length at this byte.
+    /// Whether a part with this offset and length may come next.
     fn takes(&self, offset: u32, bytes: u32) -> bool {
         let rest = self.info.bytes - self.received;
         let least = self.info.bytes.div_ceil(PARTS_MAX).min(rest);
@@ -86,12 +79,12 @@ fn used<K: ReadKv>(store: &Changes<'_, K>) -> Result<u64, TableError> {
     Ok(store.read(keys::FILES)?.unwrap_or_default())
 }
 
-/// Whether a file fits beside all others, which may have so many bytes together.
+/// `bytes_max` limits the total size of all files.
 pub(crate) fn has_room<K: ReadKv>(store: &Changes<'_, K>, info: &FileInfo, bytes_max: u64) -> Result<bool, TableError> {
     Ok(used(store)?.saturating_add(info.bytes.into()) <= bytes_max)
 }
 
-/// Makes room for a file, whose parts follow.
+/// Reserves space for a file. Its parts follow later.
 pub(crate) fn begin<K: ReadKv>(
     store: &mut Changes<'_, K>,
     id: Timestamp,
@@ -117,7 +110,6 @@ fn remove_unused<K: ReadKv>(store: &mut Changes<'_, K>, now: Timestamp) -> Resul
     Ok(())
 }
 
-/// Takes a file away.
 pub(crate) fn remove<K: ReadKv>(store: &mut Changes<'_, K>, id: Timestamp) -> Result<(), TableError> {
     let Some(record) = find(store, id)? else { return Ok(()) };
     let used = used(store)?.saturating_sub(record.info.bytes.into());
@@ -130,7 +122,7 @@ pub(crate) fn remove<K: ReadKv>(store: &mut Changes<'_, K>, id: Timestamp) -> Re
     Ok(())
 }
 
-/// The file that a part belongs to. None when the part is stored already: clients repeat parts.
+/// Validates a part, and returns its file. The record is `None` if the part is stored already, because clients retry.
 pub(crate) fn expects<K: ReadKv>(
     store: &Changes<'_, K>,
     user: &UserName,
@@ -153,7 +145,7 @@ pub(crate) fn expects<K: ReadKv>(
     })
 }
 
-/// Stores a part that the file expects.
+/// Stores a part that `expects` has accepted.
 pub(crate) fn add<K: ReadKv>(
     store: &mut Changes<'_, K>,
     id: Timestamp,
@@ -191,7 +183,6 @@ pub(crate) fn attachable<K: ReadKv>(
     Ok(Ok(files))
 }
 
-/// Gives files to a message.
 pub(crate) fn attach<K: ReadKv>(
     store: &mut Changes<'_, K>,
     message: Timestamp,
@@ -206,7 +197,7 @@ pub(crate) fn attach<K: ReadKv>(
     Ok(())
 }
 
-/// A file, and how much of it is stored. `may_see` says whether the reader may see its channel.
+/// A file and its upload progress. `may_see` says whether the reader may see its channel.
 pub(crate) fn state<K: ReadKv>(
     store: &Changes<'_, K>,
     id: Timestamp,

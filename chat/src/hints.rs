@@ -1,25 +1,25 @@
-//! What a replica need not look up again. Hints only: with none of them the store says the same, and is slower.
+//! A cache that saves a replica some lookups.
 //!
-//! Not here: anything that two replicas could differ in.
+//! Replicas may have different hints. So hints must affect only speed, never the contents of the store.
 
 use crate::names::ChannelName;
 use crate::time::Timestamp;
 use std::collections::BTreeSet;
 
-/// So many channels are remembered; one more, and it begins anew.
+/// A set of channels is cleared when it would exceed this size.
 const CHANNELS_MAX: usize = 10_000;
 
-/// What is remembered of one store, from its opening on.
+/// The cache of one store. It is empty when the store is opened.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hints {
-    /// Channels that there are.
+    /// Channels that are known to exist.
     channels: BTreeSet<ChannelName>,
     /// The last segment, and channels that are known to have messages in it.
     segment: (Timestamp, BTreeSet<ChannelName>),
 }
 
 impl Hints {
-    /// This channel is there, or is among what the entry at work writes.
+    /// Records that the channel exists, or that the current entry creates it.
     pub(crate) fn saw_channel(&mut self, name: &ChannelName) {
         if self.channels.len() >= CHANNELS_MAX {
             self.channels.clear();
@@ -27,7 +27,7 @@ impl Hints {
         self.channels.insert(name.clone());
     }
 
-    /// Whether it is not known yet that a channel has messages in this segment. It has from now on.
+    /// Records that the channel has messages in this segment. Returns true if this was not known yet.
     pub(crate) fn is_first_in(&mut self, segment: Timestamp, name: &ChannelName) -> bool {
         let (known, channels) = &mut self.segment;
         if *known != segment || channels.len() >= CHANNELS_MAX {
@@ -36,12 +36,11 @@ impl Hints {
         !channels.contains(name) && channels.insert(name.clone())
     }
 
-    /// This channel was removed.
     pub(crate) fn forget_channel(&mut self, name: &ChannelName) {
         self.channels.remove(name);
     }
 
-    /// Whether this channel is there for sure.
+    /// False means unknown.
     pub(crate) fn has_channel(&self, name: &ChannelName) -> bool {
         self.channels.contains(name)
     }
@@ -52,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_channel_that_was_seen_need_not_be_looked_up_and_only_so_many_are_remembered() {
+    fn seen_channels_are_cached_up_to_a_limit() {
         let name = |n: u32| ChannelName::new(&format!("c{n}")).expect("a name");
         let mut hints = Hints::default();
         (0..10_000).for_each(|n| hints.saw_channel(&name(n)));

@@ -1,47 +1,48 @@
-//! Where the records of this domain lie in the store table.
+//! The key layout of this crate's records in the store table.
 //!
-//! A key is one letter for the kind, names closed by a zero byte (no name has one), and instants as eight bytes, largest first, so
-//! that the order of keys is the order of posting. Behind a channel all bits of an instant are inverted, so that the newest comes
-//! first: engines walk forward more cheaply than back.
+//! A key consists of one letter for the kind, zero-terminated names, and timestamps as eight big-endian bytes. No name
+//! contains a zero byte. After a channel name, the bits of a timestamp are inverted, so the newest comes first. Reason:
+//! engines scan forward faster than backward.
 //!
 //! | key | value |
 //! | --- | --- |
 //! | `c` channel | the user that created the channel, and when |
-//! | `d` channel | the same of a private conversation |
+//! | `d` channel | the same for a private conversation |
 //! | `d` `+`, channel | the channel's title and topic, and whether it is archived |
-//! | `d` `-`, channel | the same of a private conversation |
+//! | `d` `-`, channel | the same for a private conversation |
 //! | `h` channel, id | nothing: the channel has messages in the segment that begins with this id |
-//! | `i` id | in which segment and channels the messages of one log entry are; the newest one's id |
+//! | `i` id | the segment and blocks of the messages of one log entry, under the newest id |
 //! | `j` number | an entry of the audit trail; the number of the newest one is under `j` alone |
 //! | `l` channel | nothing: the channel was removed |
-//! | `m` segment, channel, id | a block of messages, without stars; the oldest one's id |
+//! | `m` segment, channel, id | a block of messages, without stars, under the oldest id |
 //! | `o` channel, id | notes about the message: [`crate::notes`] |
 //! | `p` user | the user's account |
 //! | `q` user, id | the hash of one of the user's tokens |
 //! | `r` `m`, channel, user | nothing: the user is a member of the channel |
 //! | `r` `j`, user, channel | the same, by user |
-//! | `s` channel, id | which users star it now, by place (`stars.rs`); only while somebody does |
+//! | `s` channel, id | the bitmap of current stars (`stars.rs`); absent if empty |
 //! | `u` channel, user, id | nothing: this user stars it |
 //! | `w` channel, id, part | some of the users who ever starred it, by place |
-//! | `R` channel, id | the message's reactions: of each name, which users, by place |
+//! | `R` channel, id | the message's reactions: a bitmap of users for each name |
 //! | `W` channel, id, part | some of the users who ever reacted to it, by place |
 //! | `T` channel, id | the message's text after an edit |
 //! | `A` channel, first id, id | nothing: this message is a reply in the thread of the first one |
-//! | `H` channel, id | the channel leaves out this reply, and others right before it: the oldest of them |
-//! | `B` channel, id | the newest of the replies that the channel leaves out from this one on |
+//! | `H` channel, id | for a hidden reply, the oldest reply of its run (`threads.rs`) |
+//! | `B` channel, id | the newest reply of the run that begins with this id |
 //! | `L` user, channel | the last message of the conversation that the user has read |
 //! | `M` user, channel, id | nothing: the message mentions the user |
-//! | `E` channel, id | what a program added to the message: a JSON object |
-//! | `I` `f`, name | the channel that takes the messages of a channel elsewhere, by its name there |
-//! | `I` `o`, channel | the name of that channel |
-//! | `I` `m`, channel, instant | the message that was posted there at that instant |
-//! | `F` id | a file, without its parts; how long all files are together is under `F` alone |
+//! | `E` channel, id | the extras of the message: a JSON object |
+//! | `I` `f`, name | the local channel that imports this source channel |
+//! | `I` `o`, channel | the name of its source channel |
+//! | `I` `m`, channel, timestamp | the imported message that had this timestamp at its source |
+//! | `F` id | a file, without its parts; the total size of all files is under `F` alone |
 //! | `P` id, offset | the part of a file that begins there |
 //! | `U` id | nothing: no message has this file yet |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
 //!
-//! The letters `a`, `b`, `e`, `f`, `g`, `k`, `n`, `t`, `v` and `x` belong to the crate `protocol`. A letter keeps its meaning for ever.
+//! The letters `a`, `b`, `e`, `f`, `g`, `k`, `n`, `t`, `v` and `x` belong to the crate `protocol`. A letter never
+//! changes its meaning.
 
 use crate::caller::TokenHash;
 use crate::kv::{Direction, KeyRange};
@@ -51,12 +52,10 @@ use crate::time::Timestamp;
 
 const ID_BYTES: usize = 8;
 
-/// What stands for an id where the newest comes first.
 fn newest_first(id: Timestamp) -> u64 {
     !id.0
 }
 
-/// A key: its kind, its names, and a last number.
 #[must_use]
 pub fn compose(kind: u8, names: &[&str], last: Option<u64>) -> Vec<u8> {
     let length = 1 + names.iter().map(|name| name.len() + 1).sum::<usize>() + ID_BYTES;
@@ -85,7 +84,7 @@ pub(crate) fn details_between(first: &ChannelName, last: &ChannelName) -> KeyRan
     KeyRange { from: details(first), to: Some(KeyRange::after(&details(last)).from) }
 }
 
-/// Those of all channels, and of private conversations.
+/// Covers both public and private conversations.
 pub(crate) fn all_details() -> KeyRange {
     KeyRange { from: b"d+".to_vec(), to: Some(vec![b'd', b'-' + 1]) }
 }
@@ -111,7 +110,7 @@ pub(crate) fn all_joined(user: &UserName) -> KeyRange {
     KeyRange { to: Some(behind_names(&all)), from: all }
 }
 
-/// Behind all names under a prefix: names are ASCII.
+/// An upper bound for all names under a prefix. Names are ASCII.
 fn behind_names(prefix: &[u8]) -> Vec<u8> {
     [prefix, &[0xff]].concat()
 }
@@ -136,17 +135,16 @@ pub(crate) fn channels(after: Option<&ChannelName>) -> KeyRange {
     KeyRange { from, to: Some(vec![b'c' + 1]) }
 }
 
-/// All private conversations.
 pub(crate) fn private_channels() -> KeyRange {
     KeyRange { from: b"dD".to_vec(), to: Some(b"dH".to_vec()) }
 }
 
-/// The name in the key of any channel.
+/// The name in the key of a public or private channel.
 pub(crate) fn last_channel_of(key: &[u8]) -> Option<ChannelName> {
     name_of(key.get(1..)?.strip_suffix(&[0])?)
 }
 
-/// The name in a channel's key.
+/// The name in the key of a public channel.
 pub(crate) fn channel_of(key: &[u8]) -> Option<ChannelName> {
     name_of(key.strip_prefix(b"c")?.strip_suffix(&[0])?)
 }
@@ -155,7 +153,6 @@ fn name_of(bytes: &[u8]) -> Option<ChannelName> {
     ChannelName::new(std::str::from_utf8(bytes).ok()?).ok()
 }
 
-/// That a channel was removed.
 pub(crate) fn removed(name: &ChannelName) -> Vec<u8> {
     compose(b'l', &[name.as_str()], None)
 }
@@ -166,17 +163,16 @@ pub(crate) fn all_removed(after: Option<&ChannelName>) -> KeyRange {
     KeyRange { from, to: Some(vec![b'l' + 1]) }
 }
 
-/// Where the messages of an entry are.
+/// The index record that locates the messages of one entry.
 pub(crate) fn located(newest: Timestamp) -> Vec<u8> {
     compose(b'i', &[], Some(newest.0))
 }
 
-/// The same, of the entry that posted this message, and of all later ones.
+/// The index records from the entry that posted `id` onwards.
 pub(crate) fn located_from(id: Timestamp) -> KeyRange {
     KeyRange { from: located(id), to: Some(vec![b'i' + 1]) }
 }
 
-/// The same, of all entries.
 pub(crate) fn all_located() -> KeyRange {
     located_from(Timestamp(0))
 }
@@ -186,7 +182,7 @@ pub(crate) fn located_of(key: &[u8]) -> Option<Timestamp> {
     Some(Timestamp(u64::from_be_bytes(key.strip_prefix(b"i")?.try_into().ok()?)))
 }
 
-/// That a channel has messages in a segment.
+/// Marks that a channel has messages in a segment.
 pub(crate) fn segment(channel: &ChannelName, begins: Timestamp) -> Vec<u8> {
     compose(b'h', &[channel.as_str()], Some(newest_first(begins)))
 }
@@ -196,12 +192,11 @@ pub(crate) fn segments(channel: &ChannelName, newest: Timestamp) -> KeyRange {
     KeyRange { from: segment(channel, newest), to: Some(end_of_ids(&compose(b'h', &[channel.as_str()], None))) }
 }
 
-/// What all blocks of a channel in a segment begin with.
+/// The key prefix of a channel's blocks in a segment.
 fn in_segment(segment: Timestamp, channel: &ChannelName) -> Vec<u8> {
     [&b"m"[..], &segment.0.to_be_bytes(), channel.as_str().as_bytes(), &[0]].concat()
 }
 
-/// A block of messages.
 pub(crate) fn block(segment: Timestamp, channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
     let mut key = in_segment(segment, channel);
     key.extend_from_slice(&newest_first(oldest).to_be_bytes());
@@ -226,22 +221,22 @@ pub(crate) fn extras(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'E', &[channel.as_str()], Some(newest_first(id)))
 }
 
-/// The channel that takes the messages of a channel elsewhere.
+/// Maps the source of an import to its local channel.
 pub(crate) fn import_of(source: &Label) -> Vec<u8> {
     compose(b'I', &["f", source.as_str()], None)
 }
 
-/// From where a channel takes messages.
+/// Maps a local channel to the source of its import.
 pub(crate) fn origin(channel: &ChannelName) -> Vec<u8> {
     compose(b'I', &["o", channel.as_str()], None)
 }
 
-/// A message that was posted elsewhere at this instant.
+/// An imported message, by its timestamp at the source.
 pub(crate) fn imported(channel: &ChannelName, posted_at: Timestamp) -> Vec<u8> {
     compose(b'I', &["m", channel.as_str()], Some(posted_at.0))
 }
 
-/// How long all files are together.
+/// The total size of all files.
 pub(crate) const FILES: &[u8] = b"F";
 
 pub(crate) fn file(id: Timestamp) -> Vec<u8> {
@@ -254,12 +249,12 @@ pub(crate) fn file_part(id: Timestamp, offset: u32) -> Vec<u8> {
     key
 }
 
-/// That a file waits for its message.
+/// Marks a file that is not attached yet.
 pub(crate) fn unused_file(id: Timestamp) -> Vec<u8> {
     compose(b'U', &[], Some(newest_first(id)))
 }
 
-/// The same, of all files up to this one.
+/// The marks of unattached files with ids up to `newest`.
 pub(crate) fn unused_files(newest: Timestamp) -> KeyRange {
     KeyRange { from: unused_file(newest), to: Some(vec![b'U' + 1]) }
 }
@@ -268,7 +263,6 @@ pub(crate) fn text(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'T', &[channel.as_str()], Some(newest_first(id)))
 }
 
-/// A reply in a thread.
 pub(crate) fn reply(channel: &ChannelName, first: Timestamp, id: Timestamp) -> Vec<u8> {
     let mut key = thread(channel, first);
     key.extend_from_slice(&newest_first(id).to_be_bytes());
@@ -279,22 +273,20 @@ fn thread(channel: &ChannelName, first: Timestamp) -> Vec<u8> {
     compose(b'A', &[channel.as_str()], Some(newest_first(first)))
 }
 
-/// The replies in a thread.
 pub(crate) fn replies(channel: &ChannelName, first: Timestamp, page: &Page) -> KeyRange {
     ids(thread(channel, first), page)
 }
 
-/// The newest of the replies that a channel leaves out from this one on.
+/// Holds the newest reply of the hidden run that begins at `oldest`.
 pub(crate) fn run(channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
     compose(b'B', &[channel.as_str()], Some(newest_first(oldest)))
 }
 
-/// That a channel leaves out a reply.
+/// Marks a reply that the channel does not show.
 pub(crate) fn left_out(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'H', &[channel.as_str()], Some(newest_first(id)))
 }
 
-/// All replies that a channel leaves out.
 pub(crate) fn all_left_out(channel: &ChannelName, page: &Page) -> KeyRange {
     ids(compose(b'H', &[channel.as_str()], None), page)
 }
@@ -303,7 +295,7 @@ pub(crate) fn stars(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b's', &[channel.as_str()], Some(newest_first(id)))
 }
 
-/// Some of the users who ever did one kind of thing to a message.
+/// One part of a message's user list (`places.rs`).
 pub(crate) fn roll(letter: u8, channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
     let mut key = compose(letter, &[channel.as_str()], Some(newest_first(id)));
     key.push(part);
@@ -333,7 +325,7 @@ pub(crate) fn user_starred(channel: &ChannelName, user: &UserName, page: &Page) 
 
 /// All users' stars in the channels after this one, by name.
 pub(crate) fn user_stars(after: Option<&ChannelName>) -> KeyRange {
-    // Names end with a zero byte, so this is behind all keys of the channel, and before those of the next.
+    // Names end with a zero byte. So this key sorts after all keys of the channel, and before the next channel.
     let from = after.map_or_else(|| vec![b'u'], |name| [b"u", name.as_str().as_bytes(), &[1]].concat());
     KeyRange { from, to: Some(vec![b'u' + 1]) }
 }
@@ -343,7 +335,7 @@ pub(crate) fn channel_of_user_star(key: &[u8]) -> Option<ChannelName> {
     name_of(key.strip_prefix(b"u")?.split(|byte| *byte == 0).next()?)
 }
 
-/// That the cluster is closed.
+/// Present if the cluster is closed.
 pub(crate) const CLOSED: &[u8] = b"y";
 /// The number of the newest entry of the audit trail.
 pub(crate) const AUDITED: &[u8] = b"j";
@@ -386,7 +378,6 @@ pub(crate) fn token_of(user: &UserName, id: Timestamp) -> Vec<u8> {
     compose(b'q', &[user.as_str()], Some(newest_first(id)))
 }
 
-/// All tokens of a user.
 pub(crate) fn tokens_of(user: &UserName) -> KeyRange {
     let prefix = compose(b'q', &[user.as_str()], None);
     KeyRange { to: Some(end_of_ids(&prefix)), from: prefix }
@@ -401,23 +392,23 @@ pub(crate) fn audits(before: Option<u64>) -> KeyRange {
     KeyRange { from: audit(0), to: Some(before.map_or_else(|| vec![b'j' + 1], audit)) }
 }
 
-/// In which direction a page goes where the newest comes first.
+/// The scan direction of a page over keys that sort newest first.
 pub(crate) fn direction(page: &Page) -> Direction {
     if page.ascending { Direction::Reverse } else { Direction::Forward }
 }
 
-/// The id at the end of a key, where the newest comes first.
+/// Decodes the inverted id at the end of a key.
 pub(crate) fn id_of(key: &[u8]) -> Option<Timestamp> {
     let at = key.len().checked_sub(ID_BYTES)?;
     Some(Timestamp(!u64::from_be_bytes(key.get(at..)?.try_into().ok()?)))
 }
 
-/// Behind all ids under a prefix.
+/// An upper bound for all ids under a prefix.
 fn end_of_ids(prefix: &[u8]) -> Vec<u8> {
     [prefix, &[0xff; ID_BYTES + 1]].concat()
 }
 
-/// The keys under a prefix, of ids between the page's bounds, neither included.
+/// The keys under a prefix whose ids lie strictly between the page's bounds.
 fn ids(prefix: Vec<u8>, page: &Page) -> KeyRange {
     let with = |last: u64| [prefix.as_slice(), &last.to_be_bytes()].concat();
     let to = match page.after {
@@ -441,7 +432,7 @@ mod tests {
     }
 
     #[test]
-    fn section_4_one_channels_keys_are_never_among_anothers() {
+    fn section_4_the_key_ranges_of_channels_do_not_overlap() {
         let names = ["a", "a-", "a0", "aa", "b"];
         for range_of in names {
             let range = blocks(Timestamp(5), &name(range_of), Timestamp(u64::MAX));

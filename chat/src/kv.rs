@@ -1,31 +1,30 @@
-//! The small ordered table that everything durable lies in: what an engine must offer, and nothing more.
+//! The interface of a storage engine: ordered key-value tables that hold all durable data.
 //!
-//! Rules for an engine: a [`WriteBatch`] takes effect whole or not at all, and after a crash never without all batches
-//! before it; what a `flush` covered survives power loss; what is read after opening is as if just written: a flush that
-//! failed in an earlier life counts for nothing, and the first one that succeeds covers it.
+//! An engine must guarantee:
 //!
-//! Not here: what lies in the tables, and the engines.
+//! - A [`WriteBatch`] is atomic. It survives a crash only if all earlier batches survive.
+//! - Flushed data survives a power loss.
+//! - Data that is found on opening counts as just written, because a flush before the restart may have failed. The
+//!   first successful flush makes it durable.
 
 use std::ops::ControlFlow;
 
-/// Why a table cannot be used any more. The process ends; its next start reads the disk.
+/// A fatal storage error. The process exits, and reads the disk again at its next start.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TableError {
-    /// The engine failed: no space, a device error, a failed flush. Once the cause is mended, the node goes on where it was.
+    /// No space, a device error or a failed flush. After the cause is fixed, the node can restart with its data.
     #[error("the storage engine failed: {0}")]
     Engine(String),
-    /// The bytes that were read are not those that were written. The directory is of no use any more ([`TableError::remedy`]).
+    /// The data is corrupt, so the directory is unusable ([`TableError::remedy`]).
     #[error("{place} is damaged: {reason}")]
     Damaged {
-        /// Where.
         place: String,
-        /// How.
         reason: String,
     },
 }
 
 impl TableError {
-    /// What an operator does about it, as the end of a sentence; nothing when the error says it itself.
+    /// Advice for the operator, to append to the error text. Empty if that text is enough.
     #[must_use]
     pub fn remedy(&self) -> &'static str {
         match self {
@@ -38,31 +37,27 @@ impl TableError {
     }
 }
 
-/// The tables. Keys are ordered bytewise in each.
+/// The keys of each table are ordered bytewise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Table {
-    /// Of this node: identity and vote.
+    /// Local to this node: identity and vote.
     Meta,
-    /// Of this node: log records by index.
+    /// Local to this node: log records by index.
     Log,
-    /// Replicated: equal histories make it byte-equal.
+    /// Replicated: equal histories produce equal bytes.
     Store,
 }
 
-/// All tables, in order.
 pub const TABLES: [Table; 3] = [Table::Meta, Table::Log, Table::Store];
 
-/// Keys from the first, inclusive, to the second, exclusive; without a second, to the end of the table.
+/// The half-open range `from..to`. Without `to`, it reaches the end of the table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyRange {
-    /// The first key that may be in it.
     pub from: Vec<u8>,
-    /// The first key that is not in it any more.
     pub to: Option<Vec<u8>>,
 }
 
 impl KeyRange {
-    /// Every key.
     #[must_use]
     pub fn all() -> Self {
         Self { from: Vec::new(), to: None }
@@ -76,14 +71,12 @@ impl KeyRange {
         Self { from, to: None }
     }
 
-    /// Whether no key can be in it, because it ends before it begins.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.to.as_ref().is_some_and(|to| *to <= self.from)
     }
 }
 
-/// In which order a scan goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
     /// Smallest key first.
@@ -92,85 +85,63 @@ pub enum Direction {
     Reverse,
 }
 
-/// What sees a scan's pairs, key and value, until it breaks off. Its errors end the scan.
+/// Called with each key and value of a scan. `Break` or an error ends the scan.
 pub type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<ControlFlow<()>, TableError>;
 
-/// One change: the table, the key, and its new value; none deletes the key.
+/// Table, key and new value. `None` deletes the key.
 pub type Write = (Table, Vec<u8>, Option<Vec<u8>>);
 
-/// Changes that take effect together, in order.
+/// Writes that are applied atomically and in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WriteBatch {
-    /// The changes.
     pub writes: Vec<Write>,
 }
 
 impl WriteBatch {
-    /// Sets a value.
     pub fn put(&mut self, table: Table, key: Vec<u8>, value: Vec<u8>) {
         self.writes.push((table, key, Some(value)));
     }
 
-    /// Removes a key; one that is not there is no error.
+    /// A missing key is not an error.
     pub fn delete(&mut self, table: Table, key: Vec<u8>) {
         self.writes.push((table, key, None));
     }
 }
 
-/// What can be read: an engine, or what was frozen of one.
+/// Read access to an engine or to a snapshot of it.
 pub trait ReadKv {
-    /// The value of a key.
-    ///
-    /// # Errors
-    /// When the engine fails.
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, TableError>;
 
-    /// Shows pairs until the visitor breaks off. Lazy: what is not visited costs nothing.
-    ///
-    /// # Errors
-    /// When the engine or the visitor fails.
+    /// Visits pairs until the visitor breaks or fails. The scan is lazy: unvisited pairs cost nothing.
     fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<(), TableError>;
 }
 
-/// An engine. After an error nothing more is asked of it: the node ends.
+/// A storage engine. After an error it gets no further calls, because the node shuts down.
 pub trait Kv: ReadKv {
-    /// Carries out a batch; not yet durable.
-    ///
-    /// # Errors
-    /// When the engine fails.
+    /// The batch is not durable before the next flush.
     fn write(&mut self, batch: WriteBatch) -> Result<(), TableError>;
 
-    /// Empties a table. Whether it happened is unknown after a crash before the next flush.
-    ///
-    /// # Errors
-    /// When the engine fails.
+    /// Empties a table. After a crash before the next flush, the result is unknown.
     fn clear(&mut self, table: Table) -> Result<(), TableError>;
 
-    /// The log's pairs before this key are needed no more, so many bytes since the last time. They go when the engine gets round to it,
-    /// but not before what was written until now is durable; till then, and after a crash, the last of them may still be there.
+    /// Allows the engine to drop the log below the key `before`. `bytes` is the amount retired since the last call.
+    ///
+    /// The engine may drop the pairs at any time after all earlier writes are durable. Until then, and after a crash,
+    /// the newest retired pairs may still exist.
     fn retire_log(&mut self, before: Vec<u8>, bytes: u64);
 
-    /// Makes everything that was written durable.
-    ///
-    /// # Errors
-    /// When the engine fails; it must not be tried again.
+    /// Makes all earlier writes durable. A failed flush must not be retried.
     fn flush(&mut self) -> Result<(), TableError>;
 
-    /// Keeps the store table as it is now for [`Kv::scan_pinned`], instead of what was pinned before.
-    ///
-    /// # Errors
-    /// When the engine fails.
+    /// Takes a snapshot of the store table for [`Kv::scan_pinned`]. It replaces any earlier snapshot.
     fn pin(&mut self) -> Result<(), TableError>;
 
-    /// [`ReadKv::scan`], forward, of the pinned store table; shows nothing when none is pinned.
-    ///
-    /// # Errors
-    /// When the engine or the visitor fails.
+    /// Scans the pinned snapshot forward. Visits nothing if there is none.
     fn scan_pinned(&self, range: &KeyRange, visit: Visit<'_>) -> Result<(), TableError>;
 
-    /// Lets the pinned table go. Without one, nothing happens.
+    /// Releases the pinned snapshot, if any.
     fn unpin(&mut self);
 
-    /// Roughly how large the store table is. Bytes; 0 when the engine does not know.
+    /// The approximate size of the store table, or 0 if unknown.
     fn store_bytes(&self) -> u64;
 }

@@ -1,18 +1,21 @@
-//! The messaging domain: channels, messages and stars, and what each operation does to them.
+//! The messaging domain: channels, messages, stars, and the operations on them.
 //!
-//! This crate knows no node, view, log entry or socket. The crate `protocol` replicates what is decided here. It calls:
+//! This crate knows nothing of nodes, views, the log or sockets. The crate `protocol` replicates its data, and calls:
 //!
-//! - [`admit`]: may this caller do that?
-//! - [`examine`]: may this operation enter the log, and which channel does it lock?
-//! - [`Applier`]: what do the operations of one log entry change? It reads the table and the operations, and nothing else.
-//! - [`query`](query()): what does a client see?
-//! - [`events`]: what are clients told of an entry, once it is applied?
-//! - [`recall`](recall()): what was a request answered the first time?
+//! - [`admit`] to check the caller's permission.
+//! - [`examine`] to validate an operation before it is logged, and to find the channel to lock.
+//! - [`Applier`] to apply the operations of one log entry. It reads only the table and the operations.
+//! - [`query`](query()) to answer a read.
+//! - [`events`] to tell clients about an applied entry.
+//! - [`recall`](recall()) to answer a repeated request.
 //!
 //! # Reading order
 //!
-//! The words: [`names`], [`time`], [`model`], [`page`]. The operations: [`ops`], one file each. The table: [`kv`], [`changes`], [`keys`],
-//! then the records: `messages`, `stars`, [`accounts`], [`events`]. Who may do what: [`caller`], [`rights`].
+//! 1. Types: [`names`], [`time`], [`model`], [`page`].
+//! 2. Operations: [`ops`], one file each.
+//! 3. The table: [`kv`], [`changes`], [`keys`].
+//! 4. Records: `messages`, `stars`, [`accounts`], [`events`].
+//! 5. Permissions: [`caller`], [`rights`].
 
 pub mod accounts;
 pub mod apply;

@@ -1,15 +1,15 @@
-//! Messages as they lie: in blocks of what one entry posted to one channel, a few thousand bytes each, the newest first.
+//! The storage of messages. One entry's messages in one channel are packed into blocks of about 4 KiB, newest first.
 //!
-//! - A channel under load costs a pair for a dozen messages instead of two for each, and a page of it a read for a dozen. Where a
-//!   message is, is a pair an entry.
-//! - All of it rests on R-3: instants increase in the order of the log. So no two blocks of a channel overlap, and the one that
-//!   holds a message is the first at or behind the message's own place.
-//! - A block is packed as a page is (`page.rs`): what is shown is copied as it lies.
-//! - A message that was edited or deleted has an empty text there. The text of an edited one is a record of its own, so a block never grows.
-//! - Segments follow each other: a segment holds what was posted to all channels while it was the last one. So what an engine writes
-//!   lies behind all older segments, however many channels there are, and is never merged with them.
+//! - Under load, a dozen messages cost one key-value pair and one read. One more pair per entry maps ids to blocks.
+//! - Timestamps increase in log order, so the blocks of a channel never overlap. A message is in the first block
+//!   at or after the key for its id.
+//! - A block has the same encoding as a page (`page.rs`), so a read only copies bytes.
+//! - An edited or deleted message has an empty text in its block. An edited text is a separate record, so a block never
+//!   grows.
+//! - A segment holds one range of ids for all channels. New blocks sort after all older segments, however many channels
+//!   exist. So the engine never merges them with older segments.
 //!
-//! Not here: which messages make a page (`query.rs`), and stars, which lie apart, since a text is long and seldom changes.
+//! `query.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
 
 use crate::changes::{Changes, damaged, encode};
 use crate::hints::Hints;
@@ -23,19 +23,20 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-/// A block whose texts are this long is not continued. Bytes; about a block of an engine, which is read as a whole for one message, too.
+/// A block ends once its texts reach this size. It is about one engine block, which is always read whole.
 const BLOCK_BYTES_MAX: usize = 4096;
 
-/// How many messages the first segment holds; each later one has twice as many, up to the most: a small store has few of them, too.
+/// The capacity of the first segment. It doubles with each segment up to the maximum, so a small store has few
+/// segments.
 const SEGMENT_MESSAGES_MIN: u64 = 64;
 const SEGMENT_MESSAGES_MAX: u64 = 1 << 18;
 
-/// Where new messages go: a part of the state.
+/// The segment that takes new messages. Part of the replicated state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Segment {
-    /// Its first message.
+    /// The id of its first message.
     begins: Timestamp,
-    /// How many it has, and with how many it is full. An entry's are never divided.
+    /// May exceed `messages_max`, because the messages of one entry always share a segment.
     messages: u64,
     messages_max: u64,
 }
@@ -46,7 +47,7 @@ impl Place {
         keys::block(self.segment, &self.channel, self.oldest)
     }
 
-    /// The same, and what the block holds.
+    /// Returns the key and the contents of the block.
     pub(crate) fn read<K: ReadKv>(&self, kv: &K) -> Result<(Vec<u8>, Vec<u8>), TableError> {
         let key = self.block();
         let block = kv.get(Table::Store, &key)?.ok_or_else(|| gone(&key))?;
@@ -55,7 +56,7 @@ impl Place {
 }
 
 impl Segment {
-    /// The segment that takes so many more messages, of which this is the first.
+    /// Counts new messages. If this segment is full, they begin a new one at the id `first`.
     fn with(self, first: Timestamp, messages: u64) -> Self {
         let mut segment = self;
         if self.messages >= self.messages_max {
@@ -67,10 +68,11 @@ impl Segment {
     }
 }
 
-/// Of each channel its blocks, and of each block how much older than the key's id its messages are, the oldest first. Microseconds.
+/// For each channel and each of its blocks, the ages of the messages, oldest first. An age is the number of
+/// microseconds before the id in the key.
 type Places<'a> = Vec<(&'a str, Vec<Vec<u64>>)>;
 
-/// Where a message is.
+/// Identifies the block that holds a message.
 pub(crate) struct Place {
     pub(crate) channel: ChannelName,
     segment: Timestamp,
@@ -78,20 +80,21 @@ pub(crate) struct Place {
     pub(crate) oldest: Timestamp,
 }
 
-/// What one entry posts, in order.
+/// The messages that one entry posts, in order.
 pub(crate) struct NewMessages<'e> {
-    /// The highest instant of all entries before, and of this one's operations so far.
+    /// The highest timestamp so far, including this entry's operations.
     last: Timestamp,
     channels: BTreeMap<&'e ChannelName, Vec<Record<'e>>>,
 }
 
 impl<'e> NewMessages<'e> {
-    /// None yet, after entries with instants up to this one.
+    /// `last` is the highest timestamp of all earlier entries.
     pub(crate) fn after(last: Timestamp) -> Self {
         Self { last, channels: BTreeMap::new() }
     }
 
-    /// Whether the instants of an operation, from the first to its own, follow all earlier ones, as R-3 has it. Asked of each operation, in order.
+    /// Whether an operation's timestamps `first..=at` are above all earlier ones. Call it for each operation, in
+    /// order.
     pub(crate) fn follows(&mut self, first: Timestamp, at: Timestamp) -> bool {
         let follows = first > self.last;
         self.last = self.last.max(at);
@@ -108,12 +111,13 @@ impl<'e> NewMessages<'e> {
         self.channels.get(channel)?.last().map(|(id, ..)| *id)
     }
 
-    /// One more, whose instant follows.
+    /// The id must have passed `follows`.
     pub(crate) fn add(&mut self, channel: &'e ChannelName, record: Record<'e>) {
         self.channels.entry(channel).or_default().push(record);
     }
 
-    /// Writes them down, and says where the next ones go. Goes last in an entry: its own operations do not find them.
+    /// Writes the blocks, and returns the segment for the next messages. Runs last, so the entry's own operations do
+    /// not find these messages.
     pub(crate) fn finish<K: ReadKv>(
         self,
         changes: &mut Changes<'_, K>,
@@ -142,7 +146,7 @@ impl<'e> NewMessages<'e> {
     }
 }
 
-/// How many of these make a block.
+/// How many of these messages go into the next block.
 fn block_length(posted: &[Record<'_>]) -> usize {
     let mut bytes = 0;
     let is_continued = |(.., text): &&Record<'_>| {
@@ -153,15 +157,11 @@ fn block_length(posted: &[Record<'_>]) -> usize {
     posted.iter().take_while(is_continued).count()
 }
 
-/// In which channel a message is; none when there is no such message.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// The channel of a message, or `None` if the message does not exist.
 pub fn locate<K: ReadKv>(kv: &K, id: Timestamp) -> Result<Option<ChannelName>, TableError> {
     Ok(place(&Changes::new(kv), id)?.map(|place| place.channel))
 }
 
-/// Where a message is.
 pub(crate) fn place<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<Option<Place>, TableError> {
     let mut found: Option<Place> = None;
     store.kv().scan(Table::Store, &keys::located_from(id), Direction::Forward, &mut |key, value| {
@@ -178,7 +178,7 @@ pub(crate) fn place<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<
     Ok(found.filter(|place| store.written(&place.block()) != Some(None)))
 }
 
-/// The oldest blocks of a channel whose messages are all as old as this one, until they have so many messages.
+/// A channel's oldest blocks that hold no id above `newest`. Stops once they hold `messages` messages.
 pub(crate) fn old_blocks<K: ReadKv>(
     kv: &K,
     channel: &ChannelName,
@@ -205,7 +205,7 @@ pub(crate) fn old_blocks<K: ReadKv>(
     Ok(found)
 }
 
-/// Removes a block, and says which messages it had: none if an operation before this one has removed it.
+/// Returns the ids of the removed messages. The list is empty if an earlier operation has removed the block.
 pub(crate) fn remove_block<K: ReadKv>(store: &mut Changes<'_, K>, place: &Place) -> Result<Vec<Timestamp>, TableError> {
     let key = place.block();
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
@@ -233,7 +233,7 @@ pub(crate) fn remove_block<K: ReadKv>(store: &mut Changes<'_, K>, place: &Place)
     Ok(ids)
 }
 
-/// The blocks of all channels with messages before this one, the newest entry first, until they have so many messages.
+/// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
 pub(crate) fn blocks_before<K: ReadKv>(
     kv: &K,
     before: Option<Timestamp>,
@@ -242,7 +242,7 @@ pub(crate) fn blocks_before<K: ReadKv>(
     let (mut found, mut looked) = (Vec::new(), 0);
     let mut range = keys::all_located();
     if let Some(before) = before {
-        // The first entry from this message on may have older ones, too.
+        // The first entry at or after `before` may hold older messages, too.
         kv.scan(Table::Store, &keys::located_from(before), Direction::Forward, &mut |key, _| {
             range.to = Some(KeyRange::after(key).from);
             Ok(ControlFlow::Break(()))
@@ -267,8 +267,10 @@ pub(crate) fn blocks_before<K: ReadKv>(
     Ok(found)
 }
 
-/// The segment, the channel, and the age of its block's oldest message: found in encoded [`Places`] as they lie, one number after the other,
-/// since an entry has hundreds of messages, and one of them is looked for.
+/// Finds a message in encoded [`Places`]. Returns its segment, its channel, and the age of the oldest message in its
+/// block.
+///
+/// Decodes number by number without allocating, because an entry can have hundreds of messages.
 fn place_of(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str, u64)>> {
     let mut places = postcard::Deserializer::from_bytes(places);
     let segment = Timestamp::deserialize(&mut places)?;
@@ -289,7 +291,7 @@ fn place_of(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str
     Ok(None)
 }
 
-/// The message at a place, with no stars.
+/// Reads a message without its stars.
 pub(crate) fn read_at<K: ReadKv>(store: &Changes<'_, K>, place: &Place, id: Timestamp) -> Result<Message, TableError> {
     let key = place.block();
     let block = store.get(&key)?;
@@ -297,7 +299,7 @@ pub(crate) fn read_at<K: ReadKv>(store: &Changes<'_, K>, place: &Place, id: Time
     now(store, found.ok_or_else(|| gone(&key))?)
 }
 
-/// A message as it is now, with the text of its last edit.
+/// Fills in the text of the last edit.
 fn now<K: ReadKv>(store: &Changes<'_, K>, message: Message) -> Result<Message, TableError> {
     if !message.text.as_str().is_empty() {
         return Ok(message);
@@ -309,7 +311,7 @@ fn gone(block: &[u8]) -> TableError {
     damaged(block, "an index names a message of it, and it is gone")
 }
 
-/// Replaces the text of a message, or takes it away.
+/// `None` deletes the text.
 pub(crate) fn set_text<K: ReadKv>(
     store: &mut Changes<'_, K>,
     place: &Place,
@@ -332,7 +334,7 @@ pub(crate) fn set_text<K: ReadKv>(
     Ok(())
 }
 
-/// The text of a message that has none in its block: that of the last edit, or none when the message was deleted.
+/// The text of a message whose block holds none: the last edit, or an empty text after a deletion.
 pub(crate) fn later_text<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -344,7 +346,7 @@ pub(crate) fn later_text<K: ReadKv>(
     Text::stored(&text).map_err(|invalid| damaged(&key, invalid.to_string()))
 }
 
-/// A message that is known to be in this channel, with no stars.
+/// Reads a message without its stars. The message must exist in this channel.
 pub(crate) fn read<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -361,12 +363,10 @@ pub(crate) fn read<K: ReadKv>(
     now(store, found.ok_or_else(|| damaged(&keys::segment(channel, id), "its message is known, and it is gone"))?)
 }
 
-/// Whether a channel has any message.
 pub(crate) fn has_any<K: ReadKv>(kv: &K, channel: &ChannelName) -> Result<bool, TableError> {
     Ok(first_segment(kv, &keys::segments(channel, Timestamp(u64::MAX)), Direction::Forward)?.is_some())
 }
 
-/// The newest message of a channel before this one.
 pub(crate) fn newest<K: ReadKv>(
     kv: &K,
     channel: &ChannelName,
@@ -375,7 +375,6 @@ pub(crate) fn newest<K: ReadKv>(
     first(kv, channel, &Page { limit: 1, before, after: None, ascending: false })
 }
 
-/// The oldest message of a channel.
 pub(crate) fn oldest<K: ReadKv>(kv: &K, channel: &ChannelName) -> Result<Option<Timestamp>, TableError> {
     first(kv, channel, &Page { limit: 1, before: None, after: None, ascending: true })
 }
@@ -389,7 +388,6 @@ fn first<K: ReadKv>(kv: &K, channel: &ChannelName, page: &Page) -> Result<Option
     Ok(found)
 }
 
-/// The first of these segments of a channel.
 fn first_segment<K: ReadKv>(
     kv: &K,
     segments: &KeyRange,
@@ -417,10 +415,10 @@ fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) ->
     Ok(None)
 }
 
-/// Shows what a walk comes by, until it breaks off.
+/// Called with each message, both decoded and packed.
 type Show<'a> = &'a mut dyn FnMut(Record<'_>, &[u8]) -> ControlFlow<()>;
 
-/// Shows a channel's messages between the page's bounds, in its order, each also as it lies, until the visitor breaks off.
+/// Visits a channel's messages within the page's bounds and in its order, until the visitor breaks.
 pub(crate) fn walk<K: ReadKv>(kv: &K, channel: &ChannelName, page: &Page, visit: Show<'_>) -> Result<(), TableError> {
     let mut segments = keys::segments(channel, newest_of(page));
     if let Some(after) = page.after.filter(|_| page.ascending) {
@@ -441,7 +439,7 @@ pub(crate) fn walk<K: ReadKv>(kv: &K, channel: &ChannelName, page: &Page, visit:
     Ok(())
 }
 
-/// The same, of one segment. Breaks when nothing behind it is on the page either.
+/// Like `walk`, for one segment. Returns `Break` if no further segment is needed.
 fn walk_segment<K: ReadKv>(
     kv: &K,
     (segment, channel): (Timestamp, &ChannelName),
@@ -472,12 +470,12 @@ fn walk_segment<K: ReadKv>(
     Ok(flow)
 }
 
-/// The newest message that may be on a page.
+/// The highest id that a page may hold.
 fn newest_of(page: &Page) -> Timestamp {
     Timestamp(page.before.map_or(u64::MAX, |before| before.0.saturating_sub(1)))
 }
 
-/// The blocks in which a page's messages may be; its first and last may reach over its bounds.
+/// The blocks that may hold messages of the page. The first and the last block may reach beyond its bounds.
 fn blocks_of<K: ReadKv>(
     kv: &K,
     segment: Timestamp,
@@ -494,7 +492,7 @@ fn blocks_of<K: ReadKv>(
     Ok(range)
 }
 
-/// What a block holds, each also as it lies, the newest first; what follows something malformed is not looked at.
+/// The messages of a block, both decoded and packed, newest first. Ends at the first malformed one.
 pub(crate) fn records<'v>(
     key: &[u8],
     block: &'v [u8],

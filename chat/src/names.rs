@@ -1,36 +1,35 @@
-//! Names and texts that were checked. A value of one of these types need not be checked again.
+//! Validated names and texts. A value of these types needs no further check.
+//!
+//! Limits that end in `_CHARS_MAX` count Unicode scalar values.
 
 use serde::de::Visitor;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The longest channel name. Bytes.
 pub const CHANNEL_BYTES_MAX: usize = 80;
-/// The longest user name. Bytes.
 pub const USER_BYTES_MAX: usize = 80;
-/// The longest text. Unicode scalar values.
 pub const TEXT_CHARS_MAX: usize = 40_000;
 
-/// A text from outside that breaks a rule: which field, and what is allowed.
+/// A validation error in external input.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 #[error("{field}: {reason}")]
 pub struct Invalid {
     /// The field as the caller knows it.
     pub field: String,
-    /// What is wrong, and what is allowed.
+    /// States the problem and the allowed values.
     pub reason: String,
 }
 
 impl Invalid {
-    /// Names a field and what it should be.
     #[must_use]
     pub fn new(field: &str, reason: impl Into<String>) -> Self {
         Self { field: field.to_owned(), reason: reason.into() }
     }
 }
 
-/// Defines a type for text that its function `new` checks. It is sent as plain text, and checked again by its reader: with `new`, or with
-/// the function that is named.
+/// Defines a string type that its function `new` validates.
+///
+/// The type is serialized as a plain string. Deserializing validates it again, with `new` or with the given function.
 #[macro_export]
 macro_rules! checked_text {
     ($(#[$doc:meta])* $name:ident) => { $crate::checked_text! { $(#[$doc])* $name, new } };
@@ -40,7 +39,6 @@ macro_rules! checked_text {
         pub struct $name(std::sync::Arc<str>);
 
         impl $name {
-            /// The text.
             #[must_use]
             pub fn as_str(&self) -> &str {
                 &self.0
@@ -67,7 +65,7 @@ macro_rules! checked_text {
     };
 }
 
-/// Reads text and hands it to a check. For [`checked_text`].
+/// The validating serde visitor of [`checked_text`].
 #[derive(Debug)]
 pub struct Checked<T>(pub fn(&str) -> Result<T, Invalid>);
 
@@ -84,8 +82,11 @@ impl<T> Visitor<'_> for Checked<T> {
 }
 
 checked_text! {
-    /// The name of a conversation. Of a public channel: `[a-z0-9_-]{1,80}`, first character a letter or digit. Of a private channel `G`, of a
-    /// direct conversation `D`, and 20 of `A-Z2-7`.
+    /// The name of a conversation.
+    ///
+    /// - Public channel: `[a-z0-9_-]{1,80}`, beginning with a letter or digit.
+    /// - Private channel: `G[A-Z2-7]{20}`.
+    /// - Direct conversation: `D[A-Z2-7]{20}`.
     ChannelName, locked
 }
 checked_text! {
@@ -93,17 +94,17 @@ checked_text! {
     UserName
 }
 checked_text! {
-    /// A message's text: 1 to 40,000 Unicode scalar values, kept to the byte. That of a deleted message is empty.
+    /// A message text: 1 to 40,000 Unicode scalar values, stored unchanged. A deleted message has an empty text.
     Text, stored
 }
 
 checked_text! {
-    /// The name of a reaction, as Slack has it: `tada`, `+1`, `clap::skin-tone-3`. Any other name will do, too.
+    /// A reaction name in Slack's form: `tada`, `+1`, `clap::skin-tone-3`. It need not be a known emoji.
     Emoji
 }
 
 checked_text! {
-    /// What people call a thing of theirs, such as a token: 1 to 80 characters, none of them a control character.
+    /// A name that a user chooses, for example for a token: 1 to 80 characters, no control characters.
     Label
 }
 checked_text! {
@@ -111,7 +112,7 @@ checked_text! {
     Topic
 }
 checked_text! {
-    /// A password as it is stored: its argon2 hash in the PHC format, which is visible ASCII.
+    /// The argon2 hash of a password in the PHC format, which is visible ASCII.
     Password
 }
 
@@ -128,19 +129,12 @@ checked_text! {
     FileKind
 }
 
-/// The longest extras. Bytes.
 pub const EXTRAS_BYTES_MAX: usize = 32 << 10;
-/// The longest name of a file. Bytes.
 pub const FILE_NAME_BYTES_MAX: usize = 255;
-/// The longest type of a file. Bytes.
 pub const FILE_KIND_BYTES_MAX: usize = 100;
-/// The longest name of a reaction. Bytes.
 pub const EMOJI_BYTES_MAX: usize = 80;
-/// The longest label. Unicode scalar values.
 pub const LABEL_CHARS_MAX: usize = 80;
-/// The longest topic. Unicode scalar values.
 pub const TOPIC_CHARS_MAX: usize = 250;
-/// The longest handle of a new account. Bytes.
 pub const HANDLE_BYTES_MAX: usize = 40;
 
 fn is_line(text: &str, chars_max: usize) -> bool {
@@ -157,30 +151,29 @@ pub fn is_visible_ascii(text: &str, bytes_max: usize) -> bool {
 pub const PRIVATE_KEY_DIGITS: usize = 20;
 const BASE_32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-/// Whether this has the form that private conversations have.
+/// Whether the text has the form of a private conversation's name.
 #[must_use]
 pub fn is_private_key(text: &str) -> bool {
     let digits = text.strip_prefix(['G', 'D']).unwrap_or_default();
     digits.len() == PRIVATE_KEY_DIGITS && digits.bytes().all(|byte| BASE_32.contains(&byte))
 }
 
-/// What account operations lock instead of a channel. No public channel has such a name.
+/// No real channel can have this name.
 const ACCOUNTS: &str = "@accounts";
 
 impl ChannelName {
-    /// What all operations on accounts lock, and what their events are filed under.
+    /// The pseudo-channel for the locks and the events of all account operations.
     #[must_use]
     pub fn accounts() -> Self {
         Self(ACCOUNTS.into())
     }
 
-    /// Whether only its members know of it.
+    /// True for private channels and direct conversations.
     #[must_use]
     pub fn is_private(&self) -> bool {
         self.0.starts_with(['G', 'D'])
     }
 
-    /// Whether it is a direct conversation.
     #[must_use]
     pub fn is_direct(&self) -> bool {
         self.0.starts_with('D')
@@ -192,7 +185,7 @@ impl ChannelName {
         Self::private('G', random)
     }
 
-    /// The name of the direct conversation of these users. `hash` is one of their sorted names.
+    /// The name of a direct conversation. `hash` is a hash of the members' sorted names.
     #[must_use]
     pub fn of_direct(hash: [u8; PRIVATE_KEY_DIGITS]) -> Self {
         Self::private('D', hash)
@@ -203,19 +196,17 @@ impl ChannelName {
         Self(std::iter::once(kind).chain(digits).collect::<String>().into())
     }
 
-    /// The cluster version of the first programs that know such a name.
+    /// The cluster version that introduced this kind of name.
     #[must_use]
     pub fn since(&self) -> u16 {
         if self.is_private() { 9 } else { 8 }
     }
 
-    /// Whatever an operation locks.
+    /// Like `new`, but also accepts the pseudo-channel of accounts.
     fn locked(text: &str) -> Result<Self, Invalid> {
         if text == ACCOUNTS { Ok(Self::accounts()) } else { Self::new(text) }
     }
 
-    /// # Errors
-    /// When the text is no channel name.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
         let fits = (1..=CHANNEL_BYTES_MAX).contains(&text.len())
@@ -230,8 +221,6 @@ impl ChannelName {
 }
 
 impl UserName {
-    /// # Errors
-    /// When the text is no user name.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         Self::check(text).map(|()| Self(text.into()))
     }
@@ -242,10 +231,7 @@ impl UserName {
         Self("anonymous".into())
     }
 
-    /// The handle of a new account. Names that were used before there were accounts may have another form.
-    ///
-    /// # Errors
-    /// When the text is no such handle.
+    /// Validates the handle of a new account. Names from the time before accounts may have another form.
     pub fn handle(text: &str) -> Result<Self, Invalid> {
         let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
         let fits = (1..=HANDLE_BYTES_MAX).contains(&text.len())
@@ -262,8 +248,6 @@ impl UserName {
 }
 
 impl Label {
-    /// # Errors
-    /// When the text is empty, too long, or has a control character.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let reason = "a name has 1 to 80 characters, and no line breaks";
         is_line(text, LABEL_CHARS_MAX).then(|| Self(text.into())).ok_or_else(|| Invalid::new("name", reason))
@@ -271,8 +255,6 @@ impl Label {
 }
 
 impl Emoji {
-    /// # Errors
-    /// When the text is no name of a reaction.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || matches!(b, b'_' | b'-' | b'+' | b'\'');
         let (name, tone) = text.split_once("::").unwrap_or((text, "x"));
@@ -284,8 +266,6 @@ impl Emoji {
 }
 
 impl Topic {
-    /// # Errors
-    /// When the text is empty, too long, or has a control character.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let reason = "a topic has 1 to 250 characters, and no line breaks";
         is_line(text, TOPIC_CHARS_MAX).then(|| Self(text.into())).ok_or_else(|| Invalid::new("topic", reason))
@@ -293,8 +273,6 @@ impl Topic {
 }
 
 impl Extras {
-    /// # Errors
-    /// When the text is too long, or is no object.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let is_object = text.starts_with('{') && text.ends_with('}') && !text.contains(char::is_control);
         let fits = is_object && text.len() <= EXTRAS_BYTES_MAX;
@@ -304,8 +282,6 @@ impl Extras {
 }
 
 impl FileName {
-    /// # Errors
-    /// When the text is empty, too long, or names no file.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let is_name = !matches!(text, "." | "..") && !text.contains(|c: char| c.is_control() || c == '/' || c == '\\');
         let fits = is_name && (1..=FILE_NAME_BYTES_MAX).contains(&text.len());
@@ -315,8 +291,6 @@ impl FileName {
 }
 
 impl FileKind {
-    /// # Errors
-    /// When the text is no type.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let reason = "must be a type such as image/png";
         is_visible_ascii(text, FILE_KIND_BYTES_MAX)
@@ -326,8 +300,6 @@ impl FileKind {
 }
 
 impl Password {
-    /// # Errors
-    /// When the text is no hash of a password.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let fits = text.starts_with("$argon2") && is_visible_ascii(text, 255);
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("password", "is no hash of a password"))
@@ -335,22 +307,16 @@ impl Password {
 }
 
 impl Text {
-    /// # Errors
-    /// When the text is empty or too long.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         Self::check(text).map(|()| Self(text.into()))
     }
 
-    /// That of a deleted message.
     #[must_use]
     pub fn deleted() -> Self {
         Self("".into())
     }
 
-    /// A text that a process wrote or sent: that of a deleted message is empty.
-    ///
-    /// # Errors
-    /// When the text is too long.
+    /// Like `new`, but also accepts the empty text of a deleted message. For texts from the disk or another process.
     pub(crate) fn stored(text: &str) -> Result<Self, Invalid> {
         if text.is_empty() { Ok(Self::deleted()) } else { Self::new(text) }
     }

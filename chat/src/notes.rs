@@ -1,6 +1,6 @@
-//! Notes: what is known of a message beside its text, in a record of its own. Most messages have none.
+//! Notes: the metadata of a message, in a separate record. Most messages have none.
 //!
-//! Notes come with cluster version 9. Before that nobody writes one, so no answer holds any.
+//! Before cluster version 9, no note is written or sent.
 
 use crate::changes::{Changes, damaged, decode, encode};
 use crate::files::File;
@@ -16,43 +16,36 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-/// One note. It is stored and sent: new variants come at the end.
+/// Stored and sent: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Note {
-    /// When the message was posted, if that differs from the instant in its id.
+    /// The time of posting, if it differs from the id.
     PostedAt(Timestamp),
-    /// When the author changed the text last.
+    /// The time of the last edit.
     EditedAt(Timestamp),
-    /// When the message was deleted.
     DeletedAt(Timestamp),
-    /// The message has reactions. This is stored, and never shown.
+    /// Only stored. Answers hold `Reactions` instead.
     HasReactions,
-    /// The reactions. This is shown, and never stored.
+    /// Only in answers, never stored.
     Reactions(Vec<Reaction>),
-    /// The message is a reply.
+    /// The message is a reply in the thread of message `first`. With `is_shown`, the channel shows it, too.
     Thread {
-        /// The first message of its thread.
         first: Timestamp,
-        /// Whether the channel shows it, too.
         is_shown: bool,
     },
-    /// The message has replies.
     Replies {
-        /// How many.
         count: u32,
-        /// When the last one was posted.
         last_at: Timestamp,
     },
-    /// The message has extras. This is stored, and never shown.
+    /// Only stored. Answers hold `Extras` instead.
     HasExtras,
-    /// The extras. This is shown, and never stored.
+    /// Only in answers, never stored.
     Extras(Extras),
-    /// The files of the message.
     Files(Vec<File>),
 }
 
 impl Note {
-    /// Roughly how much memory it takes. Bytes.
+    /// Approximate memory use.
     #[must_use]
     pub fn bytes(&self) -> usize {
         const INSTANT: usize = 40;
@@ -64,12 +57,12 @@ impl Note {
         }
     }
 
-    /// Whether it went with the text that was posted, and goes with it.
+    /// Whether the note is deleted together with the text.
     pub(crate) fn is_content(&self) -> bool {
         matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_))
     }
 
-    /// Notes stand in this order, so equal states are equal bytes.
+    /// Notes are sorted by rank, so that equal states have equal bytes.
     fn rank(&self) -> u8 {
         match self {
             Self::PostedAt(_) => 0,
@@ -84,10 +77,9 @@ impl Note {
     }
 }
 
-/// The notes of some messages, by id.
+/// Notes by message id.
 pub type Notes = BTreeMap<Timestamp, Vec<Note>>;
 
-/// Writes the notes of a message.
 pub(crate) fn put<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
     notes.sort_by_key(Note::rank);
     match notes.is_empty() {
@@ -96,7 +88,7 @@ pub(crate) fn put<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, 
     }
 }
 
-/// Puts in the extras and the reactions of a message that has some. While there is `room`, reactions name their users. Bytes.
+/// Replaces `HasExtras` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
 fn complete<K: ReadKv>(
     store: &Changes<'_, K>,
     message: (&ChannelName, Timestamp),
@@ -120,7 +112,6 @@ fn extras<K: ReadKv>(store: &Changes<'_, K>, (channel, id): (&ChannelName, Times
     Extras::new(&text).map_err(|invalid| damaged(&key, invalid.to_string()))
 }
 
-/// The notes of one message.
 pub(crate) fn of<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -138,7 +129,7 @@ pub(crate) fn of_outcome<K: ReadKv>(store: &Changes<'_, K>, outcome: Outcome) ->
     Ok(if notes.is_empty() { outcome } else { Outcome::WithNotes(Box::new(outcome), notes) })
 }
 
-/// Adds the notes of all messages to what a query found. `is_sparse`: the page leaves out messages of its channel.
+/// Adds the notes of all messages to a query result. `is_sparse` means that the page skips messages of its channel.
 pub(crate) fn of_found<K: ReadKv>(kv: &K, found: Found, is_sparse: bool) -> Result<Found, TableError> {
     if let Found::Until(found, last) = found {
         let (found, is_cut) = noted(kv, *found, is_sparse)?;
@@ -147,7 +138,7 @@ pub(crate) fn of_found<K: ReadKv>(kv: &K, found: Found, is_sparse: bool) -> Resu
     Ok(noted(kv, found, is_sparse)?.0)
 }
 
-/// The same, and whether the page became too long, and lost its end.
+/// Adds the notes. Also returns whether the page became too long and was truncated.
 fn noted<K: ReadKv>(kv: &K, mut found: Found, is_sparse: bool) -> Result<(Found, bool), TableError> {
     let store = Changes::new(kv);
     let (notes, full_at) = match &found {
@@ -155,7 +146,7 @@ fn noted<K: ReadKv>(kv: &K, mut found: Found, is_sparse: bool) -> Result<(Found,
             of_each(&store, std::iter::once((&message.channel, message.id)), None, USERS_BYTES_MAX)?
         }
         Found::Messages { messages, .. } => {
-            // Between two starred messages can be a year of others.
+            // Avoid a range scan: a year of other messages can lie between two starred ones.
             let known = if is_sparse { None } else { of_page(kv, messages)? };
             match known {
                 Some(known) if known.is_empty() => (known, None),
@@ -207,7 +198,8 @@ fn end_before(found: &mut Found, id: Timestamp) {
     }
 }
 
-/// The notes of these messages, read one by one if they are not `known`. And the first message whose extras and files are too much for the page.
+/// The notes of these messages, read one by one unless they are `known`. Also returns the first message whose extras
+/// and files do not fit on the page.
 fn of_each<'m, K: ReadKv>(
     store: &Changes<'_, K>,
     messages: impl Iterator<Item = (&'m ChannelName, Timestamp)>,
@@ -234,10 +226,10 @@ fn of_each<'m, K: ReadKv>(
     Ok((notes, None))
 }
 
-/// How many notes of replies that a page leaves out are read with those of its messages.
+/// How many notes of hidden replies `of_page` scans before it gives up.
 const OTHERS_MAX: u32 = 500;
 
-/// The notes of messages that lie together. None when too many replies that the page leaves out lie between them.
+/// Reads the notes of adjacent messages with one scan. `None` if too many hidden replies lie between them.
 fn of_page<K: ReadKv>(kv: &K, messages: &Messages) -> Result<Option<Notes>, TableError> {
     let ids = || messages.iter().map(|message| message.id);
     let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return Ok(Some(Notes::new())) };

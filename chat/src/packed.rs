@@ -1,10 +1,9 @@
-//! Bytes that serde moves as such, and not one by one.
+//! A byte buffer that serde copies as a whole instead of byte by byte.
 
 use serde::de::Visitor;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 
-/// Such bytes.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Packed(pub Vec<u8>);
 

@@ -1,10 +1,8 @@
-//! A page of messages as one piece of bytes: put together where they are stored, carried as it is, and read where it becomes JSON.
+//! A page of messages in one byte buffer. A data node builds it, and it stays packed until it is written as JSON.
 //!
-//! A hundred messages would else be some hundreds of small allocations at each of three places, freed by other threads than made them.
+//! Otherwise 100 messages would cost hundreds of small allocations in each of three places, freed by other threads.
 //!
-//! Messages lie packed alike in the store (`messages.rs`).
-//!
-//! Not here: which messages are on a page (`query.rs`).
+//! The store uses the same encoding (`messages.rs`). `query.rs` selects the messages of a page.
 
 use crate::model::Message;
 use crate::names::{ChannelName, Text, UserName};
@@ -16,13 +14,13 @@ use simdutf8::basic::from_utf8;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-/// Messages of one channel, in the order asked for.
+/// Messages of one channel, in the requested order.
 #[derive(Clone, PartialEq, Eq, Serialize)]
 pub struct Messages {
     channel: ChannelName,
-    /// One after the other: id, author, text.
+    /// A sequence of encoded `Record`s.
     packed: Packed,
-    /// Of those that are starred: who starred them.
+    /// Has entries only for starred messages.
     stars: BTreeMap<Timestamp, Vec<UserName>>,
     #[serde(skip)]
     count: usize,
@@ -30,29 +28,24 @@ pub struct Messages {
     last: Option<Timestamp>,
 }
 
-/// One of them.
+/// A message that borrows from its page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageRef<'a> {
-    /// Its id and instant.
     pub id: Timestamp,
-    /// Where it was posted.
     pub channel: &'a ChannelName,
-    /// Who posted it.
     pub user: &'a str,
-    /// What was posted.
     pub text: &'a str,
-    /// Who starred it, by name.
+    /// Sorted by name.
     pub starred_by: &'a [UserName],
 }
 
 impl Messages {
-    /// An empty page.
     #[must_use]
     pub fn new(channel: ChannelName) -> Self {
         Self { channel, packed: Packed::default(), stars: BTreeMap::new(), count: 0, last: None }
     }
 
-    /// These, which are all of that channel.
+    /// All messages must belong to `channel`.
     #[must_use]
     pub fn of(channel: ChannelName, messages: &[Message]) -> Self {
         let records = messages.iter().map(|message| (message.id, message.user.as_str(), message.text.as_str()));
@@ -64,14 +57,14 @@ impl Messages {
         page
     }
 
-    /// One more, which lies packed like this.
+    /// Appends a message that is packed already.
     pub(crate) fn push(&mut self, id: Timestamp, packed: &[u8]) {
         self.packed.0.extend_from_slice(packed);
         self.count += 1;
         self.last = Some(id);
     }
 
-    /// This one of them goes, with all that follow.
+    /// Removes message `id` and all that follow it.
     pub(crate) fn cut_at(&mut self, id: Timestamp) {
         let (mut count, mut last, mut rest) = (0, None, self.packed.0.as_slice());
         while let Some(((found, ..), others)) = unpack(rest).filter(|((found, ..), _)| *found != id) {
@@ -86,44 +79,39 @@ impl Messages {
         }
     }
 
-    /// Who starred this one of them, by name.
+    /// Sets the stars of a message. `users` is sorted by name.
     pub(crate) fn star(&mut self, id: Timestamp, users: Vec<UserName>) {
         if !users.is_empty() {
             self.stars.insert(id, users);
         }
     }
 
-    /// The channel of all of them.
     #[must_use]
     pub fn channel(&self) -> &ChannelName {
         &self.channel
     }
 
-    /// How many there are.
     #[must_use]
     pub fn len(&self) -> usize {
         self.count
     }
 
-    /// How long they are as they lie, without who starred them. Bytes.
+    /// The packed size, without stars.
     #[must_use]
     pub fn bytes(&self) -> usize {
         self.packed.0.len()
     }
 
-    /// Whether there are none.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.count == 0
     }
 
-    /// The id of the last one.
     #[must_use]
     pub fn last(&self) -> Option<Timestamp> {
         self.last
     }
 
-    /// All of them.
     pub fn iter(&self) -> impl Iterator<Item = MessageRef<'_>> {
         let mut rest = self.packed.0.as_slice();
         std::iter::from_fn(move || {
@@ -144,28 +132,24 @@ impl fmt::Debug for Messages {
 /// Id, author, text.
 pub(crate) type Record<'a> = (Timestamp, &'a str, &'a str);
 
-/// What a message takes beside its words, as a rule. Bytes.
+/// The typical size of a record without its author and text.
 const RECORD_BYTES: usize = 16;
 
-/// Packs messages, one after the other.
 pub(crate) fn pack<'a>(records: impl Iterator<Item = Record<'a>> + Clone) -> Vec<u8> {
     let bytes = records.clone().map(|(_, user, text)| RECORD_BYTES + user.len() + text.len()).sum();
     records.fold(Vec::with_capacity(bytes), |packed, record| {
-        postcard::to_extend(&record, packed).unwrap_or_default() // Memory takes all.
+        postcard::to_extend(&record, packed).unwrap_or_default() // Writing to memory cannot fail.
     })
 }
 
-/// The first of packed messages, and the rest; none when there is none, or it is malformed.
+/// Splits off the first message. `None` if the input is empty or malformed.
 fn unpack(packed: &[u8]) -> Option<(Record<'_>, &[u8])> {
-    // As bytes, since a whole vector of them is checked at a time then.
+    // Decode as bytes, so that UTF-8 is validated with SIMD.
     let ((id, user, text), rest) = postcard::take_from_bytes::<(Timestamp, &[u8], &[u8])>(packed).ok()?;
     Some(((id, from_utf8(user).ok()?, from_utf8(text).ok()?), rest))
 }
 
-/// The same, of bytes that come from network or disk.
-///
-/// # Errors
-/// When there is none, or it is malformed.
+/// Like `unpack`, but also validates the author and the text. For bytes from the network or the disk.
 pub(crate) fn unpack_checked(packed: &[u8]) -> Result<(Record<'_>, &[u8]), String> {
     let (record, rest) = unpack(packed).ok_or("a malformed message")?;
     let check_text = |text: &str| if text.is_empty() { Ok(()) } else { Text::check(text) };
@@ -206,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_is_what_was_put_on_it_here_and_at_the_other_end() {
+    fn a_page_survives_encoding_and_decoding() {
         let posted = [message(7, "ada", "hello", &[]), message(5, "bob", "\u{1f600} \"quoted\"\n", &["ada", "bob"])];
         let page = Messages::of(channel(), &posted);
         let bytes = postcard::to_stdvec(&page).expect("encodes");
@@ -234,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_page_is_refused_as_it_arrives() {
+    fn a_malformed_page_is_refused_when_it_is_decoded() {
         let sent = |packed: &[u8]| postcard::to_stdvec(&(channel(), Packed(packed.to_vec()), Vec::<u8>::new()));
         let refused = |packed: &[u8]| postcard::from_bytes::<Messages>(&sent(packed).expect("encodes")).is_err();
         let one = |user: &str, text: &str| postcard::to_stdvec(&(Timestamp(1), user, text)).expect("encodes");
@@ -248,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_piece_of_bytes_is_refused_with_a_word_on_what_it_should_be() {
+    fn a_value_that_is_not_bytes_is_refused_with_the_expected_type() {
         use serde::de::{IntoDeserializer, value};
         let number: value::U64Deserializer<value::Error> = 7_u64.into_deserializer();
         let told = Packed::deserialize(number).expect_err("refused").to_string();

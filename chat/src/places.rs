@@ -1,7 +1,8 @@
-//! Which users did something to a message, such as starring it.
+//! Compact sets of the users who starred a message or reacted to it.
 //!
-//! Whoever does it for the first time gets a place there, for good; who does it now is a bit for each place. So a change writes a few names at
-//! most, however many there are. A message has [`STARS_MAX`] places: that bounds what one request writes, and what its answer holds.
+//! On the first star or reaction, a user gets a permanent index in a list of the message: a *place*. The current set is
+//! a bitmap over the places. So a change writes only a few names, however many users there are. A message has
+//! [`STARS_MAX`] places, which bounds the size of each write and answer.
 
 use crate::changes::{Changes, damaged, encode};
 use crate::keys;
@@ -11,12 +12,12 @@ use crate::names::{ChannelName, UserName};
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// How many users are written together.
+/// How many users one record holds.
 const PART_USERS: usize = 25;
-/// So many parts are all places.
 const PARTS_MAX: u8 = (STARS_MAX / PART_USERS) as u8;
 const _: () = assert!(PARTS_MAX as usize * PART_USERS == STARS_MAX, "a full message has full parts");
-/// Some of a message's places: the first is the lowest bit of the first byte. No byte behind the last bit, so that equal ones are equal bytes.
+/// A bitmap of places. Place 0 is the lowest bit of the first byte. There are no trailing zero bytes, so equal sets
+/// have equal bytes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Places(Vec<u8>);
 
@@ -33,12 +34,12 @@ impl Places {
         self.0.iter().map(|byte| byte.count_ones()).sum()
     }
 
-    /// These of the users, each with a place, in their order.
+    /// The users whose bits are set, ordered by place.
     pub(crate) fn of<'u>(&self, users: &'u [UserName]) -> impl Iterator<Item = &'u UserName> {
         users.iter().enumerate().filter(|(place, _)| self.has(*place)).map(|(_, user)| user)
     }
 
-    /// The first one behind the last that is set.
+    /// The highest set place plus one.
     fn end(&self) -> usize {
         self.0.last().map_or(0, |last| self.0.len() * 8 - last.leading_zeros() as usize)
     }
@@ -53,10 +54,10 @@ impl Places {
     }
 }
 
-/// The users of one message, who did one kind of thing.
+/// The list of all users who ever starred one message, or ever reacted to it.
 #[derive(Clone, Copy)]
 pub(crate) struct Roll<'m> {
-    /// The letter of its keys.
+    /// The key prefix.
     pub(crate) letter: u8,
     pub(crate) message: (&'m ChannelName, Timestamp),
 }
@@ -67,7 +68,7 @@ impl Roll<'_> {
         keys::roll(self.letter, channel, id, part)
     }
 
-    /// All of them, by place; these places are theirs.
+    /// All users, ordered by place. Reports damage if `places` refers to a missing user.
     pub(crate) fn users<K: ReadKv>(
         &self,
         store: &Changes<'_, K>,
@@ -88,14 +89,14 @@ impl Roll<'_> {
         Ok(users)
     }
 
-    /// Whether a user may have a place: all may who have one, and others while there is room.
+    /// Whether the user has a place already, or a place is free.
     pub(crate) fn has_place_for<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Result<bool, TableError> {
         let last: Option<Vec<UserName>> = store.read(&self.key(PARTS_MAX - 1))?;
         let is_full = last.is_some_and(|last| last.len() >= PART_USERS);
         Ok(!is_full || self.users(store, &Places::default())?.contains(user))
     }
 
-    /// Gives a new user the next place. False when there is none.
+    /// Gives a new user the next place. Returns false if the list is full.
     pub(crate) fn add<K: ReadKv>(
         &self,
         store: &mut Changes<'_, K>,
@@ -109,7 +110,6 @@ impl Roll<'_> {
         true
     }
 
-    /// Takes all places away.
     pub(crate) fn clear<K: ReadKv>(&self, store: &mut Changes<'_, K>) -> Result<(), TableError> {
         for part in 0..PARTS_MAX {
             if store.get(&self.key(part))?.is_none() {

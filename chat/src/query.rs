@@ -1,9 +1,9 @@
-//! What clients ask: pages of messages, stars and channels, each by one walk over the keys that the page needs.
+//! Answers queries. A page of messages, stars or channels scans only the keys that it needs.
 //!
-//! The newest hundred of a million messages cost a hundred reads, and stars are found without looking at what is unstarred. A page
-//! is bounded in bytes, too: the rest is the next page's.
+//! The cost of a page does not grow with its channel, and star queries do not scan unstarred messages. Pages are
+//! limited both in items and in bytes.
 //!
-//! Not here: that what is read is the last committed state (`read.rs`).
+//! `protocol/src/read.rs` ensures that a query sees the last committed state.
 
 use crate::caller::{Caller, Proof};
 use crate::changes::{Changes, damaged, decode};
@@ -19,13 +19,9 @@ use crate::{accounts, audit, conversations, everywhere, files, keys, messages, n
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-/// What a query found, or why nothing.
 type Answer = Result<Found, Refusal>;
 
-/// Answers a query from the table as it is.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Checks the caller's permission, and answers the query.
 pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Answer, TableError> {
     let (caller, query) = query.split();
     let store = Changes::new(kv);
@@ -45,9 +41,9 @@ pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Answer, TableError> {
 /// For whom a query is answered.
 #[derive(Clone, Copy)]
 pub(crate) enum Reader<'a> {
-    /// A user; none for a caller without a proof.
+    /// `None` for a caller without a proof.
     Is(Option<&'a UserName>),
-    /// A gateway, which shows each user what this user may see.
+    /// A gateway sees everything, and filters it for each user.
     Gateway,
 }
 
@@ -60,7 +56,7 @@ impl Reader<'_> {
     }
 }
 
-/// What a query demands of its caller. None when only gateways ask it, or when anybody may.
+/// The permission that a query needs. `None` if the query is public, or if only gateways send it.
 fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
     match query {
         Query::Access => caller.map(|_| Right::Read),
@@ -92,10 +88,7 @@ fn access<K: ReadKv>(store: &Changes<'_, K>, caller: Option<&Caller>) -> Result<
     Ok(Found::Access { is_closed: accounts::is_closed(store)?, account })
 }
 
-/// The answer to a query, whoever asks.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Answers a query without checking the caller's permission. `reader` still limits the visible channels.
 pub(crate) fn find_all<K: ReadKv>(kv: &K, query: &Query, reader: Reader<'_>) -> Result<Answer, TableError> {
     match answer(kv, query, reader)? {
         Ok(found) => {
@@ -165,7 +158,7 @@ fn answer<K: ReadKv>(kv: &K, query: &Query, reader: Reader<'_>) -> Result<Answer
     }
 }
 
-/// What a query is told when there is nothing at all.
+/// The answer of an empty store.
 pub fn nothing(query: &Query) -> Answer {
     match query {
         Query::History { channel, .. }
@@ -211,17 +204,17 @@ pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<O
     Ok(Some(with_stars(store, messages::read_at(store, &place, id)?)?.0))
 }
 
-/// The same of a message that was read without, and how much was read for its stars. Bytes.
+/// Adds the stars to a message. Also returns the number of bytes read for them.
 fn with_stars<K: ReadKv>(store: &Changes<'_, K>, message: Message) -> Result<(Message, usize), TableError> {
     let places = stars::now(store, &message.channel, message.id)?;
     let (starred_by, bytes) = stars::names(store, (&message.channel, message.id), &places)?;
     Ok((Message { starred_by, ..message }, bytes))
 }
 
-/// What a message counts for at least that is read by itself, and not with those beside it: the disk is asked for it several times. Bytes.
+/// The minimum cost of a message that is read individually, because this takes several disk reads.
 const SINGLE_BYTES: usize = 4 << 10;
 
-/// What a page may still hold.
+/// The remaining capacity of a page.
 struct Room {
     items: usize,
     bytes: usize,
@@ -233,7 +226,7 @@ impl Room {
         Self { items: limit.clamp(1, PAGE_MAX) as usize, bytes: PAGE_BYTES_MAX, has_more: false }
     }
 
-    /// Takes one of so many bytes; breaks when the page is full, and there is more.
+    /// Counts one item. If the page is full already, sets `has_more` and breaks.
     fn take(&mut self, bytes: usize) -> ControlFlow<()> {
         if self.items == 0 || self.bytes == 0 {
             self.has_more = true;
@@ -308,7 +301,7 @@ fn history<K: ReadKv>(
     Ok(Found::Messages { messages: shown, has_more })
 }
 
-/// Gives the messages of a page the texts of their last edits. Says whether the page became too long, and lost its end.
+/// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
 fn edit<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -330,11 +323,11 @@ fn edit<K: ReadKv>(
     Ok(room.has_more)
 }
 
-/// Who starred which message.
+/// Message ids, each with the users who star it.
 type Starred = Vec<(Timestamp, Vec<UserName>)>;
 
-/// The stars of a page, in its order: one walk over the starred ones among them. And the first whose stars are too much to read for it;
-/// never the page's first.
+/// Reads the stars of a page with one scan, in page order. Also returns the first message whose stars exceed the byte
+/// limit. This is never the first message of the page.
 fn stars_of<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -402,7 +395,7 @@ fn stars_of_user<K: ReadKv>(
     Ok(Found::MessagesOfAll { messages, has_more })
 }
 
-/// These messages with their stars, until they are too much for a page.
+/// Reads messages with their stars, up to the byte limit of a page.
 pub(crate) fn read_each<'a, K: ReadKv>(
     store: &Changes<'_, K>,
     wanted: impl Iterator<Item = (Timestamp, &'a ChannelName)>,

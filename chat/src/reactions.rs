@@ -1,6 +1,7 @@
-//! Reactions: a name such as `tada` on a message, and who gave it.
+//! Reactions: a name such as `tada` on a message, and the users who added it.
 //!
-//! They are stored like stars: a bit a user. A note says that a message has some, so pages without reactions cost no read for them.
+//! They are stored like stars, with one bit per user. A note marks messages with reactions, so other messages cost no
+//! extra read.
 
 use crate::changes::{Changes, encode};
 use crate::keys;
@@ -10,31 +11,29 @@ use crate::places::{Places, Roll};
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// How many names a message has at most.
+/// Distinct reactions per message.
 pub const NAMES_MAX: usize = 50;
-/// How many users are shown of each name.
+/// Users shown per reaction.
 pub const USERS_SHOWN_MAX: usize = 50;
 
-/// What the users of one message's reactions take at most, when the message is read by itself. Bytes.
+/// The budget for the user names in the reactions of a message that is read individually.
 pub const USERS_BYTES_MAX: usize = 8 << 10;
-/// What the names of one message's reactions take at most. Bytes.
+/// The maximum size of one message's reaction names.
 pub const NAMES_BYTES_MAX: usize = NAMES_MAX * (EMOJI_BYTES_MAX + NAME_BYTES);
-/// What a name costs beside its letters: to keep, and to send. Bytes.
+/// The overhead of one name, in memory and on the wire.
 const NAME_BYTES: usize = 16;
 
 /// A reaction, as clients see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reaction {
-    /// Its name.
     pub name: Emoji,
-    /// How many users gave it.
     pub count: u32,
-    /// The first of them.
+    /// May hold only the first of the `count` users.
     pub users: Vec<UserName>,
 }
 
 impl Reaction {
-    /// Roughly how much memory it takes. Bytes.
+    /// Approximate memory use.
     #[must_use]
     pub fn bytes(&self) -> usize {
         let users = self.users.iter().map(|user| NAME_BYTES + user.as_str().len());
@@ -42,7 +41,7 @@ impl Reaction {
     }
 }
 
-/// What is stored: the users of each name, the oldest name first.
+/// The stored form: the users of each reaction, oldest reaction first.
 type Given = Vec<(Emoji, Places)>;
 
 type MessageOf<'m> = (&'m ChannelName, Timestamp);
@@ -78,7 +77,7 @@ pub(crate) fn has_place_for<K: ReadKv>(
     Ok(has_name && roll(message).has_place_for(store, user)?)
 }
 
-/// What a change leaves.
+/// The result of `set`.
 pub(crate) struct Left {
     /// Whether anything changed.
     pub(crate) is_news: bool,
@@ -86,7 +85,7 @@ pub(crate) struct Left {
     pub(crate) has_any: bool,
 }
 
-/// Gives a reaction, or takes it back. None when there is no room.
+/// Adds or removes a reaction. `None` if the limit of names or users is reached.
 pub(crate) fn set<K: ReadKv>(
     store: &mut Changes<'_, K>,
     message: MessageOf<'_>,
@@ -119,13 +118,12 @@ pub(crate) fn set<K: ReadKv>(
     Ok(Some(Left { is_news: true, has_any: !all.is_empty() }))
 }
 
-/// Takes all reactions of a message away.
 pub(crate) fn clear<K: ReadKv>(store: &mut Changes<'_, K>, message: MessageOf<'_>) -> Result<(), TableError> {
     store.delete(keys::reactions(message.0, message.1));
     roll(message).clear(store)
 }
 
-/// The reactions of a message. While there is `room` for names of users, they say who gave them. Bytes.
+/// The reactions of a message. They list their users until the byte budget `room` is used up.
 pub(crate) fn shown<K: ReadKv>(
     store: &Changes<'_, K>,
     message: MessageOf<'_>,

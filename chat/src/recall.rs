@@ -1,9 +1,9 @@
-//! What is remembered of an operation, so that a repeated request gets the first answer and changes nothing.
+//! The stored result of an operation. With it, a repeated request gets the first answer and changes nothing.
 //!
-//! A memory holds just what is needed to give that answer again. Of a post this is its place: the answer is the message as it is now, without
-//! stars. So no deleted text comes back. Of a star it is a bit for each user that starred the message then.
+//! For a post, only the channel and the id are stored. The answer is the current message without stars, so a deleted
+//! text never comes back. For a star, the bitmap of the message's stars at that time is stored, too.
 //!
-//! Not here: idempotency keys, and how long they are kept. They belong to the crate `protocol`.
+//! The crate `protocol` manages idempotency keys and their expiry.
 
 use crate::changes::{Changes, damaged};
 use crate::kv::{ReadKv, TableError};
@@ -18,77 +18,55 @@ use serde::{Deserialize, Serialize};
 
 const FINGERPRINT_BYTES: usize = 16;
 
-/// Tells one request from another.
+/// A hash of a request.
 pub type Fingerprint = [u8; FINGERPRINT_BYTES];
 
 fn fingerprint(action: &Action) -> Fingerprint {
     xxhash_rust::xxh3::xxh3_128(&action.request()).to_be_bytes()
 }
 
-/// What the first request with an idempotency key did. It is stored: new variants come at the end.
+/// The result of the first request with an idempotency key. Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Memory {
-    /// Nothing, for ever, whatever the request was.
+    /// No request with this key will ever take effect.
     Aborted,
-    /// It posted this message.
     Posted {
-        /// Which request it was.
         request: Fingerprint,
-        /// The channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
     },
-    /// It starred this message, took a star back, or changed the message in another way.
+    /// A star, an unstar, or any other change of a message. `starred_by` holds the stars after that change.
     Starred {
-        /// Which request it was.
         request: Fingerprint,
-        /// The channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
-        /// The users that starred it then.
         starred_by: Places,
     },
-    /// It asked for this channel.
+    /// The answer was a channel. `created` says whether it was new.
     Created {
-        /// Which request it was.
         request: Fingerprint,
-        /// The channel.
         channel: ChannelName,
-        /// Whether the channel was new.
         created: bool,
     },
-    /// It posted this message, and created its channel. From cluster version 9 on.
+    /// A post that created its channel. From cluster version 9 on.
     PostedFirst {
-        /// Which request it was.
         request: Fingerprint,
-        /// The channel.
         channel: ChannelName,
-        /// The message.
         id: Timestamp,
     },
-    /// It was done, at this instant.
+    /// `id` is the timestamp of the operation, and the id of anything that it created.
     Done {
-        /// Which request it was.
         request: Fingerprint,
-        /// The instant, which is the id of what it made.
         id: Timestamp,
     },
-    /// It imported so many messages.
     Imported {
-        /// Which request it was.
         request: Fingerprint,
-        /// How many.
         count: u32,
     },
 }
 
 impl Memory {
-    /// Remembers what an operation did. Goes right after it.
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
+    /// Must be called directly after the operation is applied.
     pub fn of<K: ReadKv>(store: &Changes<'_, K>, action: &Action, outcome: &Outcome) -> Result<Self, TableError> {
         let request = fingerprint(action);
         Ok(match outcome {
@@ -113,7 +91,7 @@ impl Memory {
         })
     }
 
-    /// Whether the first request was this one. One that was aborted stands for every request.
+    /// Whether `action` repeats the first request. `Aborted` matches every request.
     #[must_use]
     pub fn is_of(&self, action: &Action) -> bool {
         match self {
@@ -128,10 +106,8 @@ impl Memory {
     }
 }
 
-/// Gives the first answer again. Only the id is left of it for a user who was removed from the conversation meanwhile, and of a message that was too old to be kept.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Rebuilds the first answer. Returns only the id if the user has lost access to the conversation, or if the message
+/// has expired.
 pub fn recall<K: ReadKv>(store: &Changes<'_, K>, user: &UserName, memory: &Memory) -> Result<Outcome, TableError> {
     if let Memory::Posted { channel, id, .. }
     | Memory::PostedFirst { channel, id, .. }

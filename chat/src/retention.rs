@@ -1,7 +1,7 @@
-//! Retention: some channels keep their messages for a time only.
+//! Retention: some channels keep their messages only for a limited time.
 //!
-//! A message goes whole, with everything beside it. Its id is not used again. Replies that are younger than the first message of their thread stay.
-//! An operation decides by its own instant what is old, so all replicas remove the same.
+//! An expired message is removed with its related records. Its id is never reused. Replies can outlive the first
+//! message of their thread. The cutoff depends on the operation's timestamp, so all replicas remove the same messages.
 
 use crate::changes::{Changes, damaged, decode};
 use crate::kv::{Direction, ReadKv, Table, TableError};
@@ -12,10 +12,10 @@ use crate::time::Timestamp;
 use crate::{conversations, files, keys, messages, reactions, stars, threads};
 use std::ops::ControlFlow;
 
-/// How many messages one operation removes, roughly: nothing else is applied meanwhile.
+/// Roughly how many messages one operation removes. Limited because nothing else is applied meanwhile.
 const REMOVED_MAX: usize = 1_000;
 
-/// Removes the oldest messages of a channel that it does not keep any more at this instant.
+/// Removes the oldest expired messages of a channel.
 pub(crate) fn remove_old<K: ReadKv>(
     store: &mut Changes<'_, K>,
     channel: &ChannelName,
@@ -31,7 +31,7 @@ pub(crate) fn remove_old<K: ReadKv>(
     Ok(())
 }
 
-/// Removes what lies beside a message.
+/// Removes the records that belong to a message.
 fn remove<K: ReadKv>(store: &mut Changes<'_, K>, (channel, id): (&ChannelName, Timestamp)) -> Result<(), TableError> {
     for note in notes::of(store, channel, id)? {
         match note {
@@ -40,7 +40,7 @@ fn remove<K: ReadKv>(store: &mut Changes<'_, K>, (channel, id): (&ChannelName, T
                 store.delete(keys::reply(channel, first, id));
                 threads::forget(store, channel, id)?;
             }
-            _ => {} // The rest is in records of the message, or says nothing of others.
+            _ => {} // The records of other notes, if any, are removed below.
         }
     }
     reactions::clear(store, (channel, id))?;
@@ -51,7 +51,7 @@ fn remove<K: ReadKv>(store: &mut Changes<'_, K>, (channel, id): (&ChannelName, T
     Ok(())
 }
 
-/// The channels that have messages which are too old at this instant.
+/// The channels that hold expired messages.
 pub(crate) fn expired<K: ReadKv>(kv: &K, now: Timestamp) -> Result<Found, TableError> {
     let mut kept = Vec::new();
     kv.scan(Table::Store, &keys::all_details(), Direction::Forward, &mut |key, value| {

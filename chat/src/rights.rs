@@ -1,7 +1,7 @@
-//! Who may do what. The primary asks this before it looks at anything else, for each read and each write.
+//! Permissions. The primary checks them first, for each read and each write.
 //!
-//! A cluster is open until its operator closes it. An open cluster believes every name, but nobody can do there with a mere name what would
-//! still count once the cluster is closed: tokens, passwords and accounts need a proof.
+//! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But tokens,
+//! passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 
 use crate::accounts::{self, Scope, Token, TokenKind};
 use crate::caller::{Proof, TokenHash};
@@ -12,34 +12,33 @@ use crate::names::{ChannelName, UserName};
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
-/// What an operation or a query demands of its caller.
+/// The permission that an operation or a query needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Right<'a> {
-    /// To be a user.
+    /// Any user.
     Read,
-    /// To be a user.
+    /// Any user.
     Write,
-    /// To be a user. Tokens that may only post have it, too. Of a webhook, the channel must be its own, or a public one.
+    /// Any user, also with a post-only token. A webhook may post only to its own channel or to a public one.
     Post(&'a ChannelName),
-    /// To be a user who has this right in the channel of a file that the operation goes on with.
+    /// Continuing an upload, which needed `Post` for the file's channel.
     GoOn,
-    /// To be this user, or an admin.
+    /// This user, or an admin.
     Own(&'a UserName),
-    /// To be an admin.
     Admin,
-    /// To have a link for a new password, or to have shown the old one to a gateway.
+    /// The caller has a password link, or a gateway has checked the old password.
     Password,
-    /// To have shown the password to a gateway.
+    /// A gateway has checked the password.
     SignIn,
-    /// To know the cluster's secret.
+    /// The caller knows the cluster's secret.
     Secret,
-    /// To have this token.
+    /// The caller holds this token.
     Token(&'a TokenHash),
 }
 
 type Checked = Result<Result<(), Refusal>, TableError>;
 
-/// Checks callers against one state of the table. What many of them need is read once.
+/// Checks callers against one state of the table, and caches the records that they share.
 pub struct Gate<'s, 'k, K> {
     store: &'s Changes<'k, K>,
     is_closed: OnceCell<bool>,
@@ -47,7 +46,6 @@ pub struct Gate<'s, 'k, K> {
 }
 
 impl<'s, 'k, K: ReadKv> Gate<'s, 'k, K> {
-    /// Of this state.
     #[must_use]
     pub fn of(store: &'s Changes<'k, K>) -> Self {
         Self { store, is_closed: OnceCell::new(), tokens: RefCell::default() }
@@ -72,10 +70,6 @@ impl<'s, 'k, K: ReadKv> Gate<'s, 'k, K> {
         Ok(token)
     }
 
-    /// Whether a caller has a right.
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
     pub fn check(&self, (user, proof): (&UserName, Proof), right: Right<'_>) -> Checked {
         let store = self.store;
         let kind = match proof {

@@ -1,9 +1,10 @@
-//! Search: the messages with certain words, the newest first.
+//! Text search, newest messages first.
 //!
-//! There is no index. The walk reads back in time until the page is full, or until it has looked at so many messages that the page ends
-//! early; the next page goes on from there. Within one channel it reads that channel alone.
+//! There is no index. The scan goes back in time until the page is full, or until it has read `LOOKED_MAX` messages.
+//! The next page continues from there. A search within one channel reads only that channel.
 //!
-//! A word is found where a word of the text begins with it: `deploy` finds `deployed`. In scripts without blanks, it is found anywhere.
+//! A search word matches the beginning of a word: `deploy` finds `deployed`. In scripts without spaces, it matches
+//! anywhere.
 
 use crate::changes::Changes;
 use crate::kv::{ReadKv, TableError};
@@ -18,23 +19,21 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-/// How many messages one page looks at.
+/// How many messages are scanned for one page.
 pub const LOOKED_MAX: usize = 50_000;
-/// How many messages one step looks at. Afterwards, it can read the table for those that it came by.
+/// How many messages one step scans. The candidates are looked up between the steps.
 const STEP: usize = 500;
 
-/// A condition for a message to be found. It is sent: new variants come at the end.
+/// A search condition. Sent between processes: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Term {
-    /// These words, one after the other; as [`fold`] gives them.
+    /// A phrase, normalized by [`fold`].
     Words(Box<str>),
-    /// This author.
     From(UserName),
-    /// This channel.
     In(ChannelName),
 }
 
-/// A text as searches compare it: in lower case, without accents, and with one form of each letter.
+/// Normalizes a text for comparison: NFKD, lower case, no accents.
 #[must_use]
 pub fn fold(text: &str) -> String {
     const FORMS: DecomposingNormalizerBorrowed<'static> = DecomposingNormalizerBorrowed::new_nfkd();
@@ -57,7 +56,7 @@ fn is_of_script_without_blanks(letter: char) -> bool {
     matches!(letter, '\u{e00}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
 }
 
-/// Whether the message has all of this. One without a text is deleted, or its text lies beside it.
+/// Whether a message matches the terms. An empty text (deleted, or edited and stored separately) never matches.
 fn fits(terms: &[Term], user: &str, text: &str) -> bool {
     let fits_beside_text = terms.iter().all(|term| match term {
         Term::From(author) => author.as_str() == user,
@@ -75,10 +74,10 @@ fn fits(terms: &[Term], user: &str, text: &str) -> bool {
 /// The result of one step.
 #[derive(Default)]
 struct Step {
-    /// Those that fit, and those whose text lies beside them.
+    /// The candidates: matches, and messages whose text is not in their block.
     found: Vec<(Timestamp, ChannelName)>,
     looked: usize,
-    /// How far it went. None when there are no more.
+    /// The last scanned id. `None` if the scan is complete.
     last: Option<Timestamp>,
 }
 
@@ -87,7 +86,7 @@ struct Walk<'w, K> {
     store: &'w Changes<'w, K>,
     terms: &'w [Term],
     reader: Reader<'w>,
-    /// The channels that it came by, and whether the reader may see them.
+    /// Caches whether the reader may see each channel.
     channels: BTreeMap<ChannelName, bool>,
     after: Option<Timestamp>,
 }
@@ -144,19 +143,19 @@ impl<K: ReadKv> Walk<'_, K> {
         Ok(step)
     }
 
-    /// Whether a message has the words in the text that it has now.
+    /// Whether the current text of a message matches.
     fn fits_now(&self, (id, channel): &(Timestamp, ChannelName)) -> Result<bool, TableError> {
         let message = messages::read(self.store, channel, *id)?;
         Ok(fits(self.terms, message.user.as_str(), message.text.as_str()))
     }
 }
 
-/// The only channel in which such messages can be.
+/// The channel that the search is limited to.
 pub(crate) fn channel_of(terms: &[Term]) -> Option<&ChannelName> {
     terms.iter().find_map(|term| if let Term::In(channel) = term { Some(channel) } else { None })
 }
 
-/// A page of the messages that have all of this, in channels that the reader may see.
+/// A page of the messages that match all terms, in channels that the reader may see.
 pub(crate) fn find<K: ReadKv>(
     store: &Changes<'_, K>,
     reader: Reader<'_>,

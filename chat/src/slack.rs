@@ -1,13 +1,14 @@
-//! Slack's ids of channels and users: `general` is `CGENERALZ9`, and `ada` is `UADAZ9Z9Z9`. They are computed from the names, in both
-//! directions, so nothing is stored for them.
+//! Slack-style ids of channels and users: `general` is `CGENERALZ9`, and `ada` is `UADAZ9Z9Z9`. The encoding is
+//! reversible, so no id is stored.
 //!
-//! Letters are upper case, and digits are as they are. `ZZ` is `z`, `Z0` is `-`, `Z1` is `_`, and `ZX41` is the byte 0x41. `Z9` fills short ids
-//! up, because some clients take a short id for a name. The name of a private conversation is an id already.
+//! Letters become upper case, and digits stay. `ZZ` is `z`, `Z0` is `-`, `Z1` is `_`, and `ZX41` is the byte 0x41. `Z9`
+//! pads short ids, because some clients mistake a short id for a name. The name of a private conversation is an id
+//! already.
 
 use crate::names::{ChannelName, UserName, is_private_key};
 use std::fmt::Write as _;
 
-/// How long an id is at least, with its first letter.
+/// The minimum length of an id, including its prefix.
 const BYTES_MIN: usize = 9;
 
 fn id(kind: char, name: &str) -> String {
@@ -18,7 +19,7 @@ fn id(kind: char, name: &str) -> String {
             b'-' => id.push_str("Z0"),
             b'_' => id.push_str("Z1"),
             b'a'..=b'y' | b'0'..=b'9' => id.push(char::from(byte.to_ascii_uppercase())),
-            _ => drop(write!(id, "ZX{byte:02X}")), // Memory takes all.
+            _ => drop(write!(id, "ZX{byte:02X}")), // Writing to memory cannot fail.
         }
     }
     while id.len() < BYTES_MIN {
@@ -48,17 +49,15 @@ fn name(kind: char, of: &str) -> Option<String> {
         name.push(byte);
         rest = behind;
     }
-    // Each name has one id.
+    // Accept only the canonical id of a name.
     String::from_utf8(name).ok().filter(|name| id(kind, name) == of)
 }
 
-/// The id of a channel.
 #[must_use]
 pub fn channel_id(channel: &ChannelName) -> String {
     if channel.is_private() { channel.as_str().to_owned() } else { id('C', channel.as_str()) }
 }
 
-/// The channel with this id.
 #[must_use]
 pub fn channel_of(id: &str) -> Option<ChannelName> {
     if is_private_key(id) {
@@ -67,19 +66,17 @@ pub fn channel_of(id: &str) -> Option<ChannelName> {
     ChannelName::new(&name('C', id)?).ok()
 }
 
-/// The id of a user.
 #[must_use]
 pub fn user_id(user: &str) -> String {
     id('U', user)
 }
 
-/// The user with this id.
 #[must_use]
 pub fn user_of(id: &str) -> Option<UserName> {
     UserName::new(&name('U', id)?).ok()
 }
 
-/// The id of a user as a bot: of a program that posts under the user's name.
+/// The id of a program that posts under the user's name.
 #[must_use]
 pub fn bot_id(user: &str) -> String {
     id('B', user)
@@ -111,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_name_has_is_no_id() {
+    fn a_malformed_id_has_no_name() {
         for id in ["", "C", "general", "CGENERAL", "CGENERALZ9Z9", "CgeneralZ9", "CZX", "CGENERALZXé", "UADAZ9Z9Z9"] {
             assert_eq!(channel_of(id), None, "{id}");
         }

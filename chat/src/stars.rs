@@ -1,8 +1,7 @@
-//! Stars: who starred which message.
+//! The stars of messages. Pages of starred messages are in `query.rs`.
 //!
-//! What an idempotency key has to remember of a star, to give the first answer again exactly, is a bit for each user.
-//!
-//! Not here: which starred messages make a page (`query.rs`).
+//! Stars are a bitmap (`places.rs`). So an idempotency key needs only one bit per user to repeat its first answer
+//! exactly.
 
 use crate::apply::Turn;
 use crate::changes::{Changes, encode};
@@ -17,7 +16,7 @@ use crate::notes;
 use crate::places::{Places, Roll};
 use crate::time::Timestamp;
 
-/// Who stars a message now.
+/// The current stars of a message.
 pub(crate) fn now<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: &ChannelName,
@@ -26,7 +25,7 @@ pub(crate) fn now<K: ReadKv>(
     Ok(store.read(&keys::stars(channel, id))?.unwrap_or_default())
 }
 
-/// What a name costs beside its letters: to read, to keep, to send. Bytes.
+/// The overhead of reading, keeping and sending one name.
 const NAME_BYTES: usize = 16;
 
 /// Everybody who ever starred a message.
@@ -40,7 +39,7 @@ fn names_of(users: &[UserName], places: &Places) -> Vec<UserName> {
     names
 }
 
-/// Who has these places, by name, and how much was read for it, which may be far more. Bytes.
+/// The sorted names of the users in `places`. Also returns the bytes read, which may be far more than these names.
 pub(crate) fn names<K: ReadKv>(
     store: &Changes<'_, K>,
     message: (&ChannelName, Timestamp),
@@ -54,7 +53,7 @@ pub(crate) fn names<K: ReadKv>(
     Ok((names_of(&users, places), bytes))
 }
 
-/// Whether a user may star a message: all may who ever did, and others while there is a place.
+/// Whether the user has starred the message before, or a place is free.
 pub(crate) fn has_place_for<K: ReadKv>(
     store: &Changes<'_, K>,
     message: (&ChannelName, Timestamp),
@@ -72,7 +71,7 @@ pub(crate) fn has<K: ReadKv>(
     Ok(store.get(&keys::user_star(channel, user, id))?.is_some())
 }
 
-/// Changes a star. Returns the users that star the message then, by name, and whether that is news. None when there is no place for it.
+/// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if no place is free.
 pub(crate) fn set<K: ReadKv>(
     store: &mut Changes<'_, K>,
     (channel, id): (&ChannelName, Timestamp),
@@ -102,7 +101,6 @@ pub(crate) fn set<K: ReadKv>(
     Ok(Some((names_of(&users, &places), true)))
 }
 
-/// Takes all stars of a message away.
 pub(crate) fn clear<K: ReadKv>(
     store: &mut Changes<'_, K>,
     (channel, id): (&ChannelName, Timestamp),
@@ -115,7 +113,7 @@ pub(crate) fn clear<K: ReadKv>(
     roll((channel, id)).clear(store)
 }
 
-/// Sets a star or takes it back, and returns the message as it is then.
+/// Applies a star or an unstar, and returns the updated message.
 pub(crate) fn star<K: ReadKv>(
     turn: &mut Turn<'_, '_, '_, K>,
     id: Timestamp,

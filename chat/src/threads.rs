@@ -1,9 +1,10 @@
 //! Threads: the replies to a message.
 //!
-//! - A reply is a message like any other, with a note that names the first message of its thread. There is one level: a reply to a reply joins
-//!   the thread of that reply.
-//! - The first message has a note with the number of its replies. A deleted reply keeps its place, so the number only grows.
-//! - One index lists the replies of each thread. Another lists the replies that a channel leaves out, so a page without them reads no notes.
+//! - A reply is an ordinary message, with a note that names the first message of its thread. Threads do not nest: a
+//!   reply to a reply joins the same thread.
+//! - The first message has a note with the number of replies. Deleted replies still count, so the number only grows.
+//! - One index lists the replies of each thread. Another lists the *hidden* replies, which the channel does not show.
+//!   So a page can skip them without reading notes.
 
 use crate::changes::{Changes, decode, encode};
 use crate::kv::{ReadKv, Table, TableError};
@@ -15,7 +16,7 @@ use crate::time::Timestamp;
 use crate::{conversations, keys, messages};
 use std::ops::ControlFlow;
 
-/// From so many replies on, a page jumps over them: a jump costs about as much as this many messages.
+/// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
 const LONG: u32 = 100;
 
 /// The first message of the thread that a reply to this message joins.
@@ -33,14 +34,14 @@ pub(crate) fn first<K: ReadKv>(
     }
     let notes = notes::of(store, channel, to)?;
     let first = notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None });
-    // The first message may be too old to be kept, and its replies are still there.
+    // The first message may have expired while its replies still exist.
     Ok(match first {
         Some(first) if messages::place(store, first)?.is_none() => Err(Refusal::MessageNotFound(first)),
         first => Ok(first.unwrap_or(to)),
     })
 }
 
-/// Adds a reply to a thread. `left_out_after`: the channel leaves the reply out, which comes after this message.
+/// Adds a reply to a thread. `left_out_after` is `Some` for a hidden reply, and holds the channel's previous message.
 pub(crate) fn join<K: ReadKv>(
     store: &mut Changes<'_, K>,
     (channel, first): (&ChannelName, Timestamp),
@@ -64,8 +65,10 @@ pub(crate) fn join<K: ReadKv>(
     Ok(())
 }
 
-/// Has a channel leave out its newest message, which comes after `previous`. Such replies make runs, which a page passes at once: each names the oldest
-/// one of its run, and one record names the newest. Nothing is deleted for that, since pages would come by the marks.
+/// Hides the channel's newest message `id`, which follows `previous`.
+///
+/// Consecutive hidden replies form a run, which a page can skip at once. Each reply names the oldest one of its run,
+/// and one record names the newest. No key is deleted here, because pages would have to scan the tombstones.
 fn leave_out<K: ReadKv>(
     store: &mut Changes<'_, K>,
     channel: &ChannelName,
@@ -78,7 +81,7 @@ fn leave_out<K: ReadKv>(
     Ok(())
 }
 
-/// Removes a reply that may be left out from its run.
+/// Removes a reply from its run, if it is hidden.
 pub(crate) fn forget<K: ReadKv>(
     store: &mut Changes<'_, K>,
     channel: &ChannelName,
@@ -106,7 +109,7 @@ pub(crate) fn newest_shown<K: ReadKv>(
     }
 }
 
-/// Replies that a channel leaves out, one right after the other, as far as a page comes by them.
+/// Consecutive hidden replies, as far as a page has scanned them.
 #[derive(Clone, Copy, Debug)]
 struct Run {
     oldest: Timestamp,
@@ -115,12 +118,13 @@ struct Run {
     read: u32,
 }
 
-/// The replies that a page of a channel leaves out.
+/// The hidden replies within a page.
 #[derive(Default)]
 pub(crate) struct LeftOut(Vec<Run>);
 
 impl LeftOut {
-    /// All that the page may come by: between two runs, there is a message that it shows.
+    /// Reads all runs that the page can reach. A visible message separates any two runs, so the page limit bounds their
+    /// number.
     pub(crate) fn of<K: ReadKv>(
         store: &Changes<'_, K>,
         channel: &ChannelName,
@@ -142,7 +146,7 @@ impl LeftOut {
             if page.ascending {
                 run.newest = store.read(&keys::run(channel, run.oldest))?.unwrap_or(run.newest);
             }
-            run.read += 1; // The page goes on behind it.
+            run.read += 1; // Marks the run as handled.
             rest = page.beyond(if page.ascending { run.newest } else { run.oldest });
         }
         runs.sort_unstable_by_key(|run| run.newest);
@@ -158,7 +162,7 @@ impl LeftOut {
         self.0.get(place).filter(|run| run.oldest <= id)
     }
 
-    /// The last message of a long run, as the page goes. A short one is passed faster message by message.
+    /// The last message of a long run, in page order. `None` for a short run, which is faster to scan.
     pub(crate) fn end_of_long(&self, id: Timestamp, page: &Page) -> Option<Timestamp> {
         let run = self.run(id).filter(|run| run.read >= LONG)?;
         Some(if page.ascending { run.newest } else { run.oldest })

@@ -1,9 +1,9 @@
-//! Instants, which are also the ids of messages.
+//! Timestamps, which are also the ids of messages.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Microseconds since 1970: a message's id and its instant. Also the wall clock, as an argument.
+/// Microseconds since 1970. Used for message ids, and to pass the wall clock as an argument.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Timestamp(pub u64);
@@ -14,15 +14,14 @@ pub const DIGITS_MAX: Timestamp = Timestamp(9 * LEADING + LEADING - 1);
 /// The largest timestamp that the text form of an id can show.
 pub const TIMESTAMP_MAX: Timestamp = Timestamp(35 * LEADING + LEADING - 1);
 
-/// What the first digit counts. Microseconds.
+/// The place value of the first digit, in microseconds.
 const LEADING: u64 = 1_000_000_000_000_000;
 
 impl Timestamp {
-    /// `"1700000000.000123"`, which sorts as the numbers do. After `9999999999.999999` comes `a000000000.000000`: a clock that was wrong
-    /// may have used up the digits, and ids must go on.
+    /// Parses an id such as `"1700000000.000123"`. The error text is meant for clients.
     ///
-    /// # Errors
-    /// What is wrong with the text, for a client to read.
+    /// Ids sort as text like their numbers. After `9999999999.999999` comes `a000000000.000000`, because a wrong clock
+    /// may have used up the digits.
     pub fn parse(text: &str) -> Result<Self, String> {
         let wrong = || format!("{text:?} is no message id: expected ten digits, a point and six digits");
         let (seconds, micros) = text.split_once('.').ok_or_else(wrong)?;
@@ -46,7 +45,7 @@ impl fmt::Display for Timestamp {
         if *self > TIMESTAMP_MAX {
             return write!(f, "{}.{:06}", self.0 / 1_000_000, self.0 % 1_000_000);
         }
-        // All at once: a page of messages has a hundred of them, and piece by piece takes twice as long.
+        // One write is twice as fast as formatting the parts, and a page has a hundred ids.
         let (mut text, mut rest) = (*b"0000000000.000000", self.0 % LEADING);
         for digit in text[1..].iter_mut().rev().filter(|digit| **digit != b'.') {
             *digit = b'0' + (rest % 10) as u8;

@@ -7,9 +7,9 @@ use crate::time::Timestamp;
 use crate::{accounts, conversations, keys, messages, slack};
 use std::ops::ControlFlow;
 
-/// How many users a message mentions. Further names are only text.
+/// Mentions per message. Further names are plain text.
 const MENTIONED_MAX: usize = 50;
-/// How far the mentions of a conversation are counted.
+/// The cap on a conversation's mention count.
 const COUNTED_MAX: usize = 100;
 
 /// The users whom a text mentions: `@ada` anywhere but within a word, and `<@UADAZ9Z9Z9>` from Slack's clients.
@@ -38,7 +38,7 @@ fn named(before: &str, behind: &str) -> Option<UserName> {
     UserName::new(&name.to_ascii_lowercase()).ok().filter(|_| !is_within_word)
 }
 
-/// Notes whom a message mentions, of those who can read it.
+/// Stores a mention for each of the users who can read the message.
 pub(crate) fn mention<K: ReadKv>(
     store: &mut Changes<'_, K>,
     (channel, id): (&ChannelName, Timestamp),
@@ -64,7 +64,7 @@ pub(crate) fn position<K: ReadKv>(
     store.read(&keys::position(user, channel))
 }
 
-/// Notes how far a user has read a conversation. Returns whether that is news.
+/// Sets the read position. Returns whether it changed.
 pub(crate) fn mark<K: ReadKv>(
     store: &mut Changes<'_, K>,
     user: &UserName,
@@ -93,7 +93,7 @@ pub(crate) fn mentions<K: ReadKv>(
     if found.is_empty() {
         return Ok(0);
     }
-    // Mentions stay when their messages are too old to be kept.
+    // Mention records outlive their expired messages.
     let oldest = messages::oldest(kv, channel)?;
     found.retain(|id| oldest.is_some_and(|oldest| *id >= oldest));
     Ok(u32::try_from(found.len()).unwrap_or(u32::MAX))

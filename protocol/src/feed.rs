@@ -1,13 +1,13 @@
-//! Events: what clients are told that follow the log (section 13, S6).
+//! The event feed for clients that follow the log (section 13, S6).
 //!
 //! - A data node reads the events after a position from its store ([`read`](read())).
-//! - A gateway asks one data node after the other for what follows, and keeps it for all its clients in one [`Buffer`].
-//! - Of private conversations, a client is told what their members may know: [`Private`].
-//! - A client is a position in that buffer: a [`Follower`]. What the buffer does not have any more is read from a data node.
+//! - A gateway polls one data node at a time, and keeps the events for all its clients in one [`Buffer`].
+//! - [`Private`] shows the events of private conversations only to their members.
+//! - A [`Follower`] is a client's position in the buffer. Events that have left the buffer are read from a data node.
 //!
-//! None of this reads a clock or a socket, so the simulator checks the same code that gateways run.
+//! This module uses no clock and no socket, so the simulator checks the same code that gateways run.
 //!
-//! Not here: what an event is (`lockstep_chat::events`), where events are stored (`store/events.rs`), and how they look to clients.
+//! `lockstep_chat::events` defines the events, and `store/events.rs` stores them.
 
 mod buffer;
 mod follower;
@@ -28,25 +28,24 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// A place in the history of a cluster. As text `VIEW-INDEX` or `VIEW-INDEX-N`.
+/// A point in the history of a cluster. Its text form is `VIEW-INDEX` or `VIEW-INDEX-N`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Position {
-    /// The view that the entry belongs to. Another history has another view there.
+    /// The view of the entry. A different history has a different view at this index.
     pub view: ViewNumber,
-    /// The log entry.
     pub index: Index,
     /// The event in that entry, from 0. None for the end of the entry.
     pub event: Option<u32>,
 }
 
 impl Position {
-    /// The end of an entry: where a client goes on that has read a page.
+    /// The end of an entry. A client continues from here after it has read a page.
     #[must_use]
     pub fn after_entry(view: ViewNumber, index: Index) -> Self {
         Self { view, index, event: None }
     }
 
-    /// Orders the positions of one history.
+    /// The sort key of positions within one history.
     #[must_use]
     pub fn place(&self) -> (Index, u32) {
         (self.index, self.event.unwrap_or(u32::MAX))
@@ -60,7 +59,6 @@ impl fmt::Display for Position {
     }
 }
 
-/// The text is no position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a position is VIEW-INDEX or VIEW-INDEX-N, such as 3-1207 or 3-1207-0")]
 pub struct NoPosition;
@@ -86,19 +84,17 @@ impl FromStr for Position {
     }
 }
 
-/// An event with its place, and with what it is about.
+/// An event with its position and its subject.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Told {
-    /// Its place, which is the same on all data nodes.
+    /// The same on all data nodes.
     pub id: Position,
-    /// What changed.
     pub event: Event,
-    /// What that is about, as it was when the event was read.
     pub subject: Subject,
 }
 
 impl Told {
-    /// Roughly how much memory it takes. Bytes.
+    /// Approximate memory use.
     #[must_use]
     pub fn bytes(&self) -> usize {
         const BESIDE_THE_TEXT: usize = 256;
@@ -121,26 +117,27 @@ pub struct Page {
     pub told: Vec<Told>,
     /// The views that began in this part, each with its first entry.
     pub views: Vec<(Index, ViewNumber)>,
-    /// Where it ends. The next part follows from there.
+    /// The end of this page. The next page starts after it.
     pub through: Position,
 }
 
 impl Page {
-    /// Whether the page leads beyond this position. That of a data node which is behind the gateway may not: its reader must wait.
+    /// Whether the page advances past `position`. It may not if the data node lags behind the gateway. The reader must
+    /// then wait.
     #[must_use]
     pub fn goes_beyond(&self, position: Position) -> bool {
         self.through != position
     }
 }
 
-/// What a data node answers to "what comes after this position?". It is sent: new variants come at the end.
+/// A data node's answer to a request for events. Sent between processes: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Feed {
-    /// What comes next; perhaps nothing yet.
+    /// The page may be empty.
     Page(Page),
-    /// The position is of another history, or its events are not kept any more, or it is too far behind.
+    /// The position belongs to another history, has expired, or is too far behind.
     Reset,
-    /// This node has not got that far.
+    /// This node has not reached the position yet.
     Behind,
     /// The cluster version is too low: there are no events.
     NoEvents,

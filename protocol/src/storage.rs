@@ -1,12 +1,15 @@
-//! What one node keeps: its vote, its log and its store, over a small ordered table (section 4).
+//! The durable state of one node: its vote, its log and its store, in ordered key-value tables (section 4).
 //!
-//! Requests are served in order. What must be durable is answered after one flush for all that waited.
-//! A failed write or flush is never tried again in place: the node ends, and recovery reads the disk (section 9).
+//! Requests are served in order. All waiting writes share one flush, and are answered after it. A failed write or flush
+//! is never retried: the node shuts down, and recovery reads the disk (section 9).
 //!
-//! Not here: what may be written (`replica.rs`, `sync.rs`), and what an operation does (`store.rs`).
+//! `replica.rs` and `sync.rs` decide which writes are allowed. `store.rs` applies entries.
 //!
-//! `recover` is what is found at start, [`scan`] reads all, `serve` the requests, `slots` the log,
-//! `snapshot` what joining nodes give and take.
+//! - `recover` opens the disk at startup.
+//! - [`scan`] reads all data.
+//! - `serve` handles requests.
+//! - `slots` stores the log.
+//! - `snapshot` reads and installs snapshots for joins.
 
 mod recover;
 pub mod scan;
@@ -32,162 +35,137 @@ use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// What a voter has promised, as one durable record (section 2).
+/// The durable Paxos state of a voter (section 2).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteRecord {
-    /// The last decided view that it knows.
+    /// The last decided view that the voter knows.
     pub view: View,
-    /// The highest ballot promised for the view after it.
+    /// The highest ballot promised for the next view.
     pub promised: Option<Ballot>,
-    /// What it accepted for the view after it.
+    /// The accepted proposal for the next view.
     pub accepted: Option<(Ballot, View)>,
 }
 
-/// Who the data directory belongs to; drawn when it is created.
+/// The owner of a data directory, fixed when the directory is created.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity {
-    /// The voter that it is.
     pub voter: Voter,
-    /// Its incarnation.
     pub incarnation: Incarnation,
 }
 
-/// What was found on disk, made durable again (section 9).
+/// The state found on disk at startup, after it was flushed again (section 9).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recovered {
-    /// Whose directory it is.
     pub identity: Identity,
-    /// Its vote; none before it knows a view.
+    /// `None` until the node knows a view.
     pub vote: Option<VoteRecord>,
-    /// What is committed, as far as this disk knows, and the chain there; all of it is applied.
+    /// The last entry that this disk knows to be committed. All entries up to it are applied.
     pub committed: (Index, Hash),
-    /// The last committed entries that are still in the log, in order: enough to tell a repeated letter.
+    /// The last committed entries that are still in the log, in order. Used to recognize repeated peer messages.
     pub recent: Vec<(Index, Hash)>,
     /// The records above the commit index, in order.
     pub tail: Vec<LogRecord>,
-    /// The highest instant in the log and the store.
+    /// The highest timestamp in the log and the store.
     pub last_timestamp: Timestamp,
-    /// Who was ever a voter, as far as the store is applied.
+    /// All past and present voters, as of the last applied entry.
     pub members: Members,
-    /// The cluster version, as far as the store is applied.
+    /// The cluster version, as of the last applied entry.
     pub version: u16,
 }
 
-/// What the store says of an operation before it is logged.
+/// The result of validating an operation before it is logged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It may enter the batch; it touches this channel.
+    /// The operation may enter a batch, and locks this channel.
     Valid(ChannelName),
-    /// Its key is known with the same request: this is the first one's result.
+    /// A repeated request: the first result and its entry.
     Known(Outcome, Index),
-    /// It fails; the error is not remembered.
+    /// The error is not stored under the idempotency key.
     Failed(OperationError),
 }
 
-/// What machines ask of the storage.
+/// A request from a state machine. The answer repeats its `write`, `request`, `round` or `session`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum StorageRequest {
     /// Replaces the vote. Answered by `Durable`.
     WriteVote {
-        /// Named in the answer.
         write: WriteId,
-        /// The vote.
         vote: VoteRecord,
     },
-    /// Puts this record into its slot, and drops all behind it, unless the slot holds the same entry already.
-    /// Answered by `Durable`.
+    /// Writes the record into its slot. Drops all later records, unless the slot holds the same entry already. Answered
+    /// by `Durable`.
     WriteLog {
-        /// Named in the answer.
         write: WriteId,
-        /// The record.
         record: LogRecord,
     },
     /// Applies the next committed entry. Not flushed; answered by `Applied`.
     Apply {
-        /// The entry; the one after the last applied.
         entry: Arc<Entry>,
     },
-    /// In which channel is this message? Answered by `Located`.
+    /// Finds the channel of a message. Answered by `Located`.
     Locate {
-        /// Named in the answer.
         request: RequestId,
-        /// The message.
         id: Timestamp,
     },
-    /// May these enter a batch, each by itself? Answered by `Examined`.
+    /// Validates each operation on its own. The operations are in order of arrival. Answered by `Examined`.
     Examine {
-        /// Named in the answer.
         round: u64,
-        /// In order of arrival.
         operations: Vec<Operation>,
     },
     /// Answered by `Queried`.
     Query {
-        /// Named in the answer.
         request: RequestId,
-        /// What.
         query: Query,
     },
-    /// Pins the store and the log as they are. Answered by `Pinned`. One snapshot at a time: replaces another.
+    /// Pins a snapshot of the store, and the log after it. Replaces any earlier snapshot. Answered by `Pinned`.
     Pin {
-        /// Named in the answer.
         session: SessionId,
     },
-    /// Reads a chunk of the pinned snapshot. Answered by `ChunkRead`.
+    /// Reads the pinned snapshot after the key `cursor`. Only a single pair may exceed `bytes_max`. Answered by
+    /// `ChunkRead`.
     ReadChunk {
-        /// Named in the answer.
         session: SessionId,
-        /// The key after which it begins.
         cursor: Option<Vec<u8>>,
-        /// Its size, unless one pair alone is larger.
         bytes_max: usize,
     },
-    /// Lets the snapshot and the log go.
+    /// Releases the snapshot and the log, if this session pinned them.
     Unpin {
-        /// Which; another one stays.
         session: SessionId,
     },
-    /// Reads committed entries. Answered by `LogRead`. Who asks for what follows its snapshot has all of that: only the log stays pinned.
+    /// Reads committed entries. Only a single entry may exceed `bytes_max`. Answered by `LogRead`.
+    ///
+    /// Also releases the session's snapshot, which the joiner has received by then. The log stays pinned.
     ReadLog {
-        /// Named in the answer.
         session: SessionId,
-        /// They begin after this index.
         after: Index,
-        /// Their size, unless one entry alone is larger.
         bytes_max: usize,
     },
-    /// drops what the log holds above the last applied entry. Durable before the next request's answer.
+    /// drops the log above the last applied entry. Durable before the next request is answered.
     DropTail,
-    /// drops store and log; what follows is a snapshot, until `InstallEnd`. A restart before that finds nothing.
+    /// drops the store and the log, to install a snapshot. A restart before `InstallEnd` finds both empty.
     InstallBegin,
     /// puts a chunk's pairs. Answered by `Durable`.
     InstallChunk {
-        /// Named in the answer.
         write: WriteId,
-        /// The pairs.
         pairs: Vec<Pair>,
     },
-    /// the snapshot is whole, and ends at this entry. Answered by `Durable`, or `Mismatch` when it does not.
+    /// completes the snapshot. Answered by `Durable`, or by `Mismatch` if the snapshot does not end at this
+    /// entry.
     InstallEnd {
-        /// Named in the answer.
         write: WriteId,
-        /// The last entry that it holds.
         index: Index,
-        /// The chain there.
         hash: Hash,
     },
-    /// logs and applies committed entries that follow the last one; those applied already are passed over.
-    /// Answered by `Durable`.
+    /// logs and applies committed entries, and skips those that are applied already. The rest must follow the
+    /// last applied entry without a gap. Answered by `Durable`.
     WriteCommitted {
-        /// Named in the answer.
         write: WriteId,
-        /// In order, without a gap; the first follows the last applied one, or is applied already.
         entries: Vec<Arc<Entry>>,
     },
 }
 
 impl StorageRequest {
-    /// Whether it writes what must be durable before anything that is asked after it is answered.
+    /// Whether this request must be durable before any later request is answered.
     #[must_use]
     pub fn needs_flush(&self) -> bool {
         match self {
@@ -210,106 +188,80 @@ impl StorageRequest {
     }
 }
 
-/// What the storage says.
+/// An answer or a notification from the storage.
 #[derive(Clone, Debug, PartialEq)]
 pub enum StorageEvent {
-    /// It is flushed, and so is all that was asked before it.
+    /// This write and all earlier ones are flushed.
     Durable {
-        /// Which write.
         write: WriteId,
-        /// Whose.
         by: Writer,
     },
-    /// The entry is applied.
+    /// `outcomes` has one result per operation, in order. It is empty for other kinds of batches.
     Applied {
-        /// Its place.
         index: Index,
-        /// What each of its operations did, in order; empty for other batches.
         outcomes: Vec<Outcome>,
     },
-    /// Where a message is.
+    /// `channel` is `None` if the message does not exist.
     Located {
-        /// Who asked.
         request: RequestId,
-        /// None when there is no such message.
         channel: Option<ChannelName>,
     },
-    /// What the store says of the operations.
+    /// One verdict per operation, in order, and the clock of idempotency keys (section 4). Both are as of the last
+    /// applied entry.
     Examined {
-        /// Which round.
         round: u64,
-        /// One for each operation, in order, in the state after all that was applied.
         verdicts: Vec<Verdict>,
-        /// The keys' clock, as far as the store is applied (section 4).
         keys_at: Timestamp,
     },
-    /// What a query found, in the state after `index`.
+    /// The result of a query, in the state after entry `index`.
     Queried {
-        /// Who asked.
         request: RequestId,
-        /// What.
         found: Result<Found, OperationError>,
-        /// The last entry that it shows.
         index: Index,
     },
-    /// The snapshot is pinned.
+    /// The snapshot ends at entry `index`, and its highest timestamp is `last_timestamp`. `bytes` is its approximate
+    /// size, or 0 if unknown.
     Pinned {
-        /// Which.
         session: SessionId,
-        /// The last entry that it holds.
         index: Index,
-        /// The chain there.
         hash: Hash,
-        /// Roughly how large the store is. Bytes; 0 when the engine does not know.
         bytes: u64,
-        /// The highest instant that it gives out.
         last_timestamp: Timestamp,
     },
-    /// A chunk of the pinned snapshot; none when it is not pinned (any more).
+    /// `chunk` holds the pairs after `cursor` in key order, and whether they are the last. It is `None` if the snapshot
+    /// is not pinned.
     ChunkRead {
-        /// Which.
         session: SessionId,
-        /// Where it began.
         cursor: Option<Vec<u8>>,
-        /// The pairs, in order of key, and whether they are the last.
         chunk: Option<(Vec<Pair>, bool)>,
     },
-    /// Committed entries.
+    /// Committed entries in order, and the last applied index. `hash` is the hash of entry `after`, or `None` if the
+    /// log does not reach it.
     LogRead {
-        /// Who asked.
         session: SessionId,
-        /// Where they begin.
         after: Index,
-        /// The chain at `after`; none when the log does not reach back to it.
         hash: Option<Hash>,
-        /// In order.
         entries: Vec<Arc<Entry>>,
-        /// The last applied entry then.
         applied: Index,
     },
-    /// who is a member, and who was removed, has changed. Said before whatever says that it is applied.
+    /// the full list of members, after a change. Sent before the event that reports the change as applied.
     Members {
-        /// All of them.
         members: Members,
     },
     /// the cluster version has changed.
     Version {
-        /// The new one.
         version: u16,
     },
     /// the snapshot did not end where it should; begin again from scratch.
     Mismatch {
-        /// Which write.
         write: WriteId,
     },
 }
 
-/// Who waits for a write.
+/// The state machine that waits for a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Writer {
-    /// `replica.rs`.
     Replica,
-    /// `sync.rs`.
     Sync,
 }
 
@@ -319,30 +271,25 @@ pub const LAYOUTS: RangeInclusive<u16> = LAYOUT_FIRST..=LAYOUT_FIRST + NEWEST - 
 /// Why a data directory cannot be opened.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StorageError {
-    /// Its tables cannot be read or written.
     #[error(transparent)]
     Table(#[from] TableError),
-    /// The directory belongs to another node.
     #[error("this data directory belongs to {theirs}, and the settings say {ours}")]
     Owner {
-        /// Whose it is.
         theirs: Voter,
-        /// Whom the settings name.
         ours: Voter,
     },
-    /// The directory was written by a version that lays its data out otherwise.
+    /// This program cannot read the layout of the directory.
     #[error(
         "this data directory has layout {theirs}, and this program reads the layouts {} to {}; start the version that wrote it",
         LAYOUTS.start(), LAYOUTS.end()
     )]
     Format {
-        /// Its layout.
         theirs: u16,
     },
 }
 
 impl StorageError {
-    /// What an operator does about it, as the end of a sentence; nothing when the error says it itself.
+    /// Advice for the operator, to append to the error text. Empty if that text is enough.
     #[must_use]
     pub fn remedy(&self) -> &'static str {
         match self {

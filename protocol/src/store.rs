@@ -1,14 +1,16 @@
-//! What is replicated: the messaging domain (`lockstep_chat`), and beside it idempotency keys, members, views and events; deterministic
-//! [`apply`], over the tables of `storage.rs`.
+//! The replicated state: the messaging domain (`lockstep_chat`), idempotency keys, members, views and events. [`apply`]
+//! changes it deterministically, in the tables of `storage.rs`.
 //!
-//! - Equal histories leave byte-equal tables (S5): nothing here reads a clock, and old idempotency keys are dropped by the
-//!   log's own clock, a bounded number an entry.
-//! - The table says itself how far it is applied ([`State`]), so that a snapshot is this table's pairs and nothing else.
-//! - An operation whose key did something already, or was aborted, is not in the log: [`examine`] keeps it out, so that no
-//!   replica need look again (S3, S4). An operation that the state cannot carry out has no effect, on every replica alike: R-2 kept it out
-//!   of the log, unless others in the log before it took a message's last places for stars.
+//! - Equal histories produce byte-equal tables (S5). This module reads no clock. Idempotency keys expire by the clock
+//!   in the log, a bounded number per entry.
+//! - The table stores its own last applied index ([`State`]), so a snapshot needs only the pairs of this table.
+//! - [`examine`] keeps an operation out of the log if its key was already used or aborted. So no replica checks
+//!   keys again (S3, S4).
+//! - An operation that has become invalid since R-2 has no effect on any replica. For example, earlier operations may
+//!   have taken a message's last places for stars.
 //!
-//! Not here: which entries are committed (`replica.rs`), what is locked meanwhile (`lock.rs`), and what an operation does (`lockstep_chat`).
+//! `replica.rs` decides which entries are committed, `lock.rs` manages locks, and `lockstep_chat` defines the
+//! operations.
 
 mod answers;
 pub(crate) mod events;
@@ -40,52 +42,42 @@ use std::ops::ControlFlow;
 pub struct State {
     /// The last applied entry.
     pub index: Index,
-    /// The chain there.
     pub hash: Hash,
-    /// The highest instant of all applied entries.
+    /// The highest timestamp of all applied entries.
     pub last_timestamp: Timestamp,
-    /// The keys' clock: the highest `keys_at` of all applied entries (section 4).
+    /// The clock of idempotency keys: the highest `keys_at` of all applied entries (section 4).
     pub keys_at: Timestamp,
-    /// No idempotency key is older. The search for old ones begins here: an engine has to step over all that it still keeps of dropped ones, which
-    /// after a day and a restart would take seconds.
+    /// No idempotency key is older, so the expiry scan starts here. Otherwise the engine would scan the tombstones of
+    /// dropped keys, which takes seconds after a day and a restart.
     pub keys_from: Timestamp,
     /// Where the next messages go.
     pub segment: Segment,
 }
 
-/// What an entry does: the changes, not yet written, and what follows from them.
+/// The effect of an entry, not yet written.
 #[derive(Debug)]
 pub struct Applied {
-    /// To be written whole.
+    /// Must be written atomically.
     pub changes: WriteBatch,
-    /// How far the store is applied then.
+    /// The state after the entry.
     pub state: State,
-    /// What each operation did, in order; empty for other batches.
+    /// One result per operation, in order. Empty for other kinds of batches.
     pub outcomes: Vec<Outcome>,
 }
 
-/// How far the store is applied; at its beginning, not at all.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// An empty store has the default state.
 pub fn state<K: ReadKv>(kv: &K) -> Result<State, TableError> {
     let bytes = kv.get(Table::Store, keys::STATE)?;
     Ok(bytes.map(|bytes| decode(keys::STATE, &bytes)).transpose()?.unwrap_or_default())
 }
 
 /// The cluster version.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
 pub fn version<K: ReadKv>(kv: &K) -> Result<u16, TableError> {
     let bytes = kv.get(Table::Store, keys::VERSION)?;
     Ok(bytes.map(|bytes| decode(keys::VERSION, &bytes)).transpose()?.unwrap_or(FIRST))
 }
 
-/// Works out what an entry does to the store. The caller has checked that it follows the last one.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Computes the effect of an entry. The entry must follow the last applied one.
 pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> Result<Applied, TableError> {
     assert!(entry.prev_hash == state.hash && entry.index == state.index.next(), "the entry follows the last one");
     let mut changes = Changes::new(kv);
@@ -144,11 +136,8 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
     Ok(Applied { changes: changes.into_batch(), state, outcomes })
 }
 
-/// What the store says of operations before they are logged. Each is judged by what is committed alone: another that waits
-/// beside it may yet be aborted.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Validates operations before they are logged. Only committed data counts, because other waiting operations may
+/// still be aborted.
 pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>, TableError> {
     let store = Changes::new(kv);
     let gate = Gate::of(&store);
@@ -162,7 +151,7 @@ fn examine_one<K: Kv>(
 ) -> Result<Verdict, TableError> {
     let Operation { owner, action, proof } = operation;
     if let Err(refusal) = lockstep_chat::admit(gate, (&owner.user, *proof), action)? {
-        // An operation that was carried out may have ended the token with which it came. Its repetition must hear that it was done.
+        // The first request may have revoked its own token. A retry must still learn that it succeeded.
         return Ok(match answers::known(store, operation)? {
             Some(known @ Verdict::Known(Outcome::Done(_), _)) if action.may_end_its_proof() => known,
             _ => Verdict::Failed(refusal.into()),
@@ -178,10 +167,6 @@ fn examine_one<K: Kv>(
     })
 }
 
-/// Answers a query from the store as it is.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
 pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, OperationError>, TableError> {
     Ok(lockstep_chat::query(kv, query)?.map_err(Into::into))
 }
@@ -191,26 +176,17 @@ pub(crate) fn nothing(query: &Query) -> Result<Found, OperationError> {
     lockstep_chat::nothing(query).map_err(Into::into)
 }
 
-/// The records of the last view changes, oldest first.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// The last view changes, oldest first.
 pub fn view_changes<K: Kv>(kv: &K, limit: usize) -> Result<Vec<Change>, TableError> {
     views::last(kv, limit)
 }
 
-/// Who was ever a voter, and who was removed.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// All past and present voters, including the removed ones.
 pub fn members<K: Kv>(kv: &K) -> Result<Members, TableError> {
     members::all(kv)
 }
 
-/// A hash over the whole store table: equal on replicas that applied the same entries. Reads everything.
-///
-/// # Errors
-/// When the engine fails.
+/// Reads and hashes the whole store table. The result is equal on replicas that applied the same entries.
 pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash, TableError> {
     let mut hasher = blake3::Hasher::new();
     kv.scan(Table::Store, &KeyRange::all(), Direction::Forward, &mut |key, value| {
@@ -220,12 +196,12 @@ pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash, TableError> {
     Ok(Hash(*hasher.finalize().as_bytes()))
 }
 
-/// Whether a pair is about replication, and not about what users stored.
+/// Whether a key holds replication state instead of user data.
 pub(crate) fn is_of_replication(key: &[u8]) -> bool {
     key.first().is_some_and(|letter| keys::LETTERS.contains(letter))
 }
 
-/// The last applied entry and the chain there, if this pair of the store says it.
+/// The last applied entry, if this pair is the `State` record.
 #[must_use]
 pub fn end_in(key: &[u8], value: &[u8]) -> Option<(Index, Hash)> {
     let state: State = (key == keys::STATE).then(|| decode(key, value).ok())??;

@@ -10,12 +10,10 @@ use crate::model::{Outcome, Refusal};
 use crate::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 
-/// Adds a member. Everybody joins public channels alone; in a private channel, members add others.
+/// In a public channel, users can add only themselves. In a private channel, members add others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AddMember {
-    /// The channel.
     pub channel: ChannelName,
-    /// The new member.
     pub member: UserName,
 }
 

@@ -12,14 +12,12 @@ use crate::rights::Right;
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Adds the next part to a file. A part that is there already changes nothing.
+/// Adds the next part to the file `id`. A repeated part changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AddPart {
-    /// The file.
     pub id: Timestamp,
-    /// Where in the file the part begins.
     pub offset: u32,
-    /// The part. In a box, because every other operation would take as much memory.
+    /// Boxed to keep `Action` small.
     pub part: Box<Packed>,
 }
 

@@ -1,4 +1,4 @@
-//! Add a member to a private channel from outside.
+//! Add a member to a private channel, as an operator.
 
 use super::{Examined, Operation, channel_request};
 use crate::accounts;
@@ -12,12 +12,10 @@ use crate::names::{ChannelName, UserName};
 use crate::rights::Right;
 use serde::{Deserialize, Serialize};
 
-/// Adds a member to a private channel, although the caller is none. For operators, when all members have left.
+/// The caller need not be a member. Operators use this when all members have left.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AdmitMember {
-    /// The channel.
     pub channel: ChannelName,
-    /// The new member.
     pub member: UserName,
 }
 

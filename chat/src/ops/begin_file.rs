@@ -11,14 +11,13 @@ use crate::rights::Right;
 use crate::{conversations, keys};
 use serde::{Deserialize, Serialize};
 
-/// Makes room for a file that its user will attach to a message of this channel. The instant of the operation is the id of the file.
+/// Reserves space for a file that the caller will attach to a message in this channel. The timestamp of the operation
+/// becomes the file id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct BeginFile {
-    /// The channel.
     pub channel: ChannelName,
-    /// The properties of the file.
     pub info: Box<FileInfo>,
-    /// How long all files may be together: the gateway's setting `files.max_bytes`, so it is no part of the request.
+    /// The limit for all files together. It comes from the gateway's setting `files.max_bytes`, so `request` omits it.
     pub bytes_max: u64,
 }
 

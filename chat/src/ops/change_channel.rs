@@ -13,17 +13,16 @@ use crate::rights::Right;
 use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
 
-/// Changes what is known of a channel beside its name. In a closed cluster, admins do this wherever they may read.
+/// Changes the details of a channel. In a closed cluster, this needs an admin who may read the channel.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeChannel {
-    /// The channel.
     pub channel: ChannelName,
-    /// What changes. In a box, because every other operation would take as much memory as this rare one.
+    /// Boxed to keep `Action` small.
     pub change: Box<ChannelChange>,
 }
 
 impl ChangeChannel {
-    /// Whether only an operator may do it, also in a channel of others.
+    /// Whether the change needs an operator. An operator need not be a member.
     fn is_of_operator(&self) -> bool {
         matches!(*self.change, ChannelChange::Kept(_))
     }
@@ -65,7 +64,7 @@ impl Operation for ChangeChannel {
         let mut details = conversations::details(turn.store, &self.channel)?;
         details.change(&self.change);
         conversations::put_details(turn.store, &self.channel, &details);
-        turn.hints.forget_channel(&self.channel); // Whether one can post there may have changed.
+        turn.hints.forget_channel(&self.channel); // The channel may be archived now.
         turn.tell(Change::ChannelChanged { channel: self.channel.clone() });
         Ok(Outcome::Done(turn.at))
     }

@@ -1,4 +1,4 @@
-//! Star a message or take the star back, if that is a change.
+//! Star or unstar a message, and refuse if nothing would change.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, Star, Unstar};
 use crate::apply::Turn;
@@ -10,12 +10,10 @@ use crate::stars;
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// The same as [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients ask for that.
+/// Like [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients expect this.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeStar {
-    /// The message.
     pub id: Timestamp,
-    /// Whether it is starred then.
     pub on: bool,
 }
 

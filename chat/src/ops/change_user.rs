@@ -12,12 +12,10 @@ use crate::names::{ChannelName, UserName};
 use crate::rights::Right;
 use serde::{Deserialize, Serialize};
 
-/// Changes an account.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeUser {
-    /// The user.
     pub user: UserName,
-    /// The change. In a box, because every other operation would take as much memory as this rare one.
+    /// Boxed to keep `Action` small.
     pub change: Box<UserChange>,
 }
 
@@ -38,7 +36,7 @@ impl Operation for ChangeUser {
 
     fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
         let ends_admin = *self.change == UserChange::Admin(false);
-        // A disabled user can come back, and should then be no admin.
+        // A disabled user can lose the admin role, because the account may be enabled again.
         let account = accounts::find(store, &self.user)?.filter(|account| ends_admin || !account.is_disabled);
         let Some(account) = account else { return Ok(Err(Refusal::UserNotFound(self.user.clone()))) };
         let is_admin = account.is_admin && !account.is_disabled;

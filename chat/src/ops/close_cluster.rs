@@ -1,4 +1,4 @@
-//! Close the cluster: from then on, callers must prove their names.
+//! Close the cluster: from then on, callers must authenticate.
 
 use super::{Examined, Operation};
 use crate::apply::Turn;
@@ -11,7 +11,7 @@ use crate::rights::Right;
 use crate::{accounts, keys};
 use serde::{Deserialize, Serialize};
 
-/// Closes the cluster. It cannot be opened again, because that would open its private conversations.
+/// Cannot be undone, because an open cluster would expose its private conversations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct CloseCluster {}
 

@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 /// Creates a channel. If it exists, nothing changes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct CreateChannel {
-    /// Its name.
     pub channel: ChannelName,
 }
 

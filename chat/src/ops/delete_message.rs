@@ -13,10 +13,10 @@ use crate::names::UserName;
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Deletes a message: its place stays, and its text goes. Its author can, and admins wherever they may read. A second time changes nothing.
+/// Removes the content of a message, and leaves a placeholder. Allowed for the author, and for admins who may read the
+/// channel. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DeleteMessage {
-    /// The message.
     pub id: Timestamp,
 }
 

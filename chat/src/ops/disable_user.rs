@@ -11,10 +11,9 @@ use crate::names::{ChannelName, UserName};
 use crate::rights::Right;
 use serde::{Deserialize, Serialize};
 
-/// Signs a user out everywhere, for good. Messages and stars stay. A new link makes the account active again.
+/// Removes the user's password and all tokens. Messages and stars stay. A new password link enables the account again.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DisableUser {
-    /// The user.
     pub user: UserName,
 }
 

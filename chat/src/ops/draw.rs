@@ -5,27 +5,24 @@ use crate::names::ChannelName;
 use crate::time::Timestamp;
 use fastrand::Rng;
 
-/// What a random operation may be about.
+/// The objects that a random operation may refer to.
 pub struct Scene<'a> {
     /// A channel, which may be missing.
     pub channel: ChannelName,
     /// Draws a message, which may be missing.
     pub message: &'a dyn Fn(&mut Rng) -> Timestamp,
-    /// The channel of a message that is there.
+    /// The channel of an existing message.
     pub channel_of: &'a dyn Fn(Timestamp) -> Option<ChannelName>,
-    /// Draws a file.
     pub file: &'a dyn Fn(&mut Rng) -> Option<SomeFile>,
 }
 
-/// A file that somebody uploads.
+/// An upload.
 pub struct SomeFile {
-    /// Its id.
     pub id: Timestamp,
-    /// Its channel.
     pub channel: ChannelName,
-    /// How much of it is stored. Bytes.
+    /// Bytes stored so far.
     pub received: u32,
-    /// How much is missing. Bytes.
+    /// Bytes still missing.
     pub rest: u32,
 }
 

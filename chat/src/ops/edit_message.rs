@@ -12,16 +12,16 @@ use crate::names::{Extras, Text, UserName};
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Gives a message another text. Only its author can.
+/// Only the author may edit a message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct EditMessage {
-    /// The message.
     pub id: Timestamp,
-    /// The new text. In a box, because every post would take more memory otherwise.
+    /// Boxed to keep `Action` small.
     pub text: Box<Text>,
-    /// The last edit that the author knew of, if the author said so: the edit is refused after a later one. `Some(None)`: there was none.
+    /// An optional precondition: the time of the last edit. A later edit causes a refusal. `Some(None)` means never
+    /// edited.
     pub known_edit: Option<Option<Timestamp>>,
-    /// The new extras. `Some(None)` takes them away, and without any the old ones stay. In a box for the same reason as the text.
+    /// `None` keeps the old extras, and `Some(None)` removes them. Boxed to keep `Action` small.
     pub extras: Option<Box<Option<Extras>>>,
 }
 

@@ -10,10 +10,9 @@ use crate::rights::Right;
 use crate::{channels, retention};
 use serde::{Deserialize, Serialize};
 
-/// Removes the messages that are older than the channel keeps them, by the instant of this operation. One operation removes a limited number.
+/// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Expire {
-    /// The channel.
     pub channel: ChannelName,
 }
 

@@ -11,12 +11,10 @@ use crate::time::Timestamp;
 use crate::{conversations, unread};
 use serde::{Deserialize, Serialize};
 
-/// Notes the last message that the caller has read. It may be an earlier one than before: people mark messages as unread.
+/// Sets the caller's read position to message `id`. The position may move back, to mark messages as unread.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct MarkRead {
-    /// The conversation.
     pub channel: ChannelName,
-    /// The message.
     pub id: Timestamp,
 }
 
@@ -32,7 +30,7 @@ impl Operation for MarkRead {
         Some(&self.channel)
     }
 
-    /// Writes to the conversation need not wait for its readers.
+    /// Locks the accounts instead of the conversation, so that writes to the conversation need not wait.
     fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
         let is_there = conversations::find(store, &self.channel, Some(user))?.is_some();
         Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::ChannelNotFound(self.channel.clone())) })

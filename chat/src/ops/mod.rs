@@ -79,10 +79,10 @@ use serde::de::{EnumAccess, Error, VariantAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 
-/// What an operation weighs in a batch if it is answered with a stored message, whose size is not known before. Bytes.
+/// The assumed batch weight, in bytes, of an operation whose answer is a stored message of unknown size.
 const MESSAGE_WEIGHT: usize = 4 << 10;
 
-/// The answer to "may this enter the log?": the channel that it locks, or why not.
+/// The result of validation: the channel to lock, or the refusal.
 type Examined = Result<Result<ChannelName, Refusal>, TableError>;
 
 /// One kind of write.
@@ -90,55 +90,46 @@ pub trait Operation {
     /// Its name in metrics and logs.
     const NAME: &'static str;
 
-    /// The cluster version that brought it. 8 is that of the first release.
+    /// The cluster version that introduced the operation. The first release has version 8.
     const SINCE: u16;
 
-    /// The length of its text. Bytes.
     fn text_bytes(&self) -> usize {
         0
     }
 
-    /// What it counts for in a batch. Bytes.
+    /// The bytes that count towards the size limit of a batch.
     fn weight(&self) -> usize {
         self.text_bytes()
     }
 
-    /// How many ids it gives to messages: the instant of the operation, and those right before it.
+    /// How many message ids the operation uses: its own timestamp and those directly before it.
     fn ids(&self) -> u64 {
         1
     }
 
-    /// What the client sent, as bytes that no other request has. Two requests with one idempotency key are compared by it, so it leaves
-    /// out what a gateway added.
+    /// Bytes that identify the client's request. Requests with the same idempotency key are compared by them, so they
+    /// omit data that a gateway added.
     fn request(&self) -> Vec<u8>;
 
-    /// Who may do it.
+    /// The permission that the caller needs.
     fn right(&self) -> Right<'_> {
         Right::Write
     }
 
-    /// The channel that it names, if it names one.
     fn channel(&self) -> Option<&ChannelName> {
         None
     }
 
-    /// Checks it against the table before it is logged, and names the channel that it locks.
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
+    /// Validates the operation before it is logged, and returns the channel to lock.
     fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined;
 
-    /// Carries it out.
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
     fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError>;
 
-    /// How often the simulator's clients draw it, compared with the others.
+    /// The relative frequency of this operation in the simulator.
     #[cfg(feature = "sim")]
     const DRAWS: u8 = 0;
 
-    /// Draws one for the simulator.
+    /// A random instance for the simulator.
     #[cfg(feature = "sim")]
     fn draw(_: &mut fastrand::Rng, _: &draw::Scene<'_>) -> Option<Self>
     where
@@ -160,44 +151,38 @@ macro_rules! operations {
             /// The number and name of each operation.
             pub const ALL: &[(u32, &str)] = &[$(($number, $operation::NAME)),*];
 
-            /// Its name in metrics and logs.
             #[must_use]
             pub fn name(&self) -> &'static str {
                 match self { $(Self::$operation(_) => $operation::NAME),* }
             }
 
-            /// The cluster version of the first programs that know it.
+            /// The lowest cluster version that knows this operation and its kind of channel.
             #[must_use]
             pub fn since(&self) -> u16 {
                 let of = |since: u16, channel: Option<&ChannelName>| channel.map_or(since, |name| since.max(name.since()));
                 match self { $(Self::$operation(operation) => of($operation::SINCE, operation.channel())),* }
             }
 
-            /// The channel that it names, if it names one.
             #[must_use]
             pub fn channel(&self) -> Option<&ChannelName> {
                 match self { $(Self::$operation(operation) => operation.channel()),* }
             }
 
-            /// The length of its text. Bytes; 0 when it has none.
             #[must_use]
             pub fn text_bytes(&self) -> usize {
                 match self { $(Self::$operation(operation) => operation.text_bytes()),* }
             }
 
-            /// What it counts for in a batch. Bytes.
             #[must_use]
             pub fn weight(&self) -> usize {
                 match self { $(Self::$operation(operation) => operation.weight()),* }
             }
 
-            /// How many instants it takes: its own, and those right before it.
             #[must_use]
             pub fn ids(&self) -> u64 {
                 match self { $(Self::$operation(operation) => operation.ids().max(1)),* }
             }
 
-            /// What the client sent, as bytes that no other request has.
             #[must_use]
             pub fn request(&self) -> Vec<u8> {
                 match self { $(Self::$operation(operation) => operation.request()),* }
@@ -301,27 +286,27 @@ impl<'de> Deserialize<'de> for Action {
 }
 
 impl Action {
-    /// Whether the caller's own token may end with it.
+    /// Whether the operation may revoke the caller's own token.
     #[must_use]
     pub fn may_end_its_proof(&self) -> bool {
         matches!(self, Self::SetPassword(_) | Self::RevokeToken(_) | Self::DisableUser(_))
     }
 
-    /// Whether it takes the cluster's secret.
+    /// Whether the operation needs the cluster's secret.
     #[cfg(feature = "sim")]
     #[must_use]
     pub fn is_of_operator(&self) -> bool {
         self.right() == Right::Secret
     }
 
-    /// Whether both are the same request. Gateways may differ in what they add; their clients do not.
+    /// Compares the clients' requests, and ignores data that gateways added.
     #[must_use]
     pub fn is_same_request(&self, other: &Self) -> bool {
         self == other || self.request() == other.request()
     }
 }
 
-/// The channel of a message, if the user may know of it.
+/// Returns the channel only if the user may see it.
 fn seen_by<K: ReadKv>(
     store: &Changes<'_, K>,
     channel: Option<ChannelName>,
@@ -338,10 +323,7 @@ fn channel_request(kind: &[u8], channel: &ChannelName, text: &str) -> Vec<u8> {
     [kind, channel.as_str().as_bytes(), b"\0", text.as_bytes()].concat()
 }
 
-/// Whether the caller may do this. Asked first, also of a repeated request.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Checks the caller's permission. This is the first check, also for a repeated request.
 pub fn admit<K: ReadKv>(
     gate: &Gate<'_, '_, K>,
     caller: (&UserName, Proof),
@@ -350,11 +332,8 @@ pub fn admit<K: ReadKv>(
     gate.check(caller, action.right())
 }
 
-/// Checks an operation before it is logged, and names the channel that it locks. Only what is committed counts: another operation that
-/// waits beside it may yet be aborted.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Validates an operation before it is logged, and returns the channel to lock. Only committed data counts, because
+/// other waiting operations may still be aborted.
 pub fn examine<K: ReadKv>(store: &Changes<'_, K>, user: &UserName, action: &Action) -> Examined {
     action.examine(store, user)
 }
@@ -373,7 +352,7 @@ mod tests {
         Post { channel: channel(), text: Text::new(text).expect("a text"), create_channel }.into()
     }
 
-    /// These stand in the logs of users. A number that was given once is never given to another operation.
+    /// Existing logs contain these numbers, so a number is never reused.
     #[test]
     fn an_operation_keeps_its_number_for_ever() {
         let pinned = [
@@ -430,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_is_the_same_when_its_client_asked_for_the_same() {
+    fn requests_are_compared_without_the_data_that_gateways_add() {
         let (star, unstar) = (|id| Star { id: Timestamp(id) }.into(), Unstar { id: Timestamp(1) }.into());
         let create = CreateChannel { channel: channel() }.into();
         assert!(post("hi", true).is_same_request(&post("hi", false)), "gateways differ in that, not clients");

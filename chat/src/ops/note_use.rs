@@ -11,10 +11,11 @@ use crate::names::{ChannelName, UserName};
 use crate::rights::Right;
 use serde::{Deserialize, Serialize};
 
-/// Notes when a token was used last, and so when its user was there. A gateway sends this at most once an hour for each token.
+/// Records the last use of a token and the last activity of its user. A gateway sends this at most once an hour for
+/// each token.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct NoteUse {
-    /// The token. In a box, because every other operation would take as much memory as this rare one.
+    /// Boxed to keep `Action` small.
     pub token: Box<TokenHash>,
 }
 

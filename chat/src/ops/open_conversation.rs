@@ -11,21 +11,21 @@ use crate::names::{ChannelName, Label, UserName};
 use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
 
-/// What a conversation begins with.
+/// The initial state of a conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Opening {
-    /// What people call a private channel.
+    /// For a private channel.
     pub title: Option<Label>,
     /// The members, sorted. The caller is one of them.
     pub members: Vec<UserName>,
 }
 
-/// Begins a private conversation. A direct conversation that exists is given back.
+/// Creates a private conversation. If the direct conversation exists already, it is returned.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct OpenConversation {
-    /// Its name. The gateway draws that of a private channel, and derives that of a direct conversation from the members.
+    /// Chosen by the gateway: random for a private channel, derived from the members for a direct conversation.
     pub channel: ChannelName,
-    /// In a box, because every other operation would take as much memory as this rare one.
+    /// Boxed to keep `Action` small.
     pub opening: Box<Opening>,
 }
 

@@ -11,17 +11,16 @@ use crate::rights::Right;
 use crate::{channels, conversations};
 use serde::{Deserialize, Serialize};
 
-/// The cluster version from which on the answer says whether a post created its channel.
+/// From this cluster version on, the answer says whether a post created its channel.
 const FIRST_MESSAGES_SINCE: u16 = 9;
 
-/// Posts a message. Its id is the instant of the operation.
+/// The timestamp of the operation becomes the message id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Post {
-    /// The channel.
     pub channel: ChannelName,
-    /// The text.
     pub text: Text,
-    /// Whether a missing channel is created. The gateway's setting `channels.create_on_post`, so it is no part of the request.
+    /// Whether to create a missing channel. It comes from the gateway's setting `channels.create_on_post`, so `request`
+    /// omits it.
     pub create_channel: bool,
 }
 
@@ -57,7 +56,7 @@ impl Operation for Post {
         let Self { channel, text, create_channel } = self;
         let mut is_first = false;
         if !turn.hints.has_channel(channel) {
-            // Before the version with private conversations, no channel was archived.
+            // Older replicas get the same result: before version 9, no channel is private or archived.
             if conversations::can_post(turn.store, channel, turn.user, *create_channel)?.is_err() {
                 return Ok(Outcome::Aborted);
             }
@@ -65,7 +64,7 @@ impl Operation for Post {
                 let (_, created) = channels::find_or_create(turn.store, channel, turn.user, turn.at)?;
                 is_first = created && turn.version >= FIRST_MESSAGES_SINCE;
             }
-            // Of a private one, the members may change.
+            // Never cache a private channel, because its members may change.
             if !channel.is_private() {
                 turn.hints.saw_channel(channel);
             }

@@ -13,16 +13,13 @@ use crate::reactions;
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Gives the caller's reaction to a message, or takes it back. A second time changes nothing.
+/// Adds (`on`) or removes the caller's reaction to a message. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct React {
-    /// The message.
     pub id: Timestamp,
-    /// The reaction.
     pub name: Emoji,
-    /// Whether it is given.
     pub on: bool,
-    /// Whether it is refused if it would change nothing. Slack's clients ask for that.
+    /// Refuse the operation if it would change nothing. Slack's clients expect this.
     pub is_strict: bool,
 }
 

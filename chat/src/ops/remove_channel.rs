@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 /// back.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RemoveChannel {
-    /// Its name.
     pub channel: ChannelName,
 }
 
@@ -49,7 +48,7 @@ impl Operation for RemoveChannel {
         let is_used = turn.messages.has(name) || messages::has_any(turn.store.kv(), name)?;
         let Some(channel) = channels::find(turn.store, name)?.filter(|_| !is_used) else { return Ok(Outcome::Aborted) };
         channels::remove(turn.store, name);
-        turn.store.delete(keys::details(name)); // A channel that comes back begins without a title, and is not archived.
+        turn.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
         turn.hints.forget_channel(name);
         turn.tell(Change::ChannelRemoved { channel: name.clone() });
         Ok(Outcome::Channel { channel, created: false })

@@ -11,12 +11,11 @@ use crate::model::{Outcome, Refusal};
 use crate::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 
-/// Removes a member. Everybody may leave. Admins remove others wherever they may read, and so does the creator of a private channel.
+/// Every member may leave. Removing another member needs an admin who may read the channel, or the creator of a private
+/// channel.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RemoveMember {
-    /// The channel.
     pub channel: ChannelName,
-    /// The member.
     pub member: UserName,
 }
 

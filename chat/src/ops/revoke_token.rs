@@ -15,9 +15,7 @@ use serde::{Deserialize, Serialize};
 /// Revokes a token: the next request with it is refused, at every gateway.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RevokeToken {
-    /// Whose.
     pub user: UserName,
-    /// The token.
     pub id: Timestamp,
 }
 

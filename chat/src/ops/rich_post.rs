@@ -13,32 +13,29 @@ use crate::time::Timestamp;
 use crate::{keys, threads, unread};
 use serde::{Deserialize, Serialize};
 
-/// Posts a message that has more than a text. One without is a [`Post`], so that its bytes are those of the first release.
+/// Posts a message with additional parts. A plain message uses [`Post`], which keeps the encoding of the first release.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RichPost {
-    /// The post. In a box, because every other operation would take as much memory.
+    /// Boxed to keep `Action` small.
     pub post: Box<Post>,
-    /// The other parts of the message.
     pub with: Vec<With>,
 }
 
-/// A part of a message beside its text. It is logged: new variants come at the end.
+/// An additional part of a message. Stored in the log: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum With {
-    /// The time when it was posted. Ids only grow, so they are ahead for a while after a clock was fast. The primary adds this.
+    /// The real time of posting, added by the primary. Ids only grow, so they stay ahead for a while after a clock was
+    /// fast.
     PostedAt(Timestamp),
-    /// It is a reply.
+    /// A reply to message `to`, which may be a reply itself. With `is_shown`, the channel shows it, too.
     Reply {
-        /// The message, which may be a reply itself.
         to: Timestamp,
-        /// Whether the channel shows it, too.
         is_shown: bool,
     },
-    /// The users whom the text mentions. The primary adds this.
+    /// Added by the primary.
     Mentions(Vec<UserName>),
-    /// Extras for programs.
     Extras(Extras),
-    /// Files that its author has uploaded to the channel.
+    /// The ids of files that the author has uploaded to the channel.
     Files(Vec<Timestamp>),
 }
 
@@ -54,7 +51,7 @@ impl With {
 
 /// The thread and the files that a post names, as they are in the store.
 struct Named {
-    /// The thread that it joins, and whether the channel shows it, too.
+    /// The first message of the thread, and whether the channel shows the reply, too.
     thread: Option<(Timestamp, bool)>,
     files: Vec<File>,
 }
@@ -81,7 +78,7 @@ impl RichPost {
         self.with.iter().find_map(|with| if let With::Extras(extras) = with { Some(extras) } else { None })
     }
 
-    /// When it was posted, if its id does not say that.
+    /// The time of posting, if it differs from the id.
     #[must_use]
     pub fn posted_at(&self) -> Option<Timestamp> {
         self.with.iter().find_map(|with| if let With::PostedAt(at) = with { Some(*at) } else { None })
@@ -123,7 +120,7 @@ impl Operation for RichPost {
 
     fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
         let Ok(Named { thread, files }) = self.named(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
-        // Read before the message is the last one itself.
+        // Read this first, because the post itself becomes the last message.
         let left_out_after = match thread {
             Some((_, false)) => Some(turn.last_message(&self.post.channel)?),
             Some(_) | None => None,

@@ -11,10 +11,10 @@ use crate::names::{ChannelName, Password, UserName};
 use crate::rights::Right;
 use serde::{Deserialize, Serialize};
 
-/// Sets the caller's password. Links and the sessions of browsers end with the old one; tokens of programs stay.
+/// Also revokes the caller's password links and browser sessions. Tokens of programs stay valid.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SetPassword {
-    /// Its hash, which the gateway computes.
+    /// Hashed by the gateway.
     pub password: Password,
 }
 

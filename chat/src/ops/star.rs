@@ -14,7 +14,6 @@ use serde::{Deserialize, Serialize};
 /// Stars a message for the caller. A second star changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Star {
-    /// The message.
     pub id: Timestamp,
 }
 

@@ -1,4 +1,4 @@
-//! Take a star back.
+//! Unstar a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, seen_by};
 use crate::apply::Turn;
@@ -11,10 +11,9 @@ use crate::stars;
 use crate::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Takes the caller's star back. Without a star nothing changes.
+/// Removes the caller's star, if there is one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Unstar {
-    /// The message.
     pub id: Timestamp,
 }
 

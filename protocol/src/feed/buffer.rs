@@ -1,20 +1,17 @@
-//! The latest events, as one gateway keeps them for all its clients.
+//! The latest events, which a gateway keeps for all its clients.
 //!
-//! - Events have places, which are counted up and never used again. So a client that fell behind, or was there before the buffer began anew,
-//!   is noticed and misses nothing.
-//! - The buffer grows only by what follows its end.
+//! - Each event gets a sequence number that is never reused: its *place*. So a client notices any gap, whether it fell
+//!   behind or the buffer restarted.
+//! - The buffer appends only events that follow its end.
 
 use super::read::view_at;
 use super::{Feed, Page, Position, Told};
 use crate::ids::{Index, Millis, ViewNumber};
 use std::collections::VecDeque;
 
-/// How much a buffer keeps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BufferLimits {
-    /// Memory for events. Bytes.
     pub bytes_max: usize,
-    /// How long an event is kept. Milliseconds.
     pub age_max_ms: u64,
 }
 
@@ -24,10 +21,10 @@ impl Default for BufferLimits {
     }
 }
 
-/// What an answer of a data node brought.
+/// The effect of a data node's answer on the buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Heard {
-    /// The buffer has got further.
+    /// The buffer has advanced.
     More,
     /// Nothing has happened since.
     Nothing,
@@ -43,7 +40,7 @@ struct Kept<T> {
     since: Millis,
 }
 
-/// The buffer. `T` is an event in the form in which clients get it.
+/// `T` is an event in the form that is sent to clients.
 #[derive(Clone, Debug)]
 pub struct Buffer<T> {
     limits: BufferLimits,
@@ -55,44 +52,43 @@ pub struct Buffer<T> {
     /// The view at the beginning of the span, and the views that began in it.
     views: VecDeque<(Index, ViewNumber)>,
     bytes: usize,
-    /// The end of the span is not where a node can go on from.
+    /// A node answered `Reset` for the end of the span, so the buffer must restart.
     is_lost: bool,
 }
 
-/// Where a position is, compared with what a buffer keeps.
+/// A position relative to the buffered span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Found {
     /// The next event has this place.
     At(u64),
     /// Before the first event that is kept.
     Older,
-    /// Behind the last one.
+    /// After the end of the buffer.
     Later,
     /// In another history.
     Elsewhere,
 }
 
 impl<T> Buffer<T> {
-    /// An empty one.
     #[must_use]
     pub fn new(limits: BufferLimits) -> Self {
         let (kept, views) = (VecDeque::new(), VecDeque::new());
         Self { limits, kept, first: 0, span: None, views, bytes: 0, is_lost: false }
     }
 
-    /// Where it ends. None before the first answer of a node.
+    /// The end of the buffer. `None` before the first answer of a node.
     #[must_use]
     pub fn through(&self) -> Option<Position> {
         self.span.map(|(_, through)| through)
     }
 
-    /// What to ask a data node next: what comes after this position, or where the log ends.
+    /// The position for the next request to a data node. `None` asks for the end of the log.
     #[must_use]
     pub fn wants(&self) -> Option<Position> {
         self.through().filter(|_| !self.is_lost)
     }
 
-    /// A data node answered. `form` turns an event into what is kept, and says how many bytes that takes.
+    /// Handles the answer of a data node. `form` converts an event to its buffered form, and returns its size in bytes.
     pub fn hear(&mut self, now: Millis, feed: Feed, mut form: impl FnMut(Told) -> (T, usize)) -> Heard {
         match feed {
             Feed::Page(page) if self.wants().is_none() => {
@@ -123,7 +119,7 @@ impl<T> Buffer<T> {
         }
     }
 
-    /// Begins anew at a position. Clients find out that there is a gap: their places are gone.
+    /// Restarts at a position. This invalidates all places, so clients notice the gap.
     fn begin(&mut self, at: Position) {
         self.first += self.kept.len() as u64 + 1;
         self.kept.clear();
@@ -131,7 +127,7 @@ impl<T> Buffer<T> {
         (self.span, self.bytes, self.is_lost) = (Some((at, at)), 0, false);
     }
 
-    /// Replaces events that are kept, where `revise` returns another form of them and its bytes.
+    /// Replaces each buffered event for which `revise` returns a new form and its size in bytes.
     pub fn revise(&mut self, mut revise: impl FnMut(&T) -> Option<(T, usize)>) {
         for kept in &mut self.kept {
             if let Some((item, bytes)) = revise(&kept.item) {
@@ -141,7 +137,7 @@ impl<T> Buffer<T> {
         }
     }
 
-    /// Lets old events go.
+    /// Evicts events beyond the limits of size and age.
     pub fn trim(&mut self, now: Millis) {
         let Some((mut begin, through)) = self.span else { return };
         let (limits, mut bytes) = (self.limits, self.bytes);
@@ -178,7 +174,7 @@ impl<T> Buffer<T> {
         self.first + self.kept.len() as u64
     }
 
-    /// The event at a place: none yet, or an error when it is gone.
+    /// Returns `None` if the event has not arrived yet.
     pub(super) fn get(&self, place: u64) -> Result<Option<(Position, &T)>, Gone> {
         let number = place.checked_sub(self.first).ok_or(Gone)?;
         let kept = usize::try_from(number).ok().and_then(|number| self.kept.get(number));
@@ -186,6 +182,6 @@ impl<T> Buffer<T> {
     }
 }
 
-/// What had this place is not kept any more.
+/// The event was evicted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Gone;

@@ -4,24 +4,23 @@ use super::buffer::{Buffer, Found};
 use super::{Feed, Position};
 use crate::ids::Millis;
 
-/// A client may be ahead of the buffer for this long: it has read a page at the primary, and the buffer follows a replica. A position that is
-/// still ahead then was never given out by this cluster. Milliseconds.
+/// How long a client may be ahead of the buffer. This happens because pages come from the primary, while the buffer
+/// follows a replica. A position that stays ahead for longer did not come from this cluster.
 const AHEAD_MAX_MS: u64 = 10_000;
 
-/// What comes next for a client.
+/// The next action for a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step<'b, T> {
-    /// It is told this event.
+    /// Send this event.
     Event(Position, &'b T),
-    /// Nothing, until the buffer has got further.
+    /// Wait until the buffer advances.
     Wait,
-    /// The buffer does not have the next events any more. Ask a data node for what comes after [`Follower::position`].
+    /// The next events have left the buffer. Ask a data node for the events after [`Follower::position`].
     Read,
-    /// The client must load its pages again. It goes on from the position that it has now.
+    /// The client must reload its pages, and continues from its new position.
     Reset,
 }
 
-/// The client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Follower {
     position: Position,
@@ -30,20 +29,19 @@ pub struct Follower {
 }
 
 impl Follower {
-    /// It has everything up to this position.
     #[must_use]
     pub fn after(position: Position) -> Self {
         Self { position, place: None, ahead_since: None }
     }
 
-    /// Up to where it has everything.
+    /// The client has all events up to this position.
     #[must_use]
     pub fn position(&self) -> Position {
         self.position
     }
 
-    /// Leaves out all that is buffered, if the client wants none of it. `newest` is the last event that the buffer ever got of what the client
-    /// wants.
+    /// Skips to the end of the buffer if the client wants none of the remaining events. `newest` is the latest event
+    /// ever buffered that the client wants.
     pub fn skip<T>(&mut self, buffer: &Buffer<T>, newest: Option<Position>) {
         let is_in_buffer = self.place.is_some_and(|place| buffer.get(place).is_ok());
         if is_in_buffer && newest.is_none_or(|newest| newest.place() <= self.position.place()) {
@@ -51,7 +49,6 @@ impl Follower {
         }
     }
 
-    /// What comes next.
     pub fn step<'b, T>(&mut self, now: Millis, buffer: &'b Buffer<T>) -> Step<'b, T> {
         if let Some(place) = self.place {
             match buffer.get(place) {
@@ -81,13 +78,14 @@ impl Follower {
         }
     }
 
-    /// It goes on where the buffer ends.
+    /// Moves the client to the end of the buffer.
     pub fn reset<'b, T>(&mut self, buffer: &'b Buffer<T>) -> Step<'b, T> {
         *self = Self::after(buffer.through().unwrap_or(self.position));
         Step::Reset
     }
 
-    /// A data node was asked for what comes next, and the client is told the events of its page. True when the client must be reset instead.
+    /// Handles the answer after `Step::Read`. The caller sends the page's events. Returns true if the client must be
+    /// reset instead.
     pub fn on_read(&mut self, feed: &Feed) -> bool {
         match feed {
             Feed::Page(page) => {

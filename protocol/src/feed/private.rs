@@ -1,31 +1,31 @@
-//! The private conversations whose events a client is told.
+//! Tracks the private conversations whose events a client may see.
 //!
-//! They are read once, when the client begins to follow. From then on, the events themselves say who is added and removed, in the order of the
-//! log. So nothing is shown that was posted after a removal.
+//! Memberships are read once, when the client begins to follow. Then membership events update them in log order. So a
+//! user sees nothing that was posted after the user's removal.
 
 use super::Change;
 use crate::ids::Index;
 use crate::operation::{ChannelName, UserName};
 use std::collections::BTreeSet;
 
-/// Those of one client.
+/// The private conversations of one client.
 #[derive(Clone, Debug, Default)]
 pub struct Private {
     /// None for a caller without a proof.
     user: Option<UserName>,
     channels: BTreeSet<ChannelName>,
-    /// The channels are those after this entry. Earlier changes are known already.
+    /// `channels` already includes all changes up to this entry.
     as_of: Index,
 }
 
 impl Private {
-    /// The private ones among these, as they were after an entry.
+    /// `channels` are the user's conversations after entry `as_of`. Public ones are ignored.
     #[must_use]
     pub fn new(user: UserName, channels: impl Iterator<Item = ChannelName>, as_of: Index) -> Self {
         Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
     }
 
-    /// Whether the client may be told this event. The events must come in order.
+    /// Whether the client may see this event. Events must be passed in log order.
     pub fn admits(&mut self, entry: Index, change: &Change) -> bool {
         if let Change::ConversationRead { reader, .. } = change
             && self.user.as_ref() != Some(reader)
@@ -55,7 +55,7 @@ mod tests {
     use crate::ids::Timestamp;
 
     #[test]
-    fn s6_a_member_is_told_what_happens_from_the_addition_to_the_removal() {
+    fn s6_a_member_gets_the_events_between_addition_and_removal() {
         let name = |text: &str| UserName::new(text).expect("a name");
         let channel = ChannelName::new("GABCDEFGHIJKLMNOPQRST").expect("a name");
         let posted = || Change::MessagePosted { channel: channel.clone(), is_first: false };
@@ -68,7 +68,7 @@ mod tests {
         let removed = |member: &str| Change::MemberRemoved { channel: channel.clone(), member: name(member) };
         let mut bob = Private::new(name("bob"), std::iter::empty(), Index(5));
         let story = [
-            (4, added("bob"), false), // It was taken back before entry 5.
+            (4, added("bob"), false), // Bob was removed again before entry 5.
             (6, posted(), false),
             (7, added("eve"), false),
             (8, added("bob"), true),

@@ -8,17 +8,15 @@ use lockstep_chat::kv::{ReadKv, TableError};
 use lockstep_chat::{Event, Subjects};
 use std::ops::ControlFlow;
 
-/// Clients that are further behind are told to load their pages again. Entries.
+/// A client that is further behind must reload its pages.
 pub const ENTRIES_BEHIND_MAX: u64 = 10_000;
 
 /// A page takes no more entries once it has this many events.
 const EVENTS_MAX: usize = 1_000;
 
-/// The events after a position, as the store has them now; without a position, where the store ends. The page ends once it is longer than
-/// `bytes_max`. For any thread, over tables that were frozen.
+/// Reads the events after a position. Without a position, returns an empty page at the end of the store.
 ///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// The page ends once it reaches `bytes_max`. Any thread may call this on a snapshot of the tables.
 pub fn read<K: ReadKv>(kv: &K, after: Option<Position>, bytes_max: usize) -> Result<Feed, TableError> {
     if is_half_installed(kv)? {
         return Ok(Feed::Behind);
@@ -31,10 +29,10 @@ pub fn read<K: ReadKv>(kv: &K, after: Option<Position>, bytes_max: usize) -> Res
     let end = Position::after_entry(newest, applied);
     let Some(after) = after else { return Ok(Feed::Page(Page { told: Vec::new(), views: Vec::new(), through: end })) };
     if after.index > applied {
-        // Views only go up. So this history never gets the view of the position at that entry.
+        // View numbers only grow. After a newer view, this history can never reach the position.
         return Ok(if newest > after.view { Feed::Reset } else { Feed::Behind });
     }
-    // Of the entry `kept_from` itself, the events are gone, too.
+    // The events of the entry `kept_from` itself have expired, too.
     let is_gone = after.place() < Position::after_entry(after.view, kept_from).place();
     let is_ours = view_at(&views, after.index) == Some(after.view);
     if !is_ours || is_gone || applied.0 - after.index.0 > ENTRIES_BEHIND_MAX {
@@ -54,7 +52,7 @@ pub(super) fn view_at<'v>(
     views.into_iter().rev().find(|(first, _)| *first <= entry).map(|(_, view)| *view)
 }
 
-/// The next events with what they are about. If there are more, also how far these go.
+/// The next events with their subjects. If more events follow, also returns the position of the last one read.
 fn told<K: ReadKv>(
     kv: &K,
     after: Position,

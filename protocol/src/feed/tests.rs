@@ -1,4 +1,4 @@
-//! What data nodes, gateways and clients make of positions.
+//! Tests of event positions at data nodes, gateways and clients.
 
 use super::buffer::{Buffer, BufferLimits, Heard};
 use super::{Change, Feed, Follower, NoPosition, Page, Position, Step, Subject, Told, read};
@@ -19,7 +19,7 @@ struct Bench {
 }
 
 impl Bench {
-    /// In view 3, with version 9. The last entry is the second.
+    /// A store in view 3, with cluster version 9 and two entries.
     fn new() -> Self {
         let mut bench = Self { disk: SimDisk::new(), history: History::default() };
         bench.add(Batch::View(view(3, 3, &[1, 2, 3], 1)));
@@ -123,7 +123,7 @@ fn s6_a_long_page_ends_early_and_the_next_one_goes_on() {
 }
 
 #[test]
-fn s6_another_history_is_noticed_at_once_and_one_that_is_behind_is_not_taken_for_it() {
+fn s6_another_history_gets_reset_and_a_lagging_node_answers_behind() {
     let mut bench = Bench::new();
     bench.run(10, 0, vec![posting("ada", "a", "general", "hi")]);
     bench.add(Batch::View(view(5, 3, &[1, 2, 3], 1)));
@@ -138,7 +138,7 @@ fn s6_another_history_is_noticed_at_once_and_one_that_is_behind_is_not_taken_for
 }
 
 #[test]
-fn s6_events_go_with_the_keys_of_their_entry() {
+fn s6_events_expire_with_the_keys_of_their_entry() {
     let mut bench = Bench::new();
     for n in 1..=3 {
         let post = |key: &str| posting("ada", &format!("{key}{n}"), "general", "hi");
@@ -161,7 +161,7 @@ fn s6_before_cluster_version_9_there_are_no_events_and_no_trace_of_them() {
     assert_eq!(bench.page("1-3").told, []);
 }
 
-/// A buffer that has heard everything that the bench has, event ids as items.
+/// A buffer with all events of the bench. Its items are the event ids.
 fn filled(bench: &Bench, limits: BufferLimits) -> Buffer<String> {
     let mut buffer = Buffer::new(limits);
     hear(&mut buffer, 0, Feed::Page(Page { told: Vec::new(), views: Vec::new(), through: at("3-2") }));
@@ -173,7 +173,7 @@ fn hear(buffer: &mut Buffer<String>, now: u64, feed: Feed) -> Heard {
     buffer.hear(Millis(now), feed, |told: Told| (told.id.to_string(), 100))
 }
 
-/// What a client at a position is told, and what comes after that.
+/// Returns the events that the follower gets, and the step after them.
 fn told(buffer: &Buffer<String>, follower: &mut Follower, now: u64) -> (Vec<String>, &'static str) {
     let mut all = Vec::new();
     loop {
@@ -210,7 +210,7 @@ fn s6_a_client_gets_each_event_of_the_buffer_once() {
 }
 
 #[test]
-fn s6_a_client_leaves_out_what_it_does_not_want_and_nothing_else() {
+fn s6_a_client_skips_only_unwanted_events() {
     let mut bench = Bench::new();
     posts(&mut bench, 3);
     let mut buffer = filled(&bench, BufferLimits::default());
@@ -247,7 +247,7 @@ fn s6_a_client_that_the_buffer_has_left_behind_reads_from_a_data_node() {
 }
 
 #[test]
-fn s6_a_gap_in_the_buffer_is_noticed_by_those_who_were_there_before_it() {
+fn s6_existing_clients_notice_a_gap_in_the_buffer() {
     let mut bench = Bench::new();
     posts(&mut bench, 1);
     let mut buffer = filled(&bench, BufferLimits::default());
@@ -261,7 +261,7 @@ fn s6_a_gap_in_the_buffer_is_noticed_by_those_who_were_there_before_it() {
 }
 
 #[test]
-fn s6_old_events_go_and_a_position_that_never_was_is_reset_after_a_while() {
+fn s6_old_events_are_evicted_and_an_unknown_position_is_reset_after_a_timeout() {
     let mut bench = Bench::new();
     posts(&mut bench, 2);
     let limits = BufferLimits { age_max_ms: 1_000, ..BufferLimits::default() };

@@ -1,13 +1,12 @@
-//! What a node finds on its disk when it starts (section 9).
+//! Recovery from the disk at startup (section 9).
 //!
-//! - An empty directory is given an identity; one that is another voter's is refused, and so is what another version laid out
-//!   otherwise.
-//! - The vote and the log's uncommitted tail are written and flushed again before anything is said of them: a flush that
-//!   failed before the crash must not count as one that succeeded.
-//! - All that is known to be committed is applied: up to the highest commit index that a record of the tail kept.
-//! - A snapshot that was not whole yet is dropped with the log; the vote stays.
+//! - An empty directory gets an identity. A directory of another voter, or with an unknown layout, is refused.
+//! - The vote and the uncommitted tail of the log are written and flushed again before they are used. Reason: a flush
+//!   that failed before the crash must not count as successful.
+//! - Entries are applied up to the highest commit index in the records of the tail.
+//! - An incomplete snapshot is dropped, together with the log. The vote stays.
 //!
-//! Not here: what the node then does (`replica.rs`, `bootstrap.rs`).
+//! `replica.rs` and `bootstrap.rs` decide the node's next steps.
 
 use crate::ids::{Hash, Incarnation, Index, Voter};
 use crate::log::{LogRecord, seal, unseal};
@@ -20,13 +19,13 @@ use lockstep_chat::kv::{Kv, ReadKv, Table, TableError, WriteBatch};
 use serde::Deserialize;
 
 pub(super) const IDENTITY: &[u8] = b"identity";
-/// By which version of the layout everything lies here.
+/// The layout number of the directory.
 pub(super) const FORMAT: &[u8] = b"format";
 pub(super) const VOTE: &[u8] = b"vote";
-/// There while a snapshot is being installed.
+/// Present while a snapshot is being installed.
 pub(super) const INSTALLING: &[u8] = b"installing";
 
-/// How many committed entries are told after a restart: a letter about an older one is very late.
+/// How many committed entries are reported after a restart. A peer message about an older one is very late.
 const RECENT_ENTRIES_MAX: u64 = 64;
 
 fn read_meta<K: Kv, T: for<'a> Deserialize<'a>>(kv: &K, key: &[u8]) -> Result<Option<T>, TableError> {
@@ -37,7 +36,7 @@ fn read_meta<K: Kv, T: for<'a> Deserialize<'a>>(kv: &K, key: &[u8]) -> Result<Op
     kv.get(Table::Meta, key)?.map(|bytes| unseal(&bytes).map_err(damaged)).transpose()
 }
 
-/// Whose directory it is; `new_incarnation` is taken when it is nobody's yet.
+/// Reads and checks the identity of the directory. A new directory gets `new_incarnation`.
 fn identify<K: Kv>(kv: &mut K, voter: Voter, new_incarnation: Incarnation) -> Result<Identity, StorageError> {
     if let Some(identity) = read_meta::<K, Identity>(kv, IDENTITY)? {
         check_format(kv)?;
@@ -56,13 +55,13 @@ fn identify<K: Kv>(kv: &mut K, voter: Voter, new_incarnation: Incarnation) -> Re
     Ok(identity)
 }
 
-/// The first layouts did not say which they were.
+/// The earliest layouts stored no number, and count as 0.
 fn check_format<K: Kv>(kv: &K) -> Result<(), StorageError> {
     let theirs = read_meta(kv, FORMAT)?.unwrap_or_default();
     if LAYOUTS.contains(&theirs) { Ok(()) } else { Err(StorageError::Format { theirs }) }
 }
 
-/// The identity is flushed before anything else is written: what has none must be empty.
+/// The identity is flushed before any other write. So a directory without one must be empty.
 fn refuse_without_identity<K: Kv>(kv: &K) -> Result<(), TableError> {
     let is_empty = Slots::find(kv, Index(0))? == Slots::after(Index(0))
         && kv.get(Table::Meta, VOTE)?.is_none()
@@ -71,12 +70,11 @@ fn refuse_without_identity<K: Kv>(kv: &K) -> Result<(), TableError> {
     is_empty.then_some(()).ok_or_else(lost)
 }
 
-/// Whether the node ended while it took a snapshot in: the log and the store are of no use then.
+/// Whether a snapshot is only partly installed. The log and the store are unusable then.
 pub(crate) fn is_half_installed<K: ReadKv>(kv: &K) -> Result<bool, TableError> {
     Ok(kv.get(Table::Meta, INSTALLING)?.is_some())
 }
 
-/// Drops a snapshot that was not whole when the node ended.
 fn drop_half_installed<K: Kv>(kv: &mut K) -> Result<(), TableError> {
     if !is_half_installed(kv)? {
         return Ok(());
@@ -101,10 +99,10 @@ fn rewrite<K: Kv>(kv: &mut K, vote: Option<&VoteRecord>, tail: &[LogRecord]) -> 
 }
 
 impl<K: Kv> Storage<K> {
-    /// Opens what is on the disk: creates it, or checks it, makes it durable again and applies what is committed.
+    /// Initializes an empty disk, or recovers an existing one.
     ///
     /// # Errors
-    /// When the disk is another voter's, when what is read back is not what was written, and when the engine fails.
+    /// If the disk belongs to another voter, has an unknown layout, is damaged, or fails.
     pub fn open(
         mut kv: K,
         voter: Voter,
@@ -131,13 +129,13 @@ impl<K: Kv> Storage<K> {
             told_version: FIRST,
         };
         let tail = storage.apply_committed(tail)?;
-        storage.has_new_members = false; // What was found says it.
+        storage.has_new_members = false; // `Recovered` reports the members.
         storage.told_version = store::version(&storage.kv)?;
         let recovered = storage.describe(identity, vote, tail)?;
         Ok((storage, recovered))
     }
 
-    /// Applies what the tail's records say is committed, and flushes; leaves the rest.
+    /// Applies and flushes the committed part of the tail. Returns the records in doubt.
     fn apply_committed(&mut self, mut tail: Vec<LogRecord>) -> Result<Vec<LogRecord>, TableError> {
         let known = |record: &LogRecord| record.commit_index.min(record.entry.index);
         let commit_index = tail.iter().map(known).max().unwrap_or_default();
@@ -176,7 +174,7 @@ impl<K: Kv> Storage<K> {
     }
 }
 
-/// What lies in the log above the store, after a look whether both tell one history.
+/// Checks that the log and the store have the same history. Returns the records above the last applied entry.
 fn checked_tail<K: Kv>(kv: &K, slots: &Slots, state: &store::State) -> Result<Vec<LogRecord>, TableError> {
     if slots.end() < state.index {
         return Err(TableError::Damaged {

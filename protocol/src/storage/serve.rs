@@ -1,12 +1,10 @@
-//! Serves the machines' requests in order, and flushes once for all that waited.
+//! Serves the requests of the state machines in order, with one flush for each group of requests.
 //!
-//! - `Durable` is said after the flush that covers the write, never before.
-//! - Two machines ask, the replica and sync, each without seeing what the other has on its way. So a request that does not
-//!   fit what is there any more (a slot beyond a gap, an entry that is applied already, anything while a snapshot is being
-//!   installed) does nothing and is not answered: a write that did not happen is never called durable.
-//! - A committed entry that does not follow the store's history is no such thing: the node ends (S5).
-//!
-//! Not here: what is found at start (`recover.rs`), snapshots (`snapshot.rs`), the log's slots (`slots.rs`).
+//! - `Durable` is sent only after the flush that covers the write.
+//! - `replica` and `sync` do not see each other's pending requests, so a request can be stale. Examples are a slot
+//!   beyond a gap, an entry that is applied already, or a log write during a snapshot installation. Such a write does
+//!   nothing, and is never reported as durable.
+//! - If a committed entry does not follow the history of the store, the node shuts down (S5).
 
 use crate::change::Change;
 use crate::feed::{self, Feed, Position};
@@ -21,49 +19,45 @@ use crate::store::{self, Hints, State};
 use lockstep_chat::kv::{Kv, Table, TableError, WriteBatch};
 use std::sync::Arc;
 
-/// What one node keeps, and who serves it.
+/// The vote, the log and the store of one node, on top of the engine `K`.
 #[derive(Clone, Debug)]
 pub struct Storage<K> {
     pub(super) kv: K,
     pub(super) limits: Limits,
-    /// How far the store is applied; what the table says too, except while a snapshot is being installed.
+    /// Equals the state in the table, except while a snapshot is being installed.
     pub(super) state: State,
     pub(super) slots: Slots,
     pub(super) pinned: Option<Pinned>,
     pub(super) installing: bool,
     pub(super) hints: Hints,
-    /// Something was written that must be durable before it is answered.
+    /// A flush is needed before the answers are returned.
     pub(super) is_dirty: bool,
-    /// Members were added or removed, and nobody was told.
+    /// A change of the members or of the cluster version may still have to be reported.
     pub(super) has_new_members: bool,
     /// The cluster version that the machines know.
     pub(super) told_version: u16,
 }
 
-/// What is kept for the session that takes a snapshot.
+/// The data that is kept for one join session.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pinned {
     pub session: SessionId,
-    /// The last entry that the snapshot holds: the log is kept from there.
+    /// The last entry of the snapshot. The log is kept from there.
     pub index: Index,
-    /// The store as it was then is kept too. It goes as soon as the session asks for what follows: engines pay for it.
+    /// Whether the store is still pinned. That costs engine memory, so it ends when the session asks for entries.
     pub has_store: bool,
 }
 
 impl<K: Kv> Storage<K> {
-    /// Serves requests in order. Every answer may be passed on: what it says is durable is.
+    /// Serves requests in order. Flushes before it returns, so the caller may send all answers at once.
     ///
     /// # Errors
-    /// When the engine fails, or what it holds is damaged. The node ends: nothing is tried again in place.
+    /// After any error, the node must shut down without a retry.
     pub fn perform(&mut self, requests: Vec<StorageRequest>) -> Result<Vec<StorageEvent>, TableError> {
         self.perform_watched(requests, &mut |_, _| {})
     }
 
-    /// The same, for one who wants to see the tables as they are at one index: `watch` is called after each request with them
-    /// and the last applied entry.
-    ///
-    /// # Errors
-    /// As [`Storage::perform`].
+    /// Like [`Storage::perform`], but calls `watch` after each request, with the tables and the last applied index.
     pub fn perform_watched(
         &mut self,
         requests: Vec<StorageRequest>,
@@ -91,51 +85,37 @@ impl<K: Kv> Storage<K> {
         Ok(events)
     }
 
-    /// A hash over the whole store: equal on replicas that applied the same entries (S5). Reads everything.
-    ///
-    /// # Errors
-    /// When the engine fails.
+    /// Reads and hashes the whole store. The result is equal on replicas that applied the same entries (S5).
     pub fn digest(&self) -> Result<Hash, TableError> {
         store::digest(&self.kv)
     }
 
-    /// The records of the last view changes, oldest first; none while a snapshot is being installed.
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
+    /// The last view changes, oldest first. Empty while a snapshot is being installed.
     pub fn view_changes(&self, limit: usize) -> Result<Vec<Change>, TableError> {
         if self.installing { Ok(Vec::new()) } else { store::view_changes(&self.kv, limit) }
     }
 
-    /// What clients that follow events are told after a position ([`crate::feed::read`]).
-    ///
-    /// # Errors
-    /// When the engine fails, or the table is damaged.
+    /// The events after a position ([`crate::feed::read`]).
     pub fn feed(&self, after: Option<Position>, bytes_max: usize) -> Result<Feed, TableError> {
         feed::read(&self.kv, after, bytes_max)
     }
 
-    /// The last applied entry, and the chain there.
+    /// The last applied entry.
     #[must_use]
     pub fn applied(&self) -> (Index, Hash) {
         (self.state.index, self.state.hash)
     }
 
-    /// Where the log begins and ends; it is empty when it ends before it begins.
+    /// The first and the last index of the log. In an empty log, the last is below the first.
     #[must_use]
     pub fn log_span(&self) -> (Index, Index) {
         (self.slots.first(), self.slots.end())
     }
 
-    /// The record in a slot of the log, if it is filled.
-    ///
-    /// # Errors
-    /// When the engine fails, or the record is damaged.
     pub fn log_record(&self, index: Index) -> Result<Option<LogRecord>, TableError> {
         self.slots.read(&self.kv, index)
     }
 
-    /// The engine, for those who look after it.
     pub fn kv_mut(&mut self) -> &mut K {
         &mut self.kv
     }
@@ -174,7 +154,7 @@ impl<K: Kv> Storage<K> {
         }
     }
 
-    /// To be said after the next flush, which `perform` does before it says anything.
+    /// Also requests the flush that `perform` does before it returns this event.
     pub(super) fn durable(&mut self, write: WriteId, by: Writer) -> StorageEvent {
         self.is_dirty = true;
         StorageEvent::Durable { write, by }
@@ -205,7 +185,7 @@ impl<K: Kv> Storage<K> {
         Ok(Some(self.durable(write, Writer::Replica)))
     }
 
-    /// The chain right before a slot above the applied ones.
+    /// The hash of the entry before `index`. `index` must be above the last applied entry.
     fn chain_before(&self, index: Index) -> Result<Option<Hash>, TableError> {
         match index.before() {
             before if before == self.state.index => Ok(Some(self.state.hash)),
@@ -218,13 +198,14 @@ impl<K: Kv> Storage<K> {
             return Ok(None);
         }
         if entry.index <= self.state.index {
-            // Sync brought it meanwhile; what its operations did is in the store.
+            // Sync has applied the entry meanwhile, so its outcomes are in the store.
             let known = self.slots.hash_at(&self.kv, entry.index)? == Some(entry.hash);
             return Ok(known.then(|| StorageEvent::Applied { index: entry.index, outcomes: Vec::new() }));
         }
         let mut batch = WriteBatch::default();
         if self.slots.end() < entry.index {
-            // Sync dropped the tail meanwhile; a commit is true for ever, and the log has no gaps.
+            // Sync has dropped the tail meanwhile. A commit is final and the log must have no gaps, so log the entry
+            // again.
             self.slots.put(&mut batch, &slots::committed(entry));
         }
         let outcomes = self.apply_entry(entry, batch)?;
@@ -253,7 +234,7 @@ impl<K: Kv> Storage<K> {
         Ok(applied.outcomes)
     }
 
-    /// What the log keeps (section 4): of a pinned snapshot, all that follows it.
+    /// The retention limits of the log (section 4). All entries after a pinned snapshot are kept.
     fn retention(&self, applied: Index) -> Retention {
         let unneeded = self.pinned.map_or(applied, |pinned| applied.min(pinned.index.next()));
         let entries = self.limits.log_retain_entries.saturating_sub(applied.0 - unneeded.0);

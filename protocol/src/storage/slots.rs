@@ -1,12 +1,13 @@
-//! The log as a table: one sealed record an index, without gaps, from the oldest that is kept to the end.
+//! The log table: one sealed record per index, without gaps.
 //!
-//! - Whatever puts a record drops all behind it in the same batch: a left-over tail never lies behind a new record.
-//! - The record of an upgrade goes with the directory's new layout number: a program that cannot read the record refuses the
-//!   directory.
-//! - Applied entries beyond `log_retain_entries` or `log_retain_bytes` are let go, but none that a pinned snapshot's joiner will ask
-//!   for, nor the newest. The engine drops them later, many at once: what lies before the first slot is not there.
+//! - Writing a new entry drops all later records in the same batch. So no stale tail follows a new entry.
+//! - An upgrade record is written together with the directory's new layout number. So a program that cannot read
+//!   the record refuses the directory.
+//! - Applied entries beyond `log_retain_entries` or `log_retain_bytes` are retired. The newest entry stays, and so do
+//!   the entries after a pinned snapshot.
+//! - The engine drops retired records later, in bulk. Until then, records before the first slot are ignored.
 //!
-//! Not here: which record may replace which (`replica.rs`).
+//! `replica.rs` decides when a record may replace another.
 
 use crate::ids::{Attempt, Hash, Index, ViewNumber};
 use crate::log::{Batch, Entry, LogRecord, seal, seal_record, unseal};
@@ -17,14 +18,14 @@ use std::collections::VecDeque;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-/// Which slots are filled: from `first` to `end`, both included; empty when `end` is right before `first`.
+/// The filled slots are `first..=end`. In an empty log, `end` is directly before `first`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Slots {
     first: Index,
     end: Index,
-    /// The chain at the end, when the last record was put in this life: the next one is held against it.
+    /// The hash of the last entry, if this process wrote it. The next entry is checked against it.
     end_hash: Option<Hash>,
-    /// The size of each record, the oldest first, and all of them together. Bytes.
+    /// The size of each record in bytes, oldest first. `bytes` is their sum.
     sizes: VecDeque<u32>,
     bytes: u64,
 }
@@ -32,11 +33,11 @@ pub(super) struct Slots {
 /// How much of the log is kept.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Retention {
-    /// Nothing behind this one goes: it is applied, and nobody asks for what is before it.
+    /// Only records below this index may be retired. They are applied, and no joiner needs them.
     pub unneeded: Index,
-    /// The most records that are kept of those.
+    /// How many records up to `unneeded` are kept.
     pub entries: u64,
-    /// The most bytes of records.
+    /// The size limit of the whole log.
     pub bytes: u64,
 }
 
@@ -65,7 +66,7 @@ fn decode(index: Index, bytes: &[u8]) -> Result<LogRecord, TableError> {
     Ok(record)
 }
 
-/// Shows the records after `after`, in order, with their size in bytes.
+/// Visits the records after `after` in order, each with its size in bytes.
 fn scan<K: ReadKv>(
     kv: &K,
     after: Index,
@@ -83,7 +84,7 @@ impl Slots {
         Self { first: applied.next(), end: applied, end_hash: None, sizes: VecDeque::new(), bytes: 0 }
     }
 
-    /// What is in the table; when that is nothing, the next record follows `applied`. Reads all of it.
+    /// Scans the whole log table. If it is empty, the next record follows `applied`.
     pub(super) fn find<K: Kv>(kv: &K, applied: Index) -> Result<Self, TableError> {
         let mut found = Self::after(applied);
         kv.scan(Table::Log, &KeyRange::all(), Direction::Forward, &mut |key, value| {
@@ -113,12 +114,12 @@ impl Slots {
         self.end
     }
 
-    /// Whether a record may be put here: in a filled slot, or right behind the last.
+    /// Whether `index` is a filled slot, or directly follows the last one.
     pub(super) fn may_hold(&self, index: Index) -> bool {
         self.first <= index && index <= self.end.next()
     }
 
-    /// Puts a record and drops all behind it.
+    /// Writes a record, and drops all later ones.
     pub(super) fn put(&mut self, batch: &mut WriteBatch, record: &LogRecord) {
         let index = record.entry.index;
         assert!(self.may_hold(index), "the log has no gaps");
@@ -132,13 +133,13 @@ impl Slots {
         (self.end, self.end_hash) = (index, Some(record.entry.hash));
     }
 
-    /// Puts a record whose entry is there already, under another attempt: what lies behind it is in doubt as before, and
-    /// may be all that is left of what some client was told.
+    /// Rewrites the same entry under another attempt. Later records stay in doubt, because they may be the last copy of
+    /// a confirmed write.
     pub(super) fn restamp(batch: &mut WriteBatch, record: &LogRecord) {
         batch.put(Table::Log, key(record.entry.index), seal_record(record));
     }
 
-    /// Drops all behind this slot.
+    /// Drops all records after `last`.
     pub(super) fn cut(&mut self, batch: &mut WriteBatch, last: Index) {
         let last = last.max(self.first.before());
         self.end_hash.take_if(|_| self.end > last);
@@ -149,7 +150,7 @@ impl Slots {
         }
     }
 
-    /// Lets the oldest records go, as far as they need not be kept.
+    /// Retires the oldest records that exceed the limits.
     pub(super) fn retire<K: Kv>(&mut self, kv: &mut K, kept: Retention) {
         let (first, bytes) = (self.first, self.bytes);
         while self.first < kept.unneeded {
@@ -164,7 +165,6 @@ impl Slots {
         }
     }
 
-    /// The record in a slot, if it is filled.
     pub(super) fn read<K: Kv>(&self, kv: &K, index: Index) -> Result<Option<LogRecord>, TableError> {
         if index < self.first || index > self.end {
             return Ok(None);
@@ -172,7 +172,7 @@ impl Slots {
         kv.get(Table::Log, &key(index))?.map(|bytes| decode(index, &bytes)).transpose()
     }
 
-    /// The chain at a slot, or right before the first; none when the log does not reach there.
+    /// The hash of an entry in the log, or of the entry directly before the first one. Otherwise `None`.
     pub(super) fn hash_at<K: Kv>(&self, kv: &K, index: Index) -> Result<Option<Hash>, TableError> {
         if let Some(hash) = self.end_hash.filter(|_| index == self.end) {
             return Ok(Some(hash));
@@ -184,7 +184,7 @@ impl Slots {
         }
     }
 
-    /// All records after `after`, checked: each follows the one before it, and the first the chain at `after`.
+    /// Reads all records after `after`, and checks that they form a chain that starts at `hash`.
     pub(super) fn tail<K: Kv>(&self, kv: &K, after: Index, hash: Hash) -> Result<Vec<LogRecord>, TableError> {
         let mut end = (after, hash);
         let mut records = Vec::new();
@@ -201,7 +201,7 @@ impl Slots {
     }
 }
 
-/// Entries after `after` up to `last`, of `bytes_max` together, unless one alone is larger.
+/// The entries after `after` up to `last`, limited to `bytes_max` in total. A single entry may be larger.
 pub(super) fn entries<K: ReadKv>(
     kv: &K,
     after: Index,
@@ -221,7 +221,8 @@ pub(super) fn entries<K: ReadKv>(
     Ok(entries)
 }
 
-/// The record of an entry that came committed, by synchronisation: nobody voted for it here.
+/// The record for an entry that arrived already committed. It has no view or attempt, because this node did not vote on
+/// it.
 pub(super) fn committed(entry: &Arc<Entry>) -> LogRecord {
     LogRecord {
         entry: Arc::clone(entry),
@@ -231,8 +232,8 @@ pub(super) fn committed(entry: &Arc<Entry>) -> LogRecord {
     }
 }
 
-/// Where the log begins and ends, after a look at every record: each is intact and follows the one before it, and the one at
-/// the last applied entry is the one that was applied.
+/// Checks the hash chain of the whole log, and that it matches the last applied entry. Returns the first and the last
+/// index.
 pub(super) fn check_chain<K: ReadKv>(kv: &K, applied: Index, hash: Hash) -> Result<(Index, Index), TableError> {
     let mut span = None;
     let mut before: Option<Hash> = None;

@@ -1,9 +1,10 @@
-//! Snapshots: given to a joining node in chunks, and taken.
+//! Reads a snapshot in chunks at the source, and installs it at the joiner.
 //!
-//! A snapshot is the store table's pairs; the table says itself where it ends. From `InstallBegin` until `InstallEnd` a mark
-//! stands on the disk, flushed before anything is dropped: a restart in between finds nothing, and keeps the vote.
+//! A snapshot consists of the pairs of the store table, which include its last applied index. A marker is on disk from
+//! `InstallBegin` until `InstallEnd`, and is flushed before any data is dropped. A restart in between finds an empty
+//! log and store, and keeps the vote.
 //!
-//! Not here: sessions, checksums on the way, and when to begin again (`sync.rs`).
+//! `sync.rs` handles sessions, checksums and retries.
 
 use crate::ids::{Hash, Index, SessionId, WriteId};
 use crate::log::seal;
@@ -101,7 +102,7 @@ impl<K: Kv> Storage<K> {
         if !self.installing {
             return Ok(None);
         }
-        // What is no state at all does not end where it should either.
+        // An unreadable state counts as a mismatch, too.
         let state = store::state(&self.kv).unwrap_or_default();
         if (state.index, state.hash) != (index, hash) {
             return Ok(Some(StorageEvent::Mismatch { write }));
@@ -117,7 +118,7 @@ impl<K: Kv> Storage<K> {
     }
 }
 
-/// The pairs that a scan shows, of so many bytes together unless one alone is larger, and whether they are the last.
+/// Collects the pairs of a scan up to `bytes_max`, but at least one. Also returns whether the scan reached its end.
 pub(super) fn gather(
     bytes_max: usize,
     scan: impl FnOnce(Visit<'_>) -> Result<(), TableError>,

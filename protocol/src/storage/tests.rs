@@ -1,4 +1,4 @@
-//! The storage on a disk that forgets: what a crash may take, and what it must not.
+//! Tests of the storage on a simulated disk that loses unflushed writes in a crash.
 
 mod bounds;
 
@@ -147,7 +147,7 @@ fn section_1_a_new_directory_gets_an_incarnation_and_keeps_it() {
 }
 
 #[test]
-fn r5_durable_is_said_after_one_flush_for_all_that_waited() {
+fn r5_waiting_writes_are_reported_durable_after_one_shared_flush() {
     let disk = SimDisk::new();
     let (mut storage, _) = open(&disk);
     let entry = posts(1).entries.remove(0);
@@ -160,7 +160,7 @@ fn r5_durable_is_said_after_one_flush_for_all_that_waited() {
 }
 
 #[test]
-fn r5_a_failed_write_or_flush_says_nothing() {
+fn r5_a_failed_write_or_flush_is_never_acknowledged() {
     for fault in [Fault::Write, Fault::Flush] {
         let disk = SimDisk::new();
         let (mut storage, _) = open(&disk);
@@ -188,7 +188,7 @@ fn section_9_vote_and_tail_are_written_and_flushed_again() {
     assert_eq!(recovered.last_timestamp, Timestamp(10));
 }
 
-/// A disk whose batches are looked at.
+/// A disk that records its write batches.
 struct Watched(SimDisk, Vec<WriteBatch>);
 
 impl ReadKv for Watched {
@@ -236,7 +236,8 @@ impl Kv for Watched {
     }
 }
 
-/// What an earlier life read back may never have reached the disk: each is written anew, or a power loss takes it after all.
+/// Data that is readable after a restart may never have reached the disk. Without a rewrite, a power loss could still
+/// destroy it.
 #[test]
 fn section_9_d18_a_start_writes_the_vote_and_each_record_of_the_tail_as_they_are() {
     let disk = SimDisk::new();
@@ -273,7 +274,7 @@ fn section_4_the_commit_index_is_found_in_the_records() {
     assert_eq!((storage.applied().0, recovered.last_timestamp), (Index(2), Timestamp(40)));
 }
 
-/// What a node does in a short life, in the steps in which it does them.
+/// The requests of a short run of a node, grouped into steps.
 fn scenario(history: &History) -> Vec<Vec<StorageRequest>> {
     let e = &history.entries;
     let other = Arc::new(Entry::new(Index(3), e[1].hash, Batch::Abort { keys: vec![], keys_at: Timestamp(0) }));
@@ -291,7 +292,7 @@ fn scenario(history: &History) -> Vec<Vec<StorageRequest>> {
     ]
 }
 
-/// What a node would find had it crashed never: the digest after each number of applied entries.
+/// The expected digests without a crash, indexed by the number of applied entries.
 fn digests(history: &History) -> Vec<Hash> {
     let (mut storage, _) = open(&SimDisk::new());
     let mut digests = vec![storage.digest().expect("reads")];
@@ -303,7 +304,7 @@ fn digests(history: &History) -> Vec<Hash> {
 }
 
 #[test]
-fn section_9_a_crash_at_any_point_leaves_a_state_that_was_told() {
+fn section_9_a_crash_at_any_point_keeps_all_acknowledged_writes() {
     let history = posts(6);
     let digests = digests(&history);
     let steps = scenario(&history).len();
@@ -319,7 +320,7 @@ fn section_9_a_crash_at_any_point_leaves_a_state_that_was_told() {
     }
 }
 
-/// What the machines were told to be durable.
+/// The state that the storage has reported as durable.
 #[derive(Clone, Debug, Default)]
 struct Told {
     vote: Option<VoteRecord>,
@@ -350,7 +351,8 @@ impl Told {
     }
 }
 
-/// Runs so many steps, and what was told then; of a step in which the node was killed, what might have been told too.
+/// Runs `steps` steps, and returns the allowed states. If the node is killed in the next step, that step's result is
+/// allowed, too.
 fn live(disk: &SimDisk, history: &History, steps: usize, is_killed_in_step: bool) -> Vec<Told> {
     let (mut storage, _) = open(disk);
     let mut told = Told::default();
@@ -397,7 +399,7 @@ fn r5_a_new_record_drops_the_left_over_tail_behind_it() {
 }
 
 #[test]
-fn r5_the_same_entry_under_another_attempt_keeps_what_lies_behind_it() {
+fn r5_the_same_entry_under_another_attempt_keeps_later_records() {
     let disk = SimDisk::new();
     let history = posts(3);
     let (mut storage, _) = open(&disk);
@@ -413,7 +415,7 @@ fn r5_the_same_entry_under_another_attempt_keeps_what_lies_behind_it() {
 }
 
 #[test]
-fn r5_what_does_not_fit_is_not_written_and_never_called_durable() {
+fn r5_a_stale_request_is_neither_written_nor_reported_durable() {
     let disk = SimDisk::new();
     let history = posts(5);
     let e = &history.entries;
@@ -487,7 +489,7 @@ fn r20_the_log_is_read_as_far_as_it_reaches_and_is_committed() {
 }
 
 #[test]
-fn section_4_old_entries_go_but_not_what_a_pinned_session_needs() {
+fn section_4_old_entries_are_retired_unless_a_pinned_session_needs_them() {
     let history = posts(60);
     let limits = Limits { log_retain_entries: 5, ..Limits::default() };
     let (mut storage, _) = open_with(&SimDisk::new(), &limits);
@@ -505,7 +507,7 @@ fn section_4_old_entries_go_but_not_what_a_pinned_session_needs() {
     assert_eq!(storage.log_span(), (Index(53), Index(57)), "and its own does");
 }
 
-/// The engine keeps all that was written since in memory for it, and a joiner may take entries for hours.
+/// While a snapshot is pinned, the engine keeps all newer writes in memory. A joiner may fetch entries for hours.
 #[test]
 fn r20_a_snapshot_goes_once_its_joiner_asks_for_entries_and_the_log_stays() {
     let history = posts(60);
@@ -683,7 +685,7 @@ fn r19_while_a_snapshot_is_installed_nothing_else_is_written() {
 }
 
 #[test]
-fn section_9_what_is_damaged_is_refused_by_name() {
+fn section_9_a_damaged_record_is_refused_and_named() {
     let history = posts(3);
     let damage = |table, key: &[u8], value: Option<Vec<u8>>| {
         let disk = SimDisk::new();
@@ -714,7 +716,7 @@ fn section_9_what_is_damaged_is_refused_by_name() {
 }
 
 #[test]
-fn section_9_what_another_version_laid_out_is_refused() {
+fn section_9_an_unknown_layout_is_refused() {
     let later = LAYOUTS.end() + 1;
     for (layout, theirs) in [(None, 0), (Some(crate::log::seal(&later)), later)] {
         let disk = SimDisk::new();
@@ -729,7 +731,7 @@ fn section_9_what_another_version_laid_out_is_refused() {
 }
 
 #[test]
-fn s5_a_scan_reads_all_and_says_what_is_damaged_by_name() {
+fn s5_a_scan_reads_everything_and_names_the_damaged_record() {
     let history = posts(4);
     let disk = SimDisk::new();
     let (mut storage, _) = open(&disk);
@@ -761,7 +763,7 @@ fn s5_a_scan_reads_all_and_says_what_is_damaged_by_name() {
 }
 
 #[test]
-fn s5_a_scan_knows_a_log_that_does_not_lead_to_the_store() {
+fn s5_a_scan_detects_a_log_that_does_not_match_the_store() {
     let (history, mut other) = (posts(2), History::default());
     ["a", "b"].iter().for_each(|text| drop(other.post(5, text)));
     let disk = SimDisk::new();
@@ -776,7 +778,7 @@ fn s5_a_scan_knows_a_log_that_does_not_lead_to_the_store() {
 }
 
 #[test]
-fn s5_whoever_watches_sees_each_index_in_the_middle_of_a_group() {
+fn s5_a_watcher_sees_each_index_within_a_group() {
     let history = posts(3);
     let disk = SimDisk::new();
     let (mut storage, _) = open(&disk);

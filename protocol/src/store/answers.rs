@@ -1,9 +1,9 @@
-//! Idempotency keys: what each did first, so that its repetition is told the same and does nothing (S3, S4, R-2).
+//! Idempotency keys and their first results. A repeated request gets the same answer, and has no effect (S3, S4, R-2).
 //!
-//! Keys grow old by a clock of their own, which the log carries (section 4), all of an entry's together; and each entry drops those
-//! of a bounded number of old ones: the same on every replica.
+//! Keys expire by a clock that is stored in the log (section 4). The keys of one entry expire together. Each new entry
+//! drops a bounded number of expired keys, the same ones on every replica.
 //!
-//! Not here: keys in flight, which the coordinator knows.
+//! The coordinator tracks the keys in flight.
 
 use super::events;
 use super::keys::{self, KeyPlace};
@@ -17,11 +17,10 @@ use lockstep_chat::{Memory, recall};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
-/// An entry drops no more old entries' keys once it has dropped this many, and two more for each of its operations, so that
-/// they never pile up.
+/// An entry stops dropping expired keys after this many, plus two for each of its operations. So expired keys never
+/// pile up.
 const DROPPED_KEYS_MIN: usize = 16;
 
-/// What a key stands for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct KeyRecord {
     /// By the keys' clock.
@@ -30,7 +29,7 @@ struct KeyRecord {
     first: Memory,
 }
 
-/// What is known of an operation's key: the first result and its entry, or that the key stands for another request.
+/// For a known key, returns the first result and its entry, or `KeyReused` if the request differs.
 pub(super) fn known<K: Kv>(store: &Changes<'_, K>, operation: &Operation) -> Result<Option<Verdict>, TableError> {
     let Some(record) = record_of(store, &operation.owner)? else { return Ok(None) };
     if !record.first.is_of(&operation.action) {
@@ -39,7 +38,7 @@ pub(super) fn known<K: Kv>(store: &Changes<'_, K>, operation: &Operation) -> Res
     Ok(Some(Verdict::Known(recall(store, &operation.owner.user, &record.first)?, record.index)))
 }
 
-/// The record of a key. A key in quotes may have been stored with them, before the cluster version that drops them.
+/// Looks up a quoted key with and without its quotes, because cluster versions below `UNQUOTED_SINCE` stored them.
 fn record_of<K: Kv>(store: &Changes<'_, K>, owner: &KeyOwner) -> Result<Option<KeyRecord>, TableError> {
     let record = store.read(&keys::key_place(owner))?;
     let unquoted = if record.is_none() { owner.key.unquoted() } else { None };
@@ -51,7 +50,7 @@ fn record_of<K: Kv>(store: &Changes<'_, K>, owner: &KeyOwner) -> Result<Option<K
     }
 }
 
-/// The keys that one entry gives a meaning.
+/// The idempotency keys that one entry adds.
 #[derive(Debug)]
 pub(super) struct NewKeys {
     index: Index,
@@ -60,7 +59,6 @@ pub(super) struct NewKeys {
 }
 
 impl NewKeys {
-    /// None yet.
     pub(super) fn of(entry: Index, at: Timestamp) -> Self {
         Self { index: entry, at, places: Vec::new() }
     }
@@ -71,7 +69,7 @@ impl NewKeys {
         self.places.push(place);
     }
 
-    /// Writes down that they grow old together. Goes last in an entry.
+    /// Writes one expiry record for all these keys. Must run last in an entry.
     pub(super) fn finish<K: Kv>(self, changes: &mut Changes<'_, K>) {
         if !self.places.is_empty() {
             changes.put(keys::age(self.at, self.index), self.places.concat());
@@ -79,7 +77,7 @@ impl NewKeys {
     }
 }
 
-/// Remembers what an operation did, right after it.
+/// Stores the result of an operation. Must run directly after the operation is applied.
 pub(super) fn remember<K: Kv>(
     changes: &mut Changes<'_, K>,
     new: &mut NewKeys,
@@ -91,7 +89,7 @@ pub(super) fn remember<K: Kv>(
     Ok(())
 }
 
-/// Remembers that a key's request had no effect and never will. What a key did before is not forgotten for it.
+/// Marks a key as aborted, so that its request never takes effect. An earlier result of the key stays.
 pub(super) fn abort<K: Kv>(
     changes: &mut Changes<'_, K>,
     new: &mut NewKeys,
@@ -104,9 +102,11 @@ pub(super) fn abort<K: Kv>(
     Ok(())
 }
 
-/// Drops the oldest keys, if older than `before`; how many at most depends on the entry alone. Goes first in an entry:
-/// it looks only at what is written. None is older than `from`; what that is from then on is returned. The events of the same entries go with
-/// the keys, from the cluster version on that has events.
+/// Drops the oldest keys that are older than `before`. Their maximum number depends only on the entry. From cluster
+/// version 9 on, the events of the same entries are dropped, too.
+///
+/// Must run first in an entry, because it ignores buffered changes. No key is older than `from`. Returns the new value
+/// of this bound.
 pub(super) fn expire<K: Kv>(
     changes: &mut Changes<'_, K>,
     mut from: Timestamp,

@@ -1,10 +1,11 @@
-//! The events of each log entry, and which view every entry belongs to: what clients that follow the log are told (section 13).
+//! Stores the events of each log entry, and the view that each entry belongs to (section 13).
 //!
-//! - Events are kept as long as the idempotency keys of their entry. So all replicas drop the same ones.
-//! - An entry belongs to the view of the last view entry up to it. With the view's number, a position in the log names one history.
-//! - Both come with cluster version 9. The entry that raises the version is the first position that a client can have.
+//! - Events expire with the idempotency keys of their entry. So all replicas drop the same ones.
+//! - An entry belongs to the view of the last view entry at or before it. View number and index together identify one
+//!   history.
+//! - Both records exist from cluster version 9 on. The upgrade entry is the first position that a client can have.
 //!
-//! Not here: what an event is about (`lockstep_chat::events`), and how it reaches a client (`feed`).
+//! `lockstep_chat::events` defines the events, and `feed` delivers them.
 
 use super::keys;
 use super::views::{VIEWS_MAX, make_room};
@@ -14,14 +15,13 @@ use lockstep_chat::changes::{Changes, damaged, decode, encode};
 use lockstep_chat::kv::{Direction, KeyRange, ReadKv, Table, TableError};
 use std::ops::ControlFlow;
 
-/// Writes the events of an entry.
 pub(super) fn put<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index, events: &[Event]) {
     if !events.is_empty() {
         changes.put(keys::events(entry), encode(&events));
     }
 }
 
-/// Drops the events of an entry. Nobody can follow the log from before it any more.
+/// Drops the events of an entry. Clients can no longer resume from an earlier position.
 pub(super) fn drop_of<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index) -> Result<(), TableError> {
     changes.delete(keys::events(entry));
     let kept_from: Option<Index> = changes.read(keys::KEPT_FROM)?;
@@ -31,7 +31,7 @@ pub(super) fn drop_of<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index) -> 
     Ok(())
 }
 
-/// From this entry on, there are events.
+/// Starts to record events at this entry.
 pub(super) fn begin<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index, view: ViewNumber) -> Result<(), TableError> {
     changes.put(keys::KEPT_FROM.to_vec(), encode(&entry));
     begin_view(changes, entry, view)
@@ -48,19 +48,13 @@ pub(super) fn begin_view<K: ReadKv>(
     Ok(())
 }
 
-/// The first entry after which all events are there. None before cluster version 9.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// All events after this entry are still stored. `None` before cluster version 9.
 pub(crate) fn kept_from<K: ReadKv>(kv: &K) -> Result<Option<Index>, TableError> {
     let bytes = kv.get(Table::Store, keys::KEPT_FROM)?;
     bytes.map(|bytes| decode(keys::KEPT_FROM, &bytes)).transpose()
 }
 
-/// The view that an entry belongs to, and the views that began after it, in order, each with its first entry.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// The view of `entry` and all later views, in order, each with its first entry.
 pub(crate) fn views_from<K: ReadKv>(kv: &K, entry: Index) -> Result<Vec<(Index, ViewNumber)>, TableError> {
     let mut found = Vec::new();
     let all = keys::view_entries();
@@ -80,10 +74,7 @@ pub(crate) fn views_from<K: ReadKv>(kv: &K, entry: Index) -> Result<Vec<(Index, 
     Ok(found)
 }
 
-/// Shows the events of each entry from this one on, in order, until the visitor breaks off.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+/// Visits the events of each entry in order, starting at `from`, until the visitor breaks.
 pub(crate) fn walk<K: ReadKv>(
     kv: &K,
     from: Index,

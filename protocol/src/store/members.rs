@@ -1,9 +1,9 @@
-//! The members: replicated state like any other, so that every primary knows who was removed, whoever decided it.
+//! The members of the cluster. They are replicated state, so every later primary knows of a removal.
 //!
-//! - A view entry makes everyone a member whom it lists; a removal marks all disks of one name, for ever.
-//! - There is one record for each disk that ever voted: they are few, and none is dropped.
+//! - A view entry makes all its voters members. A removal permanently marks all known incarnations of one name.
+//! - Each incarnation that ever voted has one record. These records are few, and are never dropped.
 //!
-//! Not here: whether somebody may be removed, and what follows from it (`coordinator/leaving.rs`).
+//! `coordinator/leaving.rs` decides whether a member may be removed, and carries out the removal.
 
 use super::keys;
 use crate::ids::Voter;
@@ -13,7 +13,7 @@ use lockstep_chat::changes::{Changes, decode, encode};
 use lockstep_chat::kv::{Direction, Kv, Table, TableError};
 use std::ops::ControlFlow;
 
-/// A view serves: whom it lists is a member. Who was removed stays so, though it has not left yet.
+/// Records the voters of a view as members. A removed member stays removed, even if the view still lists it.
 pub(super) fn listed<K: Kv>(changes: &mut Changes<'_, K>, view: &View) -> Result<(), TableError> {
     for peer in view.voters() {
         let key = keys::member(&peer.voter, peer.incarnation);
@@ -27,7 +27,7 @@ pub(super) fn listed<K: Kv>(changes: &mut Changes<'_, K>, view: &View) -> Result
     Ok(())
 }
 
-/// all disks of this name have left for good. An unknown name changes nothing, on every replica alike.
+/// marks all known incarnations of this name as removed. An unknown name changes nothing.
 pub(super) fn remove<K: Kv>(changes: &mut Changes<'_, K>, voter: &Voter) -> Result<(), TableError> {
     for member in all(changes.kv())?.iter().filter(|member| member.peer.voter == *voter && !member.removed) {
         let key = keys::member(voter, member.peer.incarnation);
@@ -36,7 +36,6 @@ pub(super) fn remove<K: Kv>(changes: &mut Changes<'_, K>, voter: &Voter) -> Resu
     Ok(())
 }
 
-/// All of them.
 pub(super) fn all<K: Kv>(kv: &K) -> Result<Members, TableError> {
     let mut found = Vec::new();
     kv.scan(Table::Store, &keys::members(), Direction::Forward, &mut |key, value| {

@@ -1,4 +1,4 @@
-//! What operations do, what queries find, and what idempotency keys remember.
+//! Tests of operations, queries and idempotency keys.
 
 use crate::ids::{Index, Timestamp};
 use crate::log::Batch;
@@ -25,12 +25,12 @@ mod search;
 mod threads;
 mod unread;
 
-/// Where the domain keeps the stars of a message, as its list of keys says.
+/// The key of a message's stars, as documented in `lockstep_chat::keys`.
 fn stars_key(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b's', &[channel.as_str()], Some(!id.0))
 }
 
-/// Where it keeps the users that ever starred a message.
+/// The key of one part of the users who ever starred a message.
 fn starrers_key(channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
     let mut key = compose(b'w', &[channel.as_str()], Some(!id.0));
     key.push(part);
@@ -214,7 +214,7 @@ fn api_history_pages_neither_repeat_nor_skip() {
     }
 }
 
-/// Entries of several posts each to three channels, some of them long, so that runs end within an entry.
+/// Entries with several posts to three channels. Some texts are long, so that an entry needs several blocks.
 fn busy(random: &mut fastrand::Rng) -> (Bench, Vec<(u64, &'static str)>, Vec<Operation>) {
     let (mut bench, mut posted, mut asked, mut at) = (Bench::new(), Vec::new(), Vec::new(), 1);
     for entry in 0..12 {
@@ -235,7 +235,7 @@ fn busy(random: &mut fastrand::Rng) -> (Bench, Vec<(u64, &'static str)>, Vec<Ope
 }
 
 #[test]
-fn api_pages_are_what_lies_between_their_bounds_however_runs_lie() {
+fn api_pages_respect_their_bounds_for_any_block_layout() {
     let mut random = fastrand::Rng::with_seed(1);
     for _ in 0..20 {
         let (mut bench, posted, asked) = busy(&mut random);
@@ -294,7 +294,7 @@ fn section_4_a_busy_channel_has_far_fewer_pairs_than_messages() {
 }
 
 #[test]
-fn section_4_pages_go_on_through_chapters_in_which_a_channel_may_have_nothing() {
+fn section_4_pages_continue_across_segments_without_messages_of_the_channel() {
     let mut bench = Bench::new();
     let mut rng = fastrand::Rng::with_seed(3);
     let mut posted = std::collections::BTreeMap::<&str, Vec<u64>>::new();
@@ -363,7 +363,7 @@ fn api_a_page_is_bounded_in_bytes_and_the_next_goes_on() {
 }
 
 #[test]
-fn api_a_page_is_bounded_in_the_names_of_who_starred_too() {
+fn api_the_user_names_of_stars_count_towards_the_page_limit() {
     let mut bench = Bench::new();
     bench.run(10, (0..15).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
     (10..25).for_each(|id| starred_by(&mut bench, id, &crowd(1_000, 80)));
@@ -373,9 +373,9 @@ fn api_a_page_is_bounded_in_the_names_of_who_starred_too() {
     assert_eq!(bench.ids(history("general", oldest)), ((10..20).collect(), true));
 }
 
-/// Only the names that were shown counted: a page of a thousand such messages held up the storage for half a second.
+/// If only the shown names counted, a page of 1,000 such messages would block the storage for half a second.
 #[test]
-fn api_a_page_is_bounded_in_the_names_of_who_stars_no_more() {
+fn api_the_user_names_of_removed_stars_count_towards_the_page_limit() {
     let mut bench = Bench::new();
     bench.run(10, (0..15).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
     for id in 10..25 {
@@ -474,7 +474,7 @@ fn api_a_users_stars_are_found_in_all_channels() {
 }
 
 #[test]
-fn api_what_is_unknown_is_said_so() {
+fn api_unknown_channels_and_messages_are_not_found() {
     let bench = filled(1);
     let missing = || OperationError::ChannelNotFound { channel: channel("nowhere") };
     assert_eq!(bench.ask(history("nowhere", page(1))), Err(missing()));
@@ -539,9 +539,10 @@ fn r2_a_key_stands_for_one_request_of_one_caller() {
     assert!(matches!(verdicts[4], Verdict::Known(Outcome::Message(_), Index(1))), "{:?}", verdicts[4]);
 }
 
-/// A post waited for the channel that the one before it was to create, whose batch was aborted (`lockstep sim --seed 11617`).
+/// A post must not rely on a channel that a waiting operation creates: that batch may be aborted
+/// (`lockstep sim --seed 11617`).
 #[test]
-fn r2_operations_are_judged_by_what_is_committed_and_not_by_what_waits_beside_them() {
+fn r2_validation_sees_only_committed_data() {
     let mut bench = Bench::new();
     bench.run(10, vec![posting("ada", "k1", "general", "hi")]);
     let missing = |name| Verdict::Failed(OperationError::ChannelNotFound { channel: channel(name) });
@@ -571,7 +572,7 @@ fn r2_operations_are_judged_by_what_is_committed_and_not_by_what_waits_beside_th
 }
 
 #[test]
-fn r9_an_aborted_key_answers_aborted_whatever_is_asked_and_never_takes_effect() {
+fn r9_an_aborted_key_answers_aborted_to_every_request() {
     let mut bench = Bench::new();
     bench.history.add(Batch::Abort { keys: vec![(owner("ada", "k1"), Timestamp(10))], keys_at: Timestamp(10) });
     assert_eq!(bench.apply_last(), vec![]);
@@ -581,7 +582,7 @@ fn r9_an_aborted_key_answers_aborted_whatever_is_asked_and_never_takes_effect() 
 }
 
 #[test]
-fn s3_an_abort_does_not_take_back_what_took_effect() {
+fn s3_an_abort_does_not_undo_an_applied_operation() {
     let mut bench = Bench::new();
     bench.run(10, vec![posting("ada", "k1", "general", "hi")]);
     bench.history.add(Batch::Abort { keys: vec![(owner("ada", "k1"), Timestamp(30))], keys_at: Timestamp(30) });
@@ -593,7 +594,7 @@ fn s3_an_abort_does_not_take_back_what_took_effect() {
 }
 
 #[test]
-fn s5_what_cannot_be_carried_out_has_no_effect_on_any_replica() {
+fn s5_an_invalid_operation_has_no_effect_on_any_replica() {
     let mut bench = Bench::new();
     bench.run(10, vec![posting("ada", "k", "general", "hi")]);
     let hopeless = vec![starring("ada", "a", 9, true), only_posting("ada", "b", "nowhere", "hi")];
@@ -636,7 +637,7 @@ fn s5_a_restart_drops_the_same_keys() {
     let mut fastrand = fastrand::Rng::with_seed(7);
     let (mut steady, mut restarted) = (Bench::new(), Bench::new());
     for n in 1..=200_u64 {
-        // Instants are not even in order here: the hint must not matter whatever the log holds.
+        // The timestamps are out of order on purpose: hints must not change the result for any log.
         let at = 10_000 + n * 10 - fastrand.u64(0..400);
         let operations =
             (0..fastrand.u64(0..4)).map(|i| posting("ada", &format!("k{n}-{i}"), "general", "x")).collect();
@@ -692,12 +693,12 @@ fn s5_equal_histories_are_equal_tables_and_others_are_not() {
     assert_eq!(logged(&a), logged(&b));
 }
 
-/// So many users, all with names of this length.
+/// `count` users with names of `length` bytes.
 fn crowd(count: usize, length: usize) -> Vec<UserName> {
     (0..count).map(|n| user(&format!("{n:0length$}"))).collect()
 }
 
-/// As it lies after each of these has starred the message.
+/// Writes the records directly, as if each user had starred the message.
 fn starred_by(bench: &mut Bench, id: u64, users: &[UserName]) {
     let (channel, id) = (channel("general"), Timestamp(id));
     let mut places = vec![0xff_u8; users.len() / 8];
@@ -749,7 +750,7 @@ fn api_a_thousand_users_may_ever_star_a_message_and_each_again_and_again() {
     assert_eq!(bench.message(10).starred_by, users);
 }
 
-/// Each star wrote the names of all others, twice: one user with many names filled disks.
+/// If each star rewrote all user names, one person with many names could fill the disks.
 #[test]
 fn section_4_a_star_writes_little_however_many_there_are() {
     let mut bench = Bench::new();
@@ -769,7 +770,7 @@ fn section_4_a_star_writes_little_however_many_there_are() {
 }
 
 #[test]
-fn r3_an_instant_that_was_given_out_is_no_later_messages_id() {
+fn r3_a_timestamp_is_never_reused_as_a_message_id() {
     let mut bench = Bench::new();
     bench.run(10, vec![posting("ada", "a", "general", "first")]);
     assert_eq!(bench.run(10, vec![posting("eve", "b", "general", "second")]), vec![Outcome::Aborted]);
@@ -778,7 +779,7 @@ fn r3_an_instant_that_was_given_out_is_no_later_messages_id() {
 }
 
 #[test]
-fn api_what_one_has_starred_is_bounded_in_the_names_of_who_else_did() {
+fn api_other_users_stars_count_towards_the_limit_of_a_users_star_page() {
     let mut bench = Bench::new();
     bench.run(10, (0..16).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
     let users = crowd(1_000, 80);
@@ -810,7 +811,7 @@ fn of_channel(key: &str, action: impl Into<Action>) -> Operation {
     Operation::new(owner("ada", key), action)
 }
 
-/// A name that was mistyped once made a channel that stayed for ever.
+/// A mistyped name must not leave a channel behind forever.
 #[test]
 fn api_an_empty_channel_is_removed_and_comes_back_with_a_post() {
     let mut bench = Bench::new();

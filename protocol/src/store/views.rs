@@ -1,10 +1,8 @@
-//! The records of view changes: replicated state like any other, so that they are equal on all replicas, go with a snapshot
-//! and survive restarts.
+//! The records of view changes (`change.rs`). They are replicated state, so they are equal on all replicas, travel with
+//! snapshots and survive restarts.
 //!
-//! - A record begins with the view entry, and is completed by what the view's primary tells later, once.
-//! - The last [`VIEWS_MAX`] are kept; what is older goes when a new one comes, on every replica alike.
-//!
-//! Not here: what a record says (`change.rs`).
+//! - The view entry creates a record. The view's primary completes it later, once.
+//! - Every replica keeps the last [`VIEWS_MAX`] records.
 
 use super::keys;
 use crate::change::{Change, Course};
@@ -16,18 +14,18 @@ use std::ops::ControlFlow;
 /// How many view changes are kept.
 pub const VIEWS_MAX: usize = 1_000;
 
-/// A view serves: its record begins, and the oldest one goes.
+/// Creates the record of a view, and drops the oldest record if the limit is reached.
 pub(super) fn begin<K: Kv>(changes: &mut Changes<'_, K>, view: &View) -> Result<(), TableError> {
     let key = keys::view(view.number);
     if changes.get(&key)?.is_some() {
-        return Ok(()); // Entered twice, which no primary does.
+        return Ok(()); // A duplicate view entry, which no primary writes.
     }
     make_room(changes, &keys::views(), VIEWS_MAX)?;
     changes.put(key, encode(&Change::new(view)));
     Ok(())
 }
 
-/// Drops the first records of a range, so that it has one fewer than `count_max`.
+/// Drops the first records of a range until fewer than `count_max` remain.
 pub(super) fn make_room<K: ReadKv>(
     changes: &mut Changes<'_, K>,
     range: &KeyRange,

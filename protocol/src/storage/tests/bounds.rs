@@ -1,4 +1,4 @@
-//! What is flushed, what is shown, and how much: of the log, of a page, of a snapshot.
+//! Edge cases of the storage: flushes, visibility, and the size limits of the log and of snapshot chunks.
 
 use super::*;
 use crate::ids::{RequestId, SessionId};
@@ -6,7 +6,7 @@ use crate::log::seal;
 use crate::operation::Query;
 
 #[test]
-fn section_4_what_is_said_to_need_a_flush_is_what_is_flushed() {
+fn section_4_needs_flush_matches_the_actual_flushes() {
     let history = posts(3);
     let e = &history.entries;
     let (session, request, write) = (SessionId(1), RequestId(1), WriteId(1));
@@ -38,7 +38,7 @@ fn section_4_what_is_said_to_need_a_flush_is_what_is_flushed() {
     }
 }
 
-/// With the cause mended the node goes on with the directory: nobody is to be told to put away what is whole.
+/// After the cause is fixed, the node can use the directory again. So no error may advise discarding intact data.
 #[test]
 fn section_9_only_a_damaged_directory_is_to_be_put_aside() {
     let damaged = TableError::Damaged { place: "vote".into(), reason: "malformed".into() };
@@ -51,7 +51,7 @@ fn section_9_only_a_damaged_directory_is_to_be_put_aside() {
 }
 
 #[test]
-fn r19_of_a_snapshot_that_is_not_whole_nothing_is_shown() {
+fn r19_an_incomplete_snapshot_is_invisible() {
     let mut history = posts(2);
     history.add(Batch::View(crate::testing::view(1, 3, &[1, 3], 1)));
     let e = &history.entries;
@@ -77,7 +77,7 @@ fn r19_of_a_snapshot_that_is_not_whole_nothing_is_shown() {
 }
 
 #[test]
-fn s5_the_chain_is_told_of_what_is_applied_and_of_nothing_in_doubt() {
+fn s5_hashes_are_reported_only_for_applied_entries() {
     let history = posts(3);
     let e = &history.entries;
     let (mut storage, _) = open(&SimDisk::new());
@@ -88,7 +88,7 @@ fn s5_the_chain_is_told_of_what_is_applied_and_of_nothing_in_doubt() {
 }
 
 #[test]
-fn section_9_whatever_lies_in_a_directory_without_an_owner_is_refused() {
+fn section_9_a_directory_with_data_but_no_identity_is_refused() {
     let full = SimDisk::new();
     let (mut storage, _) = open(&full);
     run(&mut storage, &posts(1).entries);
@@ -134,9 +134,9 @@ fn section_4_a_record_that_was_replaced_or_dropped_counts_no_more() {
     assert!(steady.log_span().0 > Index(1), "the oldest have gone");
 }
 
-/// The engine drops them later, many at once; a start finds what is still there.
+/// The engine drops retired records later, in bulk. A restart finds the remaining ones again.
 #[test]
-fn section_4_what_was_let_go_is_not_there_though_the_engine_still_has_it() {
+fn section_4_retired_records_are_invisible_while_the_engine_still_has_them() {
     let history = posts(9);
     let disk = SimDisk::new();
     let limits = Limits { log_retain_entries: 2, ..Limits::default() };
@@ -152,7 +152,7 @@ fn section_4_what_was_let_go_is_not_there_though_the_engine_still_has_it() {
     assert_eq!(storage.log_span().0, Index(7));
 }
 
-/// As it lies in the log.
+/// The size of the entry's log record in bytes.
 fn size(entry: &Arc<Entry>) -> usize {
     seal(&record(entry, entry.index.0 - 1)).len()
 }

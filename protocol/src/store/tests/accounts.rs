@@ -1,4 +1,4 @@
-//! Users, tokens, and who may do what.
+//! Users, tokens and permissions.
 
 use super::{Bench, user};
 use crate::ids::Timestamp;
@@ -11,7 +11,7 @@ use crate::operation::{
 use crate::storage::Verdict;
 use crate::storage::tests::{channel, owner, posting};
 
-/// A cluster of version 9, and an instant that grows.
+/// A cluster of version 9, with a clock that advances for each operation.
 pub(super) struct Cluster {
     pub(super) bench: Bench,
     pub(super) at: u64,
@@ -38,7 +38,7 @@ impl Cluster {
         Operation::new(owner(by, &format!("k{}", self.at)), action).with_proof(proof)
     }
 
-    /// What the primary says of an operation, and then its outcome if it is logged.
+    /// Validates an operation as the primary does, and applies it if it is valid.
     pub(super) fn try_it(
         &mut self,
         by: &str,
@@ -114,7 +114,7 @@ fn rights_a_name_is_enough_in_an_open_cluster_and_nothing_in_a_closed_one() {
 }
 
 #[test]
-fn rights_a_token_allows_what_it_is_for() {
+fn rights_a_token_is_limited_to_its_scope() {
     let mut cluster = Cluster::open();
     cluster.signed_in("ada", false, 1);
     for (number, scope) in [(2, Scope::Read), (3, Scope::Post), (4, Scope::All)] {
@@ -171,7 +171,7 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
     cluster.done("bob", Proof::Token(token(2)), RevokeToken { user: user("bob"), id });
     assert!(!cluster.reads("bob", Proof::Token(token(3))) && cluster.reads("bob", Proof::Token(token(2))));
 
-    // In one log entry: the token that is created before the user is disabled goes, too.
+    // Disabling a user also revokes a token that was created earlier in the same log entry.
     let late = CreateToken { user: user("bob"), token: token(4).into(), kind: program(Scope::All).into() };
     let late = cluster.operation("bob", Proof::Token(token(2)), late);
     let disable = cluster.operation("ada", Proof::Token(token(1)), DisableUser { user: user("bob") });

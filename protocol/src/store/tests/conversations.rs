@@ -105,7 +105,7 @@ fn rights_to_others_a_private_conversation_does_not_exist() {
 }
 
 #[test]
-fn rights_a_removed_member_gets_nothing_more_also_not_what_was_on_its_way() {
+fn rights_a_removed_member_loses_access_even_for_operations_in_flight() {
     let (mut cluster, secret) = begin();
     let first = cluster.operation("bob", by("bob"), post(&secret, "mine"));
     cluster.bench.run(cluster.at, vec![first.clone()]);

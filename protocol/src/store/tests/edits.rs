@@ -1,4 +1,4 @@
-//! Edits, deletions and reactions: who may do them, and that no old text stays in the table.
+//! Edits, deletions and reactions: their permissions, and that no old text stays in the table.
 
 use super::accounts::{Cluster, refused};
 use super::{Bench, user};
@@ -42,7 +42,7 @@ impl Cluster {
         self.read(id).0.starred_by
     }
 
-    /// Its text, and when it was edited or deleted.
+    /// The text and the notes of a message.
     fn shown(&self, id: Timestamp) -> (String, Vec<Note>) {
         let (message, mut notes) = self.read(id);
         (message.text.as_str().to_owned(), notes.remove(&id).unwrap_or_default())
@@ -90,7 +90,7 @@ fn edits_an_author_changes_the_text_and_nobody_else_does() {
 }
 
 #[test]
-fn edits_one_that_its_author_did_not_know_of_is_not_replaced() {
+fn edits_an_edit_based_on_an_outdated_version_is_refused() {
     let mut cluster = Cluster::open();
     let id = cluster.post("ada", "one");
     let after = |known_edit| EditMessage { known_edit: Some(known_edit), ..edit(id, "new") };
@@ -221,7 +221,7 @@ fn reactions_have_room_for_fifty_names() {
     cluster.try_it("bob", Proof::Claimed, react(0)).expect("a known name");
 }
 
-/// A former member may still be told of what happened before the removal.
+/// A former member may still get the events from before the removal.
 #[test]
 fn edits_an_event_of_a_private_conversation_shows_nothing_later() {
     let shown = |channel: &str, at: u64| {

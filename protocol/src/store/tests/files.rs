@@ -1,4 +1,4 @@
-//! Files and extras: how much there may be of them, and when they go.
+//! Files and extras: their size limits and their removal.
 
 use super::accounts::{Cluster, refused};
 use super::page;
@@ -58,7 +58,7 @@ fn files_come_in_order_and_repeated_parts_change_nothing() {
 }
 
 #[test]
-fn files_without_a_message_go_after_a_day_and_leave_their_room() {
+fn files_without_a_message_expire_after_a_day_and_free_their_space() {
     let mut cluster = Cluster::with_channel();
     let (unused, used) =
         (cluster.done("ada", Proof::Claimed, begin(600)), cluster.done("ada", Proof::Claimed, begin(100)));

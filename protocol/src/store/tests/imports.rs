@@ -36,7 +36,7 @@ impl Cluster {
         }
     }
 
-    /// Logs an import as the coordinator does: its instant is the id of its last message.
+    /// Logs an import as the coordinator does: its timestamp is the id of its last message.
     fn imported(&mut self, to: &str, messages: Vec<Imported>) -> Outcome {
         let operation = self.operation("operator", Proof::Operator, Import { channel: channel(to), messages });
         self.at += 10 + operation.action.ids();

@@ -1,4 +1,4 @@
-//! Retention: which messages go, and that nothing refers to them afterwards.
+//! Retention: old messages are removed, and no reference to them remains.
 
 use super::accounts::Cluster;
 use super::page;
@@ -76,7 +76,7 @@ fn retention_removes_old_messages_and_everything_that_refers_to_them() {
 }
 
 #[test]
-fn retention_takes_no_event_from_a_follower_but_those_of_removed_messages() {
+fn retention_drops_only_the_events_of_removed_messages() {
     let mut cluster = Cluster::open();
     let begin = feed::read(&cluster.bench.disk, None, usize::MAX).expect("a feed");
     let Feed::Page(begin) = begin else { panic!("{begin:?}") };

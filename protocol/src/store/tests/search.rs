@@ -1,4 +1,4 @@
-//! Search: which messages a user finds, and how a long walk goes on.
+//! Search: matching, and continuing a long scan on the next page.
 
 use super::page;
 use crate::ids::Timestamp;

@@ -1,4 +1,4 @@
-//! Replies: which thread they join, and what a channel shows of them.
+//! Replies: their threads, and their visibility in the channel.
 
 use super::accounts::Cluster;
 use super::page;

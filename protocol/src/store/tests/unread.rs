@@ -1,4 +1,4 @@
-//! Read positions and mentions: what a user's list of conversations says of them.
+//! Read positions and mentions in a user's list of conversations.
 
 use super::accounts::Cluster;
 use super::user;
