@@ -1,4 +1,4 @@
-//! The client API over a cluster that says what the test wants: each call, and what each bad request gets.
+//! The client API over a fake cluster: each call, and the error for each bad request.
 
 mod api {
     pub mod cluster;
@@ -45,7 +45,7 @@ async fn post_answers_201_with_the_message_and_its_receipt() {
     assert_eq!((channel.as_str(), text.as_str()), ("general", "Hello, <b>world</b> \u{1F44B}"));
 }
 
-/// After a clock was fast, ids are ahead. People want to see the true time.
+/// Ids stay ahead after a clock ran fast, but users want to see the true time.
 #[actix_rt::test]
 async fn every_answer_with_a_message_shows_when_it_was_posted() {
     let server = Server::start();
@@ -544,7 +544,7 @@ async fn unknown_paths_are_404_and_unknown_methods_405() {
 }
 
 #[actix_rt::test]
-async fn what_is_no_http_is_refused_and_the_server_goes_on() {
+async fn invalid_http_is_refused_and_the_server_goes_on() {
     let server = Server::start();
     for bytes in [b"GET\r\n\r\n".as_slice(), b"\x16\x03\x01\x00\xff\x01\r\n\r\n", b"GET / HTTP/9.9\r\n\r\n"] {
         assert_eq!(server.raw(bytes).await.status, 400);
@@ -562,7 +562,7 @@ async fn health_is_the_process_and_readiness_the_cluster() {
     assert_eq!(server.get("/readyz").await.status, 200);
 }
 
-/// Each first cell of the table of calls names one or two, such as `GET /healthz`.
+/// The first cell of each row in the table names one or two calls, such as `GET /healthz`.
 #[test]
 fn the_documentation_lists_every_route() {
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/api.md");

@@ -1,6 +1,6 @@
-//! Whole runs against a gateway that keeps its messages in memory, and lies about them.
+//! Complete runs of `bench` against an in-memory cluster that can lie about its messages.
 //!
-//! The HTTP is that of the gateways, so a run that is let pass reads what they really answer; and each lie must fail it.
+//! The HTTP layer is that of the real gateway. An honest cluster must pass, and each lie must fail the run.
 
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
@@ -22,23 +22,21 @@ use std::net::TcpListener;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-/// What is done to every tenth message, after it was acknowledged.
+/// A fault of the fake cluster. Faults of posts hit every tenth message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lie {
     None,
-    /// It is gone.
     Lose,
-    /// It is there twice.
     Double,
-    /// It has changed places, and ids, with the one before.
+    /// The message swaps its place and id with the previous one.
     Swap,
-    /// Its last character is another.
+    /// The last character changes.
     Change,
-    /// It was answered with 503, and is there.
+    /// The post gets a 503, but is stored.
     Refuse,
-    /// Its star is gone, or is there though it was taken back.
+    /// A removed star stays.
     Star,
-    /// It is not yet shown to readers of the newest messages.
+    /// Reads of the newest messages omit the latest one.
     Stale,
 }
 
@@ -132,7 +130,7 @@ fn lie(lie: Lie, messages: &mut Vec<Message>) {
     }
 }
 
-/// The message with the star, or without it.
+/// Adds or removes the star, and returns the message.
 fn star(messages: &mut [Message], id: Timestamp, user: &UserName, star: bool) -> Message {
     let message = messages.iter_mut().find(|message| message.id == id).expect("only what is there is starred here");
     message.starred_by.retain(|by| by != user);
@@ -243,7 +241,7 @@ async fn an_honest_cluster_is_let_pass_and_all_is_counted() {
     }
 }
 
-/// What a run says of this lie must hold each of these.
+/// Asserts that the run fails, and that its report contains each text in `said`.
 async fn is_found(lie: Lie, mix: &str, said: &[&str]) {
     let report = run(lie, mix).await;
     let told = report.verified.told.join("\n");
@@ -289,7 +287,7 @@ async fn s2_a_cluster_that_hides_its_newest_message_fails_the_run() {
 }
 
 #[actix_rt::test]
-async fn what_waits_for_a_slow_cluster_waits_in_the_latencies() {
+async fn the_wait_for_a_slow_cluster_counts_as_latency() {
     let liar = Liar { lie: Lie::None, delay: Duration::from_millis(20), held: Arc::default() };
     let open = Plan { clients: 1, rate: Some(200.0), ..plan(liar.clone(), "message=1") };
     let report = measure(&open).await.expect("it runs to its end");

@@ -1,4 +1,4 @@
-//! The command line as people use it, against a gateway that plays its part: what is posted, printed and refused, and the exit codes.
+//! The command line against a fake gateway: requests, output, errors and exit codes.
 
 use serde_json::{Value, json};
 use std::fs::File;
@@ -38,12 +38,12 @@ impl Gateway {
         Self { url, heard }
     }
 
-    /// One that acknowledges posts.
+    /// A gateway that acknowledges posts.
     fn new() -> Self {
         Self::answering(json!({ "message": message("x") }))
     }
 
-    /// Runs a command with this gateway in its environment, and this on its standard input.
+    /// Runs a command against this gateway, with `input` on stdin.
     fn run(&self, arguments: &[&str], input: &str) -> Output {
         let mut command = lockstep(arguments);
         let piped = command.env("LOCKSTEP_GATEWAY", &self.url).stdin(Stdio::piped());
@@ -149,7 +149,7 @@ fn a_post_without_a_text_says_how_to_pipe_one() {
 }
 
 #[test]
-fn piped_lines_end_as_they_do_here() {
+fn piped_text_gets_unix_line_ends() {
     let gateway = Gateway::new();
     for (input, text) in [("a\r\nb\r\n", "a\nb"), ("a\nb\n", "a\nb"), ("\u{feff}a", "a")] {
         assert!(gateway.run(&["post", "general", "-"], input).status.success());

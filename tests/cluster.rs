@@ -1,11 +1,10 @@
-//! Real processes: data nodes, gateways and witnesses of the built binary, under every fault that the README promises to
-//! survive.
+//! Real data nodes, gateways and witnesses, under every fault that the README promises to survive.
 //!
-//! Each test ends with the same check (`check.rs`): every acknowledged message is there once, in one order, on every replica,
-//! and what was told `aborted` is nowhere. Limits are wide, and no test depends on speed: figures are printed, not asserted.
-//! One cluster runs at a time, since two cores carry no more.
+//! Each test ends with the same check (`check.rs`). Every replica must hold every acknowledged message once, in the
+//! same order, and no aborted one. Timeouts are generous, and measurements are printed, not asserted. Only one cluster
+//! runs at a time, because two cores cannot carry more.
 //!
-//! `cargo test --release --test cluster bars -- --ignored --nocapture` measures instead: failover, hand-over, joins, size.
+//! `cargo test --release --test cluster bars -- --ignored --nocapture` measures failover, hand-over, joins and size.
 
 mod cluster {
     pub mod browser;

@@ -1,9 +1,9 @@
-//! Containers: the cluster of `docker/compose.yaml`, each process with an address of its own, under the faults that an engine can
-//! make: killed, paused, taken off the network, restarted, wiped.
+//! The cluster of `docker/compose.yaml`, with one address for each process. Containers are killed, paused,
+//! disconnected, restarted and wiped.
 //!
-//! `docker/test.sh` builds the image and runs these; alone they are ignored, since they need an engine (all but `script`). The load and the checks
-//! are those of `tests/cluster`: each test ends with every acknowledged message there once and in order, on every replica's
-//! volume. Limits are wide, and figures are printed, not asserted.
+//! `docker/test.sh` builds the image and runs these tests. All except `script` are ignored by default, because they
+//! need Docker. The load and the final check are those of `tests/cluster`. Timeouts are generous, and measurements are
+//! printed, not asserted.
 
 #[allow(dead_code, reason = "the modules of tests/cluster serve two crates, and neither needs all of each")]
 mod docker {

@@ -1,4 +1,4 @@
-//! The dashboard, the alerts and the documentation speak of metrics that there are.
+//! The dashboard, the alerts and the documentation name only metrics that exist.
 
 use lockstep::metrics::page::ALL;
 use std::collections::BTreeSet;
@@ -15,14 +15,14 @@ fn names(text: &str) -> BTreeSet<&str> {
     words.filter(|word| ["lockstep_", "process_"].iter().any(|prefix| word.starts_with(prefix))).collect()
 }
 
-/// Whether a metric, or one of a distribution's parts, goes by this name.
+/// Whether a metric, or a series of a histogram, has this name.
 fn is_told(name: &str) -> bool {
     let parts = ["", "_bucket", "_sum", "_count"];
     ALL.iter().any(|family| name.strip_prefix(family.name).is_some_and(|part| parts.contains(&part)))
 }
 
 #[test]
-fn the_dashboard_and_the_alerts_use_only_metrics_that_are_told() {
+fn the_dashboard_and_the_alerts_use_only_exported_metrics() {
     for (path, count_min) in [
         ("docker/watch/grafana/lockstep.json", 40),
         ("docker/watch/alerts.yaml", 8),

@@ -1,4 +1,4 @@
-//! What leaves the checkout is whole: each crate's package has its licences, and the image is built from every crate.
+//! Published artifacts are complete: each crate's package has its licences, and the image is built from every crate.
 
 use std::path::{Path, PathBuf};
 
@@ -37,7 +37,7 @@ fn each_crate_that_another_needs_has_a_version() {
     }
 }
 
-/// Without it, the program gets other versions of its dependencies than were tested.
+/// Without `--locked`, the program gets untested versions of its dependencies.
 #[test]
 fn each_documented_installation_is_locked() {
     let pages = ["README.md", "docs/operations.md", "docs/performance.md"].map(read).concat();

@@ -1,7 +1,7 @@
-//! What release 1 says to its peers and its clients, held against today's program.
+//! Checks the current program against the peer messages and client answers of release 1.
 //!
-//! Release 1 wrote the files in `tests/release1`; `README.md` there explains them. Its log and its data directory are tested beside the code
-//! that reads them: `protocol/tests/release1.rs` and `actors/tests/release1.rs`.
+//! Release 1 wrote the files in `tests/release1`; `README.md` there explains them. Its log and its data directory are
+//! tested in `protocol/tests/release1.rs` and `actors/tests/release1.rs`.
 
 #[allow(dead_code, reason = "the modules of tests/cluster serve several crates, and none needs all of each")]
 mod release1 {

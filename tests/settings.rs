@@ -11,7 +11,7 @@ use lockstep::settings::{BOUNDS, DEFAULT_TOML, Role, Settings, SettingsError};
 use lockstep_protocol::machine::{Limits, Timing};
 use std::path::{Path, PathBuf};
 
-/// A file with a node's least settings, and this below them.
+/// A file with a node's minimal settings, followed by `more`.
 fn file(more: &str) -> (tempfile::TempDir, PathBuf) {
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("node.toml");
@@ -113,7 +113,7 @@ fn a_wrong_type_shows_the_right_form() {
 }
 
 #[test]
-fn what_must_hold_between_two_settings() {
+fn constraints_between_two_settings_are_checked() {
     let said = refusal("heartbeat.interval_ms = 2000");
     assert!(said.contains("`heartbeat.timeout_ms` is 3000. Set it to at least 4000, which is 2 x"), "{said}");
     assert!(load("heartbeat.interval_ms = 1500", &[]).is_ok());

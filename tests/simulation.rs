@@ -1,8 +1,9 @@
-//! Runs the simulator: a fixed set of seeds for safety and for liveness, and some that nobody has run before.
+//! Runs the simulator with fixed seeds for safety and liveness, and with some fresh seeds.
 //!
-//! A failing seed is told with its shortest story. See it again with `lockstep sim --seed N --trace`, one for liveness with `--liveness` too.
+//! A failure prints the seed and its shortest failing run. Replay it with `lockstep sim --seed N --trace`, and add
+//! `--liveness` for a liveness seed.
 //!
-//! `LOCKSTEP_SIM_FRESH` sets how many fresh seeds are run (200 by default).
+//! `LOCKSTEP_SIM_FRESH` sets the number of fresh seeds (200 by default).
 
 use lockstep_protocol::sim::met::{Met, Totals};
 use lockstep_protocol::sim::plan::Shape;
@@ -21,7 +22,7 @@ const LIVENESS: Shape = Shape { is_lasting: true, ..SAFETY };
 /// With accounts and a private channel, whose members come and go.
 const PEOPLE: Shape = Shape { has_people: true, ..SAFETY };
 
-/// What all threads of one test share.
+/// State that all threads of one test share.
 struct Seeds {
     next: AtomicU64,
     end: u64,
@@ -73,7 +74,7 @@ fn keeps_every_promise(report: &Report, shape: Shape) {
     }
 }
 
-/// Every kind of fault, and every corner that faults are for, occurs.
+/// Asserts that every selected kind of fault and corner case occurred.
 fn meets_everything(seeds: Seeds, kinds: impl Fn(Met) -> bool) {
     let met = seeds.met.into_inner().expect("nobody panics while holding it");
     let missing: Vec<_> =
@@ -95,11 +96,12 @@ fn a_healthy_core_serves_whatever_ails_the_others() {
     let seeds = run_all(0..400, LIVENESS);
     let views = seeds.views.load(Ordering::Relaxed);
     assert!(views > 1_800, "the faults are too few to show anything: {views} views in all");
-    // That a core is left out again and again is rare, and nothing to strive for.
+    // A core that is left out repeatedly is rare, and need not occur.
     meets_everything(seeds, |kind| kind.is_of_liveness() && kind != Met::CoresWithoutDuty);
 }
 
-/// A removed member gets nothing more, also not by requests that are repeated or on their way. `lockstep sim --people` runs more of them.
+/// A removed member gets nothing more, even through repeated or in-flight requests. `lockstep sim --people` runs more
+/// seeds.
 #[test]
 fn rights_members_come_and_go_while_everything_fails() {
     let seeds = run_all(0..400, PEOPLE);

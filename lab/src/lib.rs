@@ -1,7 +1,7 @@
-//! The laboratory: what puts a load on a cluster, breaks it, and checks what it promised.
+//! Tools that put load on a cluster, inject faults, and check its promises.
 //!
-//! Reading order: [`local`] (a cluster of processes on this machine, which `lockstep demo` runs, too), [`bench`](mod@bench) (a load and what
-//! it costs), [`drill`] (a load, faults, and a checker). [`output`] and [`typed_path()`] serve all commands of the binary.
+//! Reading order: [`local`] (a cluster on this machine, also for `lockstep demo`), [`bench`](mod@bench) (load and its
+//! cost), [`drill`] (load, faults and a checker). [`output`] and [`typed_path()`] serve all commands of the binary.
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 
@@ -13,13 +13,12 @@ mod typed_path;
 
 pub use typed_path::typed_path;
 
-/// Why something could not be done, in a sentence for people.
+/// An error message for the user.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Failure(String);
 
 impl Failure {
-    /// With this sentence.
     pub fn new(text: impl Into<String>) -> Self {
         Self(text.into())
     }
@@ -32,9 +31,6 @@ impl From<lockstep_client::Error> for Failure {
 }
 
 /// Random bytes, as hexadecimal digits.
-///
-/// # Errors
-/// When the system gives no randomness.
 pub fn random_hex(bytes: usize) -> Result<String, Failure> {
     let mut random = vec![0; bytes];
     getrandom::fill(&mut random).map_err(|e| Failure::new(format!("the system gives no randomness: {e}")))?;

@@ -1,8 +1,7 @@
-//! What people are told on the standard output and the standard error. Either may be gone: the reader of a pipe has ended, the terminal
-//! was closed, or the disk is full.
+//! Prints to stdout and stderr. Either may fail: a pipe or the terminal is closed, or the disk is full.
 //!
-//! Printing never fails on the spot. The first error is kept: a command that runs for long ends when its reader is gone
-//! ([`until_gone`]), and the program tells the rest once, at its end ([`finish`]).
+//! Printing returns no error, but the first one is stored. A long-running command ends when its reader is gone
+//! ([`until_gone`]). The program reports other errors once, at its end ([`finish`]).
 
 use std::fmt::Display;
 use std::io::{Error, ErrorKind, Write, stderr, stdout};
@@ -28,7 +27,7 @@ pub fn write(text: impl Display) {
     }
 }
 
-/// Prints a line on the standard error. Nobody can be told when that fails.
+/// Prints a line to stderr. A failure is ignored, because there is no place to report it.
 pub fn complain(line: impl Display) {
     let _ = writeln!(stderr(), "{line}");
 }
@@ -53,10 +52,7 @@ pub async fn until_gone() {
     }
 }
 
-/// Whether all was printed that somebody wanted to read: a reader that has ended wants no more.
-///
-/// # Errors
-/// The first error, such as a full disk.
+/// Returns the first error of stdout, such as a full disk. A broken pipe is no error: the reader wanted no more.
 pub fn finish() -> std::io::Result<()> {
     let broken = BROKEN.lock().unwrap_or_else(PoisonError::into_inner).take();
     broken.filter(|error| error.kind() != ErrorKind::BrokenPipe).map_or(Ok(()), Err)

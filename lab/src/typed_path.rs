@@ -12,7 +12,7 @@ pub fn typed_path() -> impl TypedValueParser<Value = PathBuf> {
     PathBufValueParser::new().try_map(|path| expand(path, |name| std::env::var_os(name)))
 }
 
-/// Puts the folder in the place of a leading `~`, `$NAME` or `${NAME}`. What exists under the typed name is used as it is.
+/// Expands a leading `~`, `$NAME` or `${NAME}`. If the literal path already holds data, it is used unchanged.
 fn expand(path: PathBuf, variable: impl Fn(&str) -> Option<OsString>) -> Result<PathBuf, String> {
     let mut parts = path.components();
     let first = parts.next();
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lies_under_such_a_name_already_is_still_used() {
+    fn existing_data_under_a_literal_name_is_still_used() {
         let dir = tempfile::tempdir().expect("a directory");
         let literal = dir.path().join("~");
         std::fs::create_dir(&literal).expect("made");

@@ -1,4 +1,4 @@
-//! What the client API tells about the cluster: its nodes, its witnesses, and why views changed.
+//! The cluster's state in the client API: nodes, witnesses, and the causes of view changes.
 
 use super::fake::{ID, Server};
 use lockstep_actors::gateway::{CertificateSeen, ClusterReport, DiskReport, GatewaySeen, NodeAnswer, NodeReport};
@@ -129,7 +129,7 @@ async fn the_cluster_as_people_see_it() {
         report(three, NodeRole::Primary, &view, 42),
         report(witness, NodeRole::Witness, &view, 0),
     ];
-    // What a certificate without an end says.
+    // The end date of a certificate that never expires.
     let certificates = vec![certificate("gateway-2", "peers", 253_402_300_799)];
     *server.fake.report.lock().expect("report") = ClusterReport { view: Some(view), nodes, certificates };
     let body = server.get("/v1/cluster").await.body;
@@ -161,7 +161,7 @@ async fn the_cluster_as_people_see_it() {
 }
 
 #[actix_rt::test]
-async fn r25_who_was_removed_is_not_missed_and_a_member_that_nobody_knows_is() {
+async fn r25_a_removed_node_is_not_listed_and_a_member_without_a_report_is_offline() {
     let server = Server::start();
     let [one, two, three, four] = [1, 2, 3, 4].map(|n| peer(Voter::Replica(NodeId(n)), n.into()));
     let view = view_7(&one, &three, None);

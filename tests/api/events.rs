@@ -1,4 +1,4 @@
-//! Events, web sockets, the user of a browser and the web page, over a cluster that says what the test wants.
+//! Events, web sockets, browser sessions and the web page, over a fake cluster.
 
 use super::fake::{ID, READ_RECEIPT, Server, channel_name, operation, stored, written};
 use actix_codec::Framed;
@@ -50,7 +50,7 @@ impl Stream {
         Self(stream, String::new())
     }
 
-    /// Reads until this text came, and returns all before it.
+    /// Reads and returns everything up to and including `text`.
     async fn until(&mut self, text: &str) -> String {
         let reading = async {
             while !self.1.contains(text) {
@@ -97,7 +97,7 @@ async fn events_come_as_they_happen_and_go_on_after_the_last_one() {
 }
 
 #[actix_rt::test]
-async fn a_position_that_is_none_is_refused_and_one_of_another_history_is_reset() {
+async fn an_invalid_position_is_refused_and_one_of_another_history_is_reset() {
     let server = server_with([]);
     for position in ["x", "3", "3-", "3-1-2-3", "-1-2", "3-99999999999999999999"] {
         let reply = server.get(&format!("/v1/events?after={position}")).await;

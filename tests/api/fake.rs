@@ -1,5 +1,4 @@
-//! A gateway over a cluster that says what a test wants, and requests written byte by byte, so that a test can also send what no HTTP
-//! library would.
+//! A gateway over a fake cluster. Requests are raw bytes, so that a test can also send invalid HTTP.
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
@@ -39,7 +38,7 @@ pub struct Fake {
 }
 
 impl GatewayHandle for Fake {
-    /// Whether the cluster is open or closed, it says by itself. This keeps the question out of each test's answers.
+    /// Answers `Query::Access` by itself, so that tests need not prepare this answer.
     fn call(&self, call: ClientCall) -> BoxFuture<'static, Answer> {
         if let ClientCall::Read(query) = &call
             && let Query::Access = query.split().1
@@ -92,14 +91,13 @@ pub struct Server {
     pub address: SocketAddr,
 }
 
-/// What came back.
 #[derive(Debug)]
 pub struct Reply {
     pub status: u16,
     pub headers: BTreeMap<String, String>,
     /// The body as it came.
     pub text: String,
-    /// Its JSON; null when it is none.
+    /// Null if the body is not JSON.
     pub body: Value,
 }
 

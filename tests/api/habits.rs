@@ -14,7 +14,7 @@ use tokio::net::TcpStream;
 const MESSAGES: &str = "/v1/channels/general/messages";
 const FORM: &str = "application/x-www-form-urlencoded";
 
-/// Posts this body, and says which text was posted and what the answer says was ignored.
+/// Posts this body. Returns the posted text and the header `Lockstep-Ignored`.
 async fn posted(kind: &str, body: &[u8]) -> (String, String) {
     let server = Server::start();
     let headers = [("Content-Type", kind)];
@@ -132,7 +132,7 @@ async fn gzip_that_unpacks_to_more_than_a_body_may_have_is_413() {
 }
 
 #[actix_rt::test]
-async fn only_what_another_website_sends_without_asking_is_refused() {
+async fn only_cross_site_requests_without_a_preflight_are_refused() {
     let server = Server::with(&[("LOCKSTEP__GATEWAY__ALLOWED_ORIGINS", "https://friend.example")]);
     for (mark, kind, is_refused) in [
         (("Sec-Fetch-Site", "cross-site"), "text/plain", true),
@@ -242,7 +242,7 @@ async fn a_channel_is_found_by_the_name_that_people_write() {
             matches!(&operation(&calls[0]).action, Action::Post(Post { channel, .. }) if channel.as_str() == "general")
         );
     }
-    // That of a private conversation stays as it is.
+    // The name of a private conversation keeps its case.
     let channel = ChannelName::new("GABCDEFGHIJKLMNOPQRST").expect("a name");
     let error = OperationError::ChannelNotFound { channel: channel.clone() };
     let server = Server::start();
@@ -252,7 +252,7 @@ async fn a_channel_is_found_by_the_name_that_people_write() {
 }
 
 #[actix_rt::test]
-async fn what_is_ignored_is_named() {
+async fn ignored_parameters_and_fields_are_named() {
     let server = Server::start();
     let found = Found::Messages { messages: page(&[]), has_more: false };
     server.will_answer(Answer::Read(found, READ_RECEIPT));
@@ -266,7 +266,7 @@ async fn what_is_ignored_is_named() {
     assert_eq!(star.await.header("lockstep-ignored"), "body");
 }
 
-/// It would be carried out, although its caller wanted something else.
+/// If the parameter were ignored, the call would do something that its caller did not want.
 #[actix_rt::test]
 async fn a_call_that_is_newer_than_the_first_release_refuses_what_it_does_not_know() {
     let server = Server::start();

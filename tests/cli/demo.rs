@@ -1,4 +1,4 @@
-//! The demo beside a program that has one of its ports.
+//! The demo when another program uses one of its ports.
 
 use crate::{lockstep, said};
 use std::net::TcpListener;

@@ -1,4 +1,4 @@
-//! Gateways behind TLS, as a proxy before them provides it.
+//! Gateways behind a TLS proxy.
 
 use crate::{lockstep, said};
 use std::net::SocketAddr;
@@ -11,7 +11,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
-/// A gateway without channels. Its address, its certificate, and how often somebody connected.
+/// Starts a gateway without channels. Returns its address, its certificate and a count of connections.
 #[allow(deprecated, reason = "the provider that the client has, too")]
 fn serve() -> (SocketAddr, NamedTempFile, Arc<AtomicU32>) {
     let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("a certificate");

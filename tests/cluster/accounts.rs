@@ -1,6 +1,4 @@
-//! Accounts on real processes: sign-in, revoked tokens, display names, and proxies that sign users in.
-//!
-//! Not here: who may do what on every route (`rights.rs`).
+//! Accounts on real processes: sign-in and revoked tokens. `rights.rs` tests the permissions of every route.
 
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Request;
@@ -12,7 +10,7 @@ use std::net::TcpStream;
 use std::process::Command;
 use std::time::Duration;
 
-/// What `lockstep` prints as JSON, for an operator of this cluster.
+/// Runs an operator's command on this cluster, and returns its JSON output.
 pub fn operator(cluster: &Cluster, arguments: &[&str]) -> Value {
     let config = cluster.path("node-1.toml");
     let output = Command::new(BINARY).args(arguments).arg("--json").arg("--config").arg(config).output();
@@ -21,7 +19,7 @@ pub fn operator(cluster: &Cluster, arguments: &[&str]) -> Value {
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
-/// A closed cluster with an admin, ada, and a member, bob. Their tokens by what they are for.
+/// A closed cluster with the admin ada and the member bob. Also returns an `Authorization` value for each role.
 pub fn closed(plan: Plan) -> (Cluster, BTreeMap<&'static str, String>) {
     let cluster = Cluster::ready(plan);
     operator(&cluster, &["user", "add", "ada", "--admin"]);

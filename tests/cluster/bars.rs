@@ -28,7 +28,7 @@ fn show(what: &str, mut figures: Vec<Duration>) {
     println!("{what}: median {:.2?} of {} ({first:.2?} to {last:.2?})", figures[figures.len() / 2], figures.len());
 }
 
-/// Lets 8 writers post while something happens to the primary; the longest wait of any of them, for each round.
+/// Signals the primary while 8 writers post, and measures their longest wait in each round.
 fn stalls(what: &str, signal: Signal) {
     let mut cluster = Cluster::ready(DEMO);
     let mut figures = Vec::new();
@@ -59,7 +59,7 @@ fn bar_sigterm_of_the_primary() {
     stalls("longest stall of 8 writers, SIGTERM of the primary", Signal::SIGTERM);
 }
 
-/// The time within which 99 of 100 posts that began in this span were acknowledged.
+/// The 99th percentile of the latency of the posts that began between `from` and `to`.
 fn p99(waits: &[(Instant, Duration)], from: Instant, to: Instant) -> Duration {
     let began = waits.iter().filter(|(at, _)| (from..to).contains(at));
     let mut took: Vec<_> = began.map(|(_, took)| *took).collect();
@@ -90,7 +90,7 @@ fn bar_a_replica_that_becomes_slow() {
     );
 }
 
-/// Posts so many texts of so many bytes into one channel, with 64 at once.
+/// Posts `messages` texts of `bytes` bytes to one channel, 64 at a time.
 fn fill(gateways: &[SocketAddr], channel: &str, messages: usize, bytes: usize) {
     let (text, threads) = ("x".repeat(bytes), 64);
     std::thread::scope(|scope| {
@@ -139,7 +139,8 @@ fn bar_join_with_one_gibibyte() {
     println!("{}", lines.lines().rev().find(|line| line.contains("node 4 has joined")).expect("it says so"));
 }
 
-/// Prints how long writers, readers and the bare disk waited at most meanwhile: no store that flushes waits less than that.
+/// Prints the longest waits of writers, readers and the bare disk during `act`. The disk's wait is a lower bound for
+/// any store that flushes.
 fn under_load(what: &str, cluster: &mut Cluster, act: impl FnOnce(&mut Cluster)) {
     let load = Load::start(&cluster.client_ports, "bars", 8);
     load.wait_for_more(400);
@@ -159,7 +160,7 @@ fn under_load(what: &str, cluster: &mut Cluster, act: impl FnOnce(&mut Cluster))
     println!("    and of one thread that writes and flushes 2 kB to the same disk {flushes:.2?}");
 }
 
-/// The longest time that the bare disk takes to write and flush a little, into a file that has its place already.
+/// The longest time to write and flush 2 kB in a preallocated file.
 fn longest_flush(path: &Path, stop: &AtomicBool) -> Duration {
     const WINDOW: u64 = 1 << 24;
     let file = File::create(path).expect("a file");
@@ -206,12 +207,12 @@ fn newest(cluster: &Cluster, channel: &str) -> Vec<Duration> {
     (0..1_000).map(ask).collect()
 }
 
-/// Small posts, a million at a time: how fast they are, what a node takes.
+/// Measures throughput, memory and disk use after each million posts.
 #[test]
 #[ignore = "measures; run by name"]
 fn bar_ten_million_small_posts() {
     const MILLION: usize = 1_000_000;
-    // Less than a tenth of what ten million posts put into the log: ten times, all of it is let go.
+    // Less than a tenth of the log of ten million posts, so the retained log turns over ten times.
     let mut cluster = Cluster::ready(Plan { settings: "[log]\nretain_bytes = 67108864\n", ..DEMO });
     fill(&cluster.client_ports, "many", 100_000, 16);
     show("newest 100 of 100,000", newest(&cluster, "many"));
@@ -236,7 +237,7 @@ fn bar_ten_million_small_posts() {
     println!("on disk: {} MiB, {:.2} times the {} MiB of live data", used >> 20, used as f64 / live as f64, live >> 20);
 }
 
-/// Every key and value that a read of this directory finds.
+/// The total size of all live keys and values in this directory.
 fn live_bytes(directory: &Path) -> u64 {
     let engine = Engine::open(directory, FaultPlan::default()).expect("it is whole");
     let mut bytes = 0;

@@ -1,4 +1,4 @@
-//! `lockstep bench` against a cluster: what it says it did is what the cluster holds.
+//! `lockstep bench` against a real cluster. Its report must match the cluster's data.
 
 use super::accounts::operator;
 use super::check::history;
@@ -8,13 +8,12 @@ use super::process::BINARY;
 use serde_json::Value;
 use std::process::{Command, Stdio};
 
-/// Its exit code and its report.
+/// Returns the exit code and the report.
 fn bench(cluster: &Cluster, more: &[&str]) -> (Option<i32>, Value) {
     let gateways: Vec<_> = cluster.client_ports.iter().map(|address| format!("http://{address}")).collect();
     bench_at(&gateways, &[], more)
 }
 
-/// The same, of these gateways, with these variables.
 fn bench_at(gateways: &[String], variables: &[(&str, &str)], more: &[&str]) -> (Option<i32>, Value) {
     let mut command = Command::new(BINARY);
     command.envs(variables.iter().copied());
@@ -26,7 +25,7 @@ fn bench_at(gateways: &[String], variables: &[(&str, &str)], more: &[&str]) -> (
     (output.status.code(), report.unwrap_or_else(|error| panic!("no report: {error}; it said {said}")))
 }
 
-/// Every channel of these runs, read by another client than the bench's own: name and texts.
+/// The name and the texts of every channel, read by a client that is independent of the bench.
 fn channels(cluster: &Cluster) -> Vec<(String, Vec<String>)> {
     let mut client = cluster.client(0);
     let reply = client.get("/v1/channels?limit=1000").expect("an answer");
@@ -40,7 +39,7 @@ fn count(value: &Value) -> usize {
     value.as_u64().and_then(|count| usize::try_from(count).ok()).unwrap_or_else(|| panic!("{value} is no count"))
 }
 
-/// So many messages are as many as were acknowledged, and at most those in doubt beside them.
+/// Asserts that `messages` equals the number of acknowledged posts, plus at most those in doubt.
 fn agrees(report: &Value, messages: usize) {
     let posts = &report["verified"]["posts"];
     let acknowledged = count(&posts["acknowledged"]);

@@ -1,6 +1,4 @@
-//! A headless Chromium, driven over WebDriver: a W3C protocol of JSON over HTTP.
-//!
-//! Not here: what the page must do (`page.rs`).
+//! A headless Chromium, driven over WebDriver (a W3C protocol of JSON over HTTP). The tests are in `page.rs`.
 
 use super::gate::{self, eventually};
 use super::http::{Client, Request};
@@ -11,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 use tempfile::TempDir;
 
-/// Nothing outside this machine is asked for.
+/// The browser must not contact other machines.
 const ARGUMENTS: &[&str] = &[
     "--headless=new",
     "--no-sandbox",
@@ -25,21 +23,17 @@ const ARGUMENTS: &[&str] = &[
     "--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1",
 ];
 
-/// How a window looks.
+/// The size of a window in pixels, and its colour scheme.
 #[derive(Clone, Copy, Debug)]
 pub struct Look {
-    /// Pixels.
     pub width: u32,
-    /// Pixels.
     pub height: u32,
-    /// Whether the user prefers dark colours.
     pub is_dark: bool,
 }
 
-/// A laptop in daylight.
 pub const LAPTOP: Look = Look { width: 1_280, height: 800, is_dark: false };
 
-/// One browser with a profile of its own. Dropping it ends it.
+/// A browser with its own profile. It is closed on drop.
 pub struct Browser {
     client: Client,
     session: String,
@@ -49,7 +43,6 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Starts one with an empty window.
     pub fn start(look: Look) -> Self {
         let address = gate::free_address();
         let driver = Command::new("chromedriver")
@@ -110,7 +103,7 @@ impl Browser {
         self.ask("POST", "/execute/sync", &json!({ "script": script, "args": [] }))
     }
 
-    /// Waits until the script returns something else than null, false and nothing.
+    /// Waits until the script returns a value other than null, undefined or false.
     pub fn until(&mut self, what: &str, script: &str) -> Value {
         eventually(what, || Some(self.run(script)).filter(|value| !matches!(value, Value::Null | Value::Bool(false))))
     }
@@ -122,14 +115,14 @@ impl Browser {
         self.ask("POST", "/actions", &actions);
     }
 
-    /// What the console has got since the last look.
+    /// The console entries since the last call.
     pub fn console(&mut self) -> Vec<String> {
         let entries = self.ask("POST", "/se/log", &json!({ "type": "browser" }));
         let entries = entries.as_array().expect("a list").iter();
         entries.map(|entry| format!("{}: {}", entry["level"], entry["message"])).collect()
     }
 
-    /// Writes what the window shows to a file.
+    /// Saves a screenshot.
     pub fn picture(&mut self, path: &Path) {
         let picture = self.ask("GET", "/screenshot", &Value::Null);
         let bytes = BASE64_STANDARD.decode(picture.as_str().expect("a picture")).expect("base 64");

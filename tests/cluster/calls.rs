@@ -1,4 +1,4 @@
-//! The four calls, on a cluster that nothing disturbs and on what is left of one.
+//! The four basic calls, and idempotency keys across a failover.
 
 use super::check;
 use super::four::the_four_calls_work;
@@ -16,7 +16,7 @@ fn the_four_calls_work_through_either_gateway() {
 
 #[test]
 fn a_key_gets_the_first_answer_through_another_gateway_and_after_a_failover() {
-    // S3, R-2: the same key is the same write, whoever leads and whoever is asked.
+    // S3, R-2: the same key means the same write, with any primary and any gateway.
     let mut cluster = Cluster::ready(DEMO);
     cluster.wait_for_witnesses(2);
     let request = Request::post("/v1/channels/general/messages", "once-000001").with("Idempotency-Key", "k1");

@@ -1,8 +1,9 @@
-//! What must be true in the end, whatever happened: every acknowledged message is there once, in one order, on every replica,
-//! and what was told `aborted` is nowhere.
+//! The final check of a test. Every replica must hold every acknowledged message once, in the same order, and no
+//! aborted one.
 //!
-//! Asked of both sides: of the gateways, as a client sees it; and of each data directory, once all processes are dead, with
-//! the entries that its own disk does not know to be committed (no load, all at one index: they are).
+//! The check reads through the gateways first. Then it kills all processes and reads each data directory. Log entries
+//! that a disk has not marked as committed count too: without load, and with all nodes at one index, they are
+//! committed.
 
 use super::harness::Cluster;
 use super::http::Client;
@@ -38,7 +39,7 @@ pub fn history(client: &mut Client, channel: &str) -> History {
     }
 }
 
-/// Ends the cluster: all running data nodes come to rest at one index, then clients and disks are asked.
+/// Waits until all running data nodes are at one index, and then checks the gateways and the disks. Ends the cluster.
 pub fn all_is_there_once_on_every_replica(mut cluster: Cluster, channel: &str, told: &Told) {
     cluster.wait_for_all();
     let mut histories: Vec<_> =
@@ -50,7 +51,7 @@ pub fn all_is_there_once_on_every_replica(mut cluster: Cluster, channel: &str, t
     cluster.kill_all();
     let disks: BTreeMap<u32, Disk> =
         ids.iter().map(|id| (*id, Disk::read(&cluster.data_dir(*id), *id, channel))).collect();
-    // One may have noticed the end of another before its own, and have logged a view: only that may stand beyond.
+    // A node may have seen another die, and logged a view. Only such entries may follow the shortest log.
     let shortest = disks.values().map(Disk::end).min().expect("there is a replica");
     for (id, disk) in &disks {
         assert!(disk.chain.contains(&shortest), "node {id}'s log does not hold {shortest:?}: {:?}", disk.chain);
@@ -66,7 +67,6 @@ pub fn all_is_there_once_on_every_replica(mut cluster: Cluster, channel: &str, t
     );
 }
 
-/// A history against what the writers were told.
 pub fn agrees_with_what_was_told(history: &History, told: &Told) {
     let in_order = history.windows(2).all(|pair| pair[0].0 < pair[1].0);
     assert!(in_order, "ids do not grow in the order of posting");
@@ -102,9 +102,9 @@ fn nobody_else_wrote(history: &History, told: &Told) {
     assert!(strange.is_none(), "{strange:?} was never posted");
 }
 
-/// What one data directory holds.
+/// The contents of one data directory.
 struct Disk {
-    /// The last entries of its log, in order, and the chain at each.
+    /// The index and the chain hash of the last log entries, in order.
     chain: Vec<(Index, Hash)>,
     history: History,
 }
@@ -150,7 +150,7 @@ fn page(channel: &str, after: Option<Timestamp>) -> Query {
     Query::History { channel, page: Page { limit: 1_000, before: None, after, ascending: true } }
 }
 
-/// Adds a page; whether there are more.
+/// Appends a page to `history`. Returns whether there are more.
 fn read_page(events: &[StorageEvent], history: &mut History, after: &mut Option<Timestamp>) -> bool {
     let Some(StorageEvent::Queried { found: Ok(Found::Messages { messages, has_more }), .. }) = events.first() else {
         panic!("the storage was asked for a history and said {events:?}");

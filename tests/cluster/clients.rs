@@ -71,7 +71,7 @@ fn clients_apprise_posts_through_a_webhook_of_mattermosts_form() {
     assert_eq!(texts(&cluster).last().map(String::as_str), Some("disk full"));
 }
 
-/// It is ended with the test.
+/// Killed on drop.
 struct Alertmanager(Child);
 
 impl Drop for Alertmanager {
@@ -109,7 +109,7 @@ fn clients_alertmanager_delivers_an_alert_once() {
         texts(&cluster)
     );
 
-    // Another alert makes it look at the group again.
+    // Another alert makes Alertmanager evaluate the group again.
     let alert = json!([{ "labels": { "alertname": "DiskEmpty" } }]);
     ask(&Request::with_body("POST", "/api/v2/alerts", &alert)).expect("an answer");
     eventually("the next alert", || texts(&cluster).last().is_some_and(|text| text.contains("FIRING:2")).then_some(()));

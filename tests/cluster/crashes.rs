@@ -1,4 +1,4 @@
-//! Processes that die, all kinds of them, alone and together, under load; and one that is only frozen.
+//! Crashes of every kind of process, alone and together, under load. Also a frozen primary.
 
 use super::check;
 use super::four::the_four_calls_work;
@@ -35,7 +35,7 @@ fn kill_9_of_the_primary() {
 
 #[test]
 fn kill_9_of_a_replica() {
-    // R-8, R-15: the primary goes on without it, and lists it again once it has returned.
+    // R-8, R-15: the primary goes on without the replica, and lists it again after its return.
     let (mut cluster, load) = busy_cluster();
     let (_, primary) = cluster.primary();
     let replica = (1..=3).find(|id| *id != primary).expect("another");
@@ -73,7 +73,7 @@ fn kill_9_of_both_others_at_once() {
 
 #[test]
 fn kill_9_of_all_nodes_at_once() {
-    // Section 9: they come back with what was durable, and need a new view to serve.
+    // Section 9: the nodes restart with their durable state, and need a new view to serve.
     let (mut cluster, load) = busy_cluster();
     let (view, _) = cluster.primary();
     cluster.nodes.values_mut().for_each(super::process::Process::kill);
@@ -96,7 +96,7 @@ fn kill_9_of_everything_at_once() {
 
 #[test]
 fn a_frozen_primary_does_not_answer_as_primary_when_it_wakes() {
-    // S2, section 6: the second gateway is frozen with it, so that it still believes in it when both wake.
+    // S2, section 6: the second gateway is frozen too, so it still uses the old primary when both wake.
     let (mut cluster, load) = busy_cluster();
     let (view, primary) = cluster.primary();
     cluster.node(primary).signal(Signal::SIGSTOP);
@@ -163,7 +163,7 @@ fn any_two_data_nodes_one_after_the_other() {
         cluster.wait_for_witnesses(2);
         cluster.node(first).kill();
         cluster.wait_for_all();
-        // A view of two lists one of them: without it, two that lost sight of each other would not both go on.
+        // A view of two data nodes lists one witness, which breaks the tie if they lose contact.
         cluster.wait_for_witnesses(1);
         cluster.node(second).kill();
         let (_, last) = cluster.primary();
@@ -176,7 +176,7 @@ fn any_two_data_nodes_one_after_the_other() {
 
 #[test]
 fn two_nodes_without_witnesses_shrink_to_two_and_wait_for_a_quorum() {
-    // Section 3: of two that lost sight of each other one must wait; it serves again with the other, and lost nothing.
+    // Section 3: if two nodes lose contact, one must wait. It serves again with the other, and loses nothing.
     let mut cluster = Cluster::ready(super::harness::Plan { witnesses: 0, ..DEMO });
     let load = Load::start(&cluster.client_ports, "busy", WRITERS);
     load.wait_for_more(SOME);
@@ -192,11 +192,11 @@ fn two_nodes_without_witnesses_shrink_to_two_and_wait_for_a_quorum() {
     finish(cluster, load);
 }
 
-/// Silence is noticed early, so that a round is short.
+/// Short timeouts, for short rounds.
 const HASTY: &str = "[heartbeat]\ninterval_ms = 100\ntimeout_ms = 1000\n\
     [election]\nanswer_timeout_ms = 100\nvictory_timeout_ms = 500\nretry_ms = 200\n";
 
-/// One after the other the primary is killed, under clients that retry, and returns: `LOCKSTEP_FAILOVERS` times, 100 by default.
+/// Kills and restarts the primary `LOCKSTEP_FAILOVERS` times (default 100), under clients that retry.
 #[test]
 #[ignore = "minutes; docs/proof.md names it"]
 fn many_forced_failovers_lose_and_double_nothing() {

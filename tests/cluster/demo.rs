@@ -1,4 +1,4 @@
-//! `lockstep demo`, as a person uses it: started, tried, robbed of a process, stopped, started again, begun afresh.
+//! `lockstep demo` as a user runs it: start, post, lose a process, stop, restart, and start afresh.
 
 use super::gate::{self, WIDE, eventually};
 use super::http::{Client, Request};
@@ -11,10 +11,10 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use tempfile::TempDir;
 
-/// Every port of the demo when nothing is added: data nodes, witnesses, data nodes' metrics, gateways.
+/// The demo's ports without an offset: data nodes, witnesses, data nodes' metrics, gateways.
 const PORTS: [u16; 10] = [7_101, 7_102, 7_103, 7_151, 7_152, 7_201, 7_202, 7_203, 8_080, 8_081];
 
-/// An offset from this one on with which all ports of a demo are free.
+/// An offset of at least `from` with which all ports of a demo are free.
 fn free_offset(from: u16) -> u16 {
     let is_free = |port: u16| TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok();
     let mut offsets = (from..20_000).step_by(101);
@@ -34,7 +34,7 @@ impl Demo {
         Self { process, folder, offset }
     }
 
-    /// Runs it until it says that it serves with all of its data nodes.
+    /// Starts the demo, and waits until it serves with all data nodes.
     fn start(&mut self, more: &[&str]) {
         let (dir, offset) = (self.dir(), self.offset.to_string());
         let dir = dir.to_string_lossy();
@@ -52,7 +52,7 @@ impl Demo {
         self.process.lines().matches("Lockstep serves, with 3 of 3 data nodes in its view.").count()
     }
 
-    /// The same as a command of its own, behind another program.
+    /// The demo's command line. `program` may be a wrapper such as `nohup`.
     fn command(&self, program: &str, before: &[&str]) -> Command {
         let mut command = Command::new(program);
         command.args(before).args(["demo", "--port-offset", &self.offset.to_string(), "--dir"]).arg(self.dir());
@@ -64,7 +64,7 @@ impl Demo {
         self.folder.path().join("my data")
     }
 
-    /// Ctrl-C; it and all of its processes end.
+    /// Sends Ctrl-C, and checks that all processes end.
     fn stop(&mut self) {
         self.stop_with(Signal::SIGINT);
     }
@@ -85,7 +85,7 @@ impl Demo {
         }
     }
 
-    /// What it prints when a process has died can be pasted, and the demo knows the new process.
+    /// Runs the restart command that the demo printed, and checks that the demo notices the new process.
     fn paste_the_line_that_starts_it_again(&self) {
         let line = eventually("it says what died", || {
             let lines = self.process.lines();
@@ -96,7 +96,7 @@ impl Demo {
         eventually("it sees the new process", || self.process.lines().contains("node-3 runs again.").then_some(()));
     }
 
-    /// With other ports the cluster would never serve: that is said at once, with the way out.
+    /// With other ports the cluster would never serve. The demo must say so at once, and name the right offset.
     fn refuses_another_offset(&self) {
         let offset = free_offset(self.offset + 1).to_string();
         let mut command = Command::new(BINARY);
@@ -153,7 +153,7 @@ fn the_demo_serves_survives_stops_and_remembers() {
     demo.stop();
     demo.start(&["--fresh"]);
     assert_eq!(demo.texts(1), [""; 0], "--fresh begins with nothing");
-    // Tests that run under nohup hand that down, and the demo then survives a hangup on purpose.
+    // Under nohup the demo inherits an ignored SIGHUP, and then survives it on purpose.
     demo.stop_with(if is_hangup_ignored() { Signal::SIGTERM } else { Signal::SIGHUP });
 }
 
@@ -164,7 +164,7 @@ fn is_hangup_ignored() -> bool {
 }
 
 #[test]
-fn the_demo_ends_with_whoever_reads_what_it_prints() {
+fn the_demo_ends_when_its_output_pipe_closes() {
     let _turn = gate::enter();
     let demo = Demo::new();
     let mut command = demo.command(BINARY, &[]);

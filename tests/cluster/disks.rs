@@ -13,7 +13,7 @@ use std::process::Command;
 
 const SOME: u64 = 50;
 
-/// A cluster under load whose node `id` fails its flushes while `fail` exists.
+/// A cluster under load. The flushes of node N fail while the file `fail-N` exists.
 fn busy_cluster() -> (Cluster, Load) {
     let mut cluster = Cluster::ready(DEMO);
     cluster.wait_for_witnesses(2);
@@ -29,7 +29,7 @@ fn busy_cluster() -> (Cluster, Load) {
     (cluster, load)
 }
 
-/// The node's flushes fail: it ends by itself and says why, the others serve, and it returns once the disk is well again.
+/// Makes the node's flushes fail. The node must exit while the others serve, and rejoin once the disk works.
 fn its_flush_fails(mut cluster: Cluster, load: Load, id: u32) {
     let file = cluster.path(&format!("fail-{id}"));
     std::fs::write(&file, "").expect("a file");
@@ -46,7 +46,7 @@ fn its_flush_fails(mut cluster: Cluster, load: Load, id: u32) {
 
 #[test]
 fn a_flush_that_fails_on_a_replica() {
-    // Section 9: never retried in place. R-8: the primary goes on without it.
+    // Section 9: a failed flush is never retried. R-8: the primary goes on without the replica.
     let (mut cluster, load) = busy_cluster();
     let (_, primary) = cluster.primary();
     let replica = if primary == 1 { 2 } else { 1 };
@@ -65,12 +65,12 @@ fn a_flush_that_fails_on_the_primary() {
 struct SmallDisk<'a>(&'a Path);
 
 impl<'a> SmallDisk<'a> {
-    /// None without the right to mount, which is said.
+    /// Without the permission to mount, prints a notice and returns `None`.
     fn mount(at: &'a Path, bytes: u64) -> Option<Self> {
         std::fs::create_dir_all(at).expect("a folder");
         let disk = Self(at);
         if disk.mount_with(&format!("size={bytes}")).is_err() {
-            // Not `println!`, which nobody sees of a test that passes.
+            // The test harness would hide a `println!` of a passing test.
             let _ = std::io::stderr().write_all(b"SKIPPED a full disk: mounting a tmpfs needs root\n");
             return None;
         }
@@ -83,10 +83,7 @@ impl<'a> SmallDisk<'a> {
         if output.status.success() { Ok(()) } else { Err(std::io::Error::other(said)) }
     }
 
-    /// Makes it larger or smaller.
-    ///
-    /// # Errors
-    /// When it holds more than that.
+    /// Fails if the disk holds more than `bytes`.
     fn resize(&self, bytes: u64) -> std::io::Result<()> {
         self.mount_with(&format!("remount,size={bytes}"))
     }

@@ -1,6 +1,6 @@
-//! `lockstep drill`, as a person uses it: one that passes, one that is over its limit, and one that cannot be run.
+//! `lockstep drill` as a user runs it: a drill that passes, one that exceeds its limit, and one that cannot run.
 //!
-//! What its checker refuses is tested where it lies (`lab/src/drill/checker`), on records that were doctored.
+//! The checker has its own tests with corrupted records, in `lab/src/drill/checker`.
 
 use super::gate;
 use super::process::BINARY;
@@ -9,7 +9,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use tempfile::TempDir;
 
-/// Its exit code, its report if there is one, and what it said.
+/// Returns the exit code, the report (null if there is none) and stderr.
 fn drill(dir: &Path, more: &[&str]) -> (Option<i32>, Value, String) {
     let mut command = Command::new(BINARY);
     command.args(["drill", "--json", "--seed", "3", "--minutes", "10", "--dir"]).arg(dir).args(more);

@@ -48,7 +48,7 @@ fn react(ada: &mut Browser, bob: &mut Browser) {
     ada.picture(&pictures().join("reactions.png"));
 }
 
-/// What another window did meanwhile is not replaced unasked.
+/// An edit from another window is not overwritten without a warning.
 fn edit_what_was_changed(ada: &mut Browser, bob: &mut Browser) {
     bob.run(r#"document.querySelector("[data-testid=composer]").focus()"#);
     bob.type_keys("\u{e013}");

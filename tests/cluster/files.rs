@@ -26,7 +26,7 @@ fn an_upload_goes_on_at_another_gateway_after_the_first_one_and_the_primary_died
     let (content, path) = (content(), "/v1/channels/general/files?name=..%2F..%2Fplan.txt");
     let mut first = TcpStream::connect(cluster.client_ports[0]).expect("a connection");
     let head = format!("POST {path} HTTP/1.1\r\nHost: x\r\nIdempotency-Key: plan\r\nContent-Length: {BYTES}\r\n\r\n");
-    // Whatever the gateway has taken by then is stored, or not: the upload goes on in any case.
+    // The upload must continue, whether or not the gateway has stored this part.
     first.write_all(head.as_bytes()).and_then(|()| first.write_all(&content.as_bytes()[..BYTES / 2])).expect("sent");
     cluster.gateways[0].kill();
     let (_, primary) = cluster.primary();

@@ -1,4 +1,4 @@
-//! The four calls, as anybody may make them of any cluster that serves: post, history, star, stars.
+//! The four basic calls: post, history, star and stars.
 
 use super::harness::Cluster;
 use super::http::{Reply, Request};
@@ -27,7 +27,7 @@ fn starred(cluster: &Cluster, gateway: usize) -> Vec<String> {
     messages.iter().map(|message| message["id"].as_str().expect("an id").to_owned()).collect()
 }
 
-/// Post, history, star, stars, unstar: written through one gateway, read through the other at once. Tells what was posted.
+/// Writes through one gateway, and reads through the other at once. Returns the acknowledged post.
 pub fn the_four_calls_work(cluster: &Cluster, write: usize, read: usize, text: &str) -> Told {
     let message = post(cluster, write, text);
     let id = message["id"].as_str().expect("an id");

@@ -1,16 +1,16 @@
-//! One cluster at a time, ports of its own for each, and waiting for what must come.
+//! A lock that allows one cluster at a time, free ports, and polling.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-/// How long anything may take before a test gives up. Wide: it is about whether, not when.
+/// The default timeout. It is generous, because the tests check results and not speed.
 pub const WIDE: Duration = Duration::from_secs(90);
 
 static GATE: Mutex<()> = Mutex::new(());
 
-/// Waits for its turn. A test that failed leaves the gate open.
+/// Waits until no other test runs a cluster. A failed test does not poison the lock.
 pub fn enter() -> MutexGuard<'static, ()> {
     GATE.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,6 +1,6 @@
-//! A cluster of real processes in a folder of its own: written down, started, killed, wiped, grown.
+//! Configures, starts and controls a cluster of real processes in a temporary folder.
 //!
-//! Not here: what clients do to it (`load.rs`), and what must be true in the end (`check.rs`).
+//! The load is in `load.rs`, and the final check in `check.rs`.
 
 use super::gate::{self, eventually};
 use super::http::{Client, Reply, Request};
@@ -18,7 +18,6 @@ use std::sync::MutexGuard;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-/// What a cluster is made of.
 #[derive(Clone, Copy)]
 pub struct Plan {
     /// Data nodes, with ids from 1.
@@ -36,10 +35,10 @@ pub struct Plan {
 /// Three data nodes and two gateways with witnesses: the demo.
 pub const DEMO: Plan = Plan { nodes: 3, gateways: 2, witnesses: 2, relayed: false, settings: "" };
 
-/// Posts that show that the cluster serves.
+/// Enough posts to show that the cluster serves.
 pub const SOME: u64 = 50;
 
-/// The demo, with all its witnesses, and writers on the channel `busy` that are served.
+/// The demo cluster with both witnesses, and active writers on the channel `busy`.
 pub fn busy_cluster() -> (Cluster, Load) {
     let cluster = Cluster::ready(DEMO);
     cluster.wait_for_witnesses(2);
@@ -51,24 +50,20 @@ pub fn busy_cluster() -> (Cluster, Load) {
 /// A data node's ports.
 #[derive(Clone, Copy)]
 struct Place {
-    /// Where it is.
     listen: SocketAddr,
-    /// How others reach it.
+    /// The address that peers use: the relay's, if there is one.
     address: SocketAddr,
-    /// Where it tells its metrics.
     metrics: SocketAddr,
 }
 
-/// The cluster. Dropping it kills all of it; a test that fails prints what the processes said last.
+/// Kills all processes on drop. If the test failed, prints their last log lines.
 pub struct Cluster {
     plan: Plan,
-    /// The data nodes, by id.
     pub nodes: BTreeMap<u32, Process>,
-    /// The gateways.
     pub gateways: Vec<Process>,
-    /// Their client ports.
+    /// One for each gateway.
     pub client_ports: Vec<SocketAddr>,
-    /// The wires, when the plan has relays.
+    /// Used only if the plan has relays.
     pub links: Links,
     places: BTreeMap<u32, Place>,
     seeds: Vec<SocketAddr>,
@@ -78,7 +73,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Written and started, but maybe not ready.
+    /// Starts all processes, without waiting until they serve.
     pub fn start(plan: Plan) -> Self {
         let turn = gate::enter();
         let folder = TempDir::with_prefix("lockstep-test-").expect("a folder for the cluster");
@@ -104,19 +99,18 @@ impl Cluster {
         cluster
     }
 
-    /// Started, all data nodes are in the view and all witnesses vote.
+    /// Starts all processes, and waits until all data nodes are in the view.
     pub fn ready(plan: Plan) -> Self {
         let mut cluster = Self::start(plan);
         cluster.wait_for_all();
         cluster
     }
 
-    /// A file or folder of this cluster's.
+    /// A path in this cluster's folder.
     pub fn path(&self, name: &str) -> PathBuf {
         self.folder.path().join(name)
     }
 
-    /// A data node's directory.
     pub fn data_dir(&self, id: u32) -> PathBuf {
         self.path(&format!("node-{id}-data"))
     }
@@ -181,7 +175,6 @@ impl Cluster {
         path.to_string_lossy().into_owned()
     }
 
-    /// The data node.
     pub fn node(&mut self, id: u32) -> &mut Process {
         self.nodes.get_mut(&id).expect("there is such a node")
     }
@@ -198,7 +191,6 @@ impl Cluster {
         running.collect()
     }
 
-    /// A client of this gateway.
     pub fn client(&self, gateway: usize) -> Client {
         Client::new(self.client_ports[gateway])
     }
@@ -209,12 +201,12 @@ impl Cluster {
         self.client_ports.iter().find_map(ask).filter(|reply| reply.status == 200).map(|reply| reply.json)
     }
 
-    /// What a data node tells Prometheus, if it answers.
+    /// `None` if the node does not answer.
     pub fn node_metrics(&self, id: u32) -> Option<String> {
         Client::new(self.places.get(&id)?.metrics).get("/metrics").ok().filter(|reply| reply.status == 200)?.text()
     }
 
-    /// What a gateway tells Prometheus, if it answers.
+    /// `None` if the gateway does not answer.
     pub fn gateway_metrics(&self, gateway: usize) -> Option<String> {
         self.client(gateway).get("/metrics").ok().filter(|reply| reply.status == 200)?.text()
     }
@@ -235,7 +227,7 @@ impl Cluster {
         self.primary_among(&running)
     }
 
-    /// Waits until exactly the running data nodes make up the view, a primary serves, and all have applied all.
+    /// Like `wait_for_members`, and also waits until all nodes have applied the whole log.
     pub fn wait_for_all(&mut self) {
         let running = self.running();
         self.wait_until(&format!("{running:?} at one index"), |status| {
@@ -267,21 +259,21 @@ impl Cluster {
         }
     }
 
-    /// Waits until the view lists so many witnesses.
+    /// Waits until the view lists `count` witnesses.
     pub fn wait_for_witnesses(&self, count: usize) {
         eventually(&format!("{count} witnesses in the view"), || {
             (self.status()?["view"]["witnesses"].as_array()?.len() == count).then_some(())
         });
     }
 
-    /// Posts through any gateway, whatever happens meanwhile, and returns the answer.
+    /// Posts through any gateway, with retries. The text is also the idempotency key.
     pub fn post(&self, channel: &str, text: &str) -> Reply {
         let path = format!("/v1/channels/{channel}/messages");
         let request = Request::post(&path, text).with("Idempotency-Key", text);
         self.insist(&request)
     }
 
-    /// Asks the gateways in turn until one answers something else than "ask again".
+    /// Tries the gateways in turn until one answers with a status below 500.
     pub fn insist(&self, request: &Request<'_>) -> Reply {
         eventually("an answer from any gateway", || {
             let answers = self.client_ports.iter().filter_map(|address| Client::new(*address).send(request).ok());
@@ -289,7 +281,7 @@ impl Cluster {
         })
     }
 
-    /// Kill -9 of everything, at one moment: frozen first, so that nobody sees another die.
+    /// Kills all processes at once. They are frozen first, so that none sees another die.
     pub fn kill_all(&mut self) {
         let all = self.nodes.values_mut().chain(&mut self.gateways);
         all.filter_map(|process| process.is_running().then_some(process))
@@ -299,12 +291,11 @@ impl Cluster {
     }
 }
 
-/// As the relays and the peer client call a data node.
+/// The name that the relays and the peer client use.
 pub fn node_name(id: u32) -> String {
     format!("node-{id}")
 }
 
-/// The name of the gateway with this place in the list.
 pub fn gateway_name(index: usize) -> String {
     format!("gateway-{}", index + 1)
 }

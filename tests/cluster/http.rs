@@ -1,6 +1,4 @@
-//! A client of the client API, as small as tests need: HTTP/1.1 over a blocking socket, one connection kept open.
-//!
-//! Not here: retries. Whoever asks decides what a failure means.
+//! A minimal HTTP/1.1 client for tests, with one blocking keep-alive connection. Retries are left to the caller.
 
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result, Write};
@@ -10,11 +8,10 @@ use std::time::Duration;
 /// An answer, whatever its status.
 #[derive(Debug)]
 pub struct Reply {
-    /// The status code.
     pub status: u16,
     /// Names in lower case.
     headers: Vec<(String, String)>,
-    /// The body; null when it is no JSON.
+    /// Null if the body is not JSON.
     pub json: Value,
     body: Vec<u8>,
 }
@@ -25,13 +22,12 @@ impl Reply {
         self.headers.iter().find(|(n, _)| n == name).map(|(_, value)| value.as_str())
     }
 
-    /// The body as text, if it is one.
     #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and does not need it")]
     pub fn text(&self) -> Option<String> {
         String::from_utf8(self.body.clone()).ok()
     }
 
-    /// The stable code of an error; empty for an answer that is none.
+    /// The stable code of an error. Empty for other answers.
     pub fn code(&self) -> &str {
         self.json["code"].as_str().unwrap_or_default()
     }
@@ -70,7 +66,6 @@ impl<'a> Request<'a> {
         Self { method: "POST", path, headers: Vec::new(), body: body.to_owned() }
     }
 
-    /// With one more header.
     pub fn with(mut self, name: &'a str, value: &'a str) -> Self {
         self.headers.push((name, value));
         self
@@ -92,25 +87,24 @@ pub struct Client {
 }
 
 impl Client {
-    /// Connects when it first asks.
+    /// Connects on the first request.
     pub fn new(address: SocketAddr) -> Self {
         Self { address, timeout: Duration::from_secs(60), open: None }
     }
 
-    /// Where it asks.
     #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and does not need it")]
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// With another limit on one wait for bytes.
+    /// Sets the timeout of the socket.
     pub fn patient_for(mut self, timeout: Duration) -> Self {
         self.timeout = timeout;
         self
     }
 
-    /// Has a connection ready: the kept one, unless the other end has closed it meanwhile, or a new one. It fails only when
-    /// none can be made, and nothing was sent then.
+    /// Makes sure that a connection is open, and reconnects if the gateway has closed it. After an error, nothing was
+    /// sent.
     #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and is the one that needs it")]
     pub fn reach(&mut self, patience: Duration) -> Result<()> {
         let is_kept = self.open.as_ref().is_some_and(|stream| is_open(stream.get_ref()));
@@ -135,7 +129,6 @@ impl Client {
         Ok(reply)
     }
 
-    /// Asks for a path.
     pub fn get(&mut self, path: &str) -> Result<Reply> {
         self.send(&Request::new("GET", path))
     }
@@ -149,7 +142,7 @@ impl Client {
     }
 }
 
-/// Whether an idle connection is: neither its end nor anything that was not asked for has come.
+/// Whether an idle connection is still usable: not closed, and without unexpected data.
 fn is_open(stream: &TcpStream) -> bool {
     let peeked = stream.set_nonblocking(true).and_then(|()| stream.peek(&mut [0]));
     stream.set_nonblocking(false).is_ok() && peeked.is_err_and(|error| error.kind() == ErrorKind::WouldBlock)

@@ -1,4 +1,4 @@
-//! Nodes and gateways that are added under load, and nodes that return: with the log's help, or from scratch.
+//! Nodes and gateways that are added under load, and nodes that rejoin from the log or from a snapshot.
 
 use super::check;
 use super::gate::eventually;
@@ -6,7 +6,7 @@ use super::harness::{Cluster, DEMO, Plan, node_name};
 use super::load::Load;
 use std::time::Duration;
 
-/// More than one batch, and what a node may miss and still need only the log.
+/// More than one batch, but few enough to catch up from the log.
 const MISSED: u64 = 1_000;
 const SOME: u64 = 50;
 
@@ -32,7 +32,7 @@ fn a_replica(cluster: &mut Cluster) -> u32 {
     if primary == 1 { 2 } else { 1 }
 }
 
-/// Whether the node was sent a snapshot since it had said so many bytes.
+/// Whether the node's output after `bytes_before` mentions a snapshot.
 fn took_a_snapshot(cluster: &mut Cluster, id: u32, bytes_before: usize) -> bool {
     cluster.node(id).lines()[bytes_before..].contains("sends a snapshot")
 }
@@ -57,7 +57,7 @@ fn a_node_that_missed_a_thousand_writes_takes_the_log_only() {
 
 #[test]
 fn a_wiped_node_takes_a_snapshot() {
-    // the log does not reach back to nothing; and the snapshot takes many chunks.
+    // the start of the log is gone, and the snapshot takes many chunks.
     let settings = "[log]\nretain_entries = 50\n[sync]\nchunk_bytes = 16384\n";
     let mut cluster = Cluster::ready(Plan { settings, ..DEMO });
     let load = Load::start(&cluster.client_ports, "busy", 4);
@@ -78,7 +78,7 @@ fn a_wiped_node_takes_a_snapshot() {
 
 #[test]
 fn a_wiped_highest_node_founds_no_second_cluster() {
-    // Section 9: it would found one if all seeds were empty.
+    // Section 9: the node would bootstrap a cluster if all seeds were empty.
     let mut cluster = Cluster::ready(DEMO);
     cluster.wait_for_witnesses(2);
     let load = Load::start(&cluster.client_ports, "busy", 2);

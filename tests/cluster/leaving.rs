@@ -8,7 +8,6 @@ use super::process::BINARY;
 use std::collections::BTreeSet;
 use std::process::{Command, Output};
 
-/// What a process that was removed ends with.
 const EXIT_REMOVED: i32 = 71;
 
 /// An operator's command, with the settings of the first gateway.
@@ -40,7 +39,7 @@ fn others(of: u32) -> BTreeSet<u32> {
     (1..=3).filter(|id| *id != of).collect()
 }
 
-/// The removed process ends with the sentence, and again when it is started on that directory.
+/// A removed node exits with an explanation, and does so again after each restart with the same directory.
 fn ends_for_good(cluster: &mut Cluster, id: u32) {
     for _ in 0..2 {
         assert_eq!(cluster.node(id).wait(WIDE).code(), Some(EXIT_REMOVED));

@@ -1,7 +1,7 @@
-//! Writers: threads that post uniquely numbered texts, each with a key of its own, and never give one up.
+//! Writer threads that post uniquely numbered texts, each with its own idempotency key.
 //!
-//! A writer repeats a post with its key, through the gateways in turn, until it is told what became of it. So in the end every
-//! text is either acknowledged, told `aborted`, or still unknown because the writer had to stop.
+//! A writer retries a post through the gateways in turn until it knows the outcome. So in the end every text is
+//! acknowledged, aborted, or unknown because the writer had to stop.
 
 use super::gate::WIDE;
 use super::http::{Client, Reply, Request};
@@ -11,16 +11,16 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
 
-/// What the writers were told.
+/// The outcomes of the writers' posts.
 #[derive(Debug, Default)]
 pub struct Told {
-    /// Text and id of what was acknowledged, in order for each writer.
+    /// The text and the id of each acknowledged post, in order for each writer.
     pub acked: Vec<(String, String)>,
-    /// What never takes effect.
+    /// Texts that must never appear.
     pub aborted: Vec<String>,
-    /// What may be there or not.
+    /// Texts that may appear.
     pub unknown: Vec<String>,
-    /// Answers that told to ask again, and broken connections.
+    /// Retryable answers and broken connections.
     pub retries: u64,
     /// When each acknowledged post was first tried, and how long it then took.
     pub waits: Vec<(Instant, Duration)>,
@@ -41,14 +41,12 @@ impl Told {
     }
 }
 
-/// The writers at work.
 pub struct Load {
     stop: Arc<AtomicBool>,
     done: Arc<AtomicU64>,
     writers: Vec<JoinHandle<Told>>,
 }
 
-/// Where a writer posts.
 #[derive(Clone)]
 struct Writer {
     name: String,
@@ -58,7 +56,7 @@ struct Writer {
 }
 
 impl Load {
-    /// Starts so many writers on one channel, each beginning at another gateway.
+    /// Starts the writers on one channel, spread over the gateways.
     pub fn start(gateways: &[SocketAddr], channel: &str, writers: usize) -> Self {
         let (stop, done) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
         let begin = |number: usize| {
@@ -80,7 +78,7 @@ impl Load {
         self.done.load(Ordering::Relaxed)
     }
 
-    /// Waits until so many more posts were acknowledged: the cluster serves.
+    /// Waits for `posts` more acknowledgements, which show that the cluster serves.
     pub fn wait_for_more(&self, posts: u64) {
         let (end, begin) = (self.acked() + posts, Instant::now());
         while self.acked() < end {
@@ -89,7 +87,7 @@ impl Load {
         }
     }
 
-    /// Lets the writers finish the post that each is at, and tells what they were told.
+    /// Lets each writer finish its current post, and returns all outcomes.
     pub fn finish(self) -> Told {
         self.stop.store(true, Ordering::Relaxed);
         let mut told = Told::default();
@@ -101,7 +99,7 @@ impl Load {
     }
 }
 
-/// What one answer means for the text.
+/// The outcome of one try.
 enum Verdict {
     Acked(String),
     Aborted,
@@ -131,7 +129,7 @@ impl Writer {
         told
     }
 
-    /// Posts one text until it is known what became of it; a writer that should stop gives up after a while.
+    /// Retries one post until its outcome is known. Gives up `WIDE` after `stop` is set.
     fn insist(&self, clients: &mut [Client], text: &str, stop: &AtomicBool, retries: &mut u64) -> Verdict {
         let request = Request::post(&self.path, text).with("Idempotency-Key", text);
         let mut stopped_at = None;

@@ -29,7 +29,7 @@ fn text(number: u32) -> String {
     (0..10).map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// How long the answer takes, in the middle of many tries.
+/// The median latency of `TRIES` requests.
 fn median(client: &mut Client, path: impl Fn(u32) -> String) -> Duration {
     let mut times: Vec<_> = (0..TRIES)
         .map(|number| {

@@ -1,4 +1,4 @@
-//! What the metrics say is what happened, to the count: on a cluster where nothing but the test does anything.
+//! The metrics must count exactly what the test did, on an otherwise idle cluster.
 
 use super::gate::eventually;
 use super::harness::{Cluster, DEMO, Plan};
@@ -8,14 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-/// Nobody is left out for being slow: only a process that is gone is.
+/// Long timeouts, so that only dead processes leave the view, and never slow ones.
 const PATIENT: &str =
     "[heartbeat]\ntimeout_ms = 600000\n[replication]\nvote_timeout_ms = 600000\n[slow_replica]\nlimit_ms = 600000\n";
 
-/// Of the same length each.
+/// The length of every text.
 const TEXT_BYTES: f64 = 9.0;
 
-/// A page's samples, by name and labels as they stand there.
+/// The samples of a metrics page, keyed by name with labels.
 struct Page {
     samples: BTreeMap<String, f64>,
     families: BTreeSet<String>,
@@ -32,12 +32,12 @@ impl Page {
         Self { samples: lines.map(sample).collect(), families: families.map(str::to_owned).collect() }
     }
 
-    /// One sample; 0 for what never was.
+    /// A missing sample counts as 0.
     fn at(&self, name: &str) -> f64 {
         self.samples.get(name).copied().unwrap_or(0.0)
     }
 
-    /// All samples of a name, whatever their labels.
+    /// The sum over all labels.
     fn sum(&self, name: &str) -> f64 {
         let is_of = |sample: &&String| sample.split('{').next() == Some(name);
         self.samples.iter().filter(|(sample, _)| is_of(sample)).map(|(_, value)| value).sum()
@@ -52,12 +52,12 @@ fn gateway(cluster: &Cluster) -> Page {
     Page::of(&cluster.gateway_metrics(0).expect("the gateway tells its metrics"))
 }
 
-/// How much a sample, or all of a name, has grown.
+/// The increase of one sample, or of the sum if `name` has no labels.
 fn grown(before: &Page, after: &Page, name: &str) -> f64 {
     if name.contains('{') { after.at(name) - before.at(name) } else { after.sum(name) - before.sum(name) }
 }
 
-/// Until nothing is written any more: the last view's course is told, and all have applied it.
+/// Waits until nothing more is written: the timings of the last view change are logged, and applied everywhere.
 fn settle(cluster: &mut Cluster) {
     eventually("the last view's course", || {
         let reply = cluster.client(0).get("/v1/cluster/changes?limit=1").ok()?;
@@ -190,7 +190,7 @@ fn the_loss_is_counted(before: &Page, after: &Page, other: u32) {
     assert_eq!(replicas.collect::<Vec<_>>(), [&format!("lockstep_replica_lag_entries{{node=\"{other}\"}}")]);
 }
 
-/// A primary and a gateway tell all that there is, and nothing that is not in the list. They have no certificate here.
+/// A primary and a gateway together export exactly the listed metrics. They have no certificate here.
 fn every_metric_is_told(primary: &Page, gateway: &Page) {
     let told: BTreeSet<_> = primary.families.iter().chain(&gateway.families).map(String::as_str).collect();
     let listed: BTreeSet<_> =

@@ -23,7 +23,7 @@ fn url(gateway: SocketAddr) -> String {
     format!("http://{gateway}")
 }
 
-/// Chooses a name, and opens a channel. Events arrive then.
+/// Signs in, opens a channel, and waits until events are live.
 pub fn enter(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
     sign_in(browser, gateway, user, channel);
     browser.until("live events", LIVE);
@@ -66,12 +66,13 @@ pub fn wait_for(browser: &mut Browser, texts: &[&str]) {
     panic!("waited in vain for {texts:?}: {last:#}");
 }
 
-/// Waits until the page says on how many copies its own last message is stored. The event of the message can come before the answer that tells it.
+/// Waits until the page shows the number of copies of its last message. The message's event can arrive before the
+/// answer with this number.
 fn copies(browser: &mut Browser) -> Value {
     browser.until("copies", r#"return [...document.querySelectorAll("[data-testid=message]")].at(-1).dataset.copies"#)
 }
 
-/// What went wrong in the page itself. That a server was away is no fault of the page.
+/// The console entries, except those about an unreachable server.
 fn faults(browser: &mut Browser) -> Vec<String> {
     let is_outage =
         |entry: &String| entry.contains("WebSocket connection to") || entry.contains("Failed to load resource");
@@ -206,7 +207,7 @@ fn the_page_is_live_behind_a_proxy_without_web_sockets() {
     assert_eq!(newest.json["messages"][0]["user"], "ada");
 }
 
-/// Where the pictures of the screens are kept, to be looked at.
+/// The folder for screenshots, for visual inspection.
 pub fn pictures() -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("page");
     std::fs::create_dir_all(&folder).expect("a folder for pictures");
@@ -252,7 +253,7 @@ fn every_screen_fits_its_window_and_asks_nobody_else() {
     cluster.node(primary).kill();
     cluster.primary();
     cluster.node(primary).start();
-    // It has the highest id, and takes over again.
+    // This node has the highest id, so it takes over again.
     cluster.primary_among(&BTreeSet::from([primary]));
     cluster.wait_for_all();
 

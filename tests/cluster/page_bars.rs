@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 const MESSAGES: u32 = 100_000;
 const WRITERS: usize = 64;
 
-/// Posts so many messages, with all writers at once. `message` gives the body of each.
+/// Posts `count` messages, with all writers at once. `message` gives the body of each.
 pub fn fill(cluster: &Cluster, channel: &str, count: u32, message: impl Fn(u32) -> Value + Sync) {
     let path = format!("/v1/channels/{channel}/messages");
     let next = AtomicU32::new(0);

@@ -1,4 +1,4 @@
-//! Wires that are cut, one way and both ways: exactly the side with a quorum serves, and nothing is lost or read stale.
+//! One-way and two-way partitions. Only the side with a quorum serves, nothing is lost, and no read is stale.
 
 use super::check;
 use super::harness::{Cluster, DEMO, Plan, gateway_name, node_name};
@@ -7,7 +7,7 @@ use super::load::{Load, Told};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-/// The third gateway has no vote, and no cut concerns it: it is the client that reaches everybody.
+/// The third gateway has no vote and is never cut off, so it reaches every node.
 const RELAYED: Plan = Plan { relayed: true, gateways: 3, ..DEMO };
 const OBSERVER: usize = 2;
 const SOME: u64 = 50;
@@ -28,7 +28,7 @@ fn ready() -> Cluster {
     cluster
 }
 
-/// Writers go on past a primary that `cut` has cut off, as told its name; healed, everyone is a member again.
+/// `cut` gets the primary's name and isolates it. Writes must continue, and all nodes must rejoin when the links heal.
 fn is_replaced(cut: impl Fn(&Cluster, &[String])) {
     let mut cluster = ready();
     let load = Load::start(&cluster.client_ports, "busy", 4);
@@ -61,7 +61,7 @@ fn a_primary_that_hears_but_is_not_heard_is_replaced() {
 
 #[test]
 fn a_replica_with_one_cut_wire_to_the_primary_is_left_out_and_returns() {
-    // R-13's trial: it suspects the primary, and disturbs nobody who does not.
+    // The trial of R-13: the replica suspects the primary, but does not disturb the voters that still hear it.
     let mut cluster = ready();
     let load = Load::start(&cluster.client_ports, "busy", 4);
     load.wait_for_more(SOME);
@@ -80,7 +80,7 @@ fn a_replica_with_one_cut_wire_to_the_primary_is_left_out_and_returns() {
 
 #[test]
 fn any_two_voters_against_the_other_three() {
-    // Section 3: the side of three is a quorum whoever is in it, unless no data node is; the other side never serves.
+    // Section 3: any three voters that include a data node are a quorum. The other side never serves.
     let mut cluster = ready();
     let mut told = Told::default();
     let all = voters();
@@ -94,7 +94,7 @@ fn any_two_voters_against_the_other_three() {
         let reply = cluster.post("general", &text);
         assert_eq!(reply.status, 201, "{}", reply.json);
         told.acked.push((text, reply.json["message"]["id"].as_str().expect("an id").to_owned()));
-        // Who is cut off may believe for a while that it serves, but it cannot confirm a read any more.
+        // An isolated primary may still believe that it serves, but it cannot confirm a read.
         (0..3).for_each(|gateway| a_read_is_refused_or_fresh(&cluster, gateway, &told));
         cluster.links.heal();
         println!("{cut_off:?} were cut off, and the others served");

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 /// The binary under test.
 pub const BINARY: &str = env!("CARGO_BIN_EXE_lockstep");
 
-/// A node or a gateway. Dropping it kills it.
+/// A node or a gateway. It is killed on drop.
 pub struct Process {
     /// `node-1`, `gateway-2`.
     pub name: String,
@@ -21,19 +21,18 @@ pub struct Process {
 }
 
 impl Process {
-    /// Not started yet. Its lines go to `<folder>/<name>.log`.
+    /// Does not start the process. Its output goes to `<folder>/<name>.log`.
     pub fn new(name: &str, folder: &Path, args: &[&str]) -> Self {
         let args = args.iter().map(|arg| (*arg).to_owned()).collect();
         let log = folder.join(format!("{name}.log"));
         Self { name: name.to_owned(), args, variables: Vec::new(), log, child: None }
     }
 
-    /// From its next start on, with this variable.
+    /// Takes effect at the next start.
     pub fn set_variable(&mut self, name: &str, value: &str) {
         self.variables.push((name.to_owned(), value.to_owned()));
     }
 
-    /// Starts it; it must not run.
     pub fn start(&mut self) {
         assert!(!self.is_running(), "{} runs already", self.name);
         let lines = || OpenOptions::new().create(true).append(true).open(&self.log).expect("a file for its lines");
@@ -43,23 +42,20 @@ impl Process {
         self.child = Some(command.spawn().expect("the binary starts"));
     }
 
-    /// Whether it was started and has not ended.
     pub fn is_running(&mut self) -> bool {
         self.child.as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)))
     }
 
-    /// Its process id.
     pub fn id(&self) -> u32 {
         self.child.as_ref().expect("it was started").id()
     }
 
-    /// Sends a signal to it, and to nobody else.
     pub fn signal(&self, signal: Signal) {
         let id = i32::try_from(self.id()).expect("a process id fits");
         kill(Pid::from_raw(id), signal).unwrap_or_else(|error| panic!("{signal} to {}: {error}", self.name));
     }
 
-    /// Kill -9, and waits until the kernel has cleared it away.
+    /// Sends SIGKILL and reaps the process.
     pub fn kill(&mut self) {
         if let Some(mut child) = self.child.take() {
             child.kill().expect("it can be killed");
@@ -81,12 +77,12 @@ impl Process {
         }
     }
 
-    /// All that it has said so far.
+    /// All output so far.
     pub fn lines(&self) -> String {
         std::fs::read(&self.log).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default()
     }
 
-    /// Resident memory. Bytes; 0 when it does not run.
+    /// Resident memory, or 0 if the process has ended.
     pub fn memory_bytes(&self) -> u64 {
         let status = std::fs::read_to_string(format!("/proc/{}/status", self.id())).unwrap_or_default();
         let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));

@@ -1,4 +1,4 @@
-//! Stands between a client and a gateway: a proxy that can lose answers, and need not let web sockets through.
+//! A proxy between a client and a gateway, which can drop answers and block web sockets.
 
 use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -9,9 +9,9 @@ use std::thread::spawn;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sockets {
     Pass,
-    /// It waits until they pass.
+    /// Held until `let_sockets_pass`.
     Wait,
-    /// It is answered with an error.
+    /// Answered with an error.
     Refused,
 }
 
@@ -21,7 +21,6 @@ struct State {
     connections: Vec<TcpStream>,
 }
 
-/// Passes on what comes, in both directions.
 pub struct Relay {
     pub address: SocketAddr,
     shared: Arc<(Mutex<State>, Condvar)>,

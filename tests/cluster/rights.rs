@@ -1,4 +1,4 @@
-//! Who may do what: every route and every call on a socket, for every role, through every gateway.
+//! Permissions: every route and every call on a socket, for every role, through every gateway.
 
 use super::accounts::closed;
 use super::harness::{DEMO, Plan};
@@ -20,7 +20,7 @@ const POSTERS: &[&str] = &["post", "member", "admin"];
 const MEMBERS: &[&str] = &["member", "admin"];
 const ADMINS: &[&str] = &["admin"];
 
-/// Who may call what in a closed cluster. A new route needs a row.
+/// The roles that may call each route in a closed cluster. A new route needs a row.
 const TABLE: &[(&str, &[&str])] = &[
     ("GET /v1/channels/{channel}/messages", READERS),
     ("GET /v1/channels/{channel}/stars", READERS),
@@ -78,7 +78,7 @@ const TABLE: &[(&str, &[&str])] = &[
     ("POST /hooks/{secret}", EVERYBODY),
 ];
 
-/// The head of an answer. A stream has no end, so the rest is not read.
+/// The status and the error code of an answer. The body of a stream has no end, so it is not read.
 fn code(address: SocketAddr, request: &str) -> (u16, String) {
     let mut stream = TcpStream::connect(address).expect("a connection");
     stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a limit");
@@ -130,7 +130,7 @@ fn proof(tokens: &BTreeMap<&str, String>, role: &str) -> (&'static str, String) 
     tokens.get(role).map_or(("Lockstep-User", "ada".to_owned()), |token| ("Authorization", token.clone()))
 }
 
-/// Compares what became of a call with the table.
+/// Compares the outcome of a call with the table.
 fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, code): (&str, &Value, &str)) {
     let name = format!("{} {}", route.method, route.path);
     let row = TABLE.iter().find(|(known, _)| *known == name).unwrap_or_else(|| panic!("{name} needs a row"));
@@ -204,7 +204,7 @@ fn rights_every_call_on_a_socket_follows_the_same_table() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// Has the form of a private channel's name. There is none.
+/// A well-formed name of a private channel that does not exist.
 const NOWHERE: &str = "GAAAAAAAAAAAAAAAAAAAA";
 const NO_ID: &str = "1700000000.000002";
 

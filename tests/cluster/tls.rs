@@ -21,7 +21,7 @@ fn add_settings(cluster: &Cluster, process: &str, table: &str, lines: &str) {
     std::fs::write(config, text.replacen(&title, &format!("{title}{lines}"), 1)).expect("written");
 }
 
-/// The settings of a gateway that shows its clients what [`renew`] writes.
+/// The gateway settings for the certificate that [`renew`] writes.
 fn client_settings(folder: &Path) -> String {
     ["certificate", "key"].map(|name| format!("tls_{name} = {:?}\n", folder.join(format!("{name}.pem")))).concat()
 }
@@ -61,12 +61,12 @@ fn a_gateway_speaks_tls_and_takes_a_new_certificate_without_a_restart() {
     assert!(!old.status.success() && said.contains("certificate"), "{said}");
 }
 
-/// An authority, and a certificate of it for all processes of this machine. Returns the settings of the table `[cluster]`.
+/// Writes an authority, and one certificate for all processes. Returns the settings for the table `[cluster]`.
 fn peer_files(folder: &Path) -> String {
     peer_files_until(folder, LATE)
 }
 
-/// The same, and the certificate ends then. Seconds since 1970.
+/// The certificate expires at `end`, in seconds since 1970.
 fn peer_files_until(folder: &Path, end: u64) -> String {
     let key = || rcgen::KeyPair::generate().expect("a key");
     let mut authority = rcgen::CertificateParams::new(Vec::new()).expect("parameters");
@@ -110,7 +110,7 @@ fn a_running_cluster_changes_to_tls_between_its_peers_without_a_failed_request()
     all_is_there_once_on_every_replica(cluster, "busy", &told);
 }
 
-/// What `lockstep status` warns of, asked at the first gateway. The cluster must be healthy.
+/// The certificate warnings of `lockstep status` at the first gateway. `None` if the cluster is not healthy.
 fn warnings(cluster: &Cluster) -> Option<Vec<String>> {
     let url = format!("http://{}", cluster.client_ports[0]);
     let status = Command::new(BINARY).args(["status", "--gateway", &url]).output().expect("it ends");
@@ -130,7 +130,7 @@ fn a_certificate_that_ends_in_10_days_is_named_until_it_is_renewed() {
     let (folder, end) = (cluster.path(""), now + 10 * 86_400);
     let peers = peer_files_until(&folder, end);
     ["node-1", "gateway-1", "gateway-2"].iter().for_each(|name| add_settings(&cluster, name, "cluster", &peers));
-    // The second gateway has another authority for its clients. It ends late.
+    // The second gateway has a separate certificate for its clients, which expires much later.
     renew(&folder, "clients.pem");
     add_settings(&cluster, "gateway-2", "gateway", &client_settings(&folder));
     cluster.kill_all();

@@ -9,7 +9,7 @@ use serde_json::json;
 
 const ENTER: char = '\u{e007}';
 
-/// Keeps what the page wants to show, instead of showing it.
+/// Records notifications instead of showing them.
 const RECORD: &str = r#"window.notices = [];
     window.Notification = class { constructor(title, { body }) { window.notices.push(`${title}: ${body}`); } };
     window.Notification.permission = "granted";

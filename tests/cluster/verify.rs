@@ -1,5 +1,5 @@
-//! `lockstep verify` on real processes (S5): equal replicas under load, one whose store was changed behind its back, one whose
-//! disk rotted; and how they are repaired from a peer.
+//! `lockstep verify` on real processes (S5): equal replicas under load, a modified store, and a corrupted disk. Damaged
+//! replicas are repaired from a peer.
 
 use super::check;
 use super::gate::{WIDE, eventually};
@@ -19,7 +19,7 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::sync::Arc;
 
-/// Its exit code, and its answer.
+/// Returns the exit code and the JSON output.
 fn verify(cluster: &Cluster) -> (Option<i32>, Value) {
     let config = cluster.path(&format!("{}.toml", gateway_name(0)));
     let output = Command::new(BINARY).args(["verify", "--json", "--config"]).arg(config).output().expect("it runs");
@@ -30,7 +30,6 @@ fn verify(cluster: &Cluster) -> (Option<i32>, Value) {
     (output.status.code(), answer)
 }
 
-/// What the node's line says of it.
 fn state(answer: &Value, id: u32) -> &str {
     let nodes = answer["nodes"].as_array().expect("nodes");
     let node = nodes.iter().find(|node| node["id"] == id).unwrap_or_else(|| panic!("node {id} in {answer:#}"));
@@ -42,7 +41,7 @@ fn a_replica(cluster: &mut Cluster) -> u32 {
     if primary == 1 { 2 } else { 1 }
 }
 
-/// Changes one value of a stopped node's store, past all checksums, as only a bug could.
+/// Changes one value in a stopped node's store. The checksums stay valid, as after a bug.
 fn change_a_message(cluster: &Cluster, id: u32) {
     let mut engine = Engine::open(&cluster.data_dir(id), FaultPlan::default()).expect("opens");
     let mut found = None;
@@ -59,7 +58,7 @@ fn change_a_message(cluster: &Cluster, id: u32) {
     engine.flush().expect("flushes");
 }
 
-/// Flips one bit of what a stopped node has in its journal, in the middle of what was written.
+/// Flips one bit in the middle of a stopped node's journal.
 fn flip_a_bit(cluster: &Cluster, id: u32) {
     let engine = cluster.data_dir(id).join("engine");
     let is_journal = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "jnl");
@@ -72,7 +71,7 @@ fn flip_a_bit(cluster: &Cluster, id: u32) {
     std::fs::write(&path, bytes).expect("writes");
 }
 
-/// Gives a stopped node another history: the entry before its last is one that nobody else has, and the last is gone.
+/// Makes a stopped node's log diverge: one forged entry replaces its last two.
 fn forge_an_entry(cluster: &Cluster, id: u32) {
     let engine = Engine::open(&cluster.data_dir(id), FaultPlan::default()).expect("opens");
     let voter = Voter::Replica(NodeId(id));
@@ -90,7 +89,7 @@ fn forge_an_entry(cluster: &Cluster, id: u32) {
     assert_eq!(events.last(), Some(&StorageEvent::Durable { write: WriteId(2), by: Writer::Sync }));
 }
 
-/// With an empty directory: it joins, and everything is on all of them.
+/// Starts the replica, whose directory is empty, and checks that all replicas end up equal.
 fn returns_equal(mut cluster: Cluster, replica: u32, load: Load) {
     cluster.node(replica).start();
     cluster.wait_for_members();
@@ -107,7 +106,7 @@ fn r11_a_flipped_bit_on_a_replicas_disk_is_refused_loudly_and_repaired_from_a_pe
     let replica = a_replica(&mut cluster);
     cluster.node(replica).kill();
     flip_a_bit(&cluster, replica);
-    // Whatever was lost with it, this node has voted for: it must not come back without knowing. Nor the second time.
+    // The node voted for the damaged entries, so it must refuse to start without them, every time.
     for _ in 0..2 {
         cluster.node(replica).start();
         let status = cluster.node(replica).wait(WIDE);
@@ -119,7 +118,7 @@ fn r11_a_flipped_bit_on_a_replicas_disk_is_refused_loudly_and_repaired_from_a_pe
     load.wait_for_more(SOME);
     let (code, answer) = verify(&cluster);
     assert_eq!((code, state(&answer, replica)), (Some(1), "not_compared"), "{answer:#}");
-    // What it says is to be done.
+    // Follow the advice in the error.
     std::fs::rename(cluster.data_dir(replica), cluster.path("put-aside")).expect("it is put aside");
     returns_equal(cluster, replica, load);
 }
@@ -130,7 +129,7 @@ fn r11_a_member_of_the_view_with_another_history_leaves_it_and_joins_from_scratc
     let told = load.finish();
     cluster.wait_for_all();
     cluster.kill_all();
-    // All stopped at one moment: the view still lists it when they come back. The lowest id is not the one that leads.
+    // All nodes stopped at once, so the view still lists node 1. With the lowest id, it does not become primary.
     forge_an_entry(&cluster, 1);
     let said_before = cluster.node(1).lines().len();
     cluster.nodes.values_mut().chain(&mut cluster.gateways).for_each(Process::start);
@@ -139,7 +138,7 @@ fn r11_a_member_of_the_view_with_another_history_leaves_it_and_joins_from_scratc
         let said = cluster.node(1).lines().split_off(said_before);
         said.contains("joined in view").then_some(said)
     });
-    // A vote that it cannot give may show it before a heartbeat does: either way nothing of its history is built on.
+    // A refused vote or a heartbeat reveals the divergence. Either way, the forged log is discarded.
     assert!(said.contains("not listed in view") && said.contains("the snapshot at entry"), "{said}");
     cluster.wait_for_all();
     let (code, answer) = verify(&cluster);
@@ -183,7 +182,7 @@ fn s5_a_store_that_was_changed_behind_the_logs_back_is_found_and_joins_from_scra
     assert_eq!((code, state(&answer, replica)), (Some(1), "other_store"), "{answer:#}");
     let next = answer["next"][0].as_str().expect("advice");
     assert!(next.starts_with(&format!("Next, for {replica}: ")) && next.contains("empty"), "{next}");
-    // What it says is to be done.
+    // Follow the advice.
     cluster.node(replica).kill();
     cluster.wipe(replica);
     returns_equal(cluster, replica, load);

@@ -1,9 +1,9 @@
-//! What `GET /v1/cluster` says of the view: who is in it, who serves, and whether all is at rest.
+//! Conditions on the answer of `GET /v1/cluster`.
 
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// Whether the view lists exactly these data nodes, as they are now (a wiped one is another), and one of them serves.
+/// Whether the view lists exactly these data nodes, and one of them serves. A wiped node counts as a different node.
 pub fn is_view_of(status: &Value, ids: &BTreeSet<u32>) -> bool {
     let wanted: BTreeSet<_> = ids.iter().map(|id| u64::from(*id)).collect();
     let members = members(status);

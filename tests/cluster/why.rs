@@ -1,4 +1,5 @@
-//! Section 12: for each fault the cause is named right, with who saw it, and all of it survives a restart of everything.
+//! Section 12: each view change records its cause and the voters that saw it. The records survive a restart of all
+//! processes.
 
 use super::gate::{WIDE, eventually};
 use super::harness::{Cluster, DEMO, Plan, gateway_name, node_name};
@@ -14,7 +15,7 @@ fn changes(cluster: &Cluster) -> Vec<Value> {
     reply.and_then(|reply| reply.json["changes"].as_array().cloned()).unwrap_or_default()
 }
 
-/// The first view change after `view` with a reason of this kind, once its primary has told all that it knows.
+/// Waits for the complete record of the first view change after `view` with a reason of this kind.
 fn after(cluster: &Cluster, view: u64, kind: &str) -> Value {
     eventually(&format!("the record of {kind} after view {view}"), || {
         let is_it = |change: &&Value| {
@@ -34,7 +35,7 @@ fn signs(change: &Value) -> Vec<&Value> {
     change["cause"]["seen_by"].as_array().into_iter().flatten().collect()
 }
 
-/// What every change that is told of in full says.
+/// Asserts that the record has a quorum and a stall time.
 fn is_whole(change: &Value) {
     let decision = &change["decision"];
     let accepted = decision["accepted"].as_array().map_or(0, Vec::len) as u64;

@@ -7,7 +7,7 @@ use super::load::{Load, Told};
 use std::time::Duration;
 
 const WRITERS: usize = 4;
-/// Posts that show that the cluster serves.
+/// Enough posts to show that the cluster serves.
 const SOME: u64 = 50;
 
 #[test]
@@ -21,7 +21,8 @@ fn the_four_calls_work_through_the_published_ports() {
     check::all_is_there_once_on_every_replica(cluster, "general", &told);
 }
 
-/// Something happens to the primary under load; another takes over; it comes back, and is a member again.
+/// Runs the Docker command `before` on the primary under load. Another node must take over. The command `after` must
+/// make the old primary rejoin.
 fn is_replaced(before: &str, after: &str) {
     let cluster = Cluster::ready();
     let load = Load::start(&cluster.client_ports, "busy", WRITERS);

@@ -1,15 +1,15 @@
-//! The engine, by its command line: what a person would type. A command that fails ends the test with what it said.
+//! Runs Docker through its command line. A failed command fails the test with its stderr.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
-/// What `docker` says to these arguments.
+/// Returns stdout.
 pub fn docker(arguments: &[&str]) -> String {
     said(Command::new("docker").args(arguments), arguments)
 }
 
-/// The same, whether it likes them or not.
+/// Does not check the exit status.
 pub fn try_docker(arguments: &[&str]) -> Output {
     let output = Command::new("docker").args(arguments).stdin(Stdio::null()).output();
     output.unwrap_or_else(|error| panic!("docker cannot be run: {error}"))
@@ -30,14 +30,14 @@ fn said(command: &mut Command, arguments: &[&str]) -> String {
     String::from_utf8_lossy(&output.stdout).trim().to_owned()
 }
 
-/// Which of these lists names: containers, volumes, of one project.
+/// Runs a listing command, such as `ps` or `volume ls`, for one project.
 pub fn names(list: &[&str], project: &str) -> Vec<String> {
     let filter = format!("label=com.docker.compose.project={project}");
     let listed = docker(&[list, &["--filter", &filter]].concat());
     listed.lines().map(str::to_owned).collect()
 }
 
-/// A network with addresses that no other network has; its third number.
+/// Creates a network in a free subnet, and returns the subnet's third octet.
 pub fn create_network(name: &str) -> u8 {
     let mut refused = String::new();
     for third in 1..=u8::MAX {
@@ -51,7 +51,6 @@ pub fn create_network(name: &str) -> u8 {
     panic!("no network {name}: {refused}")
 }
 
-/// A container's address there.
 pub fn address_in(network: &str, container: &str) -> IpAddr {
     let format = format!("{{{{(index .NetworkSettings.Networks \"{network}\").IPAddress}}}}");
     let text = docker(&["inspect", "--format", &format, container]);

@@ -1,4 +1,4 @@
-//! A data node more, and one that lost its volume.
+//! An additional data node, and one that lost its volume.
 
 use super::check;
 use super::harness::{Cluster, node};

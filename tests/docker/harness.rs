@@ -1,10 +1,10 @@
-//! A cluster in containers: started from a copy of `docker/`, under a project name of its own, and with its containers, volumes
-//! and networks removed in the end, and nobody else's.
+//! A cluster in containers, started from a copy of `docker/` under its own project name. The cleanup removes only this
+//! project's containers, volumes and networks.
 //!
-//! Clients go to the gateways' own addresses, which the test fixes, so that a gateway that restarts is found again; the data
-//! nodes' addresses are as the engine gives them, and change.
+//! The gateways have fixed addresses, so that clients find them after a restart. Docker assigns the addresses of the
+//! data nodes, which can change.
 //!
-//! Not here: what clients do to it (`load.rs`, `strict.rs`), and what must be true in the end (`check.rs`).
+//! The load is in `load.rs` and `strict.rs`, and the final check in `check.rs`.
 
 use super::engine::{self, address_in, compose, create_network, docker, try_docker};
 use super::gate::{self, eventually};
@@ -25,14 +25,14 @@ const IMAGE_VARIABLE: &str = "LOCKSTEP_IMAGE";
 /// A gateway's client port in its container.
 const CLIENT_PORT: u16 = 8080;
 const GATEWAYS: [&str; 2] = ["gateway-1", "gateway-2"];
-/// More than there ever are.
+/// Covers every node id that a test uses.
 const IDS: std::ops::RangeInclusive<u32> = 1..=4;
 
-/// The cluster. Dropping it removes all of it; a test that fails prints what the containers said last.
+/// Removes everything on drop. If the test failed, prints the containers' last log lines.
 pub struct Cluster {
     project: String,
     variables: Vec<(String, String)>,
-    /// The gateways' client ports, where this test goes to them.
+    /// The gateway addresses that the test uses.
     pub client_ports: Vec<SocketAddr>,
     /// The same ports, as this machine publishes them.
     pub published: Vec<SocketAddr>,
@@ -41,7 +41,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Started, all data nodes are in the view and both witnesses vote.
+    /// Starts the cluster, and waits until the view has all data nodes and both witnesses.
     pub fn ready() -> Self {
         static COUNT: AtomicU32 = AtomicU32::new(0);
         let turn = gate::enter();
@@ -75,7 +75,7 @@ impl Cluster {
         }
     }
 
-    /// A network with known addresses, and in it the gateways at fixed ones.
+    /// Creates the network, and gives the gateways fixed addresses in it.
     fn fix_addresses(&mut self) {
         let third = create_network(&self.project);
         let mut text = String::from("services:\n");
@@ -93,7 +93,7 @@ impl Cluster {
         self.folder.path().join("docker")
     }
 
-    /// Starts these services, or all that are not only for growth.
+    /// An empty list starts all services that have no Compose profile.
     fn up(&self, services: &[&str]) {
         compose(&self.compose_folder(), &self.variables, &[&["up", "--detach"], services].concat());
     }
@@ -105,19 +105,19 @@ impl Cluster {
         found.into_iter().next().unwrap_or_else(|| panic!("there is no container of {service}"))
     }
 
-    /// Says one word to the containers of these services, all at once: `kill`, `start`, `pause`, `unpause`.
+    /// Runs one Docker command on all these services at once: `kill`, `start`, `pause` or `unpause`.
     pub fn tell(&self, word: &str, services: &[String]) {
         let containers: Vec<_> = services.iter().map(|service| self.container(service)).collect();
         let containers: Vec<_> = containers.iter().map(String::as_str).collect();
         docker(&[&[word], &containers[..]].concat());
     }
 
-    /// Stopped as an operator would, and started again.
+    /// A graceful restart.
     pub fn restart(&self, service: &str) {
         docker(&["restart", "--time", "30", &self.container(service)]);
     }
 
-    /// Takes these data nodes off the network: what they send vanishes, and what is sent to them.
+    /// All traffic from and to these data nodes is dropped.
     pub fn disconnect(&self, ids: &[u32]) {
         ids.iter().for_each(|id| drop(docker(&["network", "disconnect", &self.project, &self.container(&node(*id))])));
     }
@@ -129,12 +129,12 @@ impl Cluster {
         }
     }
 
-    /// Puts them back where they were.
+    /// Undoes `disconnect`.
     pub fn reconnect(&self, ids: &[u32]) {
         self.connect(&self.project, ids);
     }
 
-    /// Moves these data nodes to a network of their own, where a gateway without a vote is; a client of that one.
+    /// Moves these data nodes to a separate network with a non-voting gateway. Returns a client of this gateway.
     pub fn exile(&self, ids: &[u32]) -> Client {
         let island = self.island();
         create_network(&island);
@@ -155,7 +155,7 @@ impl Cluster {
         Client::new(SocketAddr::new(address_in(&island, &observer), CLIENT_PORT))
     }
 
-    /// Moves them back.
+    /// Undoes `exile`.
     pub fn bring_back(&self, ids: &[u32]) {
         for id in ids {
             docker(&["network", "disconnect", &self.island(), &self.container(&node(*id))]);
@@ -167,14 +167,14 @@ impl Cluster {
         format!("{}-island", self.project)
     }
 
-    /// What a data node says of itself, asked inside its container; empty when it is not well.
+    /// The output of `lockstep health` inside the container. Empty if the node is unhealthy.
     pub fn health(&self, id: u32) -> String {
         let config = format!("/config/{}.toml", node(id));
         let asked = ["exec", &self.container(&node(id)), "lockstep", "health", "--config", &config];
         String::from_utf8_lossy(&try_docker(&asked).stdout).trim().to_owned()
     }
 
-    /// Starts a data node more, as docs/operations.md says: one file, one command.
+    /// Adds a data node as docs/operations.md describes: one file, one command.
     pub fn add_node(&self, id: u32) {
         let config = self.compose_folder().join("config");
         let third = std::fs::read_to_string(config.join("node-3.toml")).expect("it is there");
@@ -194,7 +194,6 @@ impl Cluster {
         self.up(&[&node(id)]);
     }
 
-    /// A client of this gateway.
     pub fn client(&self, gateway: usize) -> Client {
         Client::new(self.client_ports[gateway])
     }
@@ -223,7 +222,7 @@ impl Cluster {
         })
     }
 
-    /// Waits until exactly the running data nodes make up the view, a primary serves, and all have applied all.
+    /// Like `wait_for_members`, and also waits until all nodes have applied the whole log.
     pub fn wait_for_all(&self) {
         let running = self.running();
         self.wait_until(&format!("{running:?} at one index"), |status| {
@@ -244,7 +243,7 @@ impl Cluster {
         });
     }
 
-    /// Waits until a gateway can serve.
+    /// Waits until every gateway is ready.
     pub fn wait_for_gateways(&self) {
         for address in &self.client_ports {
             eventually("a gateway that is ready", || {
@@ -277,12 +276,11 @@ impl Cluster {
         }
     }
 
-    /// A data node's directory, once all were killed.
+    /// Exists only after `kill_all`.
     pub fn data_dir(&self, id: u32) -> PathBuf {
         self.folder.path().join(format!("{}-data", node(id)))
     }
 
-    /// Prints what every container said last.
     fn tell_last_lines(&self) {
         let containers = engine::names(&["ps", "--all", "--format", "{{.Names}}"], &self.project);
         for container in containers {

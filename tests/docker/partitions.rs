@@ -1,4 +1,4 @@
-//! Containers off the network: what they send vanishes and nobody refuses anything, and their names lead nowhere.
+//! Disconnected containers: their traffic is dropped without an error, and their names do not resolve.
 
 use super::check;
 use super::gate::eventually;

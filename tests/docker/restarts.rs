@@ -7,7 +7,7 @@ use super::strict::StrictLoad;
 use std::time::Duration;
 
 const CLIENTS: usize = 8;
-/// What no request should wait longer for. Printed with the figure, not asserted: it says as much of the machine.
+/// The target for the longest wait. It is printed, not asserted, because it depends on the machine.
 const BAR: Duration = Duration::from_millis(300);
 
 #[test]
@@ -15,7 +15,7 @@ const BAR: Duration = Duration::from_millis(300);
 fn a_rolling_restart_fails_no_request() {
     let cluster = Cluster::ready();
     let load = StrictLoad::start(&cluster.client_ports, "busy", CLIENTS);
-    // Gateways first, the highest data node last: its return ends in a second handover, which waits for nobody then.
+    // Gateways first, the highest data node last. Then the second hand-over, after its return, waits for no other node.
     let services: Vec<_> = ["gateway-1", "gateway-2"].map(str::to_owned).into_iter().chain((1..=3).map(node)).collect();
     for service in &services {
         cluster.restart(service);

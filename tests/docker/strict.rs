@@ -1,9 +1,12 @@
-//! Clients that let no request fail: what a rolling restart is measured by.
+//! Clients that count every failed request, to measure a rolling restart.
 //!
-//! A client knows both gateways and keeps one connection open. What it may do without a word: go to the other gateway when a
-//! connection cannot be made, since nothing was sent then; and replace a kept connection that was closed before it sent
-//! anything. Whatever else is not a 2xx answer, an error status or a connection that ends in the middle, is a failed request.
-//! (It is sent again with its key, so that the checks know what became of it.)
+//! A client knows both gateways and keeps one connection open. Two cases are no failure, because nothing was sent:
+//!
+//! - It cannot connect, and goes to the other gateway.
+//! - It finds its idle connection closed, and opens a new one.
+//!
+//! Any error status, or a connection that ends during a request, is a failure. The request is then retried with its
+//! key, so that the final check knows its outcome.
 
 use super::http::{Client, Request};
 use super::load::Told;
@@ -13,15 +16,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
 
-/// How long a gateway may take to take a connection: one that is gone does not refuse it.
+/// The connect timeout. A stopped container does not refuse connections; it stays silent.
 const CONNECT_PATIENCE: Duration = Duration::from_millis(50);
 /// Between two requests of one client.
 const PAUSE: Duration = Duration::from_millis(5);
 
-/// What one client, or all of them, met.
+/// The results of one client, or of all.
 #[derive(Debug, Default)]
 pub struct Met {
-    /// What the checks compare with the disks.
+    /// The input of the final check.
     pub told: Told,
     /// Each failed request, and how.
     pub failed: Vec<String>,
@@ -29,14 +32,13 @@ pub struct Met {
     pub turned_away: u64,
 }
 
-/// The clients at work.
 pub struct StrictLoad {
     stop: Arc<AtomicBool>,
     clients: Vec<JoinHandle<Met>>,
 }
 
 impl StrictLoad {
-    /// Starts so many clients on one channel, each beginning at another gateway.
+    /// Starts the clients on one channel, spread over the gateways.
     pub fn start(gateways: &[SocketAddr], channel: &str, clients: usize) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let begin = |number: usize| {
@@ -50,7 +52,7 @@ impl StrictLoad {
         Self { stop, clients }
     }
 
-    /// Lets each client finish its request, and tells what all of them met.
+    /// Lets each client finish its request, and returns the combined results.
     pub fn finish(self) -> Met {
         self.stop.store(true, Ordering::Relaxed);
         let mut all = Met::default();

@@ -43,7 +43,7 @@ fn record(name: &str, address: SocketAddr) {
     std::fs::write(file(name), blocks.join("\n\n") + "\n").expect("the fixture can be written");
 }
 
-/// A gateway without a vote. Dropping it ends it.
+/// A gateway without a vote. It is killed on drop.
 struct Gateway {
     address: SocketAddr,
     _process: Process,
@@ -78,7 +78,7 @@ const LATE: &str = "request_timeout_ms = 3000\nbody_timeout_ms = 1000\n[lock]\nt
 
 const FIXTURES: [&str; 4] = ["api-cluster.txt", "api-errors.txt", "api-late.txt", "api-alone.txt"];
 
-/// Has each fixture's requests sent to the gateway that it is about.
+/// Calls `go` for each fixture, with the kind of gateway that the fixture needs.
 fn with_each(release: Release, go: fn(&str, SocketAddr)) {
     release.is_next();
     let cluster = Cluster::ready(DEMO);

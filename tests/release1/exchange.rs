@@ -1,8 +1,10 @@
-//! Requests and answers as text, and what of an answer is compared.
+//! The text format of recorded requests and answers, and the comparison of answers.
 //!
-//! In a fixture `>` begins a line of a request, and `<` a line of its answer. A request may name what earlier answers brought: `{id 1}` is the
-//! first message id, `{cursor}` the last cursor; `{x 9}` is nine letters. In answers ids, times, cursors and addresses are replaced by what
-//! they are, and what was counted by `N`. Sentences for people may change.
+//! In a fixture, `>` begins a line of a request, and `<` a line of its answer. Requests may have placeholders: `{id 1}`
+//! is the first message id, `{cursor}` the last cursor, and `{x 9}` nine characters.
+//!
+//! In answers, placeholders replace ids, times, cursors and addresses, and `N` replaces counters. Texts for people may
+//! change.
 
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -44,7 +46,6 @@ const FOR_PEOPLE: [&str; 2] = ["body.title", "body.detail"];
 const COUNTED: [&str; 3] = ["lockstep-view", "lockstep-index", "lockstep-copies"];
 
 impl Answer {
-    /// As a fixture has it.
     pub fn parse(lines: &[String]) -> Self {
         let (status, rest) = lines.split_first().expect("an answer begins with its status");
         let end = rest.iter().position(String::is_empty).unwrap_or(rest.len());
@@ -66,7 +67,8 @@ impl Answer {
         was_unreadable && matches!(status(other), Some(200..=299 | 422))
     }
 
-    /// What of this answer the other one lacks, or has otherwise. It may have more, and an unreadable request may have become readable.
+    /// Lists the parts of this answer that `other` lacks or has changed. `other` may have more, and may accept a
+    /// request that was unreadable.
     pub fn missing_in(&self, other: &Self) -> Vec<String> {
         let mut missing = Vec::new();
         if self.is_understood_in(other) {
@@ -116,7 +118,7 @@ fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
     }
 }
 
-/// One client, and what earlier answers brought.
+/// One client, with the ids and the cursor from earlier answers.
 pub struct Session {
     address: SocketAddr,
     ids: Vec<String>,
@@ -124,7 +126,6 @@ pub struct Session {
 }
 
 impl Session {
-    /// Of this gateway.
     pub fn new(address: SocketAddr) -> Self {
         Self { address, ids: Vec::new(), cursor: String::new() }
     }
@@ -133,7 +134,7 @@ impl Session {
     pub fn send(&mut self, request: &[String]) -> Answer {
         let encoded = self.encode(request);
         let mut stream = TcpStream::connect(self.address).expect("the gateway listens");
-        let _ = stream.write_all(encoded.as_bytes()); // A gateway that has heard enough may have closed it.
+        let _ = stream.write_all(encoded.as_bytes()); // The gateway may close the connection early.
         let mut answer = Vec::new();
         let _ = stream.read_to_end(&mut answer); // The same.
         self.decode(&String::from_utf8(answer).expect("UTF-8"))
@@ -225,7 +226,7 @@ fn is_like(text: &str, pattern: &str) -> bool {
     text.len() == pattern.len() && text.bytes().zip(pattern.bytes()).all(same)
 }
 
-/// Of a page for Prometheus the names and kinds of the metrics.
+/// The names and types of the metrics on a Prometheus page. Other text stays unchanged.
 fn metrics(text: &str) -> Value {
     let kinds = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
     let kinds = kinds.map(|(name, kind)| (name.to_owned(), Value::String(kind.to_owned())));

@@ -1,6 +1,8 @@
-//! Data nodes that give the answer that a text names: errors that a real cluster gives too seldom for a test.
+//! Fake data nodes that answer a post with the error that its text names. A real cluster produces these errors too
+//! rarely for a test.
 //!
-//! Their reports are those of `status.txt`. They listen on the loopback until the test's process ends, and name no other address.
+//! Their reports come from `status.txt`. They listen on the loopback until the test's process ends, and name no other
+//! address.
 
 use actix_web::web::{Bytes, Data, Query as Arguments, get, post};
 use actix_web::{App, HttpResponse, HttpServer};
@@ -90,7 +92,7 @@ async fn changes(report: Data<NodeReport>, arguments: Arguments<Limit>) -> HttpR
     encoded(&report.changes[first..].to_vec())
 }
 
-/// What the text of a post names.
+/// The answer that the text of the post names.
 fn answer(call: &ClientCall) -> Answer {
     let ClientCall::Write(operation) = call else { panic!("a script for writes was asked {call:?}") };
     let Action::Post(Post { channel, text, .. }) = &operation.action else {

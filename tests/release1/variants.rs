@@ -1,4 +1,4 @@
-//! Which variants of which enumerations a value holds, at any depth: a serializer that writes nothing, and notes their names and places.
+//! A serializer that writes nothing. It collects the names and indexes of all enum variants in a value, at any depth.
 
 use serde::Serialize;
 use serde::de::value::Error;
@@ -42,7 +42,7 @@ macro_rules! compound {
     };
 }
 
-/// How a part is looked at.
+/// Visits the parts of compound values.
 macro_rules! parts {
     ($($trait:ident::$method:ident($($key:ty)?)),*) => {
         $(impl $trait for Notes<'_> {

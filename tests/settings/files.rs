@@ -1,4 +1,4 @@
-//! Settings files and secrets as people save them: encodings, line ends, signs of word processors, rights.
+//! Settings files and secrets as people save them: encodings, line ends, typographic characters, permissions.
 
 use crate::refusal;
 use lockstep::settings::{Role, Secret, Settings};
@@ -21,7 +21,7 @@ fn utf16(text: &str, bytes_of: fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(bytes_of).collect()
 }
 
-/// Each sign in one byte, as in Windows-1252 and Latin-1.
+/// One byte for each character, as in Windows-1252 and Latin-1.
 fn latin(text: &str) -> Vec<u8> {
     text.chars().map(|sign| u8::try_from(u32::from(sign)).expect("a sign of Latin-1")).collect()
 }
@@ -68,7 +68,7 @@ fn a_sign_of_a_word_processor_is_named_with_its_line() {
 }
 
 #[test]
-fn what_is_not_toml_names_its_line() {
+fn invalid_toml_is_reported_with_its_line() {
     let error = Settings::from_layers(Some(Path::new("/nowhere/x.toml")), Role::Node, []).expect_err("no file");
     assert!(error.to_string().starts_with("/nowhere/x.toml: cannot be read"), "{error}");
     for (wrong, says) in [

@@ -1,4 +1,5 @@
-//! Values as people write them: one meaning is accepted, more than one is refused with the right form.
+//! Values as people write them. An unambiguous value is accepted. An ambiguous one gets an error that shows the right
+//! form.
 
 use crate::{load, refusal};
 use lockstep::settings::Settings;

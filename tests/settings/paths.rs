@@ -39,7 +39,7 @@ fn from_file(text: &str) -> Result<lockstep::settings::Settings, lockstep::setti
 }
 
 #[test]
-fn what_cannot_be_expanded_is_refused() {
+fn a_path_that_cannot_be_expanded_is_refused() {
     for text in ["~ada/x", "$DATA/x", "${XDG_DATA_HOME}/x", "/data/$USER/x"] {
         let error = load("", &[HOME, ("LOCKSTEP__NODE__DATA_DIR", text)]).expect_err(text).to_string();
         let expected =
@@ -52,7 +52,7 @@ fn what_cannot_be_expanded_is_refused() {
 
 /// Environment files of containers leave quotes and carriage returns in the value.
 #[test]
-fn what_surrounds_a_path_is_no_part_of_it_unless_there_is_data() {
+fn quotes_and_whitespace_around_a_path_are_removed_unless_it_holds_data() {
     let dir = tempfile::tempdir().expect("a directory");
     let data = dir.path().join("data");
     let text = format!("{}\r", data.display());

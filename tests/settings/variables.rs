@@ -1,4 +1,4 @@
-//! Variables of the environment: `LOCKSTEP__SECTION__KEY`, and what looks like one.
+//! Environment variables of the form `LOCKSTEP__SECTION__KEY`, and their misspellings.
 
 use crate::load;
 use lockstep::settings::SettingsError;

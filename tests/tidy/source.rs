@@ -1,34 +1,29 @@
 //! A source file as `tests/tidy.rs` sees it: its text, its code without comments and strings, its functions and names.
 //!
-//! It knows just enough of Rust's lexical structure (comments, strings, characters, braces), and nothing of its grammar. What
-//! a macro makes of its tokens it cannot see.
+//! This is only a small lexer (comments, strings, characters, braces). It knows no grammar and expands no macros.
 
 use std::collections::BTreeSet;
 
-/// One file.
 pub struct Source {
     /// Relative to the root.
     pub path: String,
-    /// As it stands on disk.
     pub text: String,
-    /// The same, byte for byte as long, with blanks for what lies in comments, strings and characters.
+    /// `text` with comments, strings and characters blanked out. Byte offsets stay the same.
     pub code: String,
 }
 
 /// One function with a body.
 pub struct Function {
-    /// Its name.
     pub name: String,
-    /// Where `fn` stands, from 1.
+    /// The line of `fn`, from 1.
     pub line: usize,
     /// From `fn` to the closing brace, both counted.
     pub lines: usize,
-    /// Whether it is async and public, or answers HTTP: what `src/http` registers.
+    /// Whether the function is async and has `HttpResponse` in its signature.
     pub is_handler: bool,
 }
 
 impl Source {
-    /// Reads nothing: the text is given.
     pub fn new(path: &str, text: &str) -> Self {
         Self { path: path.to_owned(), text: text.to_owned(), code: blank(text) }
     }
@@ -56,7 +51,7 @@ impl Source {
         })
     }
 
-    /// What it names by `crate::` or `super::`, each without that beginning: `lock::Mode`.
+    /// The paths after `crate::` or `super::super::`, such as `lock::Mode`.
     pub fn crate_paths(&self) -> BTreeSet<String> {
         let mut paths = BTreeSet::new();
         for start in ["crate::", "super::super::"] {
@@ -73,7 +68,7 @@ impl Source {
         words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
     }
 
-    /// The text of its tests: all of it in a folder or file of tests, else what follows `#[cfg(test)]`.
+    /// The whole text of a test file. For other files, the text from `#[cfg(test)]` on.
     pub fn tests(&self) -> &str {
         let is_all =
             self.path.starts_with("tests/") || self.path.contains("/tests/") || self.path.ends_with("/tests.rs");
@@ -85,12 +80,12 @@ impl Source {
     }
 }
 
-/// Whether what stands before `at` makes it a part of a longer name.
+/// Whether `at` is in the middle of an identifier.
 fn follows_name(code: &str, at: usize) -> bool {
     code[..at].chars().next_back().is_some_and(|c| c.is_alphanumeric() || c == '_')
 }
 
-/// Where the body of the function begins that begins here; none for one without.
+/// The offset of the body of the function at the start of `code`. `None` if it has no body.
 fn body(code: &str) -> Option<usize> {
     let mut depth = 0_i32;
     for (at, c) in code.char_indices() {
@@ -119,7 +114,7 @@ fn matching_brace(code: &str) -> Option<usize> {
     None
 }
 
-/// Takes `a::{b, c::D}` apart into `a::b`, `a::c::D`; returns how much of the text that was.
+/// Expands `a::{b, c::D}` into `a::b` and `a::c::D`. Returns the number of bytes consumed.
 fn expand(prefix: &str, text: &str, paths: &mut BTreeSet<String>) -> usize {
     let mut path = prefix.to_owned();
     let mut at = 0;
@@ -152,13 +147,13 @@ fn expand_list(prefix: &str, text: &str, paths: &mut BTreeSet<String>) -> usize 
     at
 }
 
-/// Where the lexer is.
+/// The state of the lexer.
 #[derive(Clone, Copy)]
 enum Place {
     Code,
     LineComment,
     BlockComment,
-    /// Until a quote; with the number of `#` that follow it in a raw one.
+    /// Inside a string. A raw string carries its number of `#`.
     Text(Option<usize>),
 }
 
@@ -177,7 +172,7 @@ fn blank(text: &str) -> String {
     String::from_utf8(out).unwrap_or_default()
 }
 
-/// How many bytes belong together here, and where the lexer is after them.
+/// The length of the next token in bytes, and the state after it.
 fn advance(place: Place, rest: &[u8], before: Option<u8>) -> (usize, Place) {
     match place {
         Place::Code => advance_code(rest, before),
@@ -209,7 +204,7 @@ fn advance_code(rest: &[u8], before: Option<u8>) -> (usize, Place) {
     }
 }
 
-/// Where the quote of a raw string that begins here stands.
+/// The offset of the opening quote, if `rest` begins with a raw string.
 fn raw_quote(rest: &[u8]) -> Option<usize> {
     let hashes = count_hashes(rest.get(1..)?);
     (rest[0] == b'r' && rest.get(1 + hashes) == Some(&b'"')).then_some(1 + hashes)

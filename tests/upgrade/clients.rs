@@ -17,23 +17,22 @@ pub const CHANNEL: &str = "upgrade";
 const CLIENTS: usize = 4;
 const PAUSE: Duration = Duration::from_millis(5);
 
-/// What the clients and the test know of each other.
+/// State that the clients share with the test.
 struct Shared {
-    /// Of each gateway its client port, and a number that is odd while it is being replaced.
+    /// For each gateway, its client port and a counter that is odd while the gateway is being replaced.
     gateways: Vec<(SocketAddr, AtomicU64)>,
     done: AtomicU64,
     stop: AtomicBool,
     failures: Mutex<Vec<String>>,
 }
 
-/// The clients at work.
 pub struct Clients {
     shared: Arc<Shared>,
     threads: Vec<JoinHandle<Told>>,
 }
 
 impl Clients {
-    /// Starts them, each at another gateway.
+    /// Starts the clients, spread over the gateways.
     pub fn start(gateways: &[SocketAddr]) -> Self {
         let shared = Arc::new(Shared {
             gateways: gateways.iter().map(|address| (*address, AtomicU64::new(0))).collect(),
@@ -55,7 +54,7 @@ impl Clients {
         self.shared.gateways[gateway].1.fetch_add(1, Ordering::SeqCst);
     }
 
-    /// Waits until so many more texts were posted, starred and read.
+    /// Waits until `texts` more texts were posted, starred and read.
     pub fn wait_for_more(&self, texts: u64) {
         let (end, begin) = (self.shared.done.load(Ordering::Relaxed) + texts, Instant::now());
         while self.shared.done.load(Ordering::Relaxed) < end {
@@ -86,7 +85,7 @@ struct One {
     name: String,
     shared: Arc<Shared>,
     connections: Vec<Client>,
-    /// Of each gateway its number when it was last asked.
+    /// Each gateway's counter at the time of the last request to it.
     asked: Vec<u64>,
     next: usize,
     told: Told,

@@ -1,6 +1,7 @@
-//! After the end of an upgrade, release 1 refuses the data directories in a sentence, and changes nothing in them.
+//! After an upgrade is finished, release 1 refuses the data directories with an explanation, and changes no data.
 //!
-//! What is compared is every pair in the tables. The engine of release 1 may merge its files before release 1 sees the layout's number.
+//! The test compares key-value pairs and not files. The engine may merge its files before release 1 sees the layout's
+//! number.
 
 use super::harness::{Cluster, node_name};
 use super::process::Release;
@@ -49,7 +50,7 @@ pub fn release_1_refuses_a_directory_whose_upgrade_is_finished(cluster: &mut Clu
     let ids = cluster.running();
     for id in ids {
         let config = cluster.path(&format!("{}.toml", node_name(id)));
-        let ended = run(Release::Today, "upgrade", &config); // Again is no error.
+        let ended = run(Release::Today, "upgrade", &config); // The command is idempotent.
         assert!(ended.status.success(), "the upgrade is not finished: {}", String::from_utf8_lossy(&ended.stderr));
         cluster.node(id).stop();
         let before = pairs(&cluster.data_dir(id));

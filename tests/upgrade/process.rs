@@ -20,7 +20,7 @@ pub enum Release {
 }
 
 thread_local! {
-    /// What processes run that this test makes from now on.
+    /// The release for the processes that this test creates from now on.
     static NEXT: Cell<Release> = const { Cell::new(Release::Today) };
 }
 
@@ -30,7 +30,7 @@ impl Release {
         NEXT.set(self);
     }
 
-    /// The program. That of release 1 is built when it is not there; this takes minutes.
+    /// Builds the binary of release 1 if it is missing, which takes minutes.
     pub fn binary(self) -> &'static Path {
         static FIRST: OnceLock<PathBuf> = OnceLock::new();
         match self {
@@ -50,7 +50,7 @@ fn first_binary() -> PathBuf {
     String::from_utf8(built.stdout).expect("a path").trim_end().into()
 }
 
-/// A node or a gateway. Dropping it kills it.
+/// A node or a gateway. It is killed on drop.
 pub struct Process {
     /// `node-1`, `gateway-2`.
     pub name: String,
@@ -61,19 +61,17 @@ pub struct Process {
 }
 
 impl Process {
-    /// Not started yet. Its lines go to `<folder>/<name>.log`.
+    /// Does not start the process. Its output goes to `<folder>/<name>.log`.
     pub fn new(name: &str, folder: &Path, args: &[&str]) -> Self {
         let args = args.iter().map(|arg| (*arg).to_owned()).collect();
         let log = folder.join(format!("{name}.log"));
         Self { name: name.to_owned(), release: NEXT.get(), args, log, child: None }
     }
 
-    /// Starts it; it must not run.
     pub fn start(&mut self) {
         self.start_as(self.release);
     }
 
-    /// Starts this release of it; it must not run.
     pub fn start_as(&mut self, release: Release) {
         assert!(!self.is_running(), "{} runs already", self.name);
         self.release = release;
@@ -84,25 +82,23 @@ impl Process {
         self.child = Some(command.spawn().expect("the binary starts"));
     }
 
-    /// Whether it was started and has not ended.
     pub fn is_running(&mut self) -> bool {
         self.child.as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)))
     }
 
-    /// Sends a signal to it, and to nobody else.
     pub fn signal(&self, signal: Signal) {
         let id = i32::try_from(self.child.as_ref().expect("it was started").id()).expect("a process id fits");
         kill(Pid::from_raw(id), signal).unwrap_or_else(|error| panic!("{signal} to {}: {error}", self.name));
     }
 
-    /// Asks it to end, and waits until it has.
+    /// Sends SIGTERM, and waits for a successful exit.
     pub fn stop(&mut self) {
         self.signal(Signal::SIGTERM);
         let status = self.child.take().expect("it was started").wait().expect("it ends");
         assert!(status.success(), "{} was asked to end, and ended with {status}", self.name);
     }
 
-    /// Kill -9, and waits until the kernel has cleared it away.
+    /// Sends SIGKILL and reaps the process.
     pub fn kill(&mut self) {
         if let Some(mut child) = self.child.take() {
             child.kill().expect("it can be killed");
@@ -110,7 +106,7 @@ impl Process {
         }
     }
 
-    /// All that it has said so far.
+    /// All output so far.
     pub fn lines(&self) -> String {
         std::fs::read(&self.log).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default()
     }

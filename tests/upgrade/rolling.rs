@@ -1,4 +1,4 @@
-//! One process after the other becomes another release, while clients post.
+//! Replaces one process after another with a different release, while clients post.
 
 use super::check::all_is_there_once_on_every_replica;
 use super::clients::{CHANNEL, Clients};
@@ -10,10 +10,10 @@ use super::process::{Process, Release};
 /// Texts that are posted between two steps.
 const SOME: u64 = 20;
 
-/// How a process ends that is replaced.
+/// How the old process ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// It is asked to.
+    /// SIGTERM.
     Stopped,
     /// `kill -9`.
     Killed,
@@ -38,8 +38,8 @@ impl Rolling {
         Self { cluster, clients }
     }
 
-    /// Replaces each process, and waits after each until all of them serve again. On the way forward the data nodes come first, on the way
-    /// back the gateways: so each release serves clients and data of the other.
+    /// Replaces each process, and waits after each until the cluster serves again. An upgrade begins with the data
+    /// nodes, and a downgrade with the gateways.
     pub fn replace_all(&mut self, release: Release, end: End) {
         match release {
             Release::Today => {
@@ -80,7 +80,8 @@ impl Rolling {
         println!("{what}");
     }
 
-    /// A gateway of today passes no call to release 1 that release 1 cannot read: the calls beside it would fail, too.
+    /// A current gateway must not forward a call that release 1 cannot read. The other calls in the same request would
+    /// fail too.
     pub fn a_gateway_refuses_later_calls(&mut self) {
         let mut client = self.cluster.client(0);
         self.clients.while_replaced(0, || {
@@ -97,7 +98,7 @@ impl Rolling {
         self.clients.wait_for_more(SOME);
     }
 
-    /// One data node is of today, the others are of release 1; whoever leads is killed, three times.
+    /// Upgrades only one data node, and then kills the current primary three times.
     pub fn kill_the_primary_of_a_mixed_cluster(&mut self) {
         replace(self.cluster.node(3), Release::Today, End::Stopped);
         self.serves_again("node 3 is Today alone");

@@ -1,4 +1,4 @@
-//! What is read out of the bodies of answers, and what an answer must show: as much as the reader could know when it asked.
+//! Parses and checks the bodies of answers. An answer must show everything that was acknowledged before the request.
 
 use super::callers::Callers;
 use super::ledger::{Known, Ledger, Place};
@@ -8,40 +8,33 @@ use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use std::borrow::Cow;
 
-/// How many messages a history is asked for while the load is on.
+/// The page size of history reads during the load.
 pub const HISTORY_LIMIT: usize = 100;
 
-/// A message, as it lies in the answer.
 #[derive(Debug, Deserialize)]
 pub struct MessageJson<'a> {
     id: &'a str,
     channel: &'a str,
-    /// Who posted it.
     #[serde(borrow)]
     pub user: Cow<'a, str>,
     #[serde(borrow)]
     text: Cow<'a, str>,
-    /// Who starred it.
     #[serde(borrow)]
     pub starred_by: Vec<Cow<'a, str>>,
 }
 
-/// `{message}`.
 #[derive(Debug, Deserialize)]
 struct OneJson<'a> {
     #[serde(borrow)]
     message: MessageJson<'a>,
 }
 
-/// A page of a history.
 #[derive(Debug, Deserialize)]
 pub struct PageJson<'a> {
-    /// In the order asked for.
     #[serde(borrow)]
     pub messages: Vec<MessageJson<'a>>,
     /// The cursor of the next page.
     pub next: Option<&'a str>,
-    /// Whether there is one.
     pub has_more: bool,
 }
 
@@ -50,7 +43,6 @@ struct ProblemJson<'a> {
     code: &'a str,
 }
 
-/// Reads a page.
 pub fn page(body: &[u8]) -> Result<PageJson<'_>, Violation> {
     serde_json::from_slice(body).map_err(unreadable)
 }
@@ -68,18 +60,15 @@ pub fn code(body: &[u8]) -> &str {
     serde_json::from_slice(body).map(|problem: ProblemJson<'_>| problem.code).unwrap_or_default()
 }
 
-/// What a run's messages are compared with.
+/// The values that the messages of a run are compared with.
 pub struct Expected {
-    /// The texts.
     pub texts: Texts,
-    /// The channels' names, in order.
     pub channels: Vec<String>,
-    /// The names of the clients.
     pub callers: Callers,
 }
 
 impl Expected {
-    /// Which post a message is, and its id: its text must be that post's, and its channel that text's.
+    /// Identifies the post behind a message, and checks its text and channel.
     pub fn post(&self, ledger: &Ledger, message: &MessageJson<'_>) -> Result<Place, Violation> {
         let id = Timestamp::parse(message.id).map_err(Violation::Unreadable)?;
         let post = self.texts.read(&message.text).map_err(|wrong| match wrong {
@@ -93,18 +82,18 @@ impl Expected {
         }
     }
 
-    /// The answer to a post: the message, with the id that it got.
+    /// Checks the answer to a post, and returns the id of the new message.
     pub fn posted(&self, ledger: &Ledger, post: PostName, body: &[u8]) -> Result<Timestamp, Violation> {
         let shown = self.post(ledger, &one(body)?)?;
         if shown.post == post { Ok(shown.id) } else { Err(Violation::Changed { id: shown.id, post }) }
     }
 
-    /// The answer to a read of one message.
+    /// Checks the answer to a read of one message.
     pub fn message(&self, ledger: &Ledger, asked: Place, body: &[u8]) -> Result<(), Violation> {
         self.same(ledger, asked, &one(body)?)
     }
 
-    /// The answer to a star that was given or taken back.
+    /// Checks the answer to adding or removing a star.
     pub fn starred(&self, ledger: &Ledger, asked: Place, user: u32, star: bool, body: &[u8]) -> Result<(), Violation> {
         let message = one(body)?;
         self.same(ledger, asked, &message)?;
@@ -124,8 +113,7 @@ impl Expected {
         ledger.agrees(shown.post, shown.id)
     }
 
-    /// The newest messages of a channel of which so much was known when it was asked: newest first, none of another channel,
-    /// and all that was known.
+    /// Checks a page of the newest messages of a channel. `known` is the state at the time of the request.
     pub fn history(&self, ledger: &Ledger, channel: usize, known: Known, body: &[u8]) -> Result<(), Violation> {
         let messages = page(body)?.messages;
         let mut places = Vec::with_capacity(messages.len());
@@ -148,7 +136,7 @@ impl Expected {
         Ok(())
     }
 
-    /// The same as [`Expected::post`], of a history of this channel.
+    /// Like [`Expected::post`], but the message must also belong to `channel`.
     pub fn in_channel(&self, ledger: &Ledger, channel: usize, message: &MessageJson<'_>) -> Result<Place, Violation> {
         let place = self.post(ledger, message)?;
         let is_of_it = ledger.channel_of(place.post) == channel;
@@ -191,7 +179,6 @@ mod tests {
         json!({"id": id, "channel": channel, "user": "u-0", "text": text, "posted_at": "", "starred_by": stars})
     }
 
-    /// As a gateway answers.
     fn one_body(message: &Value) -> Vec<u8> {
         json!({ "message": message }).to_string().into_bytes()
     }
@@ -200,7 +187,7 @@ mod tests {
         json!({"messages": messages, "next": null, "has_more": false}).to_string().into_bytes()
     }
 
-    /// The first channel's messages with these ids, as told.
+    /// A page of the first channel with these ids, which agrees with `told`.
     fn page_of(ids: impl IntoIterator<Item = u64>) -> Vec<u8> {
         let of = |id: u64| message(u32::try_from(id).expect("small") - 1, id, CHANNELS[0], &[]);
         page_body(&ids.into_iter().map(of).collect::<Vec<_>>())

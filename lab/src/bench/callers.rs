@@ -1,4 +1,4 @@
-//! The users as whom the clients of a run call: each client has a name of its own, or they share the users of some tokens.
+//! The users of a run. Either each client has its own name, or the clients share the users of some tokens.
 
 use super::plan::Plan;
 use super::read_back::Reader;
@@ -10,9 +10,7 @@ use serde::Deserialize;
 /// A user that several clients share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
-    /// The name.
     pub user: String,
-    /// The proof of the name.
     pub token: Option<String>,
 }
 
@@ -24,12 +22,11 @@ impl Caller {
     }
 }
 
-/// All users of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Callers {
-    /// Each client has a name that begins so.
+    /// Each client has its own name, with this prefix.
     Each(String),
-    /// Clients take these in turn. There is one at least.
+    /// Clients take these users in turn. Never empty.
     Shared(Vec<Caller>),
 }
 
@@ -39,10 +36,7 @@ struct MeJson {
 }
 
 impl Callers {
-    /// Of this run. The cluster says whose tokens they are.
-    ///
-    /// # Errors
-    /// When the cluster does not accept a token.
+    /// Asks the cluster for the user of each token. Fails if the cluster refuses a token.
     pub async fn new(plan: &Plan) -> Result<Self, Failure> {
         let mut shared = Vec::new();
         for token in &plan.tokens {
@@ -61,7 +55,6 @@ impl Callers {
         })
     }
 
-    /// The user of a client.
     pub fn user_of(&self, writer: u32) -> String {
         match self {
             Self::Each(name) => format!("{name}-{writer}"),
@@ -69,7 +62,7 @@ impl Callers {
         }
     }
 
-    /// The client that a user stands for beside a post. Clients that share a user star only their own posts.
+    /// The client behind `user`, who wrote or starred `post`. Clients that share a user star only their own posts.
     pub fn writer_of(&self, user: &str, post: PostName) -> Option<u32> {
         let number = match self {
             Self::Each(name) => user.strip_prefix(name.as_str())?.strip_prefix('-')?.parse().ok()?,
@@ -78,12 +71,10 @@ impl Callers {
         Some(number).filter(|writer| self.user_of(*writer) == user)
     }
 
-    /// Whether clients share users.
     pub fn are_shared(&self) -> bool {
         matches!(self, Self::Shared(_))
     }
 
-    /// Writes the requests of a client.
     pub fn encoder_of(&self, writer: u32) -> Encoder {
         match self {
             Self::Each(_) => Encoder::new(&self.user_of(writer)),
@@ -91,12 +82,11 @@ impl Callers {
         }
     }
 
-    /// Writes requests of no client in particular.
     pub fn encoder(&self) -> Encoder {
         self.first().encoder()
     }
 
-    /// The user of requests of no client in particular.
+    /// The user for requests that belong to no client.
     pub fn first(&self) -> Caller {
         match self {
             Self::Each(name) => Caller { user: name.clone(), token: None },

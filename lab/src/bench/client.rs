@@ -1,7 +1,7 @@
-//! One client: asks, holds the answer against the ledger, writes down what it was told, and asks again.
+//! One client: sends requests, checks each answer against the ledger, and records the outcome.
 //!
-//! It never sends an operation twice. What was refused with 409 or 503 never took effect, what was not answered is in doubt, and
-//! both are errors.
+//! It never sends an operation twice. An operation that gets 409 or 503 never took effect, and one without an answer is
+//! in doubt. Both count as errors.
 
 use super::answer::{self, Expected};
 use super::follow::Followers;
@@ -21,53 +21,40 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// How long a client pauses after an error that does not say how long.
+/// The pause after an error without `Retry-After`.
 const PAUSE: Duration = Duration::from_millis(100);
 /// The longest pause that an answer may ask for. Seconds.
 const PAUSE_S_MAX: u64 = 60;
 
-/// What all clients of a run share; one thread runs them all.
+/// State that all clients of a run share. They run on one thread.
 pub struct Shared {
-    /// Where to ask.
     pub gateways: Arc<[Gateway]>,
-    /// What answers are compared with.
     pub expected: Expected,
-    /// What was told.
     pub ledger: RefCell<Ledger>,
-    /// What is counted.
     pub tally: RefCell<Tally>,
-    /// Those who follow events.
     pub followers: Followers,
     /// Web sockets that clients share; without one, each has a connection of its own.
     pub sockets: RefCell<Vec<Rc<Socket>>>,
 }
 
-/// What they leave behind.
+/// The shared state after all clients have ended.
 pub struct Finished {
-    /// Where they asked.
     pub gateways: Arc<[Gateway]>,
-    /// What answers are compared with.
     pub expected: Expected,
-    /// What was told.
     pub ledger: Ledger,
-    /// What was counted.
     pub tally: Tally,
     /// How long posts took until the last follower had them.
     pub followed: Done,
 }
 
 impl Shared {
-    /// Once all clients have ended.
     pub fn finish(self) -> Finished {
         let Self { gateways, expected, ledger, tally, followers, .. } = self;
         let followed = followers.finish();
         Finished { gateways, expected, ledger: ledger.into_inner(), tally: tally.into_inner(), followed }
     }
 
-    /// Opens so many web sockets, for all clients together.
-    ///
-    /// # Errors
-    /// When a gateway opens none.
+    /// Opens `count` web sockets, which all clients share.
     pub async fn open_sockets(&self, count: usize) -> Result<(), Failure> {
         for number in 0..count {
             let socket = Socket::open(&self.gateways[number % self.gateways.len()], &self.expected.callers).await?;
@@ -77,7 +64,7 @@ impl Shared {
     }
 }
 
-/// One operation that a client wishes for.
+/// An operation to send.
 #[derive(Clone, Copy, Debug)]
 enum Wish {
     Post(PostName),
@@ -86,15 +73,15 @@ enum Wish {
     Star { place: Place, star: bool },
 }
 
-/// What became of it.
+/// The outcome of an operation.
 enum Told {
     Done,
-    /// It never took effect.
+    /// The operation never took effect.
     Refused {
         why: String,
         pause: Duration,
     },
-    /// It may have taken effect.
+    /// The operation may have taken effect.
     Doubtful {
         why: String,
         pause: Duration,
@@ -102,7 +89,6 @@ enum Told {
     Violation(Violation),
 }
 
-/// A client.
 pub struct Client {
     shared: Rc<Shared>,
     number: u32,
@@ -115,7 +101,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// The client with this number: it is a writer of the ledger, and begins with the gateway of that place.
+    /// `number` is the client's writer number in the ledger. It also selects the first gateway.
     pub fn new(shared: Rc<Shared>, number: u32) -> Self {
         let connection = Connection::new(shared.gateways.clone(), number as usize);
         let encoder = shared.expected.callers.encoder_of(number);
@@ -126,7 +112,6 @@ impl Client {
         Self { shared, number, random, connection, socket, encoder, text: Vec::new() }
     }
 
-    /// Works until the pace says that it is over.
     pub async fn run(mut self, pace: Rc<Pace>, mix: Mix) {
         while let Some(due) = pace.next().await {
             let kind = mix.draw(&mut self.random);
@@ -136,7 +121,7 @@ impl Client {
         self.shared.tally.borrow_mut().reconnects += self.connection.reconnects();
     }
 
-    /// One operation; after an error, how long to pause.
+    /// Runs one operation. After an error, returns how long to pause.
     async fn once(&mut self, kind: Kind, due: Instant) -> Option<Duration> {
         let Some(wish) = self.wish(kind) else {
             self.shared.tally.borrow_mut().failed(due, Instant::now(), "nothing to read yet".to_owned());
@@ -234,7 +219,6 @@ fn encode<'a>(
     }
 }
 
-/// What an answer means.
 fn judge(shared: &Shared, client: u32, wish: &Wish, answered: Result<Answer<'_>, Trouble>) -> Told {
     let answer = match answered {
         Ok(answer) => answer,
@@ -256,13 +240,12 @@ fn expected_status(wish: &Wish) -> u16 {
     }
 }
 
-/// An answer that is an error.
 fn refused(wish: &Wish, answer: &Answer<'_>) -> Told {
     let code = answer::code(answer.body);
     let why = format!("{} {code}", answer.status).trim_end().to_owned();
     let pause = answer.retry_after_s.map_or(PAUSE, |seconds| Duration::from_secs(seconds.min(PAUSE_S_MAX)));
     match (answer.status, wish) {
-        // What is asked for here was acknowledged before.
+        // Clients only ask for messages and channels that were acknowledged.
         (404, Wish::Message(place) | Wish::Star { place, .. }) => {
             Told::Violation(Violation::NotFound { id: place.id, code: code.to_owned() })
         }
@@ -274,7 +257,7 @@ fn refused(wish: &Wish, answer: &Answer<'_>) -> Told {
     }
 }
 
-/// Reads an answer that says that it is done; a post is acknowledged with it.
+/// Checks a successful answer. Records a post as acknowledged.
 fn read(shared: &Shared, client: u32, wish: &Wish, body: &[u8]) -> Result<(), Violation> {
     let mut ledger = shared.ledger.borrow_mut();
     let expected = &shared.expected;
@@ -289,14 +272,14 @@ fn read(shared: &Shared, client: u32, wish: &Wish, body: &[u8]) -> Result<(), Vi
     }
 }
 
-/// Writes down what was told.
+/// Records the outcome in the ledger.
 fn note(shared: &Shared, client: u32, wish: &Wish, told: &Told) {
     let mut ledger = shared.ledger.borrow_mut();
     match (wish, told) {
         (Wish::Post(post), Told::Refused { .. }) => ledger.refuse(*post),
         (Wish::Star { place, star }, Told::Done) => ledger.star(client, *place, *star),
         (Wish::Star { place, .. }, Told::Doubtful { .. } | Told::Violation(_)) => ledger.doubt_star(client, *place),
-        // A post that is done was acknowledged when its id was read; until then it is in doubt.
+        // A post is in doubt from the start, and `read` has already recorded a success.
         (Wish::Post(_), Told::Done | Told::Doubtful { .. } | Told::Violation(_))
         | (Wish::Star { .. }, Told::Refused { .. })
         | (Wish::History { .. } | Wish::Message(_), _) => {}
@@ -359,7 +342,7 @@ mod tests {
         }
     }
 
-    /// What the ledger says of a post that was answered so.
+    /// The state of a post in the ledger after this answer.
     fn fate_after(answered: Result<(u16, String), Trouble>) -> Option<Fate> {
         let shared = shared();
         let [wish, ..] = wishes(&shared);
@@ -390,7 +373,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_acknowledged_and_is_not_found_is_a_broken_promise() {
+    fn a_404_for_an_acknowledged_message_is_a_violation() {
         let shared = shared();
         let [_, history, message, star] = wishes(&shared);
         for wish in [history, message, star] {

@@ -1,6 +1,7 @@
-//! Clients that follow the channels of a run, and how long each post takes until the last of them has it.
+//! Clients that follow the channels of a run. They measure how long a post takes to reach the last of them.
 //!
-//! A thousand of them run beside what they measure. So they read no JSON: they look for the names that the texts of the run begin with.
+//! A thousand followers may share the machine with the cluster. So they parse no JSON, and only search for the name at
+//! the start of each text.
 
 use super::callers::Callers;
 use super::tally::{Done, micros};
@@ -16,26 +17,21 @@ use std::time::{Duration, Instant};
 
 /// How long a gateway may take to begin a stream.
 const PATIENCE: Duration = Duration::from_secs(20);
-/// How much a follower reads at once, at most. Bytes.
 const READ_BYTES: usize = 16 << 10;
 
-/// All of them.
 #[derive(Default)]
 pub struct Followers(Rc<Seen>);
 
 #[derive(Default)]
 struct Seen {
     followers: Cell<usize>,
-    /// Posts that not all have yet: when each was due, and how many have it.
+    /// Posts that some followers still lack: when each was due, and how many followers have it.
     posts: RefCell<HashMap<(u32, u32), (Instant, usize)>>,
     done: RefCell<Option<Done>>,
 }
 
 impl Followers {
-    /// So many more follow these channels, through the gateways in turn. Waits until all do.
-    ///
-    /// # Errors
-    /// When a gateway gives no stream.
+    /// Starts `count` more followers, through the gateways in turn. Waits until all streams are open.
     pub async fn begin(
         &self,
         gateways: &[Gateway],
@@ -58,7 +54,7 @@ impl Followers {
         Ok(())
     }
 
-    /// A post is about to be sent, which was due then.
+    /// Call this before the post is sent.
     pub fn sent(&self, post: PostName, due: Instant) {
         if self.0.followers.get() > 0 {
             self.0.posts.borrow_mut().insert((post.writer, post.number), (due, 0));
@@ -96,7 +92,7 @@ async fn follow(mut stream: Stream, mark: String, seen: Rc<Seen>) {
     }
 }
 
-/// The first post that is named, and where its name ends. None when there is none; none inside when it has not come whole.
+/// Finds the first post name and its end. Returns `Some(None)` if the name is still incomplete.
 fn next_name(bytes: &[u8], mark: &[u8]) -> Option<Option<((u32, u32), usize)>> {
     let at = bytes.windows(mark.len()).position(|window| window == mark)? + mark.len();
     let Some(length) = bytes[at..].iter().position(|byte| *byte == b' ') else { return Some(None) };

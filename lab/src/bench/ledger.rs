@@ -1,37 +1,34 @@
-//! What the cluster told the clients of a run: which posts are acknowledged, refused or in doubt, and who starred what.
+//! The outcomes of a run: which posts are acknowledged, refused or in doubt, and which stars were added.
 //!
-//! It is what every answer is held against, during the run and after it. A post that was answered with a refusal never took
-//! effect (S4); one whose answer was lost may have, once.
+//! Every answer is checked against the ledger, during the run and after it. A refused post never took effect (S4). A
+//! post whose answer was lost may have taken effect once.
 
 use super::text::PostName;
 use super::violation::Violation;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// From so many of its latest posts a client picks one of its own.
+/// The number of a writer's latest posts that `pick_of` chooses from.
 const LATEST: usize = 16;
 
-/// What a writer knows of one of its posts.
+/// The outcome of a post, as far as its writer knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// It was sent, and its answer has not come, or never will.
+    /// Sent, but not answered so far.
     Doubtful,
-    /// It never took effect and never will.
+    /// The post never took effect and never will.
     Refused,
-    /// It is there, with this id.
     Acknowledged(Timestamp),
 }
 
 /// An acknowledged post.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
-    /// Which.
     pub post: PostName,
-    /// Its id.
     pub id: Timestamp,
 }
 
-/// What is known of a channel: a read that begins now must show as much.
+/// The acknowledged state of a channel. A read that begins now must show at least this.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Known {
     /// How many messages were acknowledged.
@@ -45,22 +42,18 @@ struct Writer {
     posts: Vec<Fate>,
     newest: Timestamp,
     starred: Option<Place>,
-    /// Messages of which it is not known whether this writer's star is there.
+    /// Messages on which this writer's star is in doubt.
     doubtful_stars: BTreeSet<Timestamp>,
 }
 
 /// How many posts there are of each fate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Counts {
-    /// They must be there.
     pub acknowledged: u64,
-    /// They must not.
     pub refused: u64,
-    /// They may be there, once.
     pub doubtful: u64,
 }
 
-/// All that was told.
 pub struct Ledger {
     writers: Vec<Writer>,
     channels: Vec<Known>,
@@ -68,24 +61,21 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Of so many writers in so many channels: nothing yet.
     pub fn new(writers: usize, channels: usize) -> Self {
         let mut all = Vec::new();
         all.resize_with(writers, Writer::default);
         Self { writers: all, channels: vec![Known::default(); channels], acknowledged: Vec::new() }
     }
 
-    /// How many channels there are.
     pub fn channels(&self) -> usize {
         self.channels.len()
     }
 
-    /// The channel of a post: a writer goes through all of them.
+    /// Each writer posts to all channels in turn.
     pub fn channel_of(&self, post: PostName) -> usize {
         (post.writer as usize + post.number as usize) % self.channels.len()
     }
 
-    /// What is known of a channel.
     pub fn known(&self, channel: usize) -> Known {
         self.channels[channel]
     }
@@ -97,10 +87,7 @@ impl Ledger {
         PostName { writer, number: u32::try_from(posts.len() - 1).unwrap_or(u32::MAX) }
     }
 
-    /// A post that was begun is acknowledged.
-    ///
-    /// # Errors
-    /// When its id is not above those of the writer's posts before it.
+    /// Fails if `id` is not above the ids of the writer's earlier posts.
     pub fn acknowledge(&mut self, post: PostName, id: Timestamp) -> Result<(), Violation> {
         let channel = self.channel_of(post);
         let writer = &mut self.writers[post.writer as usize];
@@ -114,12 +101,11 @@ impl Ledger {
         if id > before { Ok(()) } else { Err(Violation::IdFell { post, id, before }) }
     }
 
-    /// A post that was begun is refused.
     pub fn refuse(&mut self, post: PostName) {
         self.writers[post.writer as usize].posts[post.number as usize] = Fate::Refused;
     }
 
-    /// What became of a post; none when it was never begun.
+    /// `None` if the post was never begun.
     pub fn fate(&self, post: PostName) -> Option<Fate> {
         self.writers.get(post.writer as usize)?.posts.get(post.number as usize).copied()
     }
@@ -131,7 +117,7 @@ impl Ledger {
         })
     }
 
-    /// Any acknowledged post, drawn; none while there are none.
+    /// A random acknowledged post.
     pub fn pick(&self, random: &mut fastrand::Rng) -> Option<Place> {
         let post = *random.choice(&self.acknowledged)?;
         match self.fate(post)? {
@@ -140,7 +126,7 @@ impl Ledger {
         }
     }
 
-    /// One of the latest acknowledged posts of a writer, drawn.
+    /// A random acknowledged post among the latest posts of a writer.
     pub fn pick_of(&self, writer: u32, random: &mut fastrand::Rng) -> Option<Place> {
         let posts = &self.writers[writer as usize].posts;
         let first = posts.len().saturating_sub(LATEST);
@@ -152,7 +138,7 @@ impl Ledger {
         Some(Place { post: PostName { writer, number: u32::try_from(number).unwrap_or(u32::MAX) }, id })
     }
 
-    /// A post that a read shows, with this id: what was told of it must agree.
+    /// Checks a post that a read showed against its recorded outcome.
     pub fn agrees(&self, post: PostName, id: Timestamp) -> Result<(), Violation> {
         match self.fate(post) {
             Some(Fate::Doubtful) => Ok(()),
@@ -168,19 +154,17 @@ impl Ledger {
         self.writers[writer as usize].starred
     }
 
-    /// A star was given, or taken back.
     pub fn star(&mut self, writer: u32, place: Place, is_there: bool) {
         self.writers[writer as usize].starred = is_there.then_some(place);
     }
 
-    /// It is not known whether a star was given or taken back.
+    /// Records that adding or removing a star has an unknown outcome.
     pub fn doubt_star(&mut self, writer: u32, place: Place) {
         let writer = &mut self.writers[writer as usize];
         writer.starred = None;
         writer.doubtful_stars.insert(place.id);
     }
 
-    /// Whether nothing is known of a writer's star on a message.
     pub fn is_star_doubtful(&self, writer: u32, id: Timestamp) -> bool {
         self.writers.get(writer as usize).is_some_and(|writer| writer.doubtful_stars.contains(&id))
     }
@@ -196,7 +180,6 @@ impl Ledger {
         stars
     }
 
-    /// How many posts there are of each fate.
     pub fn counts(&self) -> Counts {
         let mut counts = Counts::default();
         for (_, fate) in self.posts() {
@@ -237,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_read_shows_must_agree_with_what_was_told() {
+    fn a_read_must_agree_with_the_recorded_outcome() {
         let mut ledger = Ledger::new(1, 1);
         let [there, refused, doubtful] = [0; 3].map(|writer| ledger.begin_post(writer));
         ledger.acknowledge(there, Timestamp(5)).expect("the first");

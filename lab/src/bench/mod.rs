@@ -1,11 +1,11 @@
-//! `lockstep bench`: a load over HTTP, its latencies and its cost, and whether the cluster kept its promises under it.
+//! `lockstep bench`: generates load over HTTP, measures latency and cost, and checks that the cluster kept its
+//! promises.
 //!
-//! It says how long clients wait, and never how fast something would be if: latency counts from the moment at which an
-//! operation was meant to be sent, errors are no operations, and what was acknowledged is read back in the end. One thread, since it
-//! runs beside what it measures.
+//! Latency counts from the time at which an operation was due. Errors do not count as operations. All acknowledged
+//! posts are read back at the end. The clients use one thread, because they share the machine with the cluster.
 //!
-//! Reading order: `work` (what is done), `schedule` and `pace` (when), `callers` and `client` (one client), `socket` (how several share a
-//! connection), `ledger` (what it was told), `answer` and `verifier` (what must be true), `tally`, `process` and `report`.
+//! Reading order: `work` (operations), `schedule` and `pace` (timing), `callers` and `client` (one client), `socket`
+//! (shared connections), `ledger` (outcomes), `answer` and `verifier` (checks), `tally`, `process` and `report`.
 
 mod answer;
 mod callers;
@@ -50,7 +50,7 @@ use tally::{Done, Tally};
 use text::{RUN_CHARS, Texts};
 use work::KINDS;
 
-/// Runs the load, tells what came of it, and fails when a promise was broken.
+/// Runs the load and prints the report. Fails if a promise was broken.
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let json = arguments.json;
     let report = measure(&Plan::new(arguments)?).await?;
@@ -63,10 +63,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     report.verified.failure().map_or(Ok(ExitCode::SUCCESS), |why| Err(Failure::new(why)))
 }
 
-/// All stages of a run.
-///
-/// # Errors
-/// When the load cannot be put on the cluster. What the cluster does wrong stands in the report.
+/// Runs all stages. Fails only if the load cannot run; violations go into the report.
 pub async fn measure(plan: &Plan) -> Result<Report, Failure> {
     let shared = prepare(plan).await?;
     let measured = stage::measure(&shared, plan).await?;
@@ -135,7 +132,7 @@ fn report(plan: &Plan, finished: Finished, measured: Measured, read_back: Vec<Re
     }
 }
 
-/// One for each kind, and if there are several, one for all.
+/// One line for each kind, and a total if there are several kinds.
 fn lines(plan: &Plan, tally: &Tally, all: &Done, followed: &Done, seconds: f64) -> Vec<Line> {
     let kinds = KINDS.into_iter().filter(|kind| plan.mix.has(*kind));
     let mut lines: Vec<_> = kinds.map(|kind| Line::new(kind.name(), tally.of(kind), seconds)).collect();

@@ -1,4 +1,4 @@
-//! When a client may ask again: at once (closed loop), when an operation is due (open loop), or until enough is there (preload).
+//! Decides when a client sends its next request.
 
 use super::schedule::Turns;
 use std::cell::Cell;
@@ -6,24 +6,21 @@ use std::time::{Duration, Instant};
 
 /// How the clients of one stage are paced.
 pub enum Pace {
-    /// Each client asks again as soon as it is answered, until this moment.
+    /// Closed loop: each client sends again as soon as it has an answer.
     Closed {
-        /// The end.
         until: Instant,
     },
-    /// Each free client takes the next operation that is due.
+    /// Open loop: each idle client takes the next operation that is due.
     Open(Turns),
-    /// Until so many are done: each error is one more to do.
+    /// Preload: runs until `left` more operations have succeeded, or `errors_left` more have failed.
     Count {
-        /// How many are to do.
         left: Cell<u64>,
-        /// How many errors may come yet.
         errors_left: Cell<u32>,
     },
 }
 
 impl Pace {
-    /// The moment at which the next operation of a client is due, once it is; none when it is over.
+    /// Waits until the next operation is due, and returns its due time. `None` at the end of the stage.
     pub async fn next(&self) -> Option<Instant> {
         let now = Instant::now();
         match self {
@@ -37,7 +34,7 @@ impl Pace {
         }
     }
 
-    /// After an operation, which was an error if there is a pause to make. The open loop makes none: its rate is its own.
+    /// Pauses after an error; `pause` is `None` after a success. The open loop keeps its rate and never pauses.
     pub async fn rest(&self, pause: Option<Duration>) {
         let Some(pause) = pause else { return };
         match self {

@@ -1,4 +1,4 @@
-//! What a run is asked to do: the command line, checked.
+//! The command line of `lockstep bench`, and its validation.
 
 use super::process::{self, Process};
 use super::stage::PRELOAD_CLIENTS;
@@ -12,13 +12,13 @@ use std::fmt;
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// How many messages reads find when nobody says.
+/// The default of `--preload` if the work needs messages.
 const PRELOAD: u64 = 1_000;
 /// The most operations a second.
 const RATE_MAX: f64 = 1e6;
-/// Holds the tokens of the clients, with commas between them. They are no argument: other users of the machine can read those.
+/// Holds the clients' tokens, separated by commas. Other users of the machine could read them in an argument.
 const TOKEN_VARIABLE: &str = "LOCKSTEP_TOKEN";
-/// The longest name that every client's own begins with. Bytes.
+/// The longest value of `--user`.
 const USER_BYTES_MAX: usize = 60;
 
 const EXAMPLES: &str = "\
@@ -39,7 +39,7 @@ Everything that was posted is read back through every gateway in the end. The ex
 missing, doubled, out of order or changed, when a refused one is there, or when a read did not show what it must.
 Messages go to new channels `bench-...`, and stay there: nothing can be deleted.";
 
-/// What it takes.
+/// The options of the load generator.
 #[derive(Debug, Args)]
 #[command(after_long_help = EXAMPLES)]
 pub struct Arguments {
@@ -96,39 +96,26 @@ pub struct Arguments {
     pub json: bool,
 }
 
-/// A checked run.
+/// The validated options of a run. `Arguments` describes them.
 pub struct Plan {
-    /// What is measured.
     pub work: Work,
-    /// How often each kind comes up.
     pub mix: Mix,
-    /// How many clients.
     pub clients: usize,
-    /// Operations a second, of an open loop.
     pub rate: Option<f64>,
-    /// How long operations are counted.
+    /// The measured time, after the warm-up.
     pub lasts: Duration,
-    /// How long before that they are not.
     pub warm_up: Duration,
-    /// Bytes of text.
     pub size: usize,
-    /// How many channels.
     pub channels: usize,
-    /// How many clients follow the channels.
     pub follow: usize,
-    /// How many follow another one.
     pub follow_elsewhere: usize,
-    /// Over how many web sockets requests go; 0 for a connection for each client.
+    /// With 0, each client has its own HTTP connection.
     pub sockets: usize,
-    /// Messages that are posted before.
     pub preload: u64,
-    /// Where to ask.
     pub gateways: Vec<Gateway>,
-    /// What user names begin with.
     pub user: String,
-    /// The tokens that clients take in turn.
     pub tokens: Vec<String>,
-    /// The processes whose cost is told.
+    /// The processes whose cost is reported.
     pub processes: Vec<Process>,
 }
 

@@ -1,57 +1,49 @@
-//! What the measured processes cost: processor time and memory, as the kernel counts them in `/proc`.
+//! Reads the CPU time and memory of the measured processes from `/proc`.
 //!
-//! Processor time is that of all threads, user and system, in ticks of 10 ms. Peak memory is the most that was ever resident
-//! since the process started, and not only during the run.
+//! CPU time covers all threads, user and system, in ticks of 10 ms. Peak memory is the largest resident size since the
+//! process started, which may be before the run.
 
 use crate::Failure;
 use std::path::{Path, PathBuf};
 
-/// How long one tick of the kernel's interface lasts, on every architecture. Seconds.
+/// The length of a clock tick in `/proc`, on every architecture.
 const TICK_S: f64 = 0.01;
 
-/// A process that is looked at.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Process {
-    /// Its name for people.
     pub name: String,
-    /// Its id.
     pub pid: u32,
 }
 
-/// What a process has used since it started.
+/// Resource usage since the start of a process.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Used {
-    /// Processor time. Seconds.
     pub cpu_s: f64,
-    /// The most memory that was resident. Bytes.
     pub peak_bytes: u64,
-    /// When it started, in ticks: an id may be used again.
+    /// The start time in ticks, which reveals a reused pid.
     started: u64,
 }
 
-/// What a process used in between.
+/// The CPU time between two samples, and the peak memory.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Cost {
-    /// Processor time. Seconds.
     pub cpu_s: f64,
-    /// The most memory that was resident since it started. Bytes.
     pub peak_bytes: u64,
 }
 
 impl Process {
-    /// This process itself.
     pub fn own() -> Self {
         Self { name: "bench".to_owned(), pid: std::process::id() }
     }
 
-    /// What it has used; none when it is gone, or the system does not say.
+    /// `None` if the process is gone, or `/proc` cannot be read.
     pub fn used(&self) -> Option<Used> {
         let read = |file| std::fs::read_to_string(format!("/proc/{}/{file}", self.pid)).ok();
         parse(&read("stat")?, &read("status")?)
     }
 }
 
-/// What was used between two looks at one process; none when it ended meanwhile.
+/// `None` if the process ended between the two samples.
 pub fn between(before: Option<Used>, after: Option<Used>) -> Option<Cost> {
     let (before, after) = (before?, after?);
     let is_same = before.started == after.started;
@@ -60,7 +52,7 @@ pub fn between(before: Option<Used>, after: Option<Used>) -> Option<Cost> {
 
 /// Reads `stat` and `status`, proc(5).
 fn parse(stat: &str, status: &str) -> Option<Used> {
-    // The name may hold spaces and parentheses: what follows the last one counts, and begins with field 3.
+    // The name may contain spaces and parentheses. Field 3 follows the last parenthesis.
     let (_, rest) = stat.rsplit_once(')')?;
     let field = |number: usize| rest.split_ascii_whitespace().nth(number - 3)?.parse::<u64>().ok();
     let (user, system, started) = (field(14)?, field(15)?, field(22)?);
@@ -88,7 +80,7 @@ pub fn in_dir(dir: &Path) -> Result<Vec<Process>, Failure> {
     running(found)
 }
 
-/// The processes of a list with commas: each part an id, or a file with ids.
+/// Parses a comma-separated list. Each item is a pid or a file with pids.
 pub fn listed(list: &str) -> Result<Vec<Process>, Failure> {
     let mut found = Vec::new();
     for part in list.split(',').map(str::trim) {

@@ -1,7 +1,6 @@
-//! Reads everything back when the load is over, through every gateway, page by page.
+//! Reads everything back after the load, through every gateway, page by page.
 //!
-//! It asks a gateway that is in trouble again for a while: what it must not do is to give up silently. A gateway that cannot be
-//! read through fails the run.
+//! Failed requests are retried. If a gateway still cannot be read, the run fails.
 
 use super::answer::{self, Expected};
 use super::client::Finished;
@@ -15,21 +14,20 @@ use serde::Serialize;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// How long one request is tried again.
+/// How long one request is retried.
 const PATIENCE: Duration = Duration::from_secs(15);
 /// How long to wait before the next try.
 const PAUSE: Duration = Duration::from_millis(200);
 /// The longest page. Messages.
 const PAGE_MAX: usize = 1_000;
 
-/// What one gateway showed.
+/// The result for one gateway.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ReadBack {
-    /// The gateway.
     pub gateway: String,
-    /// How many messages of this run, as far as it was read.
+    /// How many messages of this run were read.
     pub messages: usize,
-    /// Why it was not read to the end.
+    /// Why the read stopped early.
     pub failure: Option<String>,
 }
 
@@ -40,7 +38,7 @@ pub async fn read_back(finished: &Finished, gateway: &Gateway, violations: &mut 
     let read = read_all(expected, gateway, &mut verifier).await;
     let (messages, failure) = match read {
         Ok(()) => (verifier.finish(), None),
-        // What was not asked for is not lost.
+        // Skip `finish`: it would report the unread posts as lost.
         Err(failure) => (verifier.seen(), Some(failure.to_string())),
     };
     ReadBack { gateway: gateway.name().to_owned(), messages, failure }
@@ -65,7 +63,7 @@ async fn read_all(expected: &Expected, gateway: &Gateway, verifier: &mut Verifie
     Ok(())
 }
 
-/// Asks one gateway until it answers.
+/// Sends requests to one gateway, with retries.
 pub struct Reader {
     connection: Connection,
     encoder: Encoder,
@@ -73,7 +71,6 @@ pub struct Reader {
 }
 
 impl Reader {
-    /// Of this gateway and no other.
     pub fn new(encoder: Encoder, gateway: &Gateway) -> Self {
         let connection = Connection::new(Arc::from([gateway.clone()]), 0);
         Self { connection, encoder, gateway: gateway.clone() }
@@ -85,7 +82,6 @@ impl Reader {
         self.insist(&request).await
     }
 
-    /// Creates a channel.
     pub async fn create(&mut self, channel: &str) -> Result<(), Failure> {
         let path = format_args!("/v1/channels/{channel}");
         let request = self.encoder.write("PUT", &self.gateway, path, channel).to_vec();

@@ -1,4 +1,4 @@
-//! What a run tells: for people, and as JSON.
+//! The report of a run, as text and as JSON.
 
 use super::ledger::Counts;
 use super::process::Cost;
@@ -8,29 +8,22 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
-/// One kind of operation, or all.
+/// The figures for one kind of operation, or for all kinds.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Line {
-    /// Which.
     pub kind: &'static str,
-    /// How many were done, and are in the latencies.
+    /// Successful operations. The latencies cover exactly these.
     pub operations: u64,
-    /// How many a second were answered while the window was open.
+    /// Counts only the answers inside the measured window.
     pub per_second: f64,
-    /// Half were answered within this. Microseconds, as all of these.
     pub p50_us: u64,
-    /// 90 of 100.
     pub p90_us: u64,
-    /// 99 of 100.
     pub p99_us: u64,
-    /// 999 of 1,000.
     pub p99_9_us: u64,
-    /// The slowest.
     pub max_us: u64,
 }
 
 impl Line {
-    /// Of what was done in a window of so many seconds.
     pub fn new(kind: &'static str, done: &Done, seconds: f64) -> Self {
         let Done { latencies, in_window } = done;
         Self {
@@ -46,14 +39,11 @@ impl Line {
     }
 }
 
-/// What one process cost.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct CostLine {
-    /// Which.
     pub process: String,
-    /// Its id.
     pub pid: u32,
-    /// Processor time while operations were counted. Seconds; none when it ended meanwhile.
+    /// CPU time during the measurement. `None` if the process ended meanwhile.
     pub cpu_s: Option<f64>,
     /// The same for 1,000 operations.
     pub cpu_s_per_1000: Option<f64>,
@@ -62,7 +52,6 @@ pub struct CostLine {
 }
 
 impl CostLine {
-    /// Of a process that cost this while so many operations were done.
     pub fn new(process: String, pid: u32, cost: Option<Cost>, operations: u64) -> Self {
         let cpu_s = cost.map(|cost| cost.cpu_s);
         let each = |cpu_s: f64| cpu_s * 1_000.0 / operations as f64;
@@ -71,29 +60,25 @@ impl CostLine {
     }
 }
 
-/// The open loop alone: whether the schedule was kept.
+/// How well an open loop kept its schedule.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Schedule {
     /// Operations a second that were due.
     pub rate: f64,
     /// Operations that were due and never sent: the cluster could not keep up.
     pub unsent: u64,
-    /// How much later than due 99 of 100 were sent, since all clients were busy, or this process was. Microseconds.
+    /// The delay between due time and sending, because all clients or this process were busy.
     pub late_p99_us: u64,
-    /// The most. Microseconds.
     pub late_max_us: u64,
 }
 
-/// What was checked.
+/// The results of the checks.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Verified {
-    /// What the clients were told.
     pub posts: Counts,
-    /// What each gateway showed.
     pub read_back: Vec<ReadBack>,
-    /// How many promises were broken.
     pub violations: u64,
-    /// The first of them.
+    /// The first violations.
     pub told: Vec<String>,
 }
 
@@ -107,30 +92,26 @@ impl Verified {
         unread.map(|(gateway, why)| format!("what was written cannot be read back through {gateway}: {why}"))
     }
 
-    /// What was found.
     pub fn new(posts: Counts, read_back: Vec<ReadBack>, violations: Violations) -> Self {
         Self { posts, read_back, violations: violations.count, told: violations.told }
     }
 }
 
-/// All of it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Report {
-    /// What was measured, in a sentence.
+    /// The options of the run, in one line.
     pub setup: String,
-    /// How long operations were counted. Seconds.
+    /// The length of the measured window.
     pub seconds: f64,
-    /// All operations, and if there are several kinds, each.
+    /// One line for each kind, and a total if there are several kinds.
     pub lines: Vec<Line>,
-    /// Operations that were not done, by status and code.
+    /// Failed operations, by status and code.
     pub errors: BTreeMap<String, u64>,
-    /// How often a client had to connect again.
     pub reconnects: u64,
-    /// Of an open loop.
+    /// Only for an open loop.
     pub schedule: Option<Schedule>,
     /// The measured processes, and this one.
     pub processes: Vec<CostLine>,
-    /// What was checked.
     pub verified: Verified,
 }
 
@@ -158,7 +139,7 @@ fn write_line(f: &mut Formatter<'_>, line: &Line) -> fmt::Result {
     writeln!(f)
 }
 
-/// Microseconds as milliseconds, to the microsecond while that says something.
+/// Formats microseconds as milliseconds.
 fn millis(us: u64) -> String {
     let digits = if us < 10_000 { 3 } else { 1 };
     format!("{:.digits$}", us as f64 / 1_000.0)
@@ -333,7 +314,7 @@ every acknowledged post is there once, in order and unchanged; every read showed
     }
 
     #[test]
-    fn nothing_done_costs_nothing_for_each() {
+    fn without_operations_there_is_no_cost_per_operation() {
         let cost = Some(Cost { cpu_s: 1.0, peak_bytes: 1 });
         assert_eq!(CostLine::new("x".into(), 1, cost, 0).cpu_s_per_1000, None);
     }

@@ -1,21 +1,20 @@
-//! The open loop's schedule: when each operation is meant to be sent, whatever became of those before it.
+//! The schedule of the open loop. Due times do not depend on earlier answers.
 //!
-//! Operation `k` is due at `begin + k / rate`. A client that is free takes the next one that is due; when none is free they wait,
-//! and that wait is part of their latency, since latency counts from the moment at which an operation was due. (A generator
-//! that counts from sending hides every stall behind the requests that it did not send: Tene, "How NOT to Measure Latency", 2013.)
+//! Operation `k` is due at `begin + k / rate`. An idle client takes the next due operation. If all clients are busy,
+//! the operation waits, and the wait counts as latency. Measuring from the send time would hide stalls (coordinated
+//! omission: Tene, "How NOT to Measure Latency", 2013).
 //!
-//! A thread of its own says what is due: the timers of the async runtime count whole milliseconds.
+//! A separate thread releases due operations, because the timers of the async runtime count whole milliseconds.
 
 use std::cell::Cell;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 
-/// The shortest pause of the thread that says what is due: what is due meanwhile is late by as much, which counts as its latency. A
-/// wake-up for each operation would cost more than the operation.
+/// The shortest sleep of the schedule thread. It can delay an operation, which counts as latency. A wake-up for each
+/// operation would cost more than the operation.
 const TICK: Duration = Duration::from_micros(500);
 
-/// When operations are due.
 #[derive(Clone, Copy, Debug)]
 pub struct Schedule {
     begin: Instant,
@@ -24,31 +23,28 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// So many a second from this moment on, for so long.
     pub fn new(begin: Instant, per_second: f64, lasts: Duration) -> Self {
-        // A float that is too large becomes the largest number, which is what it means.
+        // The cast saturates, as intended.
         let count = (per_second * lasts.as_secs_f64()).ceil().max(0.0) as u64;
         Self { begin, per_second, count }
     }
 
-    /// How many there are.
     pub fn count(&self) -> u64 {
         self.count
     }
 
-    /// When this one is due, counted from 0.
+    /// `number` counts from 0.
     pub fn due_at(&self, number: u64) -> Instant {
         self.begin + Duration::from_secs_f64(number as f64 / self.per_second)
     }
 
-    /// How many are due by now.
     pub fn due_by(&self, now: Instant) -> u64 {
         let since = now.saturating_duration_since(self.begin).as_secs_f64();
         ((since * self.per_second).floor() as u64).saturating_add(1).min(self.count)
     }
 }
 
-/// Hands out what is due, one at a time, in order.
+/// Hands out due operations, one at a time, in order.
 pub struct Turns {
     schedule: Schedule,
     taken: Cell<u64>,
@@ -56,7 +52,7 @@ pub struct Turns {
 }
 
 impl Turns {
-    /// Begins: the thread that says what is due ends by itself when all is.
+    /// Starts the schedule thread, which ends once all operations are due.
     pub fn begin(schedule: Schedule) -> std::io::Result<Self> {
         let due = Arc::new(Semaphore::new(0));
         let permits = due.clone();
@@ -64,7 +60,7 @@ impl Turns {
         Ok(Self { schedule, taken: Cell::new(0), due })
     }
 
-    /// When the next operation was due, once it is; none when all were taken, or it was ended.
+    /// Waits for the next operation and returns its due time. `None` after the last one, or after `end`.
     pub async fn next(&self) -> Option<Instant> {
         self.due.acquire().await.ok()?.forget();
         let number = self.taken.get();
@@ -119,7 +115,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn a_late_joiner_is_told_when_it_was_due() {
+    async fn a_late_client_gets_the_original_due_time() {
         let begin = Instant::now() - Duration::from_secs(100);
         let schedule = Schedule::new(begin, 10.0, Duration::from_secs(1));
         let turns = Turns::begin(schedule).expect("a thread");
@@ -130,7 +126,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn what_nobody_took_is_counted() {
+    async fn operations_that_no_client_took_are_counted() {
         let turns = Turns::begin(Schedule::new(Instant::now(), 1e6, Duration::from_secs(1_000))).expect("a thread");
         assert!(turns.next().await.is_some());
         turns.end();

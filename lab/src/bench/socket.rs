@@ -15,11 +15,8 @@ use std::fmt::Write as _;
 use std::rc::Rc;
 use tokio::sync::{mpsc, oneshot};
 
-/// An answer, whatever its status.
 pub struct SocketAnswer {
-    /// As HTTP has it.
     pub status: u16,
-    /// After how many seconds to ask again.
     pub retry_after_s: Option<u64>,
     /// JSON.
     pub body: Bytes,
@@ -36,7 +33,6 @@ struct AnswerJson<'a> {
 
 type Waiting = Rc<RefCell<HashMap<u64, oneshot::Sender<SocketAnswer>>>>;
 
-/// A socket.
 pub struct Socket {
     requests: mpsc::UnboundedSender<String>,
     waiting: Waiting,
@@ -44,10 +40,7 @@ pub struct Socket {
 }
 
 impl Socket {
-    /// Opens one. All its requests have the same user.
-    ///
-    /// # Errors
-    /// When the gateway does not.
+    /// All requests on the socket have the same user.
     pub async fn open(gateway: &Gateway, callers: &Callers) -> Result<Self, Failure> {
         let url = format!("{gateway}/v1/socket?events=false");
         let request = awc::Client::new().ws(url).max_frame_size(16 << 20);
@@ -61,7 +54,7 @@ impl Socket {
         let (requests, mut due) = mpsc::unbounded_channel::<String>();
         let waiting = Waiting::default();
         let answered = waiting.clone();
-        // All that waits goes with one write.
+        // Sends all queued requests with one flush.
         actix_rt::spawn(async move {
             while let Some(first) = due.recv().await {
                 let mut next = Some(first);
@@ -82,15 +75,12 @@ impl Socket {
                     hear(&answered, &text);
                 }
             }
-            answered.borrow_mut().clear(); // Those who wait are told that it is lost.
+            answered.borrow_mut().clear(); // Pending requests fail with `Trouble::Lost`.
         });
         Ok(Self { requests, waiting, last: Cell::new(0) })
     }
 
-    /// Sends what an HTTP request says.
-    ///
-    /// # Errors
-    /// When there is no answer.
+    /// Sends an encoded HTTP request as a frame, and waits for the answer.
     pub async fn ask(&self, request: &[u8]) -> Result<SocketAnswer, Trouble> {
         self.last.set(self.last.get() + 1);
         let frame = frame(self.last.get(), request).ok_or(Trouble::NotSent)?;
@@ -111,7 +101,7 @@ fn hear(waiting: &Waiting, text: &[u8]) {
     }
 }
 
-/// The same request as a frame. The load is written once, as HTTP (`lockstep_client::request`).
+/// Converts an HTTP request into a frame, so that the load needs only one encoder (`lockstep_client::request`).
 fn frame(n: u64, request: &[u8]) -> Option<String> {
     let request = std::str::from_utf8(request).ok()?;
     let (head, body) = request.split_once("\r\n\r\n")?;

@@ -1,4 +1,4 @@
-//! The stages of a run: messages that reads need, then the load, of which the time after the warm-up is measured.
+//! The stages of a run: preload, warm-up and measurement.
 
 use super::client::{Client, Shared};
 use super::pace::Pace;
@@ -14,14 +14,13 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-/// How many clients post what is there before: enough that batches are large.
+/// Enough clients to make the batches large.
 pub const PRELOAD_CLIENTS: usize = 256;
-/// How many errors the preload may meet.
 const PRELOAD_ERRORS_MAX: u32 = 10_000;
-/// How long an open loop that is late goes on after its end.
+/// The extra time for an open loop that is behind its schedule.
 const DRAIN: Duration = Duration::from_secs(5);
 
-/// What the measured stage came to, beside what was counted.
+/// The results that are not in the `Tally`.
 pub struct Measured {
     /// The measured processes and this one.
     pub costs: Vec<(Process, Option<Cost>)>,
@@ -29,7 +28,7 @@ pub struct Measured {
     pub unsent: u64,
 }
 
-/// Posts what must be there before.
+/// Posts the messages that reads and stars need.
 pub async fn preload(shared: &Rc<Shared>, plan: &Plan) -> Result<(), Failure> {
     if plan.preload == 0 {
         return Ok(());

@@ -1,8 +1,8 @@
-//! What is counted while the load is on: latencies of what was done, errors by status and code, and broken promises.
+//! Counts latencies, errors and violations during the load.
 //!
-//! Counted is what was answered since the window began and was due before it ended: a stall that outlasts the window is in the
-//! latencies. The rate is that of what was answered while the window was open. An error has no latency: it is never taken for
-//! something done. Broken promises always count.
+//! An operation counts if it was due before the window ended, and answered after the window began. So the latencies
+//! include a stall that outlasts the window. The rate counts only answers inside the window. Errors have no latency.
+//! Violations always count.
 
 use super::violation::Violation;
 use super::work::{KINDS, Kind};
@@ -11,32 +11,28 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-/// The longest latency that is told apart. Microseconds.
+/// Longer latencies are recorded as this value.
 const LATENCY_US_MAX: u64 = 600_000_000;
 /// Significant digits of a latency.
 const DIGITS: u8 = 3;
-/// How many broken promises are told; all are counted.
+/// How many violations are listed. All are counted.
 const VIOLATIONS_TOLD_MAX: usize = 20;
 
-/// Latencies. Microseconds.
+/// In microseconds.
 pub type Latencies = Histogram<u64>;
 
-/// A histogram in which nothing is yet.
 pub fn latencies() -> Latencies {
     Histogram::new_with_bounds(1, LATENCY_US_MAX, DIGITS).expect("constant bounds")
 }
 
-/// Broken promises: the first ones, and how many there are.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Violations {
-    /// The first ones, each with where it was seen.
+    /// The first violations, each with its gateway.
     pub told: Vec<String>,
-    /// All of them.
     pub count: u64,
 }
 
 impl Violations {
-    /// One more, seen at this gateway.
     pub fn add(&mut self, gateway: &str, violation: &Violation) {
         self.count += 1;
         if self.told.len() < VIOLATIONS_TOLD_MAX {
@@ -45,37 +41,31 @@ impl Violations {
     }
 }
 
-/// What was done of one kind.
+/// The successful operations of one kind.
 pub struct Done {
-    /// How long each took.
     pub latencies: Latencies,
     /// How many were answered while the window was open.
     pub in_window: u64,
 }
 
 impl Done {
-    /// Nothing yet.
     pub fn new() -> Self {
         Self { latencies: latencies(), in_window: 0 }
     }
 }
 
-/// All that is counted.
 pub struct Tally {
     window: Range<Instant>,
     by_kind: [Done; KINDS.len()],
-    /// How much later than due operations were sent: all clients were busy, or this process was.
+    /// The delay between due time and sending, because all clients or this process were busy.
     pub sent_late: Latencies,
     /// Errors, by status and code.
     pub errors: BTreeMap<String, u64>,
-    /// How often a client had to connect again.
     pub reconnects: u64,
-    /// Broken promises.
     pub violations: Violations,
 }
 
 impl Tally {
-    /// Of this window.
     pub fn new(window: Range<Instant>) -> Self {
         Self {
             by_kind: KINDS.map(|_| Done::new()),
@@ -87,14 +77,12 @@ impl Tally {
         }
     }
 
-    /// An operation was sent.
     pub fn sent(&mut self, due: Instant, sent: Instant) {
         if self.counts(due, sent) {
             self.sent_late.saturating_record(micros(sent.saturating_duration_since(due)));
         }
     }
 
-    /// An operation was done.
     pub fn done(&mut self, kind: Kind, due: Instant, done: Instant) {
         if self.counts(due, done) {
             let of = &mut self.by_kind[kind as usize];
@@ -103,7 +91,7 @@ impl Tally {
         }
     }
 
-    /// An operation was not done, as was known then.
+    /// `known` is the time at which the client learned of the failure.
     pub fn failed(&mut self, due: Instant, known: Instant, why: String) {
         if self.counts(due, known) {
             *self.errors.entry(why).or_default() += 1;
@@ -114,12 +102,10 @@ impl Tally {
         answered >= self.window.start && due < self.window.end
     }
 
-    /// What was done of a kind.
     pub fn of(&self, kind: Kind) -> &Done {
         &self.by_kind[kind as usize]
     }
 
-    /// What was done of all kinds.
     pub fn all(&self) -> Done {
         let mut all = Done::new();
         for of in &self.by_kind {
@@ -130,7 +116,6 @@ impl Tally {
     }
 }
 
-/// As latencies are counted.
 pub fn micros(duration: Duration) -> u64 {
     u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
 }
@@ -140,7 +125,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn counted_is_what_overlaps_the_window_with_its_whole_latency() {
+    fn an_operation_that_overlaps_the_window_counts_with_its_whole_latency() {
         let begin = Instant::now();
         let at = |ms| begin + Duration::from_millis(ms);
         let mut tally = Tally::new(at(100)..at(200));

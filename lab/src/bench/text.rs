@@ -1,7 +1,6 @@
-//! The texts that a run posts: each names its writer and its number, and the rest follows from those two.
+//! The texts that a run posts. Each begins with its writer and number, which determine the rest.
 //!
-//! So a text that is read back says whose it is, and whether a single byte of it differs, and nobody has to remember it. Texts are
-//! printable ASCII that JSON need not escape.
+//! So every byte of a text can be checked without a stored copy. Texts are printable ASCII that JSON need not escape.
 
 use std::io::Write as _;
 
@@ -13,22 +12,19 @@ pub const RUN_CHARS: usize = 12;
 /// One post of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PostName {
-    /// Which writer posted it.
     pub writer: u32,
     /// Counted by the writer, from 0.
     pub number: u32,
 }
 
-/// Why a text is not what was posted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wrong {
-    /// It does not name a post of this run.
+    /// The text names no post of this run.
     Strange,
-    /// It names this post, and differs from it.
+    /// The text names this post, but differs from it.
     Changed(PostName),
 }
 
-/// The texts of one run.
 pub struct Texts {
     run: String,
     size: usize,
@@ -36,7 +32,7 @@ pub struct Texts {
 }
 
 impl Texts {
-    /// Texts of so many bytes, of the run with this name.
+    /// `size` is the length of each text in bytes.
     pub fn new(run: &str, size: usize) -> Self {
         let mut random = fastrand::Rng::with_seed(0);
         let pool = (0..size * 2).map(|_| random.alphanumeric() as u8).collect();
@@ -53,7 +49,7 @@ impl Texts {
         out.extend_from_slice(&self.pool[from..from + rest]);
     }
 
-    /// Which post this is the text of.
+    /// Identifies the post, and checks every byte of its text.
     pub fn read(&self, text: &str) -> Result<PostName, Wrong> {
         let post = self.name(text).ok_or(Wrong::Strange)?;
         let mut expected = Vec::with_capacity(self.size);

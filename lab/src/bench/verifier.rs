@@ -1,9 +1,10 @@
-//! What must be true when the load is over: every acknowledged post is there once, under its id, in order and unchanged; what was
-//! refused is nowhere; what is in doubt is there once at most; and every star is where it was given.
+//! The checks after the load:
 //!
-//! It is fed with the history of each channel, oldest first, as one gateway shows it.
+//! - Every acknowledged post exists once, under its id, in order and unchanged.
+//! - No refused post exists, and a post in doubt exists at most once.
+//! - Every star is on its message.
 //!
-//! Not here: asking for it (`read_back.rs`).
+//! `read_back.rs` supplies the history of each channel from one gateway, oldest first.
 
 use super::answer::{Expected, MessageJson};
 use super::ledger::{Fate, Ledger, Place};
@@ -22,27 +23,26 @@ pub struct Verifier<'a> {
     seen: BTreeMap<PostName, Timestamp>,
     channel: usize,
     last: Option<Timestamp>,
-    /// Of each writer, the latest of its posts in this channel so far.
+    /// For each writer, the highest post number in this channel so far.
     latest: BTreeMap<u32, u32>,
     violations: &'a mut Violations,
 }
 
 impl<'a> Verifier<'a> {
-    /// Nothing was seen yet.
     pub fn new(ledger: &'a Ledger, expected: &'a Expected, gateway: &'a str, violations: &'a mut Violations) -> Self {
         let stars = ledger.stars();
         let (seen, latest) = (BTreeMap::new(), BTreeMap::new());
         Self { ledger, expected, gateway, stars, seen, channel: 0, last: None, latest, violations }
     }
 
-    /// What follows is this channel.
+    /// Begins the next channel.
     pub fn channel(&mut self, channel: usize) {
         self.channel = channel;
         self.last = None;
         self.latest.clear();
     }
 
-    /// The channel's next message.
+    /// Checks the channel's next message.
     pub fn message(&mut self, message: &MessageJson<'_>) {
         let place = match self.expected.in_channel(self.ledger, self.channel, message) {
             Ok(place) => place,
@@ -64,7 +64,7 @@ impl<'a> Verifier<'a> {
         self.seen.len()
     }
 
-    /// All channels were shown: how many of this run's messages there are.
+    /// Reports lost posts and stars after the last channel. Returns the number of messages seen.
     pub fn finish(mut self) -> usize {
         for (post, fate) in self.ledger.posts() {
             if let (Fate::Acknowledged(id), false) = (fate, self.seen.contains_key(&post)) {
@@ -133,7 +133,6 @@ mod tests {
 
     const RUN: &str = "0123456789ab";
 
-    /// What a cluster may show of one message.
     #[derive(Clone, Debug)]
     struct Shown {
         id: u64,
@@ -184,7 +183,7 @@ mod tests {
         Shown { id, channel, user, text, starred_by: Vec::new() }
     }
 
-    /// What an honest cluster shows: channel `a`, then `b`.
+    /// The correct histories of the channels `a` and `b`.
     fn honest(expected: &Expected) -> [Vec<Shown>; 2] {
         let mut starred = shown(expected, post(0, 0), 10, "a");
         starred.starred_by = vec!["u-1"];
@@ -217,7 +216,7 @@ mod tests {
         violations.told.iter().map(|line| line.strip_prefix("g: ").expect("its gateway").to_owned()).collect()
     }
 
-    /// What is said of a history that was doctored.
+    /// The violations that are found after `change`.
     fn doctored(change: impl FnOnce(&mut [Vec<Shown>; 2], &Expected)) -> Vec<String> {
         let story = story();
         let mut channels = honest(&story.expected);
@@ -231,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_in_doubt_may_be_there_once_and_late() {
+    fn a_post_in_doubt_may_appear_once_and_late() {
         let late = doctored(|channels, expected| channels[0].push(shown(expected, post(0, 2), 50, "a")));
         assert_eq!(late, [""; 0]);
         let twice = doctored(|channels, expected| {
@@ -277,7 +276,7 @@ mod tests {
                 "post 1 of client 0 stands after post 3 of client 0"
             ]
         );
-        // The ids grow as they should: they have changed their messages.
+        // The ids are in order, but two messages have swapped them.
         let renamed = doctored(|channels, _| {
             channels[1].swap(1, 2);
             (channels[1][1].id, channels[1][2].id) = (20, 40);

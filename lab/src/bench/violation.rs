@@ -1,4 +1,4 @@
-//! What a cluster must never do, as the load generator sees it: each fails the run.
+//! The violations that the load generator can detect. Each one fails the run.
 
 use super::text::PostName;
 use lockstep_protocol::ids::Timestamp;
@@ -10,7 +10,7 @@ impl fmt::Display for PostName {
     }
 }
 
-/// A broken promise, or an answer that cannot be believed.
+/// A broken promise, or an invalid answer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Violation {
     /// S1.
@@ -31,43 +31,36 @@ pub enum Violation {
     /// S4.
     #[error("{post} was refused and is there as {id}")]
     RefusedIsThere { post: PostName, id: Timestamp },
-    /// Nobody has sent it yet.
     #[error("{post} was never sent and is there as {id}")]
     NeverPosted { post: PostName, id: Timestamp },
-    /// The text differs from what was posted.
     #[error("message {id} has not the text of {post}, which it begins with")]
     Changed { id: Timestamp, post: PostName },
-    /// It is none of this run's, in a channel that only this run knows.
+    /// A foreign message in a channel that only this run knows.
     #[error("message {id} has a text that nobody posted")]
     Strange { id: Timestamp },
     /// Messages of a page are in the order asked for, each once.
     #[error("message {id} stands after {before} in a history")]
     NotInOrder { id: Timestamp, before: Timestamp },
-    /// It is of another channel than its text says, or than was asked for.
+    /// The channel does not match the text or the request.
     #[error("message {id} is shown in channel {channel}")]
     OtherChannel { id: Timestamp, channel: String },
-    /// A message keeps who posted it.
     #[error("message {id} of client {writer} is shown as posted by {user}")]
     OtherUser { id: Timestamp, writer: u32, user: String },
     /// S2: a read shows what was acknowledged before it began.
     #[error("a history of {shown} messages up to {newest} was shown when {expected} up to {known} were acknowledged")]
     Stale { shown: usize, newest: Timestamp, expected: u64, known: Timestamp },
-    /// A page has the length asked for at most.
     #[error("a history has {shown} messages, of which {limit} were asked for")]
     TooLong { shown: usize, limit: usize },
-    /// Another message than was asked for.
     #[error("message {asked} was asked for, and {id} was shown")]
     OtherMessage { asked: Timestamp, id: Timestamp },
-    /// S1: what was acknowledged is found.
+    /// S1.
     #[error("message {id} was acknowledged and is not found ({code})")]
     NotFound { id: Timestamp, code: String },
     /// S1, S2: an acknowledged star is there.
     #[error("client {writer} starred message {id}, and its star is not there")]
     StarLost { writer: u32, id: Timestamp },
-    /// A star that nobody gave, or that was taken back.
     #[error("message {id} has a star of {user}, who gave none or took it back")]
     StarStrange { id: Timestamp, user: String },
-    /// No JSON of the client API.
     #[error("an answer cannot be read: {0}")]
     Unreadable(String),
 }

@@ -1,9 +1,9 @@
-//! What a client does: the kinds of operations, and how often each comes up.
+//! The kinds of operations, and their weights in the load.
 
 use clap::ValueEnum;
 use std::fmt;
 
-/// What is measured.
+/// The workload of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Work {
     /// Posts, each with an idempotency key
@@ -18,24 +18,20 @@ pub enum Work {
     Mixed,
 }
 
-/// One kind of operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// A post.
     Post,
     /// The newest messages of a channel.
     History,
-    /// One message.
     Message,
     /// A star, given or taken back.
     Star,
 }
 
-/// All kinds, in the order in which they are told.
+/// In the order of the report.
 pub const KINDS: [Kind; 4] = [Kind::Post, Kind::History, Kind::Message, Kind::Star];
 
 impl Kind {
-    /// Its name.
     pub fn name(self) -> &'static str {
         match self {
             Self::Post => "post",
@@ -52,20 +48,18 @@ impl fmt::Display for Kind {
     }
 }
 
-/// The largest weight.
 const WEIGHT_MAX: u32 = 1_000_000;
 
-/// How often each kind comes up, in the order of `KINDS`. One at least is not 0.
+/// The weight of each kind, in the order of `KINDS`. At least one is not 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mix([u32; KINDS.len()]);
 
 impl Mix {
-    /// This kind alone.
     fn only(kind: Kind) -> Self {
         Self(KINDS.map(|other| u32::from(other == kind)))
     }
 
-    /// What this work is made of; mixed work is this mix.
+    /// `mixed` is used only for `Work::Mixed`.
     pub fn of(work: Work, mixed: Self) -> Self {
         match work {
             Work::Post => Self::only(Kind::Post),
@@ -76,7 +70,7 @@ impl Mix {
         }
     }
 
-    /// Parses `post=20,history=30`; what is not named does not come up.
+    /// Parses `post=20,history=30`. Omitted kinds get the weight 0.
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut weights = [0; KINDS.len()];
         for part in text.split(',') {
@@ -92,17 +86,16 @@ impl Mix {
         Ok(Self(weights))
     }
 
-    /// Whether a kind comes up.
     pub fn has(self, kind: Kind) -> bool {
         KINDS.iter().zip(self.0).any(|(other, weight)| *other == kind && weight > 0)
     }
 
-    /// Whether there is anything but posts, which needs messages that are there already.
+    /// All kinds except posts need existing messages.
     pub fn needs_messages(self) -> bool {
         KINDS.iter().any(|kind| *kind != Kind::Post && self.has(*kind))
     }
 
-    /// Draws a kind.
+    /// Picks a random kind by weight.
     pub fn draw(self, random: &mut fastrand::Rng) -> Kind {
         let sum: u32 = self.0.iter().sum();
         let mut drawn = random.u32(..sum);
@@ -134,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mix_that_is_none_is_refused() {
+    fn an_invalid_mix_is_refused() {
         for bad in ["", "post", "post=", "post=x", "post=-1", "post=0", "posts=1", "post=1;star=1", "post=9999999"] {
             assert!(Mix::parse(bad).is_err(), "{bad:?} was taken for a mix");
         }

@@ -20,10 +20,7 @@ const AT_ONCE: usize = 4;
 pub struct Tokens(BTreeMap<String, String>);
 
 impl Tokens {
-    /// Makes an account and a token for these clients and users, and closes the cluster.
-    ///
-    /// # Errors
-    /// When a command fails.
+    /// Creates an account and a token for each client and user, and closes the cluster.
     pub async fn close(cluster: &Cluster, clients: &[u32], users: &[String]) -> Result<Self, Failure> {
         cluster.run_command(&["user", "add", HOST, "--admin"]).await?;
         let others = clients.iter().map(|number| Names::user(*number)).chain([WATCHER.to_owned()]);
@@ -37,15 +34,10 @@ impl Tokens {
         Ok(Self(tokens))
     }
 
-    /// Writes the requests of a user.
     pub fn encoder(&self, user: &str) -> Encoder {
         self.0.get(user).map_or_else(|| Encoder::new(user), |token| Encoder::of(None, Some(token)))
     }
 
-    /// A client of a user.
-    ///
-    /// # Errors
-    /// When the name or the token cannot be sent.
     pub fn client(&self, user: &str, gateways: &[Gateway]) -> Result<Client, Failure> {
         let client = Client::of(gateways.to_vec());
         Ok(match self.0.get(user) {

@@ -1,8 +1,8 @@
-//! What a wish looks like on the wire, and what its answer says.
+//! Encodes the requests of a drill and decodes the answers.
 //!
-//! A post's text holds its number and what follows from it, so that a text which lost or changed one byte is nobody's.
+//! The number of a post determines its text. So a text with one lost or changed byte matches no post.
 //!
-//! Not here: when it is asked again (`client.rs`), and what an answer may show (`checker`).
+//! Retries are in `client.rs`, and the checks are in `checker`.
 
 use super::history::{Answer, Channel, Client, EDITED, Id, Page, Post, STRANGER, Shown, Wish, reaction_of};
 use lockstep_client::Gateway;
@@ -10,21 +10,20 @@ use lockstep_client::request::Encoder;
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 
-/// The longest filling of a text. Bytes.
+/// The longest padding of a text, in bytes.
 const FILLING_MAX: u32 = 240;
 
-/// What the second text of a post has behind the first one.
+/// The suffix that an edit adds to a text.
 const SECOND: &str = " (edited)";
 
 /// The names of one drill.
 #[derive(Clone, Debug)]
 pub struct Names {
-    /// In every text, so that nothing of another drill is taken for this one's.
+    /// Part of every text, to distinguish the data of different drills.
     pub run: String,
 }
 
 impl Names {
-    /// A channel's name.
     pub fn channel(&self, channel: Channel) -> String {
         format!("drill-{}-{channel}", self.run)
     }
@@ -34,7 +33,6 @@ impl Names {
         (self.channel(number) == name).then_some(number)
     }
 
-    /// A client's user name.
     pub fn user(client: Client) -> String {
         format!("drill-{client}")
     }
@@ -44,7 +42,7 @@ impl Names {
         (Self::user(number) == name).then_some(number)
     }
 
-    /// A post's text: of some length, and nothing that JSON would escape.
+    /// Texts vary in length, and need no escaping in JSON.
     pub fn text(&self, post: Post) -> String {
         let filling = usize::try_from(post.wrapping_mul(97) % FILLING_MAX).unwrap_or(0);
         format!("post {post} of drill {} {}", self.run, ".".repeat(filling))
@@ -56,7 +54,7 @@ impl Names {
     }
 }
 
-/// Writes the request for a wish, under this key when it is a write.
+/// `key` is the idempotency key, which only writes use.
 pub fn encode<'a>(names: &Names, encoder: &'a mut Encoder, gateway: &Gateway, wish: &Wish, key: &str) -> &'a [u8] {
     let id = |message: &Id| Timestamp(message.0);
     match wish {
@@ -133,7 +131,6 @@ impl MessageJson {
     }
 }
 
-/// Reads an answer's body.
 pub fn decode(names: &Names, body: &[u8]) -> Answer {
     let read = match serde_json::from_slice(body) {
         Ok(BodyJson::One { message }) => message.shown(names).map(Answer::Message),
@@ -172,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_read_or_is_none() {
+    fn an_answer_is_decoded_or_marked_unreadable() {
         let names = names();
         let message = serde_json::json!({"id": "0000000000.000009", "channel": names.channel(2), "user": "drill-3",
             "text": names.text(5), "posted_at": "", "starred_by": ["drill-1", "ada"]});
@@ -197,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wish_is_asked_for_as_the_api_has_it() {
+    fn requests_use_the_paths_of_the_api() {
         let (names, mut encoder) = (names(), Encoder::new("drill-1"));
         let gateway = Gateway::parse("h").expect("an address");
         let mut line = |wish: Wish| {

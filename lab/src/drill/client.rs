@@ -1,9 +1,7 @@
-//! One client: wishes, asks until it knows what became of it, writes it down, and wishes again.
+//! One client: picks random operations, sends them, and records their outcomes for `checker`.
 //!
-//! A write is repeated with its key, through the gateways in turn: its tries are one call. Impatient clients give a write up whose
-//! outcome they do not know, as one does whose process died; they never touch that star again.
-//!
-//! Not here: what an answer may show (`checker`).
+//! A write is retried with its idempotency key, through the gateways in turn. All tries form one call. Impatient
+//! clients do not retry, as if their process had died. After an unknown outcome, a client never writes that star again.
 
 use super::accounts::Tokens;
 use super::answer::{self, Names};
@@ -16,43 +14,37 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-/// How long a client thinks between two calls, at least and at most. Milliseconds.
+/// The pause between two calls.
 const THINKS_MS: std::ops::Range<u64> = 10..50;
-/// How long it waits between two tries.
+/// The pause between two tries.
 const PAUSE: Duration = Duration::from_millis(50);
-/// How long a client that should end still asks what became of its last write.
+/// How long a client still retries its last write after the load has stopped.
 const LAST_PATIENCE: Duration = Duration::from_secs(60);
-/// Every such client is impatient.
 const IMPATIENT_ONE_IN: u32 = 4;
-/// Messages that are read and starred by all: the newest of those that were seen.
+/// How many of the newest messages the clients read and star.
 const KNOWN_MAX: usize = 400;
-/// Of so many stars of its own one is taken back, now and then.
+/// A client chooses among this many of its latest stars to remove one, or messages to edit one.
 const OWN_STARS: usize = 8;
-/// How many messages a page is asked for while the load is on.
+/// The page size of reads during the load.
 const PAGE: usize = 20;
 
-/// What all clients of a drill share; one thread runs them all.
+/// State that all clients of a drill share. They run on one thread.
 pub struct Shared {
-    /// The names.
     pub names: Names,
-    /// Where to ask.
     pub gateways: Vec<Gateway>,
-    /// The tokens of the clients.
     pub tokens: Tokens,
-    /// What was asked and answered.
     pub record: RefCell<Recorder>,
     /// Messages that were seen.
     known: RefCell<VecDeque<Id>>,
     /// How many posts were begun.
     posts: Cell<Post>,
-    /// Channels below this one exist; those from the second on are where the posts go.
+    /// The number of channels, and the first channel that still gets posts.
     channels: Cell<(Channel, Channel)>,
-    /// When the clients should end.
+    /// When `stop` was called.
     stops: Cell<Option<Instant>>,
 }
 
 impl Shared {
-    /// Before the first call.
     pub fn new(names: Names, gateways: Vec<Gateway>, tokens: Tokens, begun: Instant) -> Self {
         Self {
             names,
@@ -66,12 +58,11 @@ impl Shared {
         }
     }
 
-    /// How many channels there are.
     pub fn channel_count(&self) -> Channel {
         self.channels.get().0
     }
 
-    /// These channels exist now, and posts go there.
+    /// Registers `count` new channels, which get all posts from now on.
     pub fn open_channels(&self, count: Channel) {
         let (before, _) = self.channels.get();
         self.channels.set((before + count, before));
@@ -82,12 +73,11 @@ impl Shared {
         self.stops.set(Some(Instant::now()));
     }
 
-    /// Whether no client begins a call any more.
     pub fn is_over(&self) -> bool {
         self.stops.get().is_some()
     }
 
-    /// Whether not even the last call is worth another try.
+    /// Whether the time for retries is over too.
     fn is_long_over(&self) -> bool {
         self.stops.get().is_some_and(|at| at.elapsed() > LAST_PATIENCE)
     }
@@ -103,17 +93,16 @@ impl Shared {
     }
 }
 
-/// What one try says.
+/// The outcome of one try.
 enum Told {
     Answered(Answer, Option<Receipt>),
     /// This try had no effect, and will have none.
     Refused,
-    /// Its key stands for "never", whatever other tries were told.
+    /// The write with this key never takes effect, regardless of other tries.
     Aborted,
     Unknown,
 }
 
-/// A client.
 pub struct Client {
     shared: Rc<Shared>,
     number: Number,
@@ -121,15 +110,15 @@ pub struct Client {
     connections: Vec<Connection>,
     encoder: Encoder,
     calls: u64,
-    /// Stars and reactions of its own: whether each is given. None: it does not know.
+    /// Whether each of this client's stars and reactions is set. `None` if unknown.
     stars: BTreeMap<Id, Option<bool>>,
     reactions: BTreeMap<Id, Option<bool>>,
-    /// Messages of its own: the post, and whether each has its second text. None: it does not know.
+    /// This client's messages: the post, and whether it has the edited text. `None` if unknown.
     texts: BTreeMap<Id, (Post, Option<bool>)>,
 }
 
 impl Client {
-    /// The client with this number, which prefers the gateway of that place.
+    /// `number` also selects the preferred gateway.
     pub fn new(shared: Rc<Shared>, number: Number, seed: u64) -> Self {
         let connections = shared.gateways.iter().map(|gateway| Connection::new([gateway.clone()].into(), 0));
         let (connections, encoder) = (connections.collect(), shared.tokens.encoder(&Names::user(number)));
@@ -156,7 +145,7 @@ impl Client {
         self.number % IMPATIENT_ONE_IN == IMPATIENT_ONE_IN - 1
     }
 
-    /// One call with all its tries, first through its own gateway; how it ended.
+    /// Makes and records one call with all its tries. The first try uses the preferred gateway.
     pub async fn call(&mut self, wish: Wish) -> End {
         let called = self.shared.record.borrow_mut().now();
         self.calls += 1;
@@ -187,7 +176,7 @@ impl Client {
         end
     }
 
-    /// Whether it does not ask again: a read is not worth it, and some clients do not wait for what became of a write.
+    /// Only writes are worth a retry, and impatient clients never retry.
     fn gives_up(&self, wish: &Wish) -> bool {
         !wish.is_write() || self.is_impatient() || self.shared.is_long_over()
     }
@@ -196,7 +185,7 @@ impl Client {
         let own = match call.wish {
             Wish::Star { message, on } => Some((&mut self.stars, message, on)),
             Wish::React { message, on } => Some((&mut self.reactions, message, on)),
-            _ => None, // Others give and take back nothing.
+            _ => None, // Other calls change no star or reaction.
         };
         if let Some((all, message, on)) = own {
             let known = match call.end {
@@ -270,7 +259,7 @@ impl Client {
         self.random.choice(own).map(|(message, post, on)| Wish::Edit { message, post, on: !on })
     }
 
-    /// A star on any message, or one taken back, of its latest ones.
+    /// Toggles the star on a random message, or removes one of this client's latest stars.
     fn star(&mut self) -> Option<Wish> {
         let given = self.stars.iter().rev().filter(|(_, known)| **known == Some(true));
         let own: Vec<_> = given.take(OWN_STARS).map(|(message, _)| *message).collect();
@@ -283,7 +272,7 @@ impl Client {
     }
 }
 
-/// What a status says about this try.
+/// Maps a status to the outcome of this try.
 fn judge(names: &Names, status: u16, (view, index): (Option<u64>, Option<u64>), body: &[u8]) -> Told {
     match status {
         200 | 201 => {
@@ -323,7 +312,7 @@ mod tests {
         assert_eq!([500, 503, 504].map(told), ["unknown", "refused", "unknown"]);
     }
 
-    /// A client of a gateway that plays this script: one answer a connection, and silence at its end.
+    /// Makes one call to a fake gateway, which sends one answer of `script` on each connection.
     async fn ended(script: &[&str], number: Number, wish: Wish) -> Call {
         use std::io::{Read, Write};
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");

@@ -1,6 +1,5 @@
-//! The cluster that is drilled: a demo of its own, each process behind a relay, and what can be done to it.
-//!
-//! Not here: when and to whom it is done (`nemesis.rs`).
+//! The cluster under test: a separate demo with each process behind a relay. `nemesis.rs` uses its methods to inject
+//! faults.
 
 use super::disk::SmallDisk;
 use super::links::Links;
@@ -15,35 +14,28 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-/// Where ports are looked for: below those that the kernel gives to outgoing connections.
+/// The port offsets to try. All ports stay below the kernel's range for outgoing connections.
 const OFFSETS: std::ops::Range<u32> = 2_000..22_000;
-/// So far apart no two drills share a port.
+/// Large enough that two drills share no port.
 const OFFSET_STEP: usize = 401;
-/// How often is looked whether something happened.
+/// The polling interval.
 pub const LOOK: Duration = Duration::from_millis(50);
-/// How long anything may take that has no limit of its own.
+/// The default timeout.
 pub const WIDE: Duration = Duration::from_secs(60);
 
-/// Its processes and their wires.
 pub struct Cluster {
-    /// Where all of it lies.
     pub layout: Layout,
     /// The fourth data node, which comes and goes.
     pub newcomer: Member,
-    /// The wires.
     pub links: Links,
-    /// Who is asked how the cluster is.
     pub watch: Rc<Watch>,
-    /// The disk that can be filled, of the first data node.
+    /// The first data node's disk, which can be filled.
     pub disk: Option<SmallDisk>,
     children: Children,
 }
 
 impl Cluster {
-    /// Written down, not started.
-    ///
-    /// # Errors
-    /// When there are no free ports, or its files cannot be written.
+    /// Finds free ports, writes the settings and starts the relays. Starts no process.
     pub fn new(dir: &Path, nodes: u32, gateways: u32) -> Result<Self, Failure> {
         let none = || Failure::new("there are not enough free ports on 127.0.0.1");
         let layouts = OFFSETS.step_by(OFFSET_STEP).map(|offset| Layout::new(dir, nodes, gateways, offset).relayed());
@@ -64,15 +56,11 @@ impl Cluster {
         Ok(Self { layout, newcomer, links, watch, disk: None, children: Children::default() })
     }
 
-    /// Where clients ask.
     pub fn gateways(&self) -> Vec<Gateway> {
         addresses(&self.layout)
     }
 
-    /// Starts all, and waits until all data nodes are in the view and all seats of witnesses are taken.
-    ///
-    /// # Errors
-    /// When that does not happen.
+    /// Starts all processes, and waits until the view is complete.
     pub async fn start(&mut self) -> Result<(), Failure> {
         let names: Vec<_> = self.layout.members.iter().map(|member| member.name.clone()).collect();
         names.iter().try_for_each(|name| self.start_one(name))?;
@@ -82,10 +70,7 @@ impl Cluster {
             .ok_or_else(|| Failure::new(format!("the cluster does not serve after {} s", WIDE.as_secs())))
     }
 
-    /// Starts a process that does not run.
-    ///
-    /// # Errors
-    /// When it cannot be started.
+    /// The process must not be running.
     pub fn start_one(&mut self, name: &str) -> Result<(), Failure> {
         self.children.reap();
         let all = self.layout.members.iter().chain([&self.newcomer]);
@@ -96,24 +81,23 @@ impl Cluster {
         Ok(())
     }
 
-    /// While this file is there, its flushes fail.
+    /// While this file exists, the flushes of the process fail.
     pub fn fail_flush_file(&self, name: &str) -> PathBuf {
         self.layout.dir.join(name).join("fail-flush")
     }
 
-    /// Sends a signal to these.
     pub fn signal(&self, names: &[String], signal: Signal) {
         self.children.signal(names, signal);
     }
 
-    /// Kill -9 of these, at one moment: stopped first, so that none sees another die.
+    /// Kills these processes at once. They are frozen first, so that none sees another die.
     pub async fn kill(&mut self, names: &[String]) {
         self.signal(names, Signal::SIGSTOP);
         self.signal(names, Signal::SIGKILL);
         self.wait_until_ended(names).await;
     }
 
-    /// Waits until these have ended; whether they did.
+    /// Returns false on timeout.
     pub async fn wait_until_ended(&mut self, names: &[String]) -> bool {
         let begun = Instant::now();
         loop {
@@ -128,10 +112,7 @@ impl Cluster {
         }
     }
 
-    /// Removes what a stopped data node kept, but not the directory, which may be a disk of its own.
-    ///
-    /// # Errors
-    /// When something cannot be deleted.
+    /// Deletes the data of a stopped node. The directory stays, because it may be a mount point.
     pub fn wipe(&self, name: &str) -> std::io::Result<()> {
         for entry in std::fs::read_dir(self.layout.data_dir(name))? {
             let path = entry?.path();
@@ -140,10 +121,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Starts all of the cluster that do not run, and lets all go on: whatever a fault did, it is over.
-    ///
-    /// # Errors
-    /// When one cannot be started.
+    /// Ends any fault: heals the links, resumes frozen processes and restarts dead ones.
     pub fn restore(&mut self) -> Result<(), Failure> {
         self.links.heal();
         self.children.reap();
@@ -159,8 +137,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Waits until the view has exactly the data nodes of the layout, one serves, and no seat of a witness is free; how long
-    /// that took, if it came.
+    /// Waits until the primary serves, with exactly the layout's data nodes and all possible witnesses in the view.
+    /// Returns the time taken, or `None` on timeout.
     pub async fn wait_until_whole(&self, limit: Duration) -> Option<Duration> {
         let nodes: Vec<_> = self.layout.nodes().map(|member| member.number).collect();
         // A view lists one witness fewer than data nodes at most.
@@ -169,10 +147,8 @@ impl Cluster {
         self.watch.wait_until(limit, is_whole).await
     }
 
-    /// Runs a command of this program on the cluster, with the settings of the first data node; what it prints.
-    ///
-    /// # Errors
-    /// When it fails; with what it said.
+    /// Runs a `lockstep` command with the settings of the first data node. Returns its stdout, or its stderr as the
+    /// error.
     pub async fn run_command(&self, arguments: &[&str]) -> Result<String, Failure> {
         let wrong = |e: std::io::Error| Failure::new(format!("{arguments:?}: {e}"));
         let program = std::env::current_exe().map_err(wrong)?;
@@ -183,7 +159,7 @@ impl Cluster {
         if output.status.success() { Ok(text(&output.stdout)) } else { Err(Failure::new(text(&output.stderr))) }
     }
 
-    /// Ends all processes, and gives the disk back.
+    /// Kills all processes and unmounts the disk.
     pub fn end(&mut self) {
         self.links.heal();
         self.children.kill();
@@ -197,7 +173,7 @@ impl Drop for Cluster {
     }
 }
 
-/// Whether nobody listens at any port of this layout, those of its relays and of the newcomer too.
+/// Whether all ports of this layout are free, including those of the relays and the newcomer.
 fn is_free(layout: &Layout) -> bool {
     let newcomer = layout.newcomer();
     let members = layout.members.iter().chain(&newcomer);
@@ -212,7 +188,6 @@ fn addresses(layout: &Layout) -> Vec<Gateway> {
     layout.gateways().filter_map(|member| Gateway::parse(&member.url()).ok()).collect()
 }
 
-/// The name of a data node.
 pub fn node_name(number: u32) -> String {
     format!("node-{number}")
 }

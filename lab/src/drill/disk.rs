@@ -1,16 +1,16 @@
-//! A disk that can be full: a file system in memory, mounted over a data node's directory, which takes as much as it holds, until it
-//! is made no larger than that.
+//! Simulates a full disk. A tmpfs is mounted over a data node's directory, and later shrunk to the size of its
+//! contents.
 //!
-//! Mounting needs root; without it there is no such fault.
+//! Mounting needs root. Without root, the drill skips this fault.
 
 use nix::sys::statvfs::statvfs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// How large it may become: more than any drill writes. MiB.
+/// More than any drill writes.
 const SIZE_MIB: u64 = 8 * 1_024;
-/// How often it is made as small as what it holds, while that grows. Times.
+/// Shrinking fails if the contents have grown meanwhile, so it is retried.
 const TRIES_MAX: u32 = 1_000;
 
 /// The disk; unmounted when dropped.
@@ -18,17 +18,14 @@ const TRIES_MAX: u32 = 1_000;
 pub struct SmallDisk(PathBuf);
 
 impl SmallDisk {
-    /// Mounts it over this directory, which is made. None without the right to.
+    /// Creates the directory and mounts the disk there. `None` without the permission.
     pub fn mount(at: &Path) -> Option<Self> {
         std::fs::create_dir_all(at).ok()?;
         let mounted = mount(&format!("size={SIZE_MIB}m"), at);
         mounted.is_ok().then(|| Self(at.to_owned()))
     }
 
-    /// Leaves no room for anything.
-    ///
-    /// # Errors
-    /// When there is room left all the same.
+    /// Shrinks the disk until no space is free.
     pub fn fill(&self) -> io::Result<()> {
         let mut last = io::Error::other("it was not tried");
         for _ in 0..TRIES_MAX {
@@ -36,16 +33,13 @@ impl SmallDisk {
             let used = disk.blocks().saturating_sub(disk.blocks_free()).saturating_mul(disk.fragment_size());
             match mount(&format!("remount,size={used}"), &self.0) {
                 Ok(()) => return Ok(()),
-                Err(error) => last = error, // More is written meanwhile.
+                Err(error) => last = error, // The node wrote more meanwhile.
             }
         }
         Err(last)
     }
 
-    /// Makes room again.
-    ///
-    /// # Errors
-    /// When it cannot be made larger.
+    /// Restores the original size.
     pub fn empty(&self) -> io::Result<()> {
         mount(&format!("remount,size={SIZE_MIB}m"), &self.0)
     }

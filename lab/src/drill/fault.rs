@@ -1,15 +1,12 @@
-//! Which faults there are, and in which order a seed has them.
+//! The kinds of faults, and their order for a seed. `nemesis.rs` injects them.
 //!
-//! The order is a deck of cards: every kind comes up once before any comes up again. Who is hit is drawn with the fault, as a
-//! role, since a seed cannot know who will be primary.
-//!
-//! Not here: doing it (`nemesis.rs`).
+//! As in a deck of cards, every kind comes up once before any repeats. The target is a role, because the seed does not
+//! determine which node is primary.
 
 use fastrand::Rng;
 use serde::Serialize;
 use std::time::Duration;
 
-/// What may happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
@@ -19,15 +16,15 @@ pub enum Kind {
     KillSeveral,
     /// Kill -9 of all data nodes, at one moment.
     KillAll,
-    /// A data node is stopped, and goes on later as if nothing had been.
+    /// A data node is frozen, and resumed later.
     Pause,
-    /// A data node is stopped and goes on again and again: a machine that is too slow.
+    /// A data node is frozen and resumed repeatedly, like an overloaded machine.
     Stutter,
     /// A data node is cut off from all others.
     Cut,
-    /// A data node is not heard any more, or does not hear any more.
+    /// A data node can no longer send, or no longer receive.
     CutOneWay,
-    /// All that is sent to a data node comes late.
+    /// All traffic to a data node is delayed.
     Delay,
     /// A data node's disk does not flush any more: its process ends by itself.
     FailedFlush,
@@ -43,7 +40,6 @@ pub enum Kind {
     RollingRestart,
 }
 
-/// All of them.
 pub const KINDS: [Kind; 14] = [
     Kind::Kill,
     Kind::KillSeveral,
@@ -62,7 +58,7 @@ pub const KINDS: [Kind; 14] = [
 ];
 
 impl Kind {
-    /// As it is typed.
+    /// The name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Kill => "kill",
@@ -82,10 +78,7 @@ impl Kind {
         }
     }
 
-    /// Reads what was typed.
-    ///
-    /// # Errors
-    /// When there is no such fault; the text names those that there are.
+    /// The error lists the valid names.
     pub fn parse(text: &str) -> Result<Self, String> {
         let known = KINDS.into_iter().find(|kind| kind.name() == text);
         known.ok_or_else(|| format!("there is no such fault; there are {}", KINDS.map(Self::name).join(", ")))
@@ -95,29 +88,25 @@ impl Kind {
 /// Which data node is hit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Who {
-    /// Whoever is primary then.
     Primary,
-    /// Another one than the primary: the lowest, or the highest.
+    /// The node with the lowest or the highest id, apart from the primary.
     Replica { highest: bool },
 }
 
-/// One fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// What.
     pub kind: Kind,
-    /// Who.
     pub who: Who,
-    /// How long it lasts, beside what it takes to begin it.
+    /// Excludes the time that it takes to inject the fault.
     pub lasts: Duration,
-    /// Which of two ways: it is not heard, or does not hear; the first gateway, or the last.
+    /// Selects the direction of a one-way cut, or the first instead of the last gateway.
     pub other_way: bool,
 }
 
-/// A fault lasts so long at least, and at most. Milliseconds. The longest is longer than a failover by silence takes.
+/// The duration of a fault. The maximum is longer than a failover after a heartbeat timeout.
 const LASTS_MS: std::ops::RangeInclusive<u64> = 1_500..=6_000;
 
-/// All faults of a seed, one after the other, without an end.
+/// The endless sequence of faults for a seed.
 #[derive(Debug)]
 pub struct Deck {
     random: Rng,
@@ -126,7 +115,6 @@ pub struct Deck {
 }
 
 impl Deck {
-    /// Of these kinds.
     pub fn new(seed: u64, kinds: &[Kind]) -> Self {
         Self { random: Rng::with_seed(seed), kinds: kinds.to_vec(), left: Vec::new() }
     }
@@ -154,7 +142,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn one_seed_has_one_order_of_faults_and_another_another() {
+    fn the_seed_determines_the_order_of_faults() {
         let of = |seed| Deck::new(seed, &KINDS).take(40).collect::<Vec<_>>();
         assert_eq!(of(7), of(7));
         assert_ne!(of(7), of(8));

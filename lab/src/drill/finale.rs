@@ -1,34 +1,31 @@
-//! What the channels hold in the end, through each gateway, against what was told: counts for people.
+//! Compares the final contents of the channels, through each gateway, with the recorded outcomes.
 //!
-//! The reads are part of the record, so the checker judges them too; this says how much is lost, and not only that something is.
+//! The checker sees these reads too. This module adds counts for the report, such as the number of lost posts.
 
 use super::history::{Answer, Call, Client, End, Id, Post, Wish};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What one gateway shows.
+/// The counts for one gateway.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Shows {
-    /// Which gateway.
     pub gateway: String,
-    /// How many messages.
     pub messages: usize,
     /// Acknowledged posts that are not there.
     pub lost: usize,
     /// Posts that are there more than once.
     pub doubled: usize,
-    /// Posts that stand after a later one of the same client.
+    /// Posts that appear after a later post of the same client.
     pub reordered: usize,
     /// Posts that were refused, or that nobody sent.
     pub strange: usize,
-    /// Why not all could be read, if so.
+    /// Why the read stopped early.
     pub failure: Option<String>,
 }
 
-/// A message as it is there in the end: its id, its post, its stars.
+/// The final messages, each with its id, post and stars.
 pub type Kept = Vec<(Id, Option<Post>, Box<[Client]>)>;
 
-/// Counts what a gateway shows.
 pub fn count(gateway: &str, calls: &[Call], kept: &Kept) -> Shows {
     let mut places: BTreeMap<Post, Vec<Id>> = BTreeMap::new();
     kept.iter().filter_map(|(id, post, _)| Some((*id, (*post)?))).for_each(|(id, post)| {
@@ -70,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_lost_doubled_reordered_and_strange_is_counted() {
+    fn lost_doubled_reordered_and_strange_posts_are_counted() {
         let answered: fn(Moment, Answer) -> End = |at, answer| End::Answered { at, answer, receipt: None };
         let calls = [
             posted(1, 0, 10, answered),

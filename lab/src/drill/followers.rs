@@ -1,7 +1,7 @@
 //! Clients that follow all events of a drill, through every gateway (S6).
 //!
-//! They go on at the next gateway when theirs dies. In the end, each must have been told every change once and in the order of the log, and all
-//! of them the same.
+//! If its gateway dies, a follower continues at the next one. Each follower must receive every change once, in log
+//! order.
 
 use super::accounts::{Tokens, WATCHER};
 use super::history::{Answer, Call, End, Id, Wish};
@@ -15,39 +15,36 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-/// How many follow through each gateway.
+/// Followers for each gateway.
 const EACH: usize = 2;
 /// How long a follower looks for a gateway that answers. A drill takes all of them away now and then.
 const PATIENCE: Duration = Duration::from_secs(300);
 
-/// What one of them was told.
+/// The events that one follower received.
 #[derive(Default)]
 struct Told {
-    /// The place of each event, and the message that was posted, if it is one.
+    /// The position of each event, and the message id if the event is a post.
     events: Vec<(Option<Position>, Option<Id>)>,
-    /// How often it was told that events were lost to it.
+    /// The number of `reset` events, which announce lost events.
     resets: usize,
     failure: Option<String>,
 }
 
-/// All of them.
 pub struct Followers {
     all: Vec<(String, Rc<RefCell<Told>>)>,
     tasks: Vec<actix_rt::task::JoinHandle<()>>,
 }
 
-/// What became of one.
+/// The result for one follower.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Followed {
     /// The gateway with which it began.
     pub gateway: String,
-    /// How many events it was told.
     pub events: usize,
-    /// Acknowledged posts that it was not told.
+    /// Acknowledged posts without an event.
     pub missed: usize,
-    /// The id of the first of them.
     pub first_missed: Option<String>,
-    /// Events that it was told twice, or after a later one.
+    /// Events that arrived twice, or after a later one.
     pub reordered: usize,
     /// How often it was told to read everything again.
     pub resets: usize,
@@ -63,10 +60,7 @@ impl Followed {
 }
 
 impl Followers {
-    /// Begins to follow. What is posted from now on, all of them must be told.
-    ///
-    /// # Errors
-    /// When no gateway gives events.
+    /// Opens all streams. Every follower must receive all posts from now on.
     pub async fn begin(gateways: &[Gateway], tokens: &Tokens) -> Result<Self, Failure> {
         let (mut all, mut tasks) = (Vec::new(), Vec::new());
         for number in 0..EACH * gateways.len() {
@@ -81,7 +75,7 @@ impl Followers {
         Ok(Self { all, tasks })
     }
 
-    /// Waits until each was told the last acknowledged post, and compares what all were told with what clients know.
+    /// Waits until each follower has the last acknowledged post, and compares its events with `calls`.
     pub async fn finish(self, calls: &[Call], limit: Duration) -> Vec<Followed> {
         let posted = |call: &Call| match (&call.wish, &call.end) {
             (Wish::Post { .. }, End::Answered { answer: Answer::Message(shown), .. }) => Some(shown.id),

@@ -20,14 +20,12 @@ use std::fmt;
 use std::rc::Rc;
 use std::time::Instant;
 
-/// How many guests there are.
 const GUESTS: u32 = 2;
 /// The type of the event that says that others were lost.
 const RESET: &str = "reset";
-/// How many findings are told; all are counted.
+/// How many findings are listed. All are counted.
 const TOLD_MAX: usize = 20;
 
-/// The names of all guests.
 pub fn names() -> Vec<String> {
     (0..GUESTS).map(|number| format!("drill-guest-{number}")).collect()
 }
@@ -71,7 +69,7 @@ impl Private {
         }
     }
 
-    /// Why the drill is not passed.
+    /// The reasons why the drill fails.
     pub fn failures(&self) -> Vec<String> {
         let count = |number: u64, what: &str| (number > 0).then(|| format!("private channel: {number} {what}"));
         let nothing = (self.removals == 0).then(|| "no member of the private channel was removed".to_owned());
@@ -99,10 +97,7 @@ pub struct Guests {
 }
 
 impl Guests {
-    /// Opens the channel, and lets the first guests in.
-    ///
-    /// # Errors
-    /// When there is no such channel, or a guest cannot follow events.
+    /// Creates the channel and starts a task for each guest.
     pub async fn begin(shared: &Rc<Shared>) -> Result<Self, Failure> {
         let found = Rc::<RefCell<Private>>::default();
         let word = format!("whisper-{}", shared.names.run);
@@ -133,10 +128,7 @@ impl Guests {
         Ok(Self { found, tasks })
     }
 
-    /// Waits until the last guest is outside.
-    ///
-    /// # Errors
-    /// When a task has ended early.
+    /// Waits until all guests have ended their last visit.
     pub async fn finish(self) -> Result<Private, Failure> {
         for task in self.tasks {
             task.await.map_err(|e| Failure::new(format!("a guest ended: {e}")))?;
@@ -177,7 +169,7 @@ impl Guest {
         }
     }
 
-    /// A write may be aborted, and a cluster may be away for long. Nothing else may end a visit.
+    /// Only an aborted write or a long outage may end a visit early.
     fn end_early(&self, error: &Error) {
         let mut found = self.found.borrow_mut();
         match error {
@@ -189,7 +181,7 @@ impl Guest {
         }
     }
 
-    /// One visit, and what is shown after it.
+    /// Adds and removes the guest, and then checks for leaks.
     async fn come_and_go(&mut self) -> Result<(), Error> {
         let host = self.host.clone();
         host.ask(&call::add_member(&self.channel, &self.name)).await?;
@@ -219,7 +211,8 @@ impl Guest {
         self.settle().await
     }
 
-    /// Changes hold at once at every gateway: an archived channel takes no post, and everybody sees a new display name.
+    /// Checks that changes apply at once at every gateway: an archived channel refuses posts, and a new display name is
+    /// visible.
     async fn settle(&self) -> Result<(), Error> {
         let name = format!("Гость {}", fresh_key());
         self.clients[0].ask(&call::set_display_name(Some(&name))).await?;
@@ -292,7 +285,7 @@ impl Guest {
         channel.starts_with('D') && channel != self.direct
     }
 
-    /// The messages of all events up to now. Everybody is told of the last one, which is posted for this purpose.
+    /// Returns the message ids of all events up to now. A public post marks the end.
     async fn hear(&mut self) -> Result<BTreeSet<String>, Error> {
         let last = self.host.post(&self.square, "now").await?.id;
         let (mut told, begun) = (BTreeSet::new(), Instant::now());

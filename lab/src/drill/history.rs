@@ -1,10 +1,7 @@
-//! What was asked and what was answered, in one order of time: the record that a drill makes and the checker judges.
+//! The record of all requests and answers of a drill, which `checker` checks.
 //!
-//! A call is one client's wish over all of its tries: a write is repeated with its idempotency key until it is known what became of
-//! it, so its tries are one call. Every moment of a record differs from every other, so "returned before the other was called"
-//! is never a matter of a clock's step.
-//!
-//! Not here: how an answer is read from the wire (`answer.rs`), and what it may not be (`checker`).
+//! A call is one operation of a client, including all retries with the same idempotency key. All times in a record are
+//! distinct, so the clock's resolution never hides which event came first.
 
 use std::time::Instant;
 
@@ -12,7 +9,7 @@ use std::time::Instant;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Moment(pub u64);
 
-/// The end of a call of which nobody knows when it takes effect, if ever.
+/// The return time of a call with an unknown outcome.
 pub const NEVER: Moment = Moment(u64::MAX);
 
 /// A message's id. Microseconds, as in its text form without the point.
@@ -26,23 +23,20 @@ pub type Channel = u32;
 /// A post of the drill. Its text names it, so no two have the same text.
 pub type Post = u32;
 
-/// A page of a channel that was asked for.
+/// The parameters of a history read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Page {
-    /// Of which channel.
     pub channel: Channel,
     /// Only messages after this one.
     pub after: Option<Id>,
     /// Whether the oldest come first.
     pub ascending: bool,
-    /// How many at most.
     pub limit: usize,
 }
 
-/// What a client wishes for.
+/// An operation that a client requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wish {
-    /// A post.
     Post { channel: Channel, post: Post },
     /// The caller's star on a message is given (`on`) or taken back.
     Star { message: Id, on: bool },
@@ -54,17 +48,15 @@ pub enum Wish {
     History(Page),
     /// The newest starred messages of a channel, of one user's stars or of anyone's.
     Stars { channel: Channel, of: Option<Client>, limit: usize },
-    /// One message.
     Message { message: Id },
 }
 
 impl Wish {
-    /// Whether it changes anything.
     pub fn is_write(&self) -> bool {
         matches!(self, Self::Post { .. } | Self::Star { .. } | Self::Edit { .. } | Self::React { .. })
     }
 
-    /// What it writes of a message that is there: among its stars, this one is then there or not.
+    /// The register (message, user) that this operation writes, and the new value.
     pub fn star(&self, client: Client) -> Option<(Id, Client, bool)> {
         match self {
             Self::Star { message, on } => Some((*message, client, *on)),
@@ -74,7 +66,7 @@ impl Wish {
         }
     }
 
-    /// Its kind, for people.
+    /// The name in the report.
     pub fn kind(&self) -> &'static str {
         match self {
             Self::Post { .. } => "post",
@@ -92,47 +84,44 @@ impl Wish {
 /// A message as an answer showed it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shown {
-    /// Its id.
     pub id: Id,
     /// Which post it is, by its text; none when no post has that text.
     pub post: Option<Post>,
     /// Its channel; none for one that the drill does not know.
     pub channel: Option<Channel>,
-    /// Who posted it; none for a stranger.
+    /// The author. `None` if it is no client of the drill.
     pub by: Option<Client>,
-    /// Who starred it. A stranger is [`STRANGER`].
+    /// The users who starred the message. An unknown user is [`STRANGER`].
     pub stars: Box<[Client]>,
 }
 
 /// A user that is no client of the drill.
 pub const STRANGER: Client = Client::MAX;
 
-/// Stands among the stars of a message that has its second text. So texts are checked as stars are.
+/// A pseudo-user among the stars, which marks the edited text. So edits are checked like stars.
 pub const EDITED: Client = Client::MAX - 1;
 
-/// Set in the number of a client that stands for the client's reaction.
+/// The bit that `reaction_of` sets.
 const REACTED: Client = 1 << 30;
 
-/// Stands among the stars of a message for the reaction of a client. So reactions are checked as stars are.
+/// A pseudo-user among the stars, which marks this client's reaction. So reactions are checked like stars.
 pub fn reaction_of(client: Client) -> Client {
     client | REACTED
 }
 
-/// Whether one among the stars of a message is a star, and stands for nothing else.
+/// Whether this is a real star, and not the mark of an edit or a reaction.
 pub fn is_star(user: Client) -> bool {
     user & REACTED == 0 || user == STRANGER
 }
 
-/// What was answered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// One message.
     Message(Shown),
     /// A page of messages, in the order of the answer.
     Page(Vec<Shown>),
     /// There is no such message, or channel.
     NotFound,
-    /// It is no answer to what was asked.
+    /// An invalid body or an unexpected status.
     Unreadable,
 }
 
@@ -141,40 +130,35 @@ pub enum Answer {
 pub struct Receipt {
     /// The view in which it was answered.
     pub view: u64,
-    /// Up to where the log was applied.
+    /// The last applied log index.
     pub index: u64,
 }
 
 /// How a call ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum End {
-    /// It was answered.
     Answered { at: Moment, answer: Answer, receipt: Option<Receipt> },
-    /// It was told to have had no effect, and to have none ever.
+    /// The call had no effect, and never will.
     Refused { at: Moment },
-    /// Nobody knows whether it had an effect, or will have one.
+    /// The call may have taken effect, or may still do so.
     Unknown { at: Moment },
 }
 
-/// One call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
-    /// Who.
     pub client: Client,
-    /// What.
     pub wish: Wish,
     /// When its first try was sent.
     pub called: Moment,
-    /// How it ended.
     pub end: End,
     /// How often it was sent.
     pub tries: u32,
-    /// The gateway that answered last, by its place.
+    /// The index of the gateway of the last try.
     pub gateway: usize,
 }
 
 impl Call {
-    /// When it took effect at the latest: an unknown one, never.
+    /// The latest time at which the call can take effect.
     pub fn returned(&self) -> Moment {
         match self.end {
             End::Answered { at, .. } | End::Refused { at } => at,
@@ -189,7 +173,6 @@ impl Call {
         }
     }
 
-    /// What it was answered.
     pub fn answer(&self) -> Option<&Answer> {
         match &self.end {
             End::Answered { answer, .. } => Some(answer),
@@ -197,7 +180,7 @@ impl Call {
         }
     }
 
-    /// The messages that it was shown.
+    /// The messages in the answer.
     pub fn shown(&self) -> &[Shown] {
         match self.answer() {
             Some(Answer::Message(shown)) => std::slice::from_ref(shown),
@@ -207,7 +190,7 @@ impl Call {
     }
 }
 
-/// The record while it is made, by one thread.
+/// Collects the record, on one thread.
 #[derive(Debug)]
 pub struct Recorder {
     begun: Instant,
@@ -216,24 +199,22 @@ pub struct Recorder {
 }
 
 impl Recorder {
-    /// Begins now.
     pub fn new(begun: Instant) -> Self {
         Self { begun, last: Moment(0), calls: Vec::new() }
     }
 
-    /// The next moment: after all others.
+    /// The current time, strictly after all earlier results.
     pub fn now(&mut self) -> Moment {
         let elapsed = u64::try_from(self.begun.elapsed().as_micros()).unwrap_or(u64::MAX - 1);
         self.last = Moment(elapsed.max(self.last.0 + 1));
         self.last
     }
 
-    /// Writes a call down that has ended.
     pub fn add(&mut self, call: Call) {
         self.calls.push(call);
     }
 
-    /// All calls that ended so far, in the order in which they did.
+    /// The finished calls, in the order in which they ended.
     pub fn calls(&self) -> &[Call] {
         &self.calls
     }

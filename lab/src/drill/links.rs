@@ -1,10 +1,9 @@
-//! The wires between processes: each data node and witness is reached through a relay, which can be cut in either direction,
-//! or slowed down.
+//! The links between processes. Each data node and witness is behind a relay, which can block either direction or add a
+//! delay.
 //!
-//! A relay reads the sender's name from the header `Lockstep-From` of a connection's first request. What flows on a cut wire is
-//! held and delivered late, the end of a connection too, as TCP would: nobody is told anything, and when the wire heals old
-//! letters arrive. Bytes of an answer flow the other way than those of its request, so a wire that is cut one way loses
-//! requests of one side and answers of the other.
+//! A relay reads the sender's name from the header `Lockstep-From` of a connection's first request. A cut link holds
+//! back all data and the close of a connection, as TCP would. Neither side gets an error, and old peer messages arrive
+//! when the link heals. A one-way cut blocks both the requests and the answers that one side sends.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, Write};
@@ -14,16 +13,16 @@ use std::thread;
 use std::time::Duration;
 
 const SENDER_HEADER: &str = "lockstep-from:";
-/// Headers beyond this name nobody.
+/// The relay stops looking for the sender after this many bytes.
 const HEADER_BYTES_MAX: usize = 16 * 1_024;
 
-/// Cut wires: from whom, to whom.
+/// The cut links, as (sender, receiver).
 type Cuts = BTreeSet<(String, String)>;
 
-/// How much later everything gets to whom.
+/// The delay for each receiver.
 type Delays = BTreeMap<String, Duration>;
 
-/// All wires of a cluster.
+/// All links of a cluster.
 #[derive(Clone, Default)]
 pub struct Links(Arc<(Mutex<Cuts>, Condvar, Mutex<Delays>)>);
 
@@ -46,13 +45,13 @@ impl Links {
         self.cut_one_way(other, one);
     }
 
-    /// All wires work again, and what was held is delivered.
+    /// Ends all cuts, and delivers the data that was held back.
     pub fn heal(&self) {
         self.cuts().clear();
         self.0.1.notify_all();
     }
 
-    /// From now on everything gets to this process so much later; no time ends it.
+    /// Delays all traffic to this process. A delay of zero ends that.
     pub fn slow_down(&self, to: &str, by: Duration) {
         self.delays().insert(to.to_owned(), by);
     }
@@ -61,7 +60,7 @@ impl Links {
         self.0.2.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits as long as the wire is cut, and then for as long as it is slow.
+    /// Blocks while the link is cut, and then for its delay.
     fn pass(&self, from: &str, to: &str) {
         let wire = (from.to_owned(), to.to_owned());
         let cuts = self.cuts();
@@ -70,10 +69,7 @@ impl Links {
         thread::sleep(delay);
     }
 
-    /// Relays from this address to the process of that name, for as long as this process runs.
-    ///
-    /// # Errors
-    /// When the address cannot be listened at.
+    /// Relays from `address` to the process `name` at `target`, until the calling process ends.
     pub fn relay(&self, address: SocketAddr, name: &str, target: SocketAddr) -> io::Result<()> {
         let listener = TcpListener::bind(address)?;
         let (links, name) = (self.clone(), name.to_owned());
@@ -128,7 +124,7 @@ fn read_header(stream: &mut TcpStream) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// Who sent it, as it says; empty for a stranger, whom no cut concerns.
+/// The sender's name. It is empty without the header, and then no cut applies.
 fn sender(header: &[u8]) -> String {
     let text = String::from_utf8_lossy(header).to_ascii_lowercase();
     let line = text.lines().find_map(|line| line.strip_prefix(SENDER_HEADER).map(|name| name.trim().to_owned()));

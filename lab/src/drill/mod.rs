@@ -1,14 +1,16 @@
-//! `lockstep drill`: a cluster of its own, a load, one fault after the other, and in the end whether every promise was kept.
+//! `lockstep drill`: starts a cluster, injects one fault after another under load, and checks that every promise was
+//! kept.
 //!
-//! It starts data nodes and gateways as `lockstep demo` does, in a directory and on loopback ports of its own, with relays between
-//! them. Clients post, star and read through all gateways, and every call is written down. Others follow all events. All of it is then checked for one order
-//! that explains every answer; what each gateway shows in the end is read, compared and counted; and after each fault new writes
-//! must be answered through every gateway within a limit.
+//! The cluster is like that of `lockstep demo`, with its own directory and loopback ports, and relays between the
+//! processes. Clients post, star and read through all gateways, and every call is recorded. Other clients follow all
+//! events. After each fault, every gateway must answer new writes within a time limit. At the end, the drill compares
+//! the data of all gateways, and checks that the record is linearizable.
 //!
-//! Reading order: `fault` (which faults), `nemesis` (what they do), `cluster`, `links`, `disk` and `watch` (to what), `history`, `answer` and
-//! `client` (the load and its record), `followers` (events), `accounts` and `guests` (a closed cluster), `checker` (what must be true), `stage` (the course of a drill), `finale`, `report` and `page`.
+//! Reading order: `fault` and `nemesis` (faults), `cluster`, `links`, `disk` and `watch` (the cluster), `history`,
+//! `answer` and `client` (the load and its record), `followers` (events), `accounts` and `guests` (a closed cluster),
+//! `checker`, `stage` (the steps of a drill), `finale`, `report` and `page`.
 //!
-//! Exit codes: 0 passed, 1 not passed, 2 could not be run.
+//! Exit codes: 0 passed, 1 failed, 2 could not run.
 
 mod accounts;
 mod answer;
@@ -41,14 +43,13 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// Where a drill keeps everything when nobody says.
+/// The default of `--dir`.
 const DIR: &str = "lockstep-drill";
-/// A file that says that a directory is a drill's, whose contents may be deleted.
+/// This file marks a directory whose contents the next drill may delete.
 const MARK: &str = "drill";
-/// It could not be run.
 const EXIT_NOT_RUN: u8 = 2;
 
-/// What it takes.
+/// The options of a drill.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// How long faults go on; the last one, and the check, come on top
@@ -86,27 +87,20 @@ pub struct Arguments {
     json: bool,
 }
 
-/// A checked run.
+/// The validated options of a drill. [`Arguments`] describes them.
 pub struct Plan {
-    /// Which faults.
     kinds: Vec<Kind>,
-    /// How long.
     lasts: Duration,
-    /// How many at most.
     rounds: u32,
-    /// Their order.
     seed: u64,
-    /// How many clients.
     clients: u32,
-    /// See [`Arguments`].
     limit: Duration,
-    /// See [`Arguments`].
     has_accounts: bool,
-    /// Whether nothing is said while it runs.
+    /// Prints no progress.
     quiet: bool,
 }
 
-/// Runs a drill, tells what came of it, and fails when a promise was broken.
+/// Runs a drill and prints the report. Fails if a promise was broken.
 pub fn run(arguments: &Arguments) -> ExitCode {
     match drill(arguments) {
         Ok(report) => tell(arguments, &report),
@@ -155,7 +149,7 @@ fn plan(arguments: &Arguments) -> Result<Plan, Failure> {
     })
 }
 
-/// Deletes what an earlier drill kept; what another command kept is nobody's to delete.
+/// Deletes the files of an earlier drill. Refuses to delete a cluster that another command created.
 fn clear(layout: &Layout) -> Result<(), Failure> {
     let dir = layout.dir.display();
     let wrong = |e: std::io::Error| Failure::new(format!("{dir} cannot be cleared: {e}"));

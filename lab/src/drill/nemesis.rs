@@ -1,9 +1,7 @@
-//! Does what a fault says, and undoes it.
+//! Injects a fault and undoes it. `fault.rs` chooses the faults.
 //!
-//! It hits a cluster that is whole, so that what it takes away is never more than what is promised to survive. A wiped disk waits
-//! for a view without it: what that view was told, the others hold.
-//!
-//! Not here: which fault is next (`fault.rs`), and what clients see of it.
+//! Each fault hits a complete cluster, so the damage never exceeds what the cluster promises to survive. A disk is
+//! wiped only after a view without its node serves. Then the other nodes hold all the data.
 
 use super::cluster::{Cluster, LOOK, WIDE, node_name};
 use super::fault::{Fault, Kind, Who};
@@ -11,15 +9,14 @@ use crate::Failure;
 use nix::sys::signal::Signal;
 use std::time::{Duration, Instant};
 
-/// How much later everything gets to a node whose link is slow.
+/// The delay of a slow link.
 const DELAY: Duration = Duration::from_millis(200);
 /// How long a stuttering node stands still, and how long it then runs.
 const STUTTER: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(100));
 
-/// Begins a fault, waits as long as it lasts, and ends it. Says whom it hit, once that is known.
+/// Injects a fault, waits for its duration, and ends it. Writes the names of the affected processes to `target`.
 ///
-/// # Errors
-/// When it could not be done, which says nothing of the cluster, or the cluster did not do its part.
+/// Fails if the fault cannot be injected, or if the cluster does not react as it must.
 pub async fn strike(cluster: &mut Cluster, fault: &Fault, target: &mut String) -> Result<(), Failure> {
     let names = names(cluster, fault).await?;
     *target = names.join(", ");
@@ -47,7 +44,7 @@ pub async fn strike(cluster: &mut Cluster, fault: &Fault, target: &mut String) -
     cluster.restore()
 }
 
-/// Who is hit.
+/// The processes that the fault hits.
 async fn names(cluster: &Cluster, fault: &Fault) -> Result<Vec<String>, Failure> {
     let nodes: Vec<_> = cluster.layout.nodes().map(|member| member.number).collect();
     let seen = cluster.watch.look().await.ok_or_else(|| Failure::new("no gateway tells how the cluster is"))?;
@@ -62,7 +59,7 @@ async fn names(cluster: &Cluster, fault: &Fault) -> Result<Vec<String>, Failure>
         | Kind::Delay
         | Kind::FailedFlush
         | Kind::Wipe => vec![one],
-        // All but the one: the primary survives, or it does not.
+        // The chosen node survives, which may be the primary.
         Kind::KillSeveral => nodes.iter().copied().filter(|node| *node != one).collect(),
         Kind::KillAll => nodes,
         // The first data node has the small disk.
@@ -73,7 +70,7 @@ async fn names(cluster: &Cluster, fault: &Fault) -> Result<Vec<String>, Failure>
             let gateway = if fault.other_way { gateways.next() } else { gateways.last() };
             return Ok(gateway.into_iter().collect());
         }
-        // Gateways first, and the data node that leads last.
+        // Gateways first, then the data nodes by id.
         Kind::RollingRestart => return Ok(gateways().chain(nodes.into_iter().map(node_name)).collect()),
     };
     Ok(numbers.into_iter().map(node_name).collect())
@@ -189,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_role_is_one_data_node_whoever_leads() {
+    fn a_role_selects_one_data_node_for_any_primary() {
         let of = |primary, who| chosen(&[1, 2, 3], primary, who);
         for primary in 1..=3 {
             assert_eq!(of(primary, Who::Primary), primary);

@@ -1,11 +1,9 @@
-//! The report as a page: everything in one file, with a timeline as a drawing in it.
-//!
-//! Not here: what the report says (`report.rs`).
+//! Renders the report (`report.rs`) as one self-contained HTML file with an SVG timeline.
 
 use super::report::{Report, Round, ViewSeen, time};
 use std::fmt::Write as _;
 
-/// The drawing's size, and where the load stands in it. Pixels.
+/// The layout of the timeline, in pixels.
 const WIDTH: f64 = 1_160.0;
 const HEIGHT: f64 = 344.0;
 const LEFT: f64 = 46.0;
@@ -13,9 +11,9 @@ const RIGHT: f64 = 12.0;
 const LOAD_TOP: f64 = 96.0;
 const LOAD_BOTTOM: f64 = 246.0;
 const VIEWS_TOP: f64 = 268.0;
-/// Labels of faults stand in so many rows, so that neighbours do not cover each other.
+/// The labels of faults use several rows, so that neighbours do not overlap.
 const LABEL_ROWS: usize = 4;
-/// And those of views.
+/// The same for the labels of views.
 const VIEW_ROWS: usize = 4;
 
 const STYLE: &str = "body{font:15px/1.45 system-ui,sans-serif;color:#1d2730;margin:2em auto;max-width:1180px;padding:0 1em}\
@@ -25,7 +23,6 @@ td,th{padding:.25em .8em;text-align:left;border-bottom:1px solid #dde3e8}td.n,th
 svg{width:100%;height:auto;background:#fff;border:1px solid #dde3e8}.legend span{margin-right:1.4em}.legend i{display:inline-block;\
 width:.8em;height:.8em;margin-right:.4em}";
 
-/// The page.
 pub fn page(report: &Report) -> String {
     let failures = report.failures();
     let verdict = if failures.is_empty() {
@@ -59,7 +56,6 @@ const LEGEND: &str = "<p class=\"legend\"><span><i style=\"background:#2f6fab\">
 <span><i style=\"background:#f6d9a8\"></i>fault</span><span><i style=\"background:#fbeeda\"></i>until whole again</span>\
 <span><i style=\"background:#56616b\"></i>view: number, primary</span></p>";
 
-/// Text in a page.
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
@@ -124,7 +120,7 @@ fn seconds(ms: u64) -> f64 {
     ms as f64 / 1_000.0
 }
 
-/// Where things stand along the time.
+/// Maps a time to an x coordinate.
 struct Scale {
     seconds: f64,
 }
@@ -250,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn what_failed_stands_on_top_and_nothing_of_it_is_markup() {
+    fn failures_are_shown_with_html_escaped() {
         let mut report = passed();
         report.violations = 1;
         report.told = vec!["Lost: <b>&".to_owned()];

@@ -1,6 +1,4 @@
-//! What came of a drill: as a table for the terminal, as JSON, and the verdict.
-//!
-//! Not here: the page with the timeline (`page.rs`).
+//! The result and the verdict of a drill, as text and as JSON. `page.rs` renders them as HTML.
 
 use super::finale::Shows;
 use super::followers::Followed;
@@ -9,41 +7,33 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// One fault and what came of it. Times from the drill's beginning, in milliseconds.
+/// One fault and its effects. Points in time count from the start of the drill.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Round {
     /// From 1.
     pub number: u32,
-    /// What was done.
     pub fault: &'static str,
-    /// To whom.
     pub target: String,
-    /// When it began.
     pub began_ms: u64,
-    /// When all that it did was undone.
+    /// When the fault was completely undone.
     pub lifted_ms: u64,
-    /// How long after that a new write was answered through every gateway; none: not at all.
+    /// The time from `lifted_ms` until every gateway had answered a new write. `None` on timeout.
     pub served_ms: Option<u64>,
-    /// How long after that the view was whole again; none: not at all.
+    /// The time from `lifted_ms` until the view was complete again. `None` on timeout.
     pub whole_ms: Option<u64>,
-    /// The longest time without an answered write, from the fault's beginning until it was whole.
+    /// The longest time without an answered write, from `began_ms` until the cluster had recovered.
     pub stall_ms: u64,
-    /// What went wrong, if anything.
     pub trouble: Option<String>,
 }
 
-/// A view as it was seen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ViewSeen {
-    /// When it was seen first. Milliseconds from the beginning.
+    /// When the view was first seen, from the start of the drill.
     pub at_ms: u64,
-    /// Its number.
     pub number: u64,
-    /// Who leads.
     pub primary: u32,
-    /// Its data nodes.
     pub replicas: Vec<u32>,
-    /// Why it came, as the cluster tells it.
+    /// The cluster's reason for the view change.
     pub text: Option<String>,
 }
 
@@ -58,54 +48,45 @@ pub struct Second {
     pub failed: u32,
 }
 
-/// All of a drill.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Report {
-    /// What chose the faults.
     pub seed: u64,
-    /// Of what the cluster was made.
+    /// The numbers of data nodes and gateways, as text.
     pub cluster: String,
-    /// How long it lasted.
     pub seconds: f64,
-    /// After how long without service a round fails.
+    /// A round fails if its `served_ms` exceeds this.
     pub limit_ms: u64,
-    /// The faults.
     pub rounds: Vec<Round>,
     /// Faults that could not be done here, and why.
     pub skipped: Vec<String>,
     /// Answered calls that were checked, by kind.
     pub checked: BTreeMap<&'static str, u64>,
-    /// Calls of which nobody knows what became of them.
+    /// Calls with an unknown outcome.
     pub unknown: u64,
-    /// Calls that were told to have no effect.
+    /// Calls that certainly had no effect.
     pub refused: u64,
-    /// Tries after the first.
     pub retries: u64,
     /// Reads that could have seen more than one version of a star.
     pub choices: usize,
-    /// How long the check took.
     pub check_ms: u64,
-    /// How many violations there are.
     pub violations: usize,
-    /// The first of them, with the calls that show each.
+    /// The first violations, each with its calls.
     pub told: Vec<String>,
-    /// What each gateway shows in the end.
+    /// The result of the final reads through each gateway.
     pub gateways: Vec<Shows>,
-    /// What clients were told that followed all events.
+    /// The result of each follower of events.
     pub followed: Vec<Followed>,
     /// The findings about the private channel, if the drill has accounts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub private: Option<Private>,
-    /// What is wrong beside that: what differs between gateways, or between nodes.
+    /// Differences between gateways, or between nodes.
     pub troubles: Vec<String>,
-    /// The views.
     pub views: Vec<ViewSeen>,
-    /// The load.
     pub load: Vec<Second>,
 }
 
 impl Report {
-    /// Why it is not passed; empty when it is.
+    /// The reasons why the drill failed. Empty if it passed.
     pub fn failures(&self) -> Vec<String> {
         let mut failures = Vec::new();
         if self.violations > 0 {
@@ -149,7 +130,7 @@ impl Report {
         self.checked.values().sum()
     }
 
-    /// What was checked, in a line.
+    /// The counts of checked calls, in one line.
     pub fn summary(&self) -> String {
         let kinds: Vec<_> = self.checked.iter().map(|(kind, count)| format!("{count} {kind}")).collect();
         format!(
@@ -164,7 +145,6 @@ impl Report {
     }
 }
 
-/// A time that may not have come.
 pub fn time(ms: Option<u64>) -> String {
     ms.map_or_else(|| "never".to_owned(), |ms| format!("{ms} ms"))
 }
@@ -216,7 +196,7 @@ impl fmt::Display for Report {
     }
 }
 
-/// Columns as wide as they must be; the first three to the left, numbers to the right.
+/// Writes a table with text aligned left and numbers aligned right.
 fn table<const N: usize>(f: &mut fmt::Formatter<'_>, head: &[&str; N], rows: &[[String; N]]) -> fmt::Result {
     let width = |column: usize| {
         let cells = rows.iter().map(|row| row[column].chars().count());

@@ -1,6 +1,5 @@
-//! The course of a drill: a cluster that is whole, a load, faults one after the other, the last reads, and the check.
-//!
-//! Not here: what a fault does (`nemesis.rs`), and what must be true (`checker`).
+//! The steps of a drill: start the cluster and the load, inject faults (`nemesis.rs`), read everything back, and run
+//! `checker`.
 
 use super::accounts::{Tokens, WATCHER};
 use super::answer::Names;
@@ -22,16 +21,15 @@ use lockstep_client::{Change, Gateway};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-/// So many channels are opened for each round: one stays small enough for every read to be about something new.
+/// New channels for each round. They stay small, so that every read covers new messages.
 const CHANNELS: Channel = 4;
 /// How long the load runs undisturbed before each fault.
 const CALM: Duration = Duration::from_millis(1_500);
 /// How many messages each of the last reads asks for.
 const LAST_PAGE: usize = 1_000;
-/// Where a drill's files get their names from. Bytes of randomness.
+/// The number of random bytes in the name of a run.
 const RUN_BYTES: usize = 3;
 
-/// What a drill is about.
 struct Drill<'a> {
     plan: &'a Plan,
     shared: Rc<Shared>,
@@ -40,10 +38,7 @@ struct Drill<'a> {
     skipped: Vec<String>,
 }
 
-/// Runs all of it.
-///
-/// # Errors
-/// When it cannot be run. What the cluster does wrong stands in the report.
+/// Fails only if the drill cannot run. Violations go into the report.
 pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> {
     let (kinds, skipped) = possible(cluster, &plan.kinds);
     say(plan, &format!("Seed {}. Starting {} in {} ...", plan.seed, name(cluster), cluster.layout.dir.display()));
@@ -93,7 +88,7 @@ async fn close(cluster: &mut Cluster, plan: &Plan) -> Result<Tokens, Failure> {
     Ok(tokens)
 }
 
-/// The client that reads everything back through a gateway: a new one, whose own gateway is this one.
+/// An unused client number whose preferred gateway is `gateway`, for the final reads.
 fn last_reader(clients: u32, gateways: usize, gateway: usize) -> u32 {
     let [gateways, gateway] = [gateways, gateway].map(|number| u32::try_from(number).unwrap_or(0));
     (clients.div_ceil(gateways) + 1) * gateways + gateway
@@ -110,7 +105,7 @@ fn name(cluster: &Cluster) -> String {
     format!("{nodes} data nodes and {gateways} gateways")
 }
 
-/// Which of these faults can be done here.
+/// Returns the faults that are possible on this machine, and why the others are skipped.
 fn possible(cluster: &mut Cluster, kinds: &[Kind]) -> (Vec<Kind>, Vec<String>) {
     let mut skipped = Vec::new();
     let mut kinds = kinds.to_vec();
@@ -186,7 +181,7 @@ impl Drill<'_> {
         round
     }
 
-    /// Waits until a write that was called since then was answered through every gateway; when the last of them was.
+    /// Waits until `served` has a result. `None` on timeout.
     async fn wait_until_served(&self, cluster: &Cluster, first: usize, since: Moment) -> Option<Moment> {
         let (begun, gateways) = (Instant::now(), cluster.layout.gateways().count());
         loop {
@@ -198,7 +193,7 @@ impl Drill<'_> {
         }
     }
 
-    /// All channels through every gateway, as calls of clients of their own; and what differs.
+    /// Reads all channels through every gateway, as recorded calls. Returns the counts and any differences.
     async fn last_reads(&self, cluster: &Cluster) -> (Vec<Shows>, Vec<String>) {
         let mut all = Vec::new();
         let gateways = self.shared.gateways.len();
@@ -273,7 +268,7 @@ fn line(round: &Round) -> String {
     )
 }
 
-/// When the last gateway answered its first write of those that were called since then.
+/// The time by which every gateway had answered a write that began after `since`.
 fn served(calls: &[Call], since: Moment, gateways: usize) -> Option<Moment> {
     let first = |gateway: usize| {
         let answered = calls.iter().filter(|call| {
@@ -296,7 +291,7 @@ fn stall(calls: &[Call], from_ms: u64, to_ms: u64) -> u64 {
     moments.windows(2).map(|pair| pair[1] - pair[0].max(from_ms).min(pair[1])).max().unwrap_or(0)
 }
 
-/// What there was, second by second.
+/// Counts the calls by the second in which they ended.
 fn load(calls: &[Call]) -> Vec<Second> {
     let at = |call: &Call| usize::try_from(call.ended().0 / 1_000_000).unwrap_or(0);
     let mut load = vec![Second::default(); calls.iter().map(at).max().map_or(0, |last| last + 1)];
@@ -354,7 +349,7 @@ fn views(cluster: &Cluster, begun: Instant, changes: &[Change]) -> Vec<ViewSeen>
         text: changes.iter().find(|change| change.view == seen.view).map(|change| change.text.clone()),
     };
     let all: Vec<_> = cluster.watch.views().into_iter().map(view).collect();
-    // Of those before the load, the last is where it began.
+    // Keep only the last of the views from before the load.
     let first = all.iter().rposition(|view| view.at_ms == 0).unwrap_or(0);
     all[first..].to_vec()
 }
@@ -363,7 +358,7 @@ fn views(cluster: &Cluster, begun: Instant, changes: &[Change]) -> Vec<ViewSeen>
 mod tests {
     use super::*;
 
-    /// A post through a gateway that was called and answered then. Milliseconds.
+    /// An answered post. The times are in milliseconds.
     fn post(gateway: usize, called: u64, at: u64) -> Call {
         let end = End::Answered { at: Moment(at * 1_000), answer: Answer::NotFound, receipt: None };
         let called = Moment(called * 1_000);

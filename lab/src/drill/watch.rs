@@ -1,6 +1,4 @@
-//! How the cluster says that it is: asked of the gateways again and again, and kept when it changed.
-//!
-//! Not here: what clients see (`client.rs`). Nothing that is said here is believed by the checker.
+//! Polls the gateways for the state of the cluster, and records each new view. The checker does not rely on this data.
 
 use lockstep_client::{Change, Client, Cluster, Gateway};
 use std::cell::RefCell;
@@ -9,23 +7,20 @@ use std::time::{Duration, Instant};
 
 /// How long a gateway may take to answer.
 const PATIENCE: Duration = Duration::from_secs(3);
-/// How often the cluster is looked at.
+/// The polling interval.
 const LOOK: Duration = Duration::from_millis(100);
 
-/// What was seen at one moment.
+/// The state of the cluster at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Seen {
-    /// The view's number.
     pub view: u64,
-    /// Who leads it.
     pub primary: u32,
     /// Its data nodes, by id.
     pub replicas: Vec<u32>,
-    /// How many witnesses it has.
     pub witnesses: usize,
     /// Whether its primary serves.
     pub serves: bool,
-    /// Up to where each data node that answered has applied the log.
+    /// The applied index of each data node that answered.
     pub applied: Vec<u64>,
 }
 
@@ -47,7 +42,6 @@ impl Seen {
     }
 }
 
-/// Who asks.
 pub struct Watch {
     /// One for each gateway.
     clients: Vec<Client>,
@@ -67,7 +61,7 @@ impl Watch {
         Self { clients, views: RefCell::default() }
     }
 
-    /// The state that the first gateway tells which answers.
+    /// The state from the first gateway that answers.
     pub async fn look(&self) -> Option<Seen> {
         for client in &self.clients {
             if let Some(seen) = client.cluster().await.ok().and_then(Seen::read) {
@@ -85,12 +79,11 @@ impl Watch {
         }
     }
 
-    /// The views that were seen, and when each was first.
     pub fn views(&self) -> Vec<(Instant, Seen)> {
         self.views.borrow().clone()
     }
 
-    /// Waits until the state is so; how long that took, if it came.
+    /// Polls until `is_so` holds. Returns the time taken, or `None` on timeout.
     pub async fn wait_until(&self, limit: Duration, is_so: impl Fn(&Seen) -> bool) -> Option<Duration> {
         let begun = Instant::now();
         loop {
@@ -104,7 +97,7 @@ impl Watch {
         }
     }
 
-    /// Looks for ever, so that no view is missed.
+    /// Polls forever, so that no view is missed.
     pub async fn run(self: Rc<Self>) {
         loop {
             self.look().await;
@@ -122,7 +115,7 @@ impl Watch {
         Vec::new()
     }
 
-    /// Creates a channel; whether it is there now.
+    /// Returns whether the channel exists now.
     pub async fn create_channel(&self, name: &str) -> bool {
         for client in &self.clients {
             if client.create_channel(name).await.is_ok() {

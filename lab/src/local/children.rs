@@ -1,5 +1,7 @@
-//! The processes of a cluster on this machine. Each is started in a group of its own, so that the terminal's Ctrl-C reaches only the
-//! demo, which then stops them in order. Processes that a person has started again by hand are stopped with them.
+//! The processes of a cluster on this machine.
+//!
+//! Each has its own process group, so Ctrl-C reaches only the demo, which then stops them in order. The demo also stops
+//! processes that the user restarted by hand.
 
 use super::LOOK;
 use super::layout::{Kind, Layout, Member, member_of, running};
@@ -47,30 +49,23 @@ impl Process {
     }
 }
 
-/// All that run, data nodes by id, then gateways.
+/// The running processes: data nodes by id, then gateways.
 #[derive(Default)]
 pub struct Children(Vec<Running>);
 
 impl Children {
-    /// Whether none is left.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Starts one, and says so.
-    ///
-    /// # Errors
-    /// When its directory or log cannot be made, or the program not be started.
+    /// Starts a member and prints its pid.
     pub fn start(&mut self, layout: &Layout, member: &Member) -> Result<(), Failure> {
         let pid = self.start_with(layout, member, &[])?;
         say(format_args!("    {:<10} pid {pid:<7} {}", member.name, member.config.display()));
         Ok(())
     }
 
-    /// Starts one with these variables; its process id.
-    ///
-    /// # Errors
-    /// When its directory or log cannot be made, or the program not be started.
+    /// Starts a member with these environment variables, and returns its pid.
     pub fn start_with(
         &mut self,
         layout: &Layout,
@@ -84,7 +79,7 @@ impl Children {
         command.args([member.command(), "--config"]).arg(&member.config);
         command.arg("--pid-file").arg(layout.pid(&member.name));
         command.stdin(Stdio::null()).stdout(log.try_clone().map_err(wrong)?).stderr(log).process_group(0);
-        // Whoever tries a cluster out may edit messages under every name.
+        // In a trial cluster, anyone may edit messages under any name.
         command.env("LOCKSTEP__CHANNELS__EDIT", "true").envs(variables.iter().copied());
         let child = command.spawn().map_err(wrong)?;
         let pid = child.id();
@@ -102,7 +97,7 @@ impl Children {
         self.0.sort_by_key(|running| (running.kind, running.number));
     }
 
-    /// Takes in the members that a person has started by hand; their names.
+    /// Adds the members that the user started by hand, and returns their names.
     pub fn adopt(&mut self, layout: &Layout) -> Vec<String> {
         let mut adopted = Vec::new();
         for (name, pid) in layout.survivors() {
@@ -115,12 +110,12 @@ impl Children {
         adopted
     }
 
-    /// Whether this one was started and has not ended, as of the last look.
+    /// A process counts as running until `reap` notices its end.
     pub fn is_running(&self, name: &str) -> bool {
         self.0.iter().any(|running| running.name == name)
     }
 
-    /// Those that have ended since the last look, and how.
+    /// Removes the processes that have ended. Returns the name of each, and how it ended.
     pub fn reap(&mut self) -> Vec<(String, String)> {
         let mut ended = Vec::new();
         self.0.retain_mut(|running| match running.process.ended() {
@@ -152,7 +147,7 @@ impl Children {
         self.0.iter().filter(|running| running.kind == kind).map(|running| running.name.clone()).collect()
     }
 
-    /// Asks these to stop, waits, and kills what does not.
+    /// Sends SIGTERM and waits. Sends SIGKILL after `STOP`.
     async fn stop_these(&mut self, names: &[String]) {
         self.signal(names, Signal::SIGTERM);
         let (begun, mut killed) = (Instant::now(), false);
@@ -168,7 +163,7 @@ impl Children {
         }
     }
 
-    /// Ends all at once. Nothing acknowledged is lost by it.
+    /// Kills all processes at once. This loses no acknowledged write.
     pub fn kill(&mut self) {
         let names: Vec<_> = self.0.iter().map(|running| running.name.clone()).collect();
         self.signal(&names, Signal::SIGKILL);
@@ -180,11 +175,10 @@ impl Children {
         self.0.clear();
     }
 
-    /// Sends a signal to these.
     pub fn signal(&self, names: &[String], signal: Signal) {
         for running in self.0.iter().filter(|running| names.contains(&running.name)) {
             if let Some(pid) = running.process.pid() {
-                // It may have ended by itself in this moment: the next look sees that.
+                // The process may have just ended. The next `reap` notices that.
                 let _ = kill(pid, signal);
             }
         }

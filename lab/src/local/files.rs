@@ -1,25 +1,17 @@
-//! The files that a demo writes in its directory, and deletes to begin anew.
-//!
-//! Not here: where they lie and what the settings say (`layout.rs`), and what the processes write themselves.
+//! Writes and deletes the files of a demo. `layout.rs` defines their paths and the settings.
 
 use super::layout::{Layout, Member, member_of};
 use std::io;
 use std::path::Path;
 
 impl Layout {
-    /// Writes the settings that are not those of `config/`.
-    ///
-    /// # Errors
-    /// When a file cannot be written.
+    /// Writes the settings of the members that do not use the files in `config/`.
     pub fn write_configs(&self) -> io::Result<()> {
         let mut own = self.members.iter().filter(|member| member.config.starts_with(&self.dir));
         own.try_for_each(|member| self.write_config(member))
     }
 
-    /// Writes the settings of one.
-    ///
-    /// # Errors
-    /// When the file cannot be written, or is not one of a demo's.
+    /// Refuses to overwrite a file that no demo wrote.
     pub fn write_config(&self, member: &Member) -> io::Result<()> {
         if std::fs::metadata(&member.config).is_ok_and(|file| file.len() > 0) && !is_of_a_demo(&member.config) {
             let reason = format!("{} was not written by a demo; take another --dir", member.config.display());
@@ -29,10 +21,7 @@ impl Layout {
         std::fs::write(&member.config, self.config_text(member))
     }
 
-    /// Deletes what a demo keeps here, of however many processes, and nothing else.
-    ///
-    /// # Errors
-    /// When something cannot be deleted.
+    /// Deletes the files of an earlier demo of any size, and nothing else.
     pub fn clear(&self) -> io::Result<()> {
         let folders = names_in(&self.dir)?;
         for name in folders.iter().filter(|name| member_of(name).is_some()) {

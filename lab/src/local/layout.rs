@@ -1,32 +1,28 @@
-//! Where a demo's files lie, which ports it takes, and what its settings say.
+//! The paths, ports and settings of a demo.
 //!
-//! The cluster of the README, three data nodes and two gateways in `./lockstep-data`, reads the files of `config/`, so
-//! that editing them works; any other gets files of the same form in its own directory.
+//! The README's cluster (three data nodes and two gateways in `./lockstep-data`) reads the files in `config/`, so edits
+//! there take effect. Any other cluster gets similar files in its own directory.
 
 use std::path::{Path, PathBuf};
 
-/// Where a demo keeps everything when nobody says.
+/// The default of `--dir`.
 pub const DIR: &str = "lockstep-data";
-/// The data nodes of the files in `config/`, which their seeds list.
+/// The number of data nodes that the files in `config/` list as seeds.
 const NODES_IN_CONFIG: u32 = 3;
 /// The most data nodes: their ports must not reach those of the witnesses.
 pub const NODES_MAX: u32 = 49;
-/// The most gateways.
 pub const GATEWAYS_MAX: u32 = 49;
-/// The most that may be added to every port.
 pub const PORT_OFFSET_MAX: u32 = 57_000;
 
 const NODE_PORT: u32 = 7_100;
 const WITNESS_PORT: u32 = 7_150;
 const METRICS_PORT: u32 = 7_200;
-/// Where a relay takes what is meant for a peer port: so much above it.
+/// A relay's port is the peer port plus this offset.
 const RELAYED: u32 = 150;
 const CLIENT_PORT: u32 = 8_079;
 
-/// What a member of the cluster is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// A data node.
     Node,
     /// A gateway with a witness.
     Gateway,
@@ -37,13 +33,12 @@ pub enum Kind {
 pub struct Member {
     /// `node-1`, `gateway-1`, and so on.
     pub name: String,
-    /// What it is.
     pub kind: Kind,
     /// Its number, from 1.
     pub number: u32,
     /// Its settings.
     pub config: PathBuf,
-    /// What is added to each of its ports.
+    /// Added to each port.
     port_offset: u32,
     /// Whether others reach it through a relay.
     relayed: bool,
@@ -62,7 +57,8 @@ impl Member {
         base + self.port_offset + self.number
     }
 
-    /// The ports that it takes, and what for. No two members of one demo share one: see [`NODES_MAX`] and [`GATEWAYS_MAX`].
+    /// The member's ports with their purposes. [`NODES_MAX`] and [`GATEWAYS_MAX`] ensure that no two members share a
+    /// port.
     pub fn ports(&self) -> Vec<(&'static str, u16)> {
         let port = |base: u32| u16::try_from(self.port(base)).unwrap_or(0);
         match self.kind {
@@ -89,22 +85,20 @@ impl Member {
         }
     }
 
-    /// Where a relay must listen for it, and where it listens itself; none when its peers reach it directly.
+    /// The relay's port and the member's own peer port. `None` without a relay.
     pub fn relay(&self) -> Option<(u16, u16)> {
         let (listen, relay) = (self.listen_port(), self.listen_port() + RELAYED);
         self.relayed.then(|| (u16::try_from(relay).unwrap_or(0), u16::try_from(listen).unwrap_or(0)))
     }
 
-    /// How its peers reach it, when that is not where it listens.
+    /// The setting `address`, which only a member behind a relay needs.
     fn address_line(&self) -> String {
         self.relay().map_or_else(String::new, |(relay, _)| format!("address = \"127.0.0.1:{relay}\"\n"))
     }
 }
 
-/// A whole demo.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Layout {
-    /// Where everything is kept.
     pub dir: PathBuf,
     /// Data nodes by id, then gateways.
     pub members: Vec<Member>,
@@ -112,7 +106,6 @@ pub struct Layout {
 }
 
 impl Layout {
-    /// A demo of so many processes in this directory, with this added to every port.
     pub fn new(dir: &Path, nodes: u32, gateways: u32, port_offset: u32) -> Self {
         let member = |kind: Kind, word: &str, number: u32| {
             let name = format!("{word}-{number}");
@@ -126,13 +119,13 @@ impl Layout {
         Self { dir: dir.to_owned(), members, nodes }
     }
 
-    /// The same, with a relay before each peer port.
+    /// Puts a relay in front of each peer port.
     pub fn relayed(mut self) -> Self {
         self.members.iter_mut().for_each(|member| member.relayed = true);
         self
     }
 
-    /// One more data node than there are, which no seed names.
+    /// An additional data node, which is not among the seeds.
     pub fn newcomer(&self) -> Option<Member> {
         let last = self.members.iter().rfind(|member| member.kind == Kind::Node)?;
         let name = format!("node-{}", last.number + 1);
@@ -150,7 +143,6 @@ impl Layout {
         self.members.iter().filter(|member| member.kind == Kind::Gateway)
     }
 
-    /// How many data nodes there are.
     pub fn node_count(&self) -> usize {
         self.nodes as usize
     }
@@ -170,7 +162,8 @@ impl Layout {
         self.dir.join(name).join("pid")
     }
 
-    /// What is typed to start one process by hand, in any folder. The paths in its settings begin in this one.
+    /// The shell command that starts a member by hand. It begins with `cd`, because paths in the settings are relative
+    /// to the current directory.
     pub fn command_line(&self, member: &Member) -> String {
         let program = std::env::current_exe().map_or_else(|_| "lockstep".into(), |path| quoted(&path));
         let [config, pid, log] =
@@ -179,7 +172,6 @@ impl Layout {
         format!("{here}{program} {} --config {config} --pid-file {pid} >> {log} 2>&1 &", member.command())
     }
 
-    /// Where a member keeps its data.
     pub fn data_dir(&self, name: &str) -> PathBuf {
         self.dir.join(name).join("data")
     }
@@ -241,7 +233,7 @@ impl Layout {
     }
 }
 
-/// `node-7`, `gateway-2`: what a demo names its members.
+/// Parses a member's name, such as `node-7` or `gateway-2`.
 pub fn member_of(name: &str) -> Option<(Kind, u32)> {
     let (word, number) = name.split_once('-')?;
     let kind = match word {
@@ -256,7 +248,7 @@ pub fn member_of(name: &str) -> Option<(Kind, u32)> {
 pub fn running(pid_file: &Path) -> Option<i32> {
     let pid: i32 = std::fs::read_to_string(pid_file).ok()?.trim().parse().ok().filter(|pid| *pid > 1)?;
     nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid), None).ok()?;
-    // Ids are used again. Where the system does not tell what runs, the pid file is believed.
+    // Pids are reused, so check the command line. Without `/proc`, trust the pid file.
     match std::fs::read(format!("/proc/{pid}/cmdline")) {
         Ok(line) => String::from_utf8_lossy(&line).contains("--pid-file").then_some(pid),
         Err(_) => Some(pid),

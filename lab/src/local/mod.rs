@@ -1,6 +1,6 @@
-//! A cluster of processes on this machine, in a directory of its own: what `lockstep demo` and `lockstep drill` share.
+//! A cluster of processes in one directory on this machine, for `lockstep demo` and `lockstep drill`.
 //!
-//! Not here: where files lie and what they say (`layout.rs`), and starting and ending processes (`children.rs`).
+//! `layout.rs` defines paths and settings. `children.rs` starts and stops the processes.
 
 pub mod children;
 mod files;
@@ -13,17 +13,16 @@ use std::path::Path;
 use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-/// How often is looked whether something happened.
+/// The polling interval.
 const LOOK: Duration = Duration::from_millis(200);
 /// For tests and drills alone: while the file that this names exists, every flush of a process fails.
 pub const FAIL_FLUSH_VARIABLE: &str = "LOCKSTEP_FAIL_FLUSH_WHILE";
 
-/// Makes a directory.
 pub fn make_dir(dir: &Path) -> Result<(), Failure> {
     std::fs::create_dir_all(dir).map_err(|e| Failure::new(format!("{} cannot be made: {e}", dir.display())))
 }
 
-/// One demo at a time in a directory; the lock goes with the process.
+/// Allows only one demo in a directory. The lock ends with the process.
 pub fn lock(layout: &Layout) -> Result<File, Failure> {
     let path = layout.dir.join("demo.lock");
     let file = File::create(&path).map_err(|e| Failure::new(format!("{} cannot be made: {e}", path.display())))?;
@@ -33,7 +32,7 @@ pub fn lock(layout: &Layout) -> Result<File, Failure> {
     Ok(file)
 }
 
-/// Processes that an earlier demo could not stop, because it was killed itself, still hold their directories.
+/// Fails if processes of an earlier, killed demo still run. They still hold their directories.
 pub fn refuse_survivors(layout: &Layout) -> Result<(), Failure> {
     let survivors = layout.survivors();
     if survivors.is_empty() {
@@ -45,7 +44,7 @@ pub fn refuse_survivors(layout: &Layout) -> Result<(), Failure> {
     Err(Failure::new(format!("of an earlier demo there still run {names}. Stop them: kill {pids}")))
 }
 
-/// A random secret that only this user can read; one that is there stays.
+/// Writes a random secret that only this user can read. Keeps an existing one.
 pub fn write_secret(path: &Path) -> Result<(), Failure> {
     use std::io::Write;
     use std::os::unix::fs::OpenOptionsExt;
@@ -57,7 +56,7 @@ pub fn write_secret(path: &Path) -> Result<(), Failure> {
     writeln!(file, "{}", random_hex(32)?).map_err(wrong)
 }
 
-/// The signals that end a command which keeps processes.
+/// The signals that stop a demo or a drill.
 pub struct Stops {
     interrupt: Signal,
     terminate: Signal,
@@ -66,17 +65,13 @@ pub struct Stops {
 }
 
 impl Stops {
-    /// From now on they are waited for, and end nothing by themselves.
-    ///
-    /// # Errors
-    /// When the system does not deliver signals.
+    /// Installs the handlers. From now on, these signals do not end the process by themselves.
     pub fn new() -> Result<Self, Failure> {
         let on = |kind| signal(kind).map_err(|e| Failure::new(format!("no signals: {e}")));
         let hangup = if is_hangup_ignored() { None } else { Some(on(SignalKind::hangup())?) };
         Ok(Self { interrupt: on(SignalKind::interrupt())?, terminate: on(SignalKind::terminate())?, hangup })
     }
 
-    /// Waits for one.
     pub async fn next(&mut self) {
         let Self { interrupt, terminate, hangup } = self;
         let hung_up = async {

@@ -23,12 +23,12 @@ use std::time::{Duration, Instant, SystemTime};
 const END_LASTS_MAX: Duration = Duration::from_secs(10);
 /// The room of the disk when it is not meant to be full.
 const DISK_BYTES: u64 = 2 << 30;
-/// What is written at once, to one table.
+/// The size of one write, which becomes one table.
 const TABLE_BYTES: usize = 20 << 20;
 /// More than the engine leaves unmerged.
 const TABLES_MAX: u64 = 40;
 const VALUE_BYTES: usize = 4_096;
-/// The last moment is so far into the merge, in hundredths of what it writes.
+/// The last moment to test, in percent of the merge's output.
 const LAST_MOMENT: u64 = 90;
 
 #[test]
@@ -44,9 +44,9 @@ fn the_disk_fills_up_at_100_moments_of_a_merge() {
     assert!(longest <= END_LASTS_MAX, "a node ran on for {longest:?} with a full disk");
 }
 
-/// How a node ended whose disk was full.
+/// How a node with a full disk ended.
 struct End {
-    /// How long it ran on.
+    /// The time from the full disk to the exit.
     after: Duration,
     /// The merge was the first to find no space, and not another write.
     is_of_merge: bool,
@@ -87,7 +87,7 @@ fn report(ends: &[End], merged: u64) {
     );
 }
 
-/// The keys of one table, always the same, as of idempotency keys that no client has.
+/// The deterministic keys of one table. They look like idempotency keys that no client has.
 fn keys(table: u64) -> impl Iterator<Item = Vec<u8>> {
     let mut random = fastrand::Rng::with_seed(table);
     (0..TABLE_BYTES / VALUE_BYTES).map(move |_| {
@@ -97,7 +97,7 @@ fn keys(table: u64) -> impl Iterator<Item = Vec<u8>> {
     })
 }
 
-/// Writes tables until the engine fails to merge them for want of space. Returns what the merge has to write. Bytes.
+/// Writes tables until the engine's merge fails for lack of space. Returns the size of the merge in bytes.
 fn want_merge(disk: &SmallDisk<'_>, directory: &Path) -> u64 {
     let mut engine = Engine::open(directory, FaultPlan::default()).expect("opens");
     for table in 0..TABLES_MAX {
@@ -124,8 +124,7 @@ fn write_table(engine: &mut Engine, table: u64) -> Result<(), TableError> {
     engine.write_out()
 }
 
-/// Starts the node, and leaves it room for so many bytes of the merge. Returns how the node ended, or nothing when the merge was done
-/// before the disk was full.
+/// Starts the node with space for `room` bytes of the merge. `None` if the merge finished before the disk was full.
 fn fill_up_after(room: u64, disk: &SmallDisk<'_>, cluster: &mut Cluster) -> Option<End> {
     let (directory, said_before) = (cluster.data_dir(1), cluster.node(1).lines().len());
     let since = SystemTime::now();
@@ -166,7 +165,7 @@ fn runs_on_for(disk: &SmallDisk<'_>, cluster: &mut Cluster) -> Option<Duration> 
     Some(full_at.map_or(Duration::ZERO, |at| at.elapsed()))
 }
 
-/// Waits until the merge has begun. Returns what it has written by then. Bytes.
+/// Waits until the merge has begun. Returns the bytes that it has written by then.
 fn first_written_since(since: SystemTime, directory: &Path) -> u64 {
     let begun = Instant::now();
     loop {
@@ -179,16 +178,16 @@ fn first_written_since(since: SystemTime, directory: &Path) -> u64 {
     }
 }
 
-/// What tables were written since then. Bytes.
+/// The total bytes of the tables that were modified after `since`.
 fn written_since(directory: &Path, since: SystemTime) -> u64 {
     let Ok(keyspaces) = std::fs::read_dir(directory.join("engine/keyspaces")) else { return 0 };
     let tables = keyspaces.flatten().filter_map(|keyspace| std::fs::read_dir(keyspace.path().join("tables")).ok());
-    // A table may go meanwhile.
+    // A table may be deleted meanwhile.
     let written = tables.flatten().flatten().filter_map(|table| table.metadata().ok());
     written.filter(|table| table.modified().is_ok_and(|at| at > since)).map(|table| table.len()).sum()
 }
 
-/// Takes out what was put in, and has the node return.
+/// Deletes the filler keys, restarts the node, and runs the final check.
 fn all_is_well_after(mut cluster: Cluster, load: Load) {
     let mut engine = Engine::open(&cluster.data_dir(1), FaultPlan::default()).expect("opens");
     for table in 0..TABLES_MAX {

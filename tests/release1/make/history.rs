@@ -1,6 +1,4 @@
-//! A short history of a cluster, as release 1 logs it: every kind of batch and of operation, built without clock or randomness.
-//!
-//! Not here: what the storage of release 1 makes of it (`main.rs`).
+//! A short, deterministic log of release 1, with every kind of batch and operation. `main.rs` stores it.
 
 use lockstep_protocol::change::{Cause, Course, Decision, Fault, Leave, Reason, Sign};
 use lockstep_protocol::ids::{
@@ -49,7 +47,7 @@ pub fn seat(number: u64) -> Seat {
     Seat { incarnation: Incarnation(1_000 + number), address: Address::new(&format!("10.0.0.{number}:7070")) }
 }
 
-/// A view of these data nodes and witnesses; the disk of node 2 is another one from view 3 on.
+/// From view 3 on, node 2 has a new disk.
 pub fn view(number: u64, primary: u32, replicas: &[u32], witnesses: &[&str], reasons: Vec<Reason>) -> View {
     let replica = |id: u32| {
         let wiped = if id == 2 && number >= 3 { 50 } else { 0 };
@@ -155,7 +153,7 @@ impl History {
         self.enter_view(view(3, 3, &[1, 2, 3], &["gateway-1", "gateway-2"], joined));
     }
 
-    /// The next day: a lost primary, old keys that go, one that gets another meaning, a removed node, a second chapter of messages.
+    /// The next day: a lost primary, expired keys, a reused key, a removed node, and a second segment of messages.
     pub fn next_day(&mut self) {
         let mut lost = view(4, 2, &[1, 2], &["gateway-1"], vec![Reason::PrimaryLost { primary: NodeId(3) }]);
         let cause = std::sync::Arc::make_mut(&mut lost.cause);

@@ -1,6 +1,7 @@
 //! Writes the fixtures of `tests/release1` with the code of release 1. `README.md` there says how to run it.
 //!
-//! `history.rs` is the log, `questions.rs` what the store is asked about it; `letters.rs` and `calls.rs` are what crosses the peer port.
+//! `history.rs` has the log, and `questions.rs` the queries to the store. `letters.rs` and `calls.rs` have the traffic
+//! of the peer port.
 
 mod calls;
 mod history;
@@ -44,7 +45,7 @@ fn take(storage: &mut Storage<Engine>, record: &LogRecord, is_committed: bool) {
 /// After these entries the store is asked: before the first keys expire, and at the end.
 const QUESTIONED: [u64; 2] = [13, 22];
 
-/// `log.txt`: of each entry its index, the digest of the store after it, and the record as it lies on disk.
+/// `log.txt`: for each entry its index, the digest of the store after it, and the record's bytes on disk.
 fn write_log(to: &Path, records: &[LogRecord], scratch: &Path) {
     let mut storage = open(scratch);
     let (mut lines, mut questions) = (String::new(), String::new());
@@ -78,7 +79,7 @@ fn write_directory(to: &Path, records: &[LogRecord]) {
     write_meta(to, storage.kv_mut());
 }
 
-/// `meta.txt`: key and value of what the node keeps for itself, without the engine's own count of flushes.
+/// `meta.txt`: the keys and values of the node's metadata, without the engine's count of flushes.
 fn write_meta(to: &Path, engine: &Engine) {
     let mut lines = String::new();
     let visit = &mut |key: &[u8], value: &[u8]| {

@@ -1,6 +1,7 @@
-//! What the store of release 1 says of requests and queries, while the keys are young, and at the end.
+//! The answers of release 1's store to requests and queries, before the first keys expire and at the end.
 //!
-//! Every request of the log is repeated with its key; then come keys that stand for something else, and what is not there.
+//! The requests of the log are repeated with their keys. Then follow reused keys, and requests for data that does not
+//! exist.
 
 use crate::hex;
 use crate::history::{name, post};
@@ -13,7 +14,7 @@ use lockstep_protocol::operation::{
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use serde::Serialize;
 
-/// [`Verdict`], as it is written down.
+/// The serialized form of [`Verdict`].
 #[derive(Serialize)]
 enum Said {
     Valid(ChannelName),
@@ -25,7 +26,7 @@ fn encoded<T: Serialize>(value: &T) -> String {
     hex(&postcard::to_stdvec(value).expect("encodes"))
 }
 
-/// The operations of the log; of an entry with very many the first and the last.
+/// The operations of the log. A large entry contributes only its first one and its last two.
 fn repeated(records: &[LogRecord]) -> Vec<Operation> {
     let mut found = Vec::new();
     for record in records {

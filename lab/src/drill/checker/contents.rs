@@ -1,18 +1,17 @@
-//! What each answer shows, by itself: real posts, each under one id, where and by whom they were posted; and so the order of posts.
+//! Checks the contents of answers. Each message must be a real post, with one id and the right channel and author. The
+//! ids give the order of the posts.
 //!
-//! Not here: when anything was shown (`order.rs`), and which messages a page lacks.
+//! `order.rs` checks timing and missing messages.
 
 use super::super::history::{Answer, Call, Channel, Client, End, Id, Post, Shown, Wish, is_star};
 use super::Verdict;
 use super::violation::{Broken, Violation, id_text, post_name};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A post that took effect: somebody saw it, or was told so.
+/// A post that took effect: an answer showed or acknowledged it.
 #[derive(Clone, Copy, Debug)]
 pub struct Posted {
-    /// Its id.
     pub id: Id,
-    /// Which post.
     pub post: Post,
     /// The call that posted it.
     pub call: usize,
@@ -21,16 +20,16 @@ pub struct Posted {
 /// All posts that took effect.
 #[derive(Debug, Default)]
 pub struct Posts {
-    /// By id.
+    /// Sorted by id.
     pub all: Vec<Posted>,
-    /// Places in `all` of each channel's posts, by id.
+    /// For each channel, indexes into `all`, sorted by id.
     pub of_channel: BTreeMap<Channel, Vec<usize>>,
-    /// Places in `all`.
+    /// Indexes into `all`.
     by_id: BTreeMap<Id, usize>,
 }
 
 impl Posts {
-    /// Reads all answers, and tells what is wrong with what they show.
+    /// Reads all answers, and adds their violations to `verdict`.
     pub fn new(calls: &[Call], verdict: &mut Verdict) -> Self {
         let mut sent = BTreeMap::new();
         for (place, call) in calls.iter().enumerate() {
@@ -43,19 +42,19 @@ impl Posts {
         for (place, call) in calls.iter().enumerate() {
             verdict.add(reader.answer(place, call).err());
             for shown in call.shown() {
-                // Every later answer shows it again, and that says nothing new.
+                // Report each post once, although later answers show it again.
                 verdict.add(reader.shown(place, shown).err().filter(|_| told.insert(shown.post)));
             }
         }
         reader.finish()
     }
 
-    /// Where the post with this id stands.
+    /// The index of this post in `all`.
     pub fn place(&self, id: Id) -> Option<usize> {
         self.by_id.get(&id).copied()
     }
 
-    /// A channel's posts, as places in `all`.
+    /// A channel's posts, as indexes into `all`.
     pub fn channel(&self, channel: Channel) -> &[usize] {
         self.of_channel.get(&channel).map_or(&[], Vec::as_slice)
     }
@@ -78,7 +77,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Whether it answers what was asked at all.
+    /// Checks that the answer matches the request.
     fn answer(&self, place: usize, call: &Call) -> Result<(), Violation> {
         let wrong = |what: &str| Err(Violation::new(Broken::WrongAnswer, what, &[place]));
         let Some(answer) = call.answer() else { return Ok(()) };
@@ -118,7 +117,7 @@ impl Reader<'_> {
         }
     }
 
-    /// One message of an answer.
+    /// Checks one message of an answer.
     fn shown(&mut self, place: usize, shown: &Shown) -> Result<(), Violation> {
         let id = id_text(shown.id);
         let sent = shown.post.and_then(|post| Some((post, *self.sent.get(&post)?)));

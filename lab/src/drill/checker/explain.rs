@@ -1,6 +1,4 @@
-//! Why there is no order, in the fewest calls that show it.
-//!
-//! Not here: finding out (`order.rs`, `graph.rs`).
+//! Explains a conflict that `order.rs` or `graph.rs` found, with as few calls as possible.
 
 use super::super::history::{Call, Client, Id, Moment, Wish};
 use super::graph::{Conflict, Edge, Reason};
@@ -8,13 +6,12 @@ use super::stars::Register;
 use super::violation::{Broken, Violation, id_text, star_name};
 use std::fmt::Write as _;
 
-/// Whether an answer that was asked for later shows this message.
+/// Whether a call that began after `than` shows this message.
 pub fn is_shown_later(calls: &[Call], message: Id, than: Moment) -> bool {
     let shows = |call: &&Call| call.shown().iter().any(|shown| shown.id == message);
     calls.iter().filter(|call| call.called > than && !matches!(call.wish, Wish::Post { .. })).any(|call| shows(&call))
 }
 
-/// A conflict, as a violation.
 pub fn conflict(calls: &[Call], conflict: &Conflict) -> Violation {
     match conflict {
         Conflict::Circle(path) => {
@@ -60,7 +57,7 @@ fn kind(calls: &[Call], path: &[Edge]) -> Broken {
     }
 }
 
-/// The calls on a path; of posts that only follow by their ids, the first and the last.
+/// The calls on the shortened path.
 fn places(path: &[Edge]) -> Vec<usize> {
     let mut places = Vec::new();
     for edge in shortened(path) {
@@ -73,7 +70,7 @@ fn places(path: &[Edge]) -> Vec<usize> {
     places
 }
 
-/// Ids grow along a row of posts: one step does for all of it.
+/// Merges consecutive `LowerId` edges into one.
 fn shortened(path: &[Edge]) -> Vec<Edge> {
     let mut short: Vec<Edge> = Vec::new();
     for edge in path {
@@ -103,7 +100,7 @@ fn reasons(path: &[Edge]) -> String {
     text
 }
 
-/// A star that an answer shows as it was at no time between its call and its return.
+/// The violation for an answer that shows a star in a state that it never had during the call.
 pub fn no_version(calls: &[Call], register: &Register, seen: (usize, Id, Client), on: bool) -> Violation {
     let (read, message, user) = seen;
     let name = star_name(message, user);

@@ -1,9 +1,9 @@
-//! What must come before what, and whether time allows it.
+//! The graph of "must come before" between calls, and its check against real time.
 //!
-//! Each call must be given a point after it was called and before it returned, in the order that the edges demand. That can be
-//! done exactly when there is no circle, and nothing must come before a call that returned before it was called.
+//! Each call needs a linearization point between its start and its return, in the order of the edges. Such points exist
+//! exactly if there is no cycle, and no path ends at a call that returned before the path's first call began.
 //!
-//! Not here: why one must come before another (`order.rs`), and how that is told (`explain.rs`).
+//! `order.rs` adds the edges, and `explain.rs` describes conflicts.
 
 use super::super::history::{Call, Id, Moment};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -11,52 +11,46 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// Why one call comes before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reason {
-    /// A post with a lower id than another.
+    /// Both are posts, and `from` has the lower id.
     LowerId,
-    /// A post that an answer shows.
+    /// `to` shows the message that `from` posted.
     Shows(Id),
-    /// A read that does not show a post, which it would.
+    /// `from` would show the message that `to` posted, if it already existed.
     Misses(Id),
-    /// A version of a star that an answer shows.
+    /// `to` shows the version of a star that `from` wrote.
     SawStar(Id),
-    /// An answer that shows the version that a star's next one overwrote.
+    /// `from` shows the version of a star that `to` overwrote.
     BeforeStar(Id),
-    /// A post and a star on it.
+    /// `to` changes the message that `from` posted.
     NeedsPost(Id),
 }
 
-/// `from` comes before `to`.
+/// `from` comes before `to`. Both are indexes of calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Edge {
-    /// A call's place.
     pub from: usize,
-    /// A call's place.
     pub to: usize,
-    /// Why.
     pub reason: Reason,
 }
 
 /// Why there is no order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Conflict {
-    /// Each comes before the next, and the last before the first.
+    /// A cycle.
     Circle(Vec<Edge>),
-    /// The path's end returned before its beginning was called.
+    /// The last call of the path returned before the first one began.
     TooLate(Vec<Edge>),
-    /// A read saw a star in a state that it had at no time at which the read can stand.
+    /// A read saw a state that the star had at no possible linearization point of the read.
     NoVersion { read: usize, message: Id, user: u32 },
 }
 
-/// Between which moments each call's point lies.
+/// The range of each call's linearization point.
 #[derive(Debug)]
 pub struct Bounds {
-    /// Not before.
     pub earliest: Vec<Moment>,
-    /// Not after.
     pub latest: Vec<Moment>,
 }
 
-/// The calls and their edges.
 #[derive(Debug)]
 pub struct Graph<'a> {
     calls: &'a [Call],
@@ -64,12 +58,11 @@ pub struct Graph<'a> {
 }
 
 impl<'a> Graph<'a> {
-    /// Without edges.
     pub fn new(calls: &'a [Call]) -> Self {
         Self { calls, edges: Vec::new() }
     }
 
-    /// One more edge. What time demands anyway needs none.
+    /// Adds an edge, unless real time already implies it.
     pub fn add(&mut self, from: usize, to: usize, reason: Reason) {
         if self.calls[from].returned() >= self.calls[to].called {
             self.edges.push(Edge { from, to, reason });
@@ -81,15 +74,12 @@ impl<'a> Graph<'a> {
         self.edges.len()
     }
 
-    /// Forgets those that were added since there were so many.
+    /// Keeps only the first `len` edges.
     pub fn truncate(&mut self, len: usize) {
         self.edges.truncate(len);
     }
 
-    /// Finds the bounds of all calls.
-    ///
-    /// # Errors
-    /// When no order is possible.
+    /// Finds the bounds of all calls. Fails if no order is possible.
     pub fn schedule(&self) -> Result<Bounds, Conflict> {
         let out = self.out();
         let sorted = self.sort(&out)?;
@@ -127,7 +117,7 @@ impl<'a> Graph<'a> {
         Out { starts, edges }
     }
 
-    /// All calls, none before one that comes before it (Kahn, 1962).
+    /// Sorts the calls topologically (Kahn, 1962).
     fn sort(&self, out: &Out) -> Result<Vec<usize>, Conflict> {
         let mut waits_for = vec![0_usize; self.calls.len()];
         self.edges.iter().for_each(|edge| waits_for[edge.to] += 1);
@@ -150,8 +140,8 @@ impl<'a> Graph<'a> {
         Err(Conflict::Circle(self.circle(out, &left)))
     }
 
-    /// A circle among these, of which each waits for another: going back long enough meets one, and the shortest through
-    /// any call of that is told.
+    /// Finds a short cycle. Each call in `left` has a predecessor there, so walking backwards reaches a cycle. The
+    /// result is the shortest cycle through one of its calls.
     fn circle(&self, out: &Out, left: &BTreeSet<usize>) -> Vec<Edge> {
         let into: BTreeMap<usize, usize> = self
             .edges
@@ -205,7 +195,7 @@ impl<'a> Graph<'a> {
         path
     }
 
-    /// From the call that came so late to this one, which had to wait for it.
+    /// Traces the path that pushed the earliest point of the call at `place` past its return.
     fn too_late(&self, place: usize, after: &[Option<usize>]) -> Conflict {
         let mut path = Vec::new();
         let mut first = place;
@@ -218,10 +208,10 @@ impl<'a> Graph<'a> {
     }
 }
 
-/// From how many calls of a circle a shorter one is looked for.
+/// How many calls of a cycle are tried as the start of a shorter cycle.
 const SHORTENED_MAX: usize = 50;
 
-/// How long a path is to a reader: posts in the order of their ids are one step, however many there are.
+/// The length of a path in the report, where consecutive `LowerId` edges are one step.
 fn steps(path: &[Edge]) -> usize {
     let is_step = |place: &usize| {
         *place == 0 || path[*place].reason != Reason::LowerId || path[*place - 1].reason != Reason::LowerId

@@ -1,33 +1,40 @@
-//! Whether a record can be explained by one order of all its calls: linearizability, of all reads and writes at once.
+//! Checks that a record of calls is linearizable, over all reads and writes at once.
 //!
-//! **What is checked.** The store is one object: channels of messages, each message with the stars of users. A record is refused
-//! unless there is one order of its calls in which each lies between its call and its return (Herlihy and Wing, 1990), every answer
-//! shows the store as it is at that place, and ids grow, over all channels. A write of which nobody knows what became of it may
-//! lie anywhere after its call, or nowhere; one that was refused lies nowhere. Nothing is believed that the cluster says about
-//! itself: receipts (view, index) order nothing here, they are held against time on their own (`receipts.rs`).
+//! **The rule.** The store is one object: channels of messages, each message with its stars. A record passes if its
+//! calls have one order with these properties (Herlihy and Wing, 1990):
 //!
-//! **Why this is quick**, although the question is NP-hard in general (Gibbons and Korach, 1997): the order of the writes can be seen.
-//! - Posts: an id that any answer shows says where a post lies among all others. A post that nobody saw and nobody acknowledged
-//!   changes no answer, and is put last.
-//! - Stars: each is a register of its own (message, user), which its user alone writes, one call after the other, and never
-//!   again after a call of which it knows no outcome. So its versions are known, and one without an outcome is the last.
-//! - Then every answer says between which two writes it lies: a page after the newest post that it shows and before the next one
-//!   of its channel, a star after the version that it shows and before the next version.
+//! - Each call takes effect between its start and its return.
+//! - Every answer shows the store as it is at that point.
+//! - Ids grow, across all channels.
 //!
-//! That is a graph of "must come before" (`order.rs`). An order exists exactly when the graph has no circle and no call must
-//! come after one that was called after it had returned. *Sound*: each edge holds in every order that explains the record.
-//! *Complete*: without such a circle or path, put each call at the latest call time of all that must come before it; that lies
-//! before its own return, and the order of these points, ties broken by the graph, explains every answer. Cost: the edges, once.
+//! A write with an unknown outcome may take effect at any time after its start, or never. A refused write never does.
+//! The order does not rely on the cluster's receipts (view, index); `receipts.rs` checks them separately.
 //!
-//! One thing is left to try: a read that lasted longer than a star's whole round (given, taken back) may have seen the state
-//! before or after. Such choices are first narrowed by time, and then tried one after the other, which is exponential in their
-//! number alone; a drill has next to none.
+//! **Why the check is fast.** The problem is NP-hard in general (Gibbons and Korach, 1997), but here the order of the
+//! writes is known:
 //!
-//! The proof by test: `tests.rs` has doctored records, each refused for its own reason, and compares with a search by Wing and Gong
-//! (the crate `todc-utils`), which knows nothing of graphs, on two thousand random records.
+//! - Ids order the posts. A post that no answer showed or acknowledged changes no answer, so it goes last.
+//! - Each star is a register (message, user). Only its user writes it, one call at a time, and never after an unknown
+//!   outcome. So the order of its versions is known.
+//! - So every answer lies between two known writes. A page lies between its newest post and the next post of the
+//!   channel. A read of a star lies between the version that it shows and the next one.
 //!
-//! Source: Herlihy, Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990; Gibbons, Korach, "Testing Shared
-//! Memories", 1997 (when the order of writes is known); Adya, 1999 (reads-from, overwritten-by, as edges).
+//! These constraints form a graph (`order.rs`). An order exists exactly if the graph has no cycle, and no call must
+//! follow a call that began after it returned. The cost is linear in the number of edges.
+//!
+//! - *Sound*: each edge holds in every order that explains the record.
+//! - *Complete*: put each call at the latest start time among itself and all its predecessors. This point is before its
+//!   return. The order of these points, with ties broken by the graph, explains every answer.
+//!
+//! One case needs a search. If a star was added and removed during a read, the read may have seen the state before or
+//! after. Such choices are narrowed by time, and then tried one by one. This is exponential in their number, but a
+//! drill has almost none.
+//!
+//! **Tests.** `tests.rs` has corrupted records that must each fail for a specific reason. It also compares the checker
+//! with Wing and Gong's search (the crate `todc-utils`) on 2,000 random records.
+//!
+//! Sources: Herlihy, Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990; Gibbons, Korach,
+//! "Testing Shared Memories", 1997 (known order of writes); Adya, 1999 (reads-from and overwritten-by as edges).
 
 mod contents;
 mod explain;
@@ -45,21 +52,19 @@ use super::history::{Call, End};
 use contents::Posts;
 use std::collections::BTreeMap;
 
-/// How many violations are told; one is enough to fail.
+/// How many violations are listed. One is enough to fail.
 const TOLD_MAX: usize = 20;
 
-/// What came of a check.
 #[derive(Debug, Default)]
 pub struct Verdict {
-    /// What is broken, the plainest first, at most [`TOLD_MAX`].
+    /// The simplest first, at most [`TOLD_MAX`].
     pub violations: Vec<Violation>,
-    /// How many were found.
+    /// The number of all violations.
     pub found: usize,
-    /// Calls that were judged, by kind.
+    /// Answered calls, by kind.
     pub judged: BTreeMap<&'static str, u64>,
-    /// Calls of which nobody knows what became of them, and those that were refused.
+    /// Calls with an unknown outcome.
     pub unknown: u64,
-    /// See `unknown`.
     pub refused: u64,
     /// Reads that could have seen more than one version of a star, which were tried.
     pub choices: usize,
@@ -86,15 +91,12 @@ impl Verdict {
     }
 }
 
-/// A record that no check can judge: it was not made by the rules. Never the cluster's fault.
+/// A record that breaks the checker's assumptions. This is never the cluster's fault.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the record was not made by its own rules: {0}")]
 pub struct Malformed(pub String);
 
-/// Judges a record, all of it.
-///
-/// # Errors
-/// When it is none: a call that returned before it was called, a client that wrote a star twice at once.
+/// Fails if a call returned before it began, or a client had two concurrent writes to one star.
 pub fn check(calls: &[Call]) -> Result<Verdict, Malformed> {
     let mut verdict = Verdict::default();
     verdict.count(calls);
@@ -104,7 +106,7 @@ pub fn check(calls: &[Call]) -> Result<Verdict, Malformed> {
     let stars = stars::Registers::new(calls)?;
     let posts = Posts::new(calls, &mut verdict);
     verdict.add(receipts::check(calls));
-    // What is wrong by itself would only be told again, in other words, by the order of all.
+    // The check of the order would only report the same violations again.
     if verdict.found == 0 {
         match order::check(calls, &posts, &stars) {
             Ok(choices) => verdict.choices = choices,

@@ -1,10 +1,10 @@
-//! What each answer says about the order of all calls.
+//! Derives the edges of the graph from the answers.
 //!
-//! A page lies after the newest post that it shows, and before the next post that it would have shown. A star lies after the version
-//! that an answer shows, and before the next one. Which version that is can be open, when a read lasted longer than a star: then
-//! what time and the other calls leave of it is tried.
+//! A page comes after its newest post, and before the next post that it would have shown. A read of a star comes after
+//! the version that it shows, and before the next one. If a long read fits several versions, all possible ones are
+//! tried.
 //!
-//! Not here: whether an answer is wrong by itself (`contents.rs`), and whether the edges agree with time (`graph.rs`).
+//! `contents.rs` checks the contents of answers, and `graph.rs` checks the edges against real time.
 
 use super::super::history::{Answer, Call, Client, End, Id, Page, Shown, Wish, is_star};
 use super::contents::Posts;
@@ -32,10 +32,7 @@ struct Order<'a> {
     open: Vec<Open>,
 }
 
-/// Finds an order that explains all answers; says how many choices there were.
-///
-/// # Errors
-/// When there is none.
+/// Finds an order that explains all answers. Returns the number of choices.
 pub fn check(calls: &[Call], posts: &Posts, stars: &Registers) -> Result<usize, Box<Violation>> {
     let mut order = Order { calls, posts, stars, graph: Graph::new(calls), open: Vec::new() };
     for pair in posts.all.windows(2) {
@@ -71,7 +68,7 @@ impl Order<'_> {
         }
     }
 
-    /// A call that names a message: it finds it, and what stars it has, or not.
+    /// Adds the edges for a call that names one message.
     fn about_one(&mut self, place: usize, message: Id, call: &Call, is_write: bool) -> Checked {
         let post = self.posts.place(message).map(|post| self.posts.all[post].call);
         match (call.answer(), post) {
@@ -106,7 +103,7 @@ impl Order<'_> {
                 &[place],
             );
         }
-        // So many posts of the channel must have been there.
+        // The number of the channel's posts that must have existed.
         let there = newest.map_or(0, |newest| all.partition_point(|post| self.posts.all[*post].id <= newest));
         let expected = if shown.is_empty() {
             0..0
@@ -131,7 +128,7 @@ impl Order<'_> {
         shown.iter().try_for_each(|message| self.stars_on(place, message, |_| false))
     }
 
-    /// The newest starred messages: what it leaves out has no such star.
+    /// Checks a page of the newest starred messages. A message that it skips must have had no matching star.
     fn starred(&mut self, place: usize, asked: (u32, Option<Client>, usize), shown: &[Shown]) -> Checked {
         let (channel, of, limit) = asked;
         in_order(place, false, limit, shown)?;
@@ -185,7 +182,7 @@ impl Order<'_> {
         Violation::new(if is_lost { Broken::Lost } else { Broken::Gap }, text, &calls)
     }
 
-    /// All stars of a message that is shown, but for some.
+    /// Checks the stars of a message, except those that `is_left_out` selects.
     fn stars_on(&mut self, place: usize, shown: &Shown, is_left_out: impl Fn(Client) -> bool) -> Checked {
         let stars = self.stars;
         if let Some(user) = shown.stars.iter().find(|user| stars.get(shown.id, **user).is_none()) {
@@ -198,7 +195,7 @@ impl Order<'_> {
         Ok(())
     }
 
-    /// An answer shows this star, or shows that it is not there.
+    /// Records that `read` saw this star as present (`on`) or absent.
     fn star(&mut self, read: usize, message: Id, user: Client, on: bool) -> Checked {
         let Some(register) = self.stars.get(message, user) else { return Ok(()) };
         let (called, returned) = (self.calls[read].called, self.calls[read].returned());
@@ -239,7 +236,7 @@ fn bounds(ascending: bool, shown: &[Shown]) -> (Option<Id>, Option<Id>) {
     if ascending { (first, last) } else { (last, first) }
 }
 
-/// This answer saw this version of a star.
+/// Places `read` between this version of a star and the next one.
 fn see(graph: &mut Graph<'_>, register: &Register, (read, message): (usize, Id), version: usize) {
     if let Some((written, _)) = version.checked_sub(1).map(|place| register.writes[place]) {
         graph.add(written, read, Reason::SawStar(message));
@@ -249,12 +246,12 @@ fn see(graph: &mut Graph<'_>, register: &Register, (read, message): (usize, Id),
     }
 }
 
-/// Chooses versions for what is open, so that there is an order.
+/// Searches, with backtracking, for versions in `open` that allow an order.
 fn solve(stars: &Registers, graph: &mut Graph<'_>, open: Vec<Open>) -> Result<(), Conflict> {
     let open = narrow_all(stars, graph, open)?;
     let Some((first, rest)) = open.split_first() else { return Ok(()) };
     let mark = graph.len();
-    // Mostly any choice will do.
+    // Usually any choice works.
     for Open { read, message, user, versions } in &open {
         let Some(register) = stars.get(*message, *user) else { continue };
         see(graph, register, (*read, *message), versions[0]);
@@ -275,7 +272,8 @@ fn solve(stars: &Registers, graph: &mut Graph<'_>, open: Vec<Open>) -> Result<()
     Err(why.unwrap_or(Conflict::NoVersion { read: first.read, message: first.message, user: first.user }))
 }
 
-/// Leaves out versions that time and the edges forbid, until nothing changes; what has only one left becomes edges.
+/// Removes versions that time and the edges forbid, until nothing changes. A choice with one version left becomes
+/// edges.
 fn narrow_all(stars: &Registers, graph: &mut Graph<'_>, mut open: Vec<Open>) -> Result<Vec<Open>, Conflict> {
     loop {
         let bounds = graph.schedule()?;

@@ -1,13 +1,12 @@
-//! What answers say about themselves, held against time: who was called after another had returned names no earlier state, and
-//! no earlier view (S2).
+//! Checks receipts against real time (S2). A call that began after another returned must not get a lower index or view.
 //!
-//! An answer's index is at least that of what it shows, so this is no part of the order of calls; but a cluster whose receipts fall
-//! went back.
+//! The index is only an upper bound for the data in an answer, so it does not order the calls. But a decreasing receipt
+//! means that the cluster went back.
 
 use super::super::history::{Call, End, Moment, Receipt};
 use super::violation::{Broken, Violation};
 
-/// The first receipt that fell, of each kind.
+/// Reports the first decrease of the view, and the first of the index.
 pub fn check(calls: &[Call]) -> Vec<Violation> {
     let told = |(place, call): (usize, &Call)| match call.end {
         End::Answered { at, receipt: Some(receipt), .. } => Some((place, call.called, at, receipt)),

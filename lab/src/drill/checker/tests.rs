@@ -1,4 +1,5 @@
-//! The checker on trial: doctored records, each refused for its own reason, and random ones, against another checker (`random.rs`).
+//! Corrupted records, each of which the checker must refuse for a specific reason. `random.rs` compares it with another
+//! checker.
 
 mod random;
 
@@ -47,7 +48,7 @@ fn one(when: (u64, u64), shown: Shown) -> Call {
     call(4, Wish::Message { message: shown.id }, when, Answer::Message(shown))
 }
 
-// Where the calls of the story stand.
+// Indexes of the calls in `story`.
 const POST_1: usize = 1;
 const POST_2: usize = 2;
 const FIRST_READ: usize = 4;
@@ -57,8 +58,8 @@ const MESSAGE: usize = 12;
 const POST_5: usize = 13;
 const LAST_READ: usize = 14;
 
-/// What an honest cluster answers: posts in two channels, a star that is given and taken back, one that stays, a post that is in
-/// doubt and took effect (3), one that was refused (4).
+/// A correct record with posts in two channels. One star is added and removed, and another stays. Post 3 is in doubt
+/// and took effect; post 4 was refused.
 fn story() -> Vec<Call> {
     let mut in_doubt = post(3, 0, (66, 75));
     in_doubt.end = End::Unknown { at: Moment(75) };
@@ -91,7 +92,7 @@ fn judge(calls: &[Call]) -> Verdict {
     check(calls).expect("a record by the rules")
 }
 
-/// What is said of the story once it is changed: the plainest thing, and how it is told.
+/// The kind and the text of the first violation after `change`.
 fn doctored(change: impl FnOnce(&mut Vec<Call>)) -> (Broken, String) {
     let mut calls = story();
     change(&mut calls);
@@ -161,8 +162,8 @@ fn s2_a_read_that_leaves_out_what_a_later_one_shows_is_stale() {
 }
 
 #[test]
-fn s2_a_post_that_was_seen_is_seen_by_whoever_asks_later() {
-    // It is in doubt, so only the first read says that it is there.
+fn s2_a_post_that_was_seen_is_seen_by_all_later_reads() {
+    // Post 3 is in doubt, so only the earlier read proves that it exists.
     let late = broken(|calls| {
         let third = history(0, (88, 89), vec![message(1, 20, &[]), message(0, 10, &[])]);
         calls.insert(LAST_READ, third);
@@ -172,7 +173,7 @@ fn s2_a_post_that_was_seen_is_seen_by_whoever_asks_later() {
 
 #[test]
 fn s2_channels_have_one_order_by_their_ids() {
-    // Both posts are in doubt. Who saw the later one cannot be followed by one who does not see the earlier one.
+    // Both posts are in doubt. Once a read has seen the later post, later reads must see the earlier post.
     let mut calls: Vec<_> = story().into_iter().take(3).collect();
     for (number, origin) in [(10, 0), (11, 1)] {
         let wish = Wish::Post { channel: origin, post: number };
@@ -194,7 +195,7 @@ fn s2_channels_have_one_order_by_their_ids() {
     calls.extend([later, without.clone(), with]);
     let verdict = judge(&calls);
     assert_eq!(verdict.violations.first().map(|violation| violation.broken), Some(Broken::Stale), "{verdict:?}");
-    // Beside it, it may be.
+    // A concurrent read may miss it.
     calls[6].called = Moment(71);
     assert_eq!(judge(&calls).violations, []);
 }
@@ -219,7 +220,7 @@ fn s2_nobody_sees_what_is_posted_later() {
 
 #[test]
 fn s2_a_split_brain_is_a_contradiction() {
-    // Two stars at the same time, and two reads beside them, of which each saw one that the other did not.
+    // Two stars and two reads are concurrent. Each read saw only the star that the other missed.
     let (kind, told) = doctored(|calls| {
         calls.truncate(3);
         for client in [5, 6] {
@@ -311,7 +312,7 @@ fn a_full_page_of_the_oldest_says_nothing_of_newer_ones() {
 }
 
 #[test]
-fn an_answer_is_one_to_what_was_asked() {
+fn an_answer_must_match_its_request() {
     let wrong = |place: usize, with: Answer| broken(|calls| answer(&mut calls[place], with));
     assert_eq!(wrong(MESSAGE, Answer::Message(message(0, 10, &[]))), Broken::WrongAnswer, "another message");
     assert_eq!(wrong(POST_1, Answer::Message(message(0, 10, &[]))), Broken::WrongAnswer, "another post");
@@ -369,7 +370,7 @@ fn a_message_is_starred_after_it_was_posted() {
 }
 
 #[test]
-fn who_asks_later_is_told_no_earlier_index_and_no_earlier_view() {
+fn a_later_call_gets_no_lower_index_and_no_lower_view() {
     let with = |first: (u64, u64), second: (u64, u64)| {
         let mut calls = story();
         for (place, (view, index)) in [(POST_1, first), (LAST_READ, second)] {
@@ -393,7 +394,7 @@ fn a_record_that_breaks_its_own_rules_is_not_judged() {
     assert!(check(&twice).is_err(), "one star is written twice at once");
 }
 
-/// Two long reads beside stars that come and go: which version each saw is open, and only one choice explains both.
+/// Two long reads overlap changing stars. Only one choice of versions explains both reads.
 fn open_choice(second_shows: &[Client]) -> Vec<Call> {
     let mut calls: Vec<_> = story().into_iter().take(3).collect();
     calls.extend([

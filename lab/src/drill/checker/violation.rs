@@ -1,38 +1,38 @@
-//! What a cluster may never do, as its clients see it: each fails a drill, with the calls that show it.
+//! The violations that clients can observe, and their texts in the report. Each one fails a drill.
 
 use super::super::history::{Call, Client, EDITED, Id, Post, is_star};
 use std::fmt::Write as _;
 
-/// What is broken. Every one has its own name, so that a test can ask for it.
+/// The kind of a violation, so that a test can expect a specific one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Broken {
-    /// An answer that is none, or is about something else than what was asked.
+    /// An answer is unreadable, or does not match the request.
     WrongAnswer,
     /// A message with a text that nobody posted.
     Strange,
-    /// A message in another channel than it was posted to.
+    /// A message is in the wrong channel.
     OtherChannel,
-    /// A message of another user than who posted it.
+    /// A message has the wrong author.
     OtherUser,
-    /// S3: one post stands under two ids.
+    /// S3: one post has two ids.
     Doubled,
     /// Two posts have one id.
     SharedId,
-    /// S4: what was refused is there.
+    /// S4: a refused post exists.
     Resurrected,
-    /// A page is not in its order, or shows a message twice, or shows what is beyond its bounds.
+    /// A page is out of order, repeats a message, or exceeds its bounds.
     Page,
     /// A page leaves out a message between those that it shows.
     Gap,
-    /// S1: what was acknowledged is not there, and no later read shows it.
+    /// S1: an acknowledged post is missing, and no later read shows it.
     Lost,
-    /// S2: a read does not show what was there before it began.
+    /// S2: a read misses a post that existed before the read began.
     Stale,
-    /// S2: a read shows what was only called after it had returned.
+    /// S2: a read shows a post that was sent after the read returned.
     FromTheFuture,
     /// S2: a post has a lower id than one that had returned before it was called.
     Reordered,
-    /// S2: no order of all calls explains what each was shown.
+    /// S2: no order of the calls explains all answers.
     Contradiction,
     /// A star that nobody gave, or not on that message.
     StarStrange,
@@ -46,26 +46,22 @@ pub enum Broken {
     ReceiptFell,
 }
 
-/// A broken promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// What kind.
     pub broken: Broken,
-    /// What happened, in a sentence.
     pub text: String,
-    /// The calls that show it, by their place in the record.
+    /// The evidence, as indexes into the record.
     pub calls: Vec<usize>,
 }
 
 impl Violation {
-    /// One that these calls show.
     pub fn new(broken: Broken, text: impl Into<String>, calls: &[usize]) -> Self {
         let is_first = |(at, call): &(usize, &usize)| !calls[..*at].contains(call);
         let calls = calls.iter().enumerate().filter(is_first).map(|(_, call)| *call).collect();
         Self { broken, text: text.into(), calls }
     }
 
-    /// With the calls, one a line.
+    /// The text of the violation, followed by one line for each call.
     pub fn story(&self, all: &[Call]) -> String {
         let mut told = format!("{:?}: {}", self.broken, self.text);
         for place in &self.calls {
@@ -78,7 +74,7 @@ impl Violation {
     }
 }
 
-/// A call in a line.
+/// Describes a call in one line.
 pub fn describe(place: usize, call: &Call) -> String {
     use super::super::history::{End, Wish};
     let seconds = |us: u64| us as f64 / 1e6;
@@ -121,7 +117,6 @@ fn shown_text(call: &Call) -> String {
     }
 }
 
-/// As the report calls a post.
 pub fn post_name(post: Post) -> String {
     format!("post {post}")
 }
@@ -131,7 +126,6 @@ pub fn id_text(id: Id) -> String {
     lockstep_protocol::ids::Timestamp(id.0).to_string()
 }
 
-/// As the report calls a client's star.
 pub fn star_name(message: Id, user: Client) -> String {
     match user {
         EDITED => format!("the second text of {}", id_text(message)),

@@ -1,7 +1,7 @@
-//! Small random records, judged twice: by the checker, and by a search through all orders (Wing and Gong, 1993; Lowe, 2017; the
-//! crate `todc-utils`) that is told nothing but what the store does.
+//! Compares the checker with a search through all orders, on small random records. The search knows only a model of the
+//! store (Wing and Gong, 1993; Lowe, 2017; the crate `todc-utils`).
 //!
-//! A record is made by a store that is honest, and then doctored, or not: moments, ids, stars, whole answers. Neither judge knows.
+//! A correct store produces each record. Some records then get corrupted times, ids, stars or answers.
 
 use super::super::super::history::{
     Answer, Call, Channel, Client, EDITED, End, Id, Moment, Page, Post, Shown, Wish, is_star, reaction_of,
@@ -11,14 +11,14 @@ use fastrand::Rng;
 use std::collections::{BTreeMap, BTreeSet};
 use todc_utils::{Action, History, Specification, WGLChecker};
 
-/// Records that are judged. One of them, with seed 1553, is refused only after several choices were tried in vain.
+/// Includes seed 1553, whose record is refused only after several choices have failed.
 const RECORDS: u64 = 2_000;
-/// Of which at least so many must be found good, and as many bad.
+/// The minimum number of valid records, and of invalid ones.
 const EACH: usize = 500;
 const CLIENTS: u32 = 4;
 const CHANNELS: u32 = 2;
 
-/// The store, as plain as can be.
+/// The simplest model of the store.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Store {
     messages: Vec<(Id, Post, Channel, Client)>,
@@ -46,7 +46,7 @@ impl Store {
         Answer::Page(all)
     }
 
-    /// Does it, and answers. A post is given the id that it is said to have.
+    /// Applies an operation and answers it. A post gets `id`.
     fn take(&mut self, client: Client, wish: &Wish, id: Id) -> Answer {
         match *wish {
             Wish::Post { channel, post } => {
@@ -83,7 +83,7 @@ impl Store {
     }
 }
 
-/// What the search is told of a call: what it wished, what it was answered, and of a post the id that anyone saw.
+/// A call as the search sees it. For a post, `id` is the id that any answer showed.
 #[derive(Clone, Debug)]
 struct Step {
     client: Client,
@@ -115,7 +115,7 @@ impl Specification for Messaging {
     }
 }
 
-/// Who starred first is no part of an answer.
+/// The order of stars does not matter.
 fn sort_stars(answer: &mut Answer) {
     let sort = |shown: &mut Shown| shown.stars.sort_unstable();
     match answer {
@@ -125,7 +125,8 @@ fn sort_stars(answer: &mut Answer) {
     }
 }
 
-/// What the search says. A call without an outcome ends after all others; one that nobody saw is left out.
+/// Whether the search finds the record linearizable. A write in doubt ends after all other calls, or is left out if it
+/// is an unseen post.
 fn search(calls: &[Call]) -> bool {
     let mut seen: BTreeMap<Post, Id> = BTreeMap::new();
     for shown in calls.iter().flat_map(Call::shown) {
@@ -150,23 +151,23 @@ fn search(calls: &[Call]) -> bool {
     WGLChecker::<Messaging>::is_linearizable(History::from_actions(actions))
 }
 
-/// What a client is at.
+/// The state of a client.
 enum Doing {
     Nothing,
     Asked(Wish, Moment),
     Done(Wish, Moment, Answer),
 }
 
-/// Clients that ask an honest store: each call takes effect somewhere between its beginning and its end.
+/// Simulates clients of a correct store: each call takes effect between its start and its end.
 struct Maker {
     random: Rng,
     store: Store,
     now: u64,
     posts: Post,
     calls: Vec<Call>,
-    /// Stars of which their clients know no outcome.
+    /// Stars whose last write has an unknown outcome.
     given_up: BTreeSet<(Client, Id)>,
-    /// Whether half of the clients write stars, quickly, and half read them, slowly: that leaves much to choose.
+    /// Half of the clients write stars quickly, and half read them slowly. This creates many choices.
     is_starry: bool,
 }
 
@@ -265,7 +266,7 @@ impl Maker {
     }
 }
 
-/// One lie, as a broken store might tell it.
+/// Corrupts the record in one random way.
 fn doctor(calls: &mut [Call], random: &mut Rng) {
     let place = random.usize(..calls.len());
     match random.u8(..6) {
@@ -297,14 +298,14 @@ fn doctor(calls: &mut [Call], random: &mut Rng) {
     }
 }
 
-/// The call began only shortly before it ended.
+/// Moves the start of a call towards its end.
 fn later(calls: &mut [Call], place: usize, random: &mut Rng) {
     let (called, ended) = (calls[place].called.0, calls[place].ended().0);
     spread(calls);
     calls[place].called = Moment(random.u64(called..ended) * 100 + 50);
 }
 
-/// The call ended soon after it began.
+/// Moves the end of a call towards its start.
 fn sooner(calls: &mut [Call], place: usize, random: &mut Rng) {
     let (called, ended) = (calls[place].called.0, calls[place].ended().0);
     spread(calls);
