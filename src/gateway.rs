@@ -1,6 +1,6 @@
-//! A gateway as a process: the client port over the actor that follows the cluster, and a witness if it has a directory.
+//! The gateway process: the client port, the actor that follows the cluster, and an optional witness.
 //!
-//! Not here: the command line and the settings file, which give plain values.
+//! Not here: parsing the command line and the settings file.
 
 use crate::acceptor::tls::{Plain, Tls};
 use crate::api::listener as client_server;
@@ -18,31 +18,26 @@ use lockstep_protocol::ids::ViewNumber;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-/// Everything that a gateway is run with. Plain, checked values.
+/// The validated settings of a gateway.
 #[derive(Clone, Debug)]
 pub struct GatewayPlan {
-    /// How it follows the cluster.
     pub config: GatewayConfig,
-    /// How it calls itself to the data nodes.
+    /// The name by which the data nodes know this gateway.
     pub name: String,
-    /// How browsers reach it.
+    /// The URL for browsers.
     pub url: String,
     /// The client port.
     pub listen: SocketAddr,
-    /// What it shows the data nodes.
     pub key: PeerKey,
-    /// Its witness, if it votes.
     pub witness: Option<NodePlan>,
     /// The certificate and the key of the client port. None: it speaks plain HTTP.
     pub tls: Option<TlsFiles>,
-    /// Where it tells its metrics, beside the client port.
+    /// A port for metrics, in addition to the client port.
     pub metrics: Option<SocketAddr>,
 }
 
-/// Runs a gateway until it is told to stop, or its witness is removed. Within an actix system. `api` makes the client API over the gateway's handle.
-///
-/// # Errors
-/// Why it could not start, for the operator.
+/// Runs a gateway until a signal arrives or its witness is removed. Needs an actix system. `api` builds the client API
+/// from the gateway's handle. An error tells the operator why the start failed.
 pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> ClientApi) -> Result<Stopped, String> {
     let started_at = unix_seconds();
     let GatewayPlan { mut config, name, url, listen, key, witness, tls, metrics } = plan;
@@ -80,7 +75,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         }
         () = is_removed(witness.as_mut()) => Stopped::Removed,
     };
-    // What is under way is answered first: a client sees no error when a gateway is replaced.
+    // Requests in flight are answered first, so that clients see no error when a gateway is replaced.
     let stop = async {
         server.stop().await;
         if let Some(witness) = witness {

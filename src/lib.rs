@@ -1,8 +1,9 @@
-//! The binary's insides: sockets, files, settings and people. What is decided is in `lockstep-protocol`, who does it in
-//! `lockstep-actors`; only here does anything know what a socket or a settings file is.
+//! Connects Lockstep to the world: sockets, files, settings and the command line. `lockstep-protocol` makes the
+//! decisions, and `lockstep-actors` executes them. Neither of them knows sockets or settings files.
 //!
-//! Reading order: [`settings`], then the processes ([`node`], [`gateway`]), their ports ([`acceptor`], [`api`], [`peer`], [`metrics`]), and the
-//! commands ([`cli`]). [`archive`] reads and writes Slack's exports, and [`mod@backup`] is the file of a backup. [`system`] asks the operating system, and [`tls`] reads certificates.
+//! Reading order: [`settings`], then the processes ([`node`], [`gateway`]), their ports ([`acceptor`], [`api`],
+//! [`peer`], [`metrics`]), and the commands ([`cli`]). [`archive`] reads and writes Slack's exports, and [`mod@backup`]
+//! defines the backup file. [`system`] queries the operating system, and [`tls`] reads certificates.
 
 pub mod acceptor;
 pub mod api;

@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
-/// A post allocates in each of the processes that it passes through; this allocator takes a tenth less of all their time than the
-/// system's.
+/// A post allocates in every process that it passes through. With mimalloc, they need a tenth less time than with the
+/// system allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -1,8 +1,8 @@
-//! A data node as a process: opens its disk, serves its peer port, runs its actors, and hands over when it is told to stop.
+//! The data node process: opens the storage, serves the peer port, runs the actors, and hands over before it stops.
 //!
-//! A gateway's witness is run by the same code (`start`); only a data node waits for signals here.
+//! A gateway's witness also uses `start`. Only a data node waits for signals here.
 //!
-//! Not here: the command line and the settings file, which give plain values.
+//! Not here: parsing the command line and the settings file.
 
 use crate::acceptor::Server;
 use crate::metrics::server as metrics_server;
@@ -23,59 +23,54 @@ use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, watch};
 
-/// The exit code of a node that met what cannot be, or whose disk failed. The process manager restarts it.
+/// The exit code after a violated invariant or a disk failure. The process manager restarts the node.
 pub const EXIT_HALTED: i32 = 70;
 
-/// The exit code of a process that was removed from its cluster: starting it again is no use.
+/// The exit code of a process that was removed from its cluster. A restart is useless.
 pub const EXIT_REMOVED: u8 = 71;
 
-/// How long a handover may take, before the process stops without one: the others elect then.
+/// The timeout of a handover. After it the process stops anyway, and the other nodes hold an election.
 const HAND_OVER_PATIENCE: Duration = Duration::from_secs(5);
 
-/// How long the last answers may take to leave.
+/// The time for the last answers to be sent.
 const LAST_WORDS: Duration = Duration::from_millis(20);
 
-/// Everything that a node is run with. Plain, checked values.
+/// The validated settings of a node.
 #[derive(Clone, Debug)]
 pub struct NodePlan {
-    /// Who it is and what it owns.
     pub config: NodeConfig,
     /// The peer port.
     pub listen: SocketAddr,
-    /// What it shows its peers.
     pub key: PeerKey,
 }
 
 /// A node whose port is served.
 pub struct Running {
-    /// Its handle.
     pub node: Node,
-    /// What it tells of itself.
+    /// The source of the node's metrics.
     pub source: NodeSource,
     server: Server,
     stop: watch::Sender<bool>,
     removed: watch::Receiver<bool>,
-    /// Their threads end with them.
+    /// The vital and the bulk thread. `stop` ends them.
     arbiters: Vec<Arbiter>,
 }
 
-/// Why a process stopped that had started well.
+/// Why a process stopped after a successful start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stopped {
-    /// It was told to.
+    /// The process received a signal.
     Told,
-    /// It was removed from its cluster for good.
+    /// The process was permanently removed from its cluster.
     Removed,
 }
 
-/// Runs a data node until it is told to stop, or is removed, and its metrics port if it has one. Within an actix system.
-///
-/// # Errors
-/// Why it could not start, for the operator.
+/// Runs a data node and its optional metrics port, until a signal arrives or the node is removed. Needs an actix
+/// system. An error tells the operator why the start failed.
 pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped, String> {
     let started_at = unix_seconds();
     let mut told = Signals::new()?;
-    metrics.map(listen_on).transpose()?; // Early, for a clear error; while the disk is read, a refused connection says more.
+    metrics.map(listen_on).transpose()?; // Only tests the port, for the same reasons as in `start`.
     let certificates = Certificates::new(None, &plan.key);
     let mut running = start(plan).await?;
     let sources = Sources { node: Some(running.source.clone()), gateway: None, certificates, started_at };
@@ -96,10 +91,7 @@ pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped,
     Ok(Stopped::Told)
 }
 
-/// Serves the metrics port, if there is to be one.
-///
-/// # Errors
-/// Why it cannot be had.
+/// Serves the metrics port, if one is configured.
 pub fn serve_metrics(listen: Option<SocketAddr>, sources: Sources) -> Result<(), String> {
     let Some(listen) = listen else { return Ok(()) };
     drop(metrics_server::serve(listen_on(listen)?, sources).map_err(|error| format!("{listen}: {error}"))?);
@@ -107,23 +99,20 @@ pub fn serve_metrics(listen: Option<SocketAddr>, sources: Sources) -> Result<(),
     Ok(())
 }
 
-/// What tells a process to stop.
+/// The signals that stop a process.
 pub struct Signals {
     terminate: tokio::signal::unix::Signal,
     interrupt: tokio::signal::unix::Signal,
 }
 
 impl Signals {
-    /// From now on they do not end the process by themselves.
-    ///
-    /// # Errors
-    /// When the system does not let them be heard.
+    /// Installs the handlers, so that the signals no longer end the process by themselves.
     pub fn new() -> Result<Self, String> {
         let hear = |kind| signal(kind).map_err(|error| format!("signals cannot be heard: {error}"));
         Ok(Self { terminate: hear(SignalKind::terminate())?, interrupt: hear(SignalKind::interrupt())? })
     }
 
-    /// The next one's name.
+    /// Waits for a signal, and returns its name.
     pub async fn next(&mut self) -> &'static str {
         tokio::select! {
             _ = self.terminate.recv() => "SIGTERM",
@@ -132,14 +121,12 @@ impl Signals {
     }
 }
 
-/// Opens the disk and serves the port.
-///
-/// # Errors
-/// Why it could not, for the operator.
+/// Opens the storage and serves the peer port.
 pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let NodePlan { config, listen, key } = plan;
     let data_dir = config.data_dir.clone();
-    // Early, for a clear error; but nobody is let wait in line while the disk is read: a refused connection says more.
+    // Test the port early, for a clear error. Keep it closed while the disk is read, so that peers are refused instead
+    // of queued.
     drop(listen_on(listen)?);
     let dir = data_dir.display().to_string();
     let own_name = process_name(&config.voter);
@@ -152,7 +139,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let api = PeerApi::new(&key, node.clone(), stopping, &data_dir);
     let peers = api.connections.clone();
     let server = peer::serve(listener, api, move || {
-        let _ = on_thread.send(Arbiter::current()); // Nobody listens any more once the first is known.
+        let _ = on_thread.send(Arbiter::current()); // Only the first value is received.
     });
     let server = server.map_err(|error| format!("{listen}: {error}"))?;
     let work: ArbiterHandle = threads.recv().await.ok_or("the peer port's thread did not start")?;
@@ -161,12 +148,12 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let outbox = PeerClient::new(&key, &own_name, node.clone(), arbiters.clone());
     let letters = outbox.letters();
     let started = opened.start(&arbiters, outbox).map_err(|error| error.to_string())?;
-    let _ = node.set(started.clone()); // It was made here, and is set once.
+    let _ = node.set(started.clone()); // This is the only call of `set`.
     let source = NodeSource { node: started.clone(), data_dir, letters, peers };
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
 }
 
-/// A witness goes by its gateway's name.
+/// A witness uses its gateway's name.
 fn process_name(voter: &Voter) -> String {
     match voter {
         Voter::Replica(id) => format!("node-{id}"),
@@ -174,14 +161,12 @@ fn process_name(voter: &Voter) -> String {
     }
 }
 
-/// # Errors
-/// Why the port cannot be had.
 pub fn listen_on(address: SocketAddr) -> Result<TcpListener, String> {
     TcpListener::bind(address).map_err(|error| format!("cannot listen on {address}: {error}"))
 }
 
-/// After a halt nothing that runs on can do harm: the process ends here, and recovery reads the disk. A removed one is in no
-/// view, and stops as if it was told to.
+/// A halt ends the process at once, so that no thread can do harm. The next start recovers from the disk. A removed
+/// node is in no view, and stops gracefully.
 fn on_end(remove: watch::Sender<bool>) -> OnEnd {
     Arc::new(move |end| match end {
         End::Halted(_) => std::process::exit(EXIT_HALTED),
@@ -190,10 +175,10 @@ fn on_end(remove: watch::Sender<bool>) -> OnEnd {
 }
 
 impl Running {
-    /// Waits until it hears that it was removed from its cluster.
+    /// Waits until the node learns that it was removed from its cluster.
     pub async fn is_removed(&mut self) {
         if self.removed.wait_for(|is_removed| *is_removed).await.is_err() {
-            std::future::pending::<()>().await; // The node has ended otherwise.
+            std::future::pending::<()>().await; // The node ended for another reason.
         }
     }
 
@@ -201,7 +186,7 @@ impl Running {
     pub async fn stop(self) {
         self.node.hand_over(HAND_OVER_PATIENCE).await;
         self.stop.send_replace(true);
-        // All answers are written by now; what other nodes keep open would only be waited for in vain.
+        // All answers are written by now. A graceful stop would wait in vain for connections that peers keep open.
         sleep(LAST_WORDS).await;
         self.server.stop_at_once().await;
         for arbiter in self.arbiters {
@@ -230,7 +215,7 @@ mod tests {
 
     const SECRET: &str = "a secret of the cluster";
 
-    /// A port that nobody has.
+    /// A free port.
     fn port() -> SocketAddr {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         listener.local_addr().expect("bound")
@@ -323,7 +308,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn a_stream_answers_whoever_asks_it() {
+    async fn a_stream_answers_a_ping() {
         let dir = tempfile::tempdir().expect("a directory");
         let (running, address) = alone(dir.path(), port()).await;
         let client = peer_http::client(SECRET, "test", 1);

@@ -1,6 +1,6 @@
-//! What the system says of this process and of its disk, for metrics: memory, processor time, open files, room.
+//! Reads the resource use of this process for metrics: memory, CPU time, open files and disk space.
 //!
-//! Where the system does not tell (another kernel, a file that cannot be read), the figure is left out.
+//! A figure is left out if the system does not provide it, for example on another kernel.
 
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage, setrlimit};
 use nix::sys::statvfs::statvfs;
@@ -10,12 +10,10 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// How this process is now.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct ProcessFigures {
-    /// Resident memory. Bytes.
     pub resident_bytes: Option<u64>,
-    /// Time on processors, its own and the kernel's for it. Seconds.
+    /// User time plus system time.
     pub cpu_seconds: Option<f64>,
     /// Open files and sockets.
     pub open_files: Option<u64>,
@@ -42,11 +40,11 @@ fn cpu_seconds() -> Option<f64> {
 
 fn open_files() -> Option<u64> {
     let files = std::fs::read_dir("/proc/self/fd").ok()?;
-    Some((files.count() as u64).saturating_sub(1)) // One is the folder that is read.
+    Some((files.count() as u64).saturating_sub(1)) // The listing itself uses one descriptor.
 }
 
-/// Lets this process open as many files and sockets as it may: the usual limit of 1,024 is less than one gateway's clients. Says how
-/// many that are.
+/// Raises the limit on open files to the hard limit, and returns it. The usual 1,024 are too few for a gateway's
+/// clients.
 #[must_use]
 pub fn raise_open_files_max() -> Option<u64> {
     let (_, most) = getrlimit(Resource::RLIMIT_NOFILE).ok()?;
@@ -54,16 +52,14 @@ pub fn raise_open_files_max() -> Option<u64> {
     Some(most)
 }
 
-/// The room on a disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DiskFigures {
-    /// All of it. Bytes.
     pub size_bytes: u64,
-    /// What this user may still fill. Bytes.
+    /// The space that is available to this user.
     pub free_bytes: u64,
 }
 
-/// The disk on which a directory lies. Blocks as long as the disk does.
+/// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.
 #[must_use]
 pub fn disk_figures(directory: &Path) -> Option<DiskFigures> {
     let room = statvfs(directory).ok()?;
@@ -72,13 +68,13 @@ pub fn disk_figures(directory: &Path) -> Option<DiskFigures> {
     Some(DiskFigures { size_bytes: bytes(room.blocks()), free_bytes: bytes(room.blocks_available()) })
 }
 
-/// What the files of a directory take on its disk, those in folders below it too. Bytes; what vanishes meanwhile is not counted.
-/// Blocks as long as the disk does.
+/// The disk usage of a directory and its subdirectories. Skips files that vanish during the scan. Blocks if the disk
+/// hangs.
 #[must_use]
 pub fn used_bytes(directory: &Path) -> u64 {
     let Ok(found) = std::fs::read_dir(directory) else { return 0 };
     let sizes = found.flatten().filter_map(|entry| {
-        let metadata = entry.metadata().ok()?; // Of a link itself, not of what it leads to.
+        let metadata = entry.metadata().ok()?; // Does not follow symbolic links.
         Some(if metadata.is_dir() { used_bytes(&entry.path()) } else { metadata.blocks().saturating_mul(512) })
     });
     sizes.sum()
@@ -95,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_directory_takes_is_what_its_files_take() {
+    fn the_usage_of_a_directory_is_the_sum_of_its_files() {
         let dir = tempfile::tempdir().expect("a directory");
         assert_eq!(used_bytes(dir.path()), 0);
         std::fs::create_dir(dir.path().join("below")).expect("a folder");

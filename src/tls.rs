@@ -1,4 +1,5 @@
-//! Certificates and keys, and what TLS makes of them. They are read again when their files change, so a renewed certificate needs no restart.
+//! Builds TLS configurations from certificate and key files. Changed files are reloaded, so a renewed certificate needs
+//! no restart.
 //!
 //! Not here: which connections use TLS (`acceptor/tls.rs`, `peer/key.rs`).
 
@@ -15,7 +16,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 
-/// How often the files are looked at.
+/// How often the files are checked for changes.
 const LOOK: Duration = Duration::from_secs(5);
 
 /// Files in PEM.
@@ -23,9 +24,8 @@ const LOOK: Duration = Duration::from_secs(5);
 pub struct TlsFiles {
     /// The certificate, with its chain.
     pub certificate: PathBuf,
-    /// Its key.
     pub key: PathBuf,
-    /// The authority whose certificates the other side must have. None: the other side shows none.
+    /// The authority that must have signed the other side's certificate. None if the other side needs no certificate.
     pub authority: Option<PathBuf>,
 }
 
@@ -53,7 +53,8 @@ impl TlsFiles {
         Ok(roots.into())
     }
 
-    /// When the first certificate ends on which connections with these files depend. Seconds since 1970. None: it cannot be read.
+    /// The earliest expiry among the certificates that connections depend on, in seconds since 1970. None if it cannot
+    /// be read.
     #[must_use]
     pub fn end(&self) -> Option<u64> {
         let roots = self.authority.as_deref().map_or(Ok(Vec::new()), certificates);
@@ -64,10 +65,6 @@ impl TlsFiles {
         })
     }
 
-    /// For the side that accepts connections.
-    ///
-    /// # Errors
-    /// What is wrong with which file.
     pub fn server(&self) -> Result<ServerConfig, String> {
         let provider = Arc::new(provider());
         let config = ServerConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
@@ -85,10 +82,6 @@ impl TlsFiles {
         Ok(config)
     }
 
-    /// For the side that makes connections.
-    ///
-    /// # Errors
-    /// What is wrong with which file.
     pub fn client(&self) -> Result<ClientConfig, String> {
         let config = ClientConfig::builder_with_provider(Arc::new(provider())).with_safe_default_protocol_versions();
         let config = config.map_err(|error| error.to_string())?.with_root_certificates(self.roots()?);
@@ -110,7 +103,7 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     Ok(found)
 }
 
-/// Named, since another crate of the same program may bring a second one.
+/// The provider is explicit, because another crate in the program may enable a second one.
 #[allow(deprecated, reason = "the other provider, aws-lc-rs, builds for minutes")]
 fn provider() -> CryptoProvider {
     ring::default_provider()
@@ -122,7 +115,7 @@ struct Current<T> {
     looked_at: Instant,
 }
 
-/// What is made of files, and made again when they change.
+/// A value that is built from TLS files, and rebuilt when they change.
 pub struct Renewed<T> {
     files: TlsFiles,
     make: fn(&TlsFiles) -> Result<T, String>,
@@ -130,17 +123,13 @@ pub struct Renewed<T> {
 }
 
 impl<T> Renewed<T> {
-    /// Reads the files.
-    ///
-    /// # Errors
-    /// What is wrong with which file.
     pub fn read(files: &TlsFiles, make: fn(&TlsFiles) -> Result<T, String>) -> Result<Self, String> {
         let stamp = files.stamp();
         let current = Current { made: make(files)?.into(), stamp, looked_at: Instant::now() };
         Ok(Self { files: files.clone(), make, current: Mutex::new(current) })
     }
 
-    /// What was made of the latest files that could be read.
+    /// The value from the latest files that were valid.
     pub fn get(&self) -> Arc<T> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.looked_at.elapsed() < LOOK {

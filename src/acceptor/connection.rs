@@ -1,9 +1,10 @@
-//! One connection of a port: whether it is being served, and since when it has been silent.
+//! Tracks the activity of one connection, and closes a silent one.
 //!
-//! The framework limits the time for a header and the time between two requests. A client could still hold a connection with a body that
-//! never ends, or with an answer that it does not read. So a connection is closed when none of its requests was served for some time.
+//! The framework limits the time for a header and the time between two requests. A client could still hold a connection
+//! with an endless body, or by not reading an answer. So a connection is closed if no request was served on it for
+//! `silence_max`.
 //!
-//! A stream of events is one answer that lasts for days. There, each part that the client has taken counts as a sign of life.
+//! An event stream is one answer that lasts for days. Each part that its client reads counts as activity.
 
 use actix_http::body::{BodySize, MessageBody};
 use bytes::Bytes;
@@ -22,14 +23,14 @@ use tokio::sync::Notify;
 pub(super) struct Open {
     pub(super) count: Cell<usize>,
     addresses: RefCell<HashMap<Option<IpAddr>, usize>>,
-    /// Those whose requests are being served.
+    /// The number of connections with a request in progress.
     pub(super) served: Cell<usize>,
-    /// Notified when one of them is closed, or is served no more.
+    /// Notified when a connection closes or a request ends.
     pub(super) left: Notify,
 }
 
 impl Open {
-    /// How many come from this address.
+    /// The number of connections from this address.
     pub(super) fn of(&self, address: Option<IpAddr>) -> usize {
         self.addresses.borrow().get(&address).copied().unwrap_or_default()
     }
@@ -38,7 +39,7 @@ impl Open {
 pub(super) struct Connection {
     open: Rc<Open>,
     address: Option<IpAddr>,
-    /// Requests that began to be served, requests that ended, and parts of streams.
+    /// Counts activity: each start and end of a request, and each part of a stream.
     turns: Cell<u64>,
     is_served: Cell<bool>,
     is_trusted: Cell<bool>,
@@ -57,7 +58,7 @@ impl Connection {
         Rc::new(Self { open: open.clone(), address, turns, is_served, is_trusted })
     }
 
-    /// Serves it in a task of its own. How that ends is the client's affair.
+    /// Runs `served` in a new task until it ends or the connection falls silent. Its result concerns only the client.
     pub(super) fn spawn<T>(self: Rc<Self>, served: impl Future<Output = T> + 'static, silence_max: Duration) {
         let connection = self.clone();
         actix_rt::spawn(CONNECTION.scope(self, async move {
@@ -74,7 +75,7 @@ impl Connection {
         self.open.served.set(if is_served { self.open.served.get() + 1 } else { self.open.served.get() - 1 });
     }
 
-    /// Returns when no request of it was served for this time, or up to twice as long.
+    /// Returns after no request was served for one to two times `silence_max`.
     async fn is_silent(&self, silence_max: Duration) {
         loop {
             let turns = self.turns.get();
@@ -101,11 +102,11 @@ impl Drop for Connection {
     }
 }
 
-/// Exists while a request is being served. The connection is not silent meanwhile, and a graceful stop waits for the end.
+/// A guard for a request in progress. While it exists, the connection is not silent, and a graceful stop waits.
 pub struct Serving(Rc<Connection>);
 
 impl Serving {
-    /// The request of this task begins to be served. None outside a port, as in tests.
+    /// None outside the task of a connection, as in tests.
     #[must_use]
     pub fn begins() -> Option<Self> {
         let connection = CONNECTION.try_with(Rc::clone).ok()?;
@@ -121,7 +122,7 @@ impl Drop for Serving {
     }
 }
 
-/// The body of a stream: the connection lives for as long as its client takes one part after the other.
+/// Wraps the body of a stream, so that the connection stays open while its client keeps reading.
 pub fn living<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
     Living(Box::pin(body))
 }
@@ -138,13 +139,13 @@ impl<B: MessageBody> MessageBody for Living<B> {
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Bytes, Self::Error>>> {
         let next = self.0.as_mut().poll_next(context);
         if next.is_ready() {
-            let _ = CONNECTION.try_with(|connection| connection.turns.set(connection.turns.get() + 1)); // There is none in tests.
+            let _ = CONNECTION.try_with(|connection| connection.turns.set(connection.turns.get() + 1)); // Not in tests.
         }
         next
     }
 }
 
-/// Lets the connection of this task be silent from now on: its client has proved who it is.
+/// Exempts this task's connection from `silence_max`, because its client is authenticated.
 pub fn trust() {
     let _ = CONNECTION.try_with(|connection| connection.is_trusted.set(true)); // There is none in tests.
 }

@@ -1,13 +1,13 @@
-//! Lets clients in at a port, and closes the connections that serve no purpose. Every port of a process uses it.
+//! Accepts the connections of a port, and closes idle ones. Every port of a process uses the acceptor.
 //!
-//! It limits the time for a request's header, the time without a request, and the number of connections. The limits for bodies belong to
-//! the port's own handlers, because only these know how long a body may take.
+//! The acceptor limits the time for a request's header, the time without a request, and the number of connections. The
+//! port's handlers limit bodies, because only they know how long a body may take.
 //!
-//! A port can stop gracefully. It closes first and serves everybody who was connected until then. From that moment each answer is the
-//! last of its connection. In any other order, a client that was sent away would come back to a port that is about to close, and its
-//! request would be lost. (The web framework's own server also drops clients who were connected and not yet served.)
+//! A graceful stop first closes the port, and still serves all connected clients. From then on, each answer closes its
+//! connection. In the opposite order, a client could reconnect just before the port closes, and lose its request. The
+//! web framework's own server also drops clients that are connected but not yet served.
 //!
-//! Not here: what is answered (`api`, `peer/server.rs`, `metrics/server.rs`).
+//! Not here: the answers (`api`, `peer/server.rs`, `metrics/server.rs`).
 
 mod connection;
 pub mod tls;
@@ -36,37 +36,31 @@ use tls::{Io, Tls};
 use tokio::sync::oneshot;
 use tokio_util::either::Either;
 
-/// How long idle connections may stay when the port stops. Requests that are being served are finished, whatever time they take.
+/// How long idle connections may stay when the port stops. Requests in progress have no time limit.
 const STOP_PATIENCE: Duration = Duration::from_secs(5);
 
 /// How long closing a connection may take.
 const DISCONNECT_PATIENCE: Duration = Duration::from_secs(1);
 
-/// How long the port accepts nobody after the system refused a connection, for want of files or memory.
+/// The pause after `accept` fails for lack of file descriptors or memory.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
 
-/// What a port allows its clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PortLimits {
-    /// How long a request's header may take.
     pub header_timeout: Duration,
     /// How long a connection may be idle between two requests.
     pub idle_timeout: Duration,
-    /// A connection is closed when no request was served on it for this time, or up to twice as long. Trusted ones are exempt.
+    /// An untrusted connection is closed after one to two times this duration without a served request.
     pub silence_max: Duration,
     /// How many connections may be open at once. More clients wait until one is closed.
     pub connections_max: usize,
-    /// How many of them may come from one address. One more is closed at once.
+    /// A connection beyond this limit is closed at once.
     pub connections_per_address_max: usize,
 }
 
-/// A port to be served.
 pub struct Port {
-    /// The socket.
     pub listener: std::net::TcpListener,
-    /// What it allows.
     pub limits: PortLimits,
-    /// Counts its connections.
     pub connections: Connections,
     /// None: the port speaks plain HTTP.
     pub tls: Option<Arc<Tls>>,
@@ -88,8 +82,8 @@ enum Stop {
 }
 
 impl Server {
-    /// Closes the port and answers what is asked on open connections. Returns when all of them are closed, or after 5 s when no request
-    /// is being served.
+    /// Closes the port and answers requests on open connections. Returns when all connections are closed. After 5 s, it
+    /// waits only for requests in progress.
     pub async fn stop(self) {
         self.end(Stop::Gracefully).await;
     }
@@ -106,11 +100,10 @@ impl Server {
     }
 }
 
-/// Serves an app at a port, on a thread of its own. `on_thread` is called there first, so that the actor behind the app can run on the
-/// same thread: a wake-up across threads costs more than a request. Within an actix system; signals are the caller's.
+/// Serves an app at a port, on a new thread. Needs an actix system. The caller handles signals.
 ///
-/// # Errors
-/// When the port cannot be listened on.
+/// The thread calls `on_thread` first, so that the actor behind the app can run there too. A wake-up across threads
+/// costs more than a request.
 pub fn serve<A, S, B>(
     port: Port,
     on_thread: impl FnOnce() + Send + 'static,
@@ -223,7 +216,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
         }
     }
 
-    /// Serves a connection until its end, beside the others.
+    /// Serves a connection in a new task.
     async fn take(&self, stream: TcpStream) {
         let address = stream.peer_addr().ok();
         let ip = address.map(|address| address.ip());

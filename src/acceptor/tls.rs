@@ -1,4 +1,4 @@
-//! TLS of a port, and whom the port lets speak without it.
+//! The TLS of a port, and which clients may use plain HTTP there.
 
 use crate::tls::{Renewed, TlsFiles};
 use std::io::{self, ErrorKind};
@@ -11,56 +11,49 @@ use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::server::TlsStream;
 use tokio_util::either::Either;
 
-/// What TLS begins with. Plain HTTP begins with a letter.
+/// The first byte of a TLS handshake. Plain HTTP begins with a letter.
 const HANDSHAKE: u8 = 0x16;
 
 const PLAIN: &[u8] =
     b"HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 43\r\nConnection: close\r\n\r\n\
     This port speaks TLS. Use https:// instead.";
 
-/// A client's bytes, in the clear or through TLS.
 pub type Io = Either<TcpStream, Box<TlsStream<TcpStream>>>;
 
-/// Who may speak plain HTTP at a port that also speaks TLS.
+/// The clients that may use plain HTTP at a TLS port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Plain {
-    /// Nobody.
     Never,
     /// Programs of this machine, such as health checks.
     FromHere,
-    /// Everybody, while a cluster changes to TLS.
+    /// All clients, while a cluster migrates to TLS.
     Always,
 }
 
-/// The TLS settings that are made of a port's files.
+/// The configuration and the expiry, as read from a port's files.
 struct Made {
     config: Arc<ServerConfig>,
     end: Option<u64>,
 }
 
-/// TLS of a port.
 pub struct Tls {
     made: Renewed<Made>,
     plain: Plain,
 }
 
 impl Tls {
-    /// Reads the files.
-    ///
-    /// # Errors
-    /// What is wrong with which file.
     pub fn read(files: &TlsFiles, plain: Plain) -> Result<Self, String> {
         let make = |files: &TlsFiles| Ok(Made { config: files.server()?.into(), end: files.end() });
         Ok(Self { made: Renewed::read(files, make)?, plain })
     }
 
-    /// When its certificate ends, or the authority's if that is earlier. Seconds since 1970.
+    /// The expiry of the certificate, or of its authority if that is earlier. Seconds since 1970.
     #[must_use]
     pub fn end(&self) -> Option<u64> {
         self.made.get().end
     }
 
-    /// Agrees on a key with a client. A client that must not speak plain HTTP is told so.
+    /// Performs the TLS handshake. A client that uses plain HTTP without permission gets a 400 answer.
     pub(super) async fn accept(&self, mut stream: TcpStream, patience: Duration) -> io::Result<Io> {
         let agreed = async {
             let mut first = [0];

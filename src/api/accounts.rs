@@ -27,7 +27,7 @@ struct NewUser {
     handle: String,
     #[serde(default)]
     admin: bool,
-    /// The handle is a name from the time before there were accounts, and may have another form.
+    /// The handle was in use before the cluster had accounts, so it need not have the form of a handle.
     #[serde(default)]
     earlier: bool,
 }
@@ -46,10 +46,6 @@ struct NewToken {
     scope: Option<String>,
 }
 
-/// Reads a JSON body.
-///
-/// # Errors
-/// When it is not what is expected.
 pub async fn body<T: DeserializeOwned>(
     api: &ClientApi,
     request: &HttpRequest,
@@ -64,10 +60,7 @@ pub async fn body<T: DeserializeOwned>(
     serde_json::from_slice(&body).map_err(|error| ApiError::Malformed(format!("send JSON such as {expected}: {error}")))
 }
 
-/// Has a write carried out, under this idempotency key if there is one. Returns its instant.
-///
-/// # Errors
-/// When the caller may not do it, or the cluster did not.
+/// Executes a write, with the idempotency key if there is one. Returns the timestamp of the write.
 pub async fn write(
     api: &ClientApi,
     key: Option<&str>,
@@ -88,16 +81,11 @@ pub(super) struct Asked<'a> {
     pub(super) api: &'a ClientApi,
     pub(super) request: &'a HttpRequest,
     pub(super) caller: Caller<'a>,
-    /// The caller's name.
     pub(super) me: UserName,
-    /// What the path names.
+    /// The variable part of the path, such as a handle or an id.
     pub(super) subject: &'a str,
 }
 
-/// Answers a call about accounts.
-///
-/// # Errors
-/// When the request is invalid, the caller may not do this, or the cluster did not carry it out.
 pub async fn answer(
     api: &ClientApi,
     found: &Match<'_>,
@@ -162,8 +150,8 @@ impl Asked<'_> {
         self.with_link(&user, |link| LinkUser { user: user.clone(), link: link.into() }.into()).await
     }
 
-    /// Answers with the address at which the user sets a password. It is null if an earlier request with the same idempotency key made the link,
-    /// because only that answer has the secret.
+    /// Answers with the link at which the user sets a password. The link is null if an earlier request with the same
+    /// idempotency key created it. Only the first answer has the secret.
     async fn with_link(
         &self,
         user: &UserName,
@@ -225,7 +213,7 @@ fn scope(text: Option<&str>) -> Result<Scope, ApiError> {
     }
 }
 
-/// What was found of accounts, as clients and operators see it.
+/// The JSON of accounts, tokens or audit entries. None for any other result.
 #[must_use]
 pub fn json_of(found: &Found) -> Option<Value> {
     Some(match found {

@@ -1,4 +1,4 @@
-//! The fields of a post or an edit beside its text.
+//! The fields of a post or an edit other than its text.
 //!
 //! Not here: how bodies are read (`posted.rs`).
 
@@ -10,15 +10,14 @@ use lockstep_protocol::operation::{Extras, FILES_MAX, Invalid, With};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The last edit that the author of an edit knew of.
+/// The time of the last edit that the author has seen.
 const EDITED_AT: &str = "edited_at";
 /// The message that a reply answers.
 const THREAD: &str = "thread";
 /// Whether the channel shows the reply, too.
 const BROADCAST: &str = "broadcast";
-/// The files of the message.
 const FILES: &str = "files";
-/// Extras for programs. The value is the text of the JSON, also in JSON bodies.
+/// Extras for programs. The value is kept as JSON text, even if the body is JSON.
 pub(super) const EXTRAS: &str = "extras";
 
 /// Which call reads which field.
@@ -41,16 +40,13 @@ impl Beside {
         FIELDS.iter().map(|(field, _)| *field).find(|field| *field == name)
     }
 
-    /// Keeps what this call reads. The rest is ignored, and named.
+    /// Keeps the fields that `call` reads, and adds the names of the others to `ignored`.
     pub(super) fn keep_for(&mut self, call: Call, ignored: &mut BTreeSet<String>) {
         let is_read = |field: &str| FIELDS.contains(&(field, call));
         ignored.extend(self.0.extract_if(.., |field, _| !is_read(field)).map(|(field, _)| field.to_owned()));
     }
 
-    /// The last edit, as the author of this one knows it.
-    ///
-    /// # Errors
-    /// When that is no instant.
+    /// The time of the last edit that the author has seen. `Some(None)` means that the message had no edit.
     pub fn known_edit(&self) -> Result<Option<Option<Timestamp>>, ApiError> {
         match self.0.get(EDITED_AT) {
             None => Ok(None),
@@ -63,10 +59,7 @@ impl Beside {
         }
     }
 
-    /// The parts of a post beside its text.
-    ///
-    /// # Errors
-    /// When a field is not what it must be.
+    /// The thread, files and extras of a post.
     pub fn with(&self) -> Result<Vec<With>, ApiError> {
         let extras = self.extras()?.flatten().map(With::Extras);
         Ok([self.reply()?, self.files()?, extras].into_iter().flatten().collect())
@@ -86,10 +79,7 @@ impl Beside {
         Ok((!ids.is_empty()).then(|| With::Files(ids.into_iter().collect())))
     }
 
-    /// The extras. `Some(None)` for null, which takes the old ones away.
-    ///
-    /// # Errors
-    /// When they are no object, or too large.
+    /// Returns `Some(None)` for null, which removes the old extras.
     pub fn extras(&self) -> Result<Option<Option<Extras>>, ApiError> {
         match self.0.get(EXTRAS).and_then(Value::as_str) {
             None => Ok(None),
@@ -119,14 +109,11 @@ impl Beside {
     }
 }
 
-/// Checks extras.
-///
-/// # Errors
-/// When the text is no object, too long, or too deep.
+/// Checks that `text` is a JSON object that is neither too long nor too deep.
 pub(super) fn extras(text: &str) -> Result<Extras, ApiError> {
-    // Readers give up on JSON that is too deep, and the message lies in an answer or an event.
+    // Parsers reject JSON that is nested too deeply, and an answer or an event adds more levels.
     let is_readable = serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok();
-    // Between the parts of JSON, a blank means the same as a line break, and does not end the line of an event.
+    // A line break would end the line of an event. Between JSON tokens, a space means the same.
     let extras = Extras::new(text.trim().replace(char::is_control, " ").as_str()).ok().filter(|_| is_readable);
     let invalid = || Invalid::new(EXTRAS, "must be one JSON object, at most 32 KiB long and not deeply nested");
     Ok(extras.ok_or_else(invalid)?)

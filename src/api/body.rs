@@ -1,6 +1,6 @@
 //! Reads a request's body, within the limits of size and time.
 //!
-//! Not here: what it says (`posted.rs`).
+//! Not here: parsing the body (`posted.rs`).
 
 use crate::api::error::ApiError;
 use crate::api::limits::ClientLimits;
@@ -12,10 +12,6 @@ use std::time::Duration;
 
 pub use crate::api::names::fresh_key;
 
-/// The whole body.
-///
-/// # Errors
-/// When it is too large, too slow, or cut short.
 pub async fn read(body: web::Payload, limits: &ClientLimits) -> Result<Bytes, ApiError> {
     let limit = Duration::from_millis(limits.body_timeout_ms);
     let bytes = tokio::time::timeout(limit, read_all(body, limits.body_bytes_max)).await;
@@ -28,20 +24,16 @@ pub struct Parts {
     /// The beginning of the next part.
     read: BytesMut,
     part_bytes: usize,
-    /// How long a part may take.
+    /// The timeout for each part.
     limit: Duration,
 }
 
 impl Parts {
-    /// Of this body.
     pub fn new(body: web::Payload, part_bytes: usize, limits: &ClientLimits) -> Self {
         Self { body, read: BytesMut::new(), part_bytes, limit: Duration::from_millis(limits.body_timeout_ms) }
     }
 
-    /// The next part. None at the end.
-    ///
-    /// # Errors
-    /// When it is too slow, or cut short.
+    /// The next part, or None at the end.
     pub async fn next(&mut self) -> Result<Option<Bytes>, ApiError> {
         let limit = self.limit;
         tokio::time::timeout(limit, self.fill()).await.unwrap_or(Err(ApiError::BodyTimeout))?;

@@ -1,7 +1,7 @@
-//! Who sent a request: the user of a token, or else the name that the request gives.
+//! Identifies the caller of a request: the owner of its token, or else the name that the request claims.
 //!
-//! The gateway looks up whose a token is, and remembers it, because this never changes. Whether the token is still valid is for the primary to
-//! say: each call carries the token's hash there. So a revoked token is refused at once, at every gateway.
+//! The gateway caches the owner of a token, because the owner never changes. The primary decides whether the token is
+//! still valid: each call carries the token's hash. So every gateway refuses a revoked token at once.
 
 use crate::api::error::ApiError;
 use crate::api::names::{self, USER_HEADER, single};
@@ -21,78 +21,63 @@ pub const USER_COOKIE: &str = "lockstep_user";
 /// The cookie with the token of a browser.
 pub const TOKEN_COOKIE: &str = "lockstep_token";
 
-/// What every token begins with. Other text in the header `Authorization` is meant for a proxy.
+/// Every token begins with this prefix. Other text in the header `Authorization` is meant for a proxy.
 pub(crate) const TOKEN_PREFIX: &str = "lst_";
 const TOKEN_BYTES: usize = 32;
 
-/// The caller of a request.
 #[derive(Clone, Debug, Default)]
 pub struct Caller<'a> {
-    /// The name. Without one, the caller is `anonymous`.
+    /// Without a name, the caller is `anonymous`.
     pub user: Option<Cow<'a, str>>,
-    /// What proves it.
     pub proof: Proof,
-    /// Whether a cookie says it. Browsers send cookies with requests that the user knows nothing of.
+    /// Whether the identity comes from a cookie. Browsers also send cookies with requests that the user did not intend.
     pub is_from_cookie: bool,
 }
 
 impl Caller<'_> {
-    /// The same, for longer than the request.
     #[must_use]
     pub fn into_owned(self) -> Caller<'static> {
         Caller { user: self.user.map(|user| Cow::Owned(user.into_owned())), ..self }
     }
 
-    /// A query of this caller. Without a proof, it is the same for all callers, who can then share the answer.
-    ///
-    /// # Errors
-    /// When the name is invalid.
+    /// Attaches the caller to a query. Without a proof the query stays unchanged, so that such callers can share the
+    /// answer.
     pub fn asks(&self, query: Query) -> Result<Query, ApiError> {
         if self.proof == Proof::Claimed { Ok(query) } else { self.asks_as_itself(query) }
     }
 
-    /// A query of this caller, whose name was checked.
+    /// Attaches the caller to a query. `user` is the caller's validated name.
     #[must_use]
     pub fn asks_as(&self, user: &UserName, query: Query) -> Query {
         Query::By(Proven { user: user.clone(), proof: self.proof }, Box::new(query))
     }
 
-    /// The same as a query of its own, also without a proof. Reads do not depend on a name that is not proven.
-    ///
-    /// # Errors
-    /// When the name is invalid.
+    /// Attaches the caller even without a proof. Such a caller is anonymous, because reads do not depend on an unproven
+    /// name.
     pub fn asks_as_itself(&self, query: Query) -> Result<Query, ApiError> {
         let user = self.user.as_deref().filter(|_| self.proof != Proof::Claimed);
         Ok(self.asks_as(&names::user(user)?, query))
     }
 }
 
-/// Random bytes.
-///
-/// # Errors
-/// When the system has no randomness.
 pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], ApiError> {
     let mut bytes = [0; BYTES];
     getrandom::fill(&mut bytes).map_err(|_| ApiError::Internal("the system gives no random numbers"))?;
     Ok(bytes)
 }
 
-/// A new token.
-///
-/// # Errors
-/// When the system has no randomness.
 pub fn draw_token() -> Result<String, ApiError> {
     Ok(random::<TOKEN_BYTES>()?.iter().fold(TOKEN_PREFIX.to_owned(), |token, byte| format!("{token}{byte:02x}")))
 }
 
-/// The page on which a user sets a password. No server and no proxy sees what is behind `#`.
+/// The page on which a user sets a password. No server or proxy sees the part after `#`.
 #[must_use]
 pub fn link(gateway_url: &str, user: &UserName, secret: &str) -> String {
     let handle = utf8_percent_encode(user.as_str(), NON_ALPHANUMERIC);
     format!("{}/invite#{handle}/{secret}", gateway_url.trim_end_matches('/'))
 }
 
-/// What the cluster stores of a token.
+/// The cluster stores only this hash of a token.
 #[must_use]
 pub fn hash(token: &str) -> TokenHash {
     TokenHash(*blake3::hash(token.trim().as_bytes()).as_bytes())
@@ -114,15 +99,12 @@ pub(super) fn bearers(headers: &HeaderMap) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The caller of a request.
-///
-/// # Errors
-/// When there are two names, and when the token is nobody's.
+/// The caller of a request. Fails if the request names two users, or if its token is unknown.
 pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<'a>, ApiError> {
     let (service, headers) = (&api.service, request.headers());
     let named = single(headers, USER_HEADER)?;
     let is_by_proxy = named.is_some() && api.proxies.trusts(request.peer_addr()) && service.learn_closed().await;
-    // A browser may still have the cookie of an earlier sign-in. The proxy knows better.
+    // A browser may still have the cookie of an earlier sign-in. The name from the proxy takes precedence.
     let token = token(headers).filter(|(_, is_from_cookie)| !(is_by_proxy && *is_from_cookie));
     let Some((hash, is_from_cookie)) = token else {
         if is_by_proxy {
@@ -141,13 +123,11 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
     Ok(Caller { user: Some(Cow::Owned(user.as_str().to_owned())), proof: Proof::Token(hash), is_from_cookie })
 }
 
-/// How long the cluster page waits for the primary's word. The page must work while no data node leads.
+/// How long the cluster page waits for the primary's answer. The page must work without a primary.
 const PATIENCE: Duration = Duration::from_millis(200);
 
-/// Whether the caller may see how the cluster is. While no data node leads, callers may whose tokens this gateway knew before.
-///
-/// # Errors
-/// When the cluster is closed, and the caller has no valid token.
+/// Checks that the caller may see the cluster's state. A closed cluster requires a valid token. While there is no
+/// primary, a token in this gateway's cache is enough.
 pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
     let asked = tokio::time::timeout(PATIENCE, service.read(caller.asks_as_itself(Query::Access)?)).await;
     let is_known = match asked {

@@ -1,7 +1,7 @@
-//! One function for each call of the client API: it parses, asks the cluster and answers, with plain values on both sides. So a call
-//! does the same over HTTP and over any other connection.
+//! One function for each call of the client API: it parses, asks the cluster and answers. Arguments and results are
+//! plain values, so a call does the same over HTTP and over any other connection.
 //!
-//! Not here: the routes (`routes.rs`), HTTP itself (`v1.rs`), and what a bad request is told (`error.rs`).
+//! Not here: the routes (`routes.rs`), HTTP itself (`v1.rs`), and error responses (`error.rs`).
 
 use crate::api::caller::{self, Caller};
 use crate::api::change_json::ChangesJson;
@@ -28,13 +28,10 @@ use serde_json::json;
 pub struct Request<'a> {
     /// The channel or the message that the path names.
     pub subject: &'a str,
-    /// The query string.
     pub query: &'a str,
-    /// The caller.
     pub caller: &'a Caller<'a>,
     /// The caller's idempotency key.
     pub key: Option<&'a str>,
-    /// What the gateway allows.
     pub rules: Rules,
 }
 
@@ -43,7 +40,7 @@ pub struct Request<'a> {
 pub struct Rules {
     /// Whether posting to an unknown channel creates it.
     pub creates: bool,
-    /// Whether authors edit and delete messages also while nobody checks their names.
+    /// Whether authors may edit and delete messages even if their names are not verified.
     pub edits: bool,
 }
 
@@ -53,24 +50,18 @@ impl Request<'_> {
     }
 }
 
-/// What a request is answered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reply {
-    /// The status in HTTP.
     pub status: StatusCode,
-    /// Of stored data: the state of the store that it shows.
+    /// The state of the store that the reply shows. None if the reply is not about stored data.
     pub receipt: Option<Receipt>,
-    /// JSON.
     pub json: Bytes,
 }
 
-/// An answer, or why there is none.
 pub type Answered = Result<Reply, ApiError>;
 
-/// Carries a call out. `sent` reads the text of a post or an edit. It is awaited only after the rest of the request was found to be valid.
-///
-/// # Errors
-/// When the request is invalid or the cluster did not carry it out.
+/// Executes a call. `sent` reads the text of a post or an edit. It is awaited only after the rest of the request is
+/// validated.
 pub async fn answer(
     service: &ClientService,
     call: Call,
@@ -117,7 +108,7 @@ pub async fn answer(
         Call::ClusterChanges => view_changes(service, request).await,
         Call::Healthz => status(&json!({ "status": "ok" })),
         Call::Readyz => ready(service).await,
-        // Those about HTTP itself.
+        // The other calls work over HTTP only.
         _ => Err(ApiError::Internal("this call is answered elsewhere")),
     }
 }
@@ -139,7 +130,7 @@ async fn post(
     let Sent { text, beside } = sent.await?;
     let post = Post { channel, text, create_channel: request.rules.creates };
     let with = beside.with()?;
-    // The first release knows no rich post.
+    // The first release does not know `RichPost`.
     let action = if with.is_empty() { post.into() } else { RichPost { post: post.into(), with }.into() };
     carry_out(service, request, owner, action).await
 }
@@ -156,7 +147,7 @@ async fn edit(
     carry_out(service, request, owner, EditMessage { id, text: text.into(), known_edit, extras }.into()).await
 }
 
-/// Anybody can claim to be an author in an open cluster, so a gateway must allow it there.
+/// In an open cluster anybody can claim to be the author, so edits need the setting `channels.edit`.
 pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: Rules) -> Result<(), ApiError> {
     let is_allowed = proof != Proof::Claimed || rules.edits;
     if is_allowed || service.is_closed_by_now().await { Ok(()) } else { Err(ApiError::EditsOff) }

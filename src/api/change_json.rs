@@ -1,4 +1,4 @@
-//! What the answer about view changes looks like: each record as a sentence, and field by field.
+//! The JSON of view changes. Each change appears as a sentence, and as separate fields.
 //!
 //! Not here: the sentence itself (`lockstep_protocol::change`).
 
@@ -20,7 +20,6 @@ impl From<&[Change]> for ChangesJson {
     }
 }
 
-/// One view change.
 #[derive(Debug, Serialize)]
 struct ChangeJson {
     view: u64,
@@ -83,7 +82,6 @@ impl From<&Change> for CauseJson {
     }
 }
 
-/// A voter's name: a data node's id, a witness's name.
 fn name(voter: &Voter) -> String {
     match voter {
         Voter::Replica(id) => id.to_string(),
@@ -131,7 +129,7 @@ fn fault_json(fault: &Fault) -> (&'static str, Option<u64>) {
     }
 }
 
-/// What one voter noticed of the lost primary.
+/// How one voter noticed the loss of the primary.
 #[derive(Debug, Serialize)]
 struct SignJson {
     voter: String,

@@ -1,4 +1,4 @@
-//! What the answer about the cluster looks like: the view, its nodes and witnesses, and what would happen next.
+//! The JSON of the cluster's state: the view, its nodes and witnesses, and the failures that it would survive.
 //!
 //! Not here: why views changed, in detail (`change_json.rs`).
 
@@ -36,7 +36,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
         let primary = report.primary();
         let reports = || report.nodes.iter().filter_map(|node| node.report.as_ref().ok());
         let cluster_id = view.map(|view| view.cluster).or_else(|| reports().find_map(|node| node.cluster));
-        // Without a primary, the node that knows the latest change tells them.
+        // Without a primary, the list comes from the node that knows the latest change.
         let teller = primary.or_else(|| reports().max_by_key(|node| node.changes.last().map(|change| change.view)));
         let members = Known::of(report);
         let is_witness = |node: &&NodeAnswer| matches!(node.voter, Some(Voter::Witness(_)));
@@ -75,8 +75,8 @@ impl<'a> Known<'a> {
         self.0.into_iter().flat_map(Members::iter)
     }
 
-    /// Whether nobody misses the node: it was removed, or every member that was at this silent address votes from another one. The
-    /// address of a member that has moved may stay in `cluster.seeds`.
+    /// Whether the node was removed, or its address is silent and all members from there now vote from other addresses.
+    /// The old address of a member may stay in `cluster.seeds`.
     fn has_left(&self, node: &NodeAnswer, view: Option<&View>) -> bool {
         let (Some(members), Some(view)) = (self.0, view) else { return false };
         match &node.report {
@@ -104,7 +104,7 @@ impl<'a> Known<'a> {
     }
 }
 
-/// A certificate of a process, and when it ends, or its authority's if that is earlier.
+/// A certificate of a process. `ends_at` is its expiry, or the expiry of its authority if that is earlier.
 #[derive(Debug, Serialize)]
 struct CertificateJson<'a> {
     process: &'a str,
@@ -113,8 +113,8 @@ struct CertificateJson<'a> {
     ends_at: String,
 }
 
-/// Each once, by process and port. Several nodes may have heard of a gateway, and some of them before its certificate was renewed: the latest
-/// end counts.
+/// One certificate for each process and port. Some nodes may know a gateway's certificate from before its renewal, so
+/// the latest expiry counts.
 fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
     let told = report.nodes.iter().filter_map(|node| node.report.as_ref().ok()).flat_map(|report| &report.certificates);
     let mut ends: BTreeMap<(&str, &str), u64> = BTreeMap::new();
@@ -126,13 +126,13 @@ fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
     ends.into_iter().map(json).collect()
 }
 
-/// A certificate without an end says the last second of the year 9999, which is too late for the library of dates.
+/// A certificate that never expires names the last second of the year 9999, which is out of range for `jiff`.
 fn seconds(since_1970: u64) -> Timestamp {
     let last = u64::try_from(jiff::Timestamp::MAX.as_second()).unwrap_or_default();
     Timestamp(since_1970.min(last) * 1_000_000)
 }
 
-/// What would happen next, as a sentence and in numbers.
+/// The failures that the cluster would survive, as a sentence and in numbers.
 #[derive(Debug, Serialize)]
 struct OutlookJson {
     text: String,
@@ -164,7 +164,6 @@ impl OutlookJson {
     }
 }
 
-/// A data node's id, a witness's name.
 fn voter_name(voter: &Voter) -> String {
     match voter {
         Voter::Replica(id) => id.to_string(),

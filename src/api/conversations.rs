@@ -18,7 +18,7 @@ use lockstep_protocol::operation::{
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// How many members a private channel begins with at most. Others can be added.
+/// The most members that a new private channel may have. More can be added later.
 const MEMBERS_MAX: usize = 100;
 
 #[derive(Deserialize)]
@@ -125,7 +125,7 @@ impl Asked<'_> {
 
 const ANOTHER: ApiError = ApiError::Internal("another request was answered");
 
-/// Gives a conversation its name. A direct one has the same name whenever the same people begin it.
+/// Names a conversation. A direct conversation of the same users always gets the same name.
 pub(super) fn named(mut opening: Opening) -> Result<OpenConversation, ApiError> {
     opening.members.sort_unstable();
     opening.members.dedup();
@@ -139,7 +139,7 @@ pub(super) fn named(mut opening: Opening) -> Result<OpenConversation, ApiError> 
     Ok(OpenConversation { channel, opening: opening.into() })
 }
 
-/// The name of the direct conversation of these users, who are sorted.
+/// The name of a direct conversation. `members` must be sorted.
 #[must_use]
 pub fn direct_name(members: &[UserName]) -> ChannelName {
     let names: Vec<_> = members.iter().map(UserName::as_str).collect();

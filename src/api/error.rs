@@ -1,7 +1,7 @@
-//! The one table from errors to status and code, and how an error looks: RFC 9457, `application/problem+json`.
+//! Maps each error to its status and code, and formats it as `application/problem+json` (RFC 9457).
 //!
-//! Programs act on the code, so it never changes. Title and detail are for people and may change. Text of a caller appears only inside JSON
-//! strings, and never in a log line.
+//! Programs act on the code, so it never changes. Title and detail are for people and may change. Text from a caller
+//! appears only inside JSON strings, and never in a log line.
 
 use crate::api::service::Failure;
 use actix_web::http::StatusCode;
@@ -14,72 +14,58 @@ use std::fmt;
 /// The media type of every error.
 pub const PROBLEM_JSON: &str = "application/problem+json";
 
-/// When a caller may try again after a 503. About as long as a failover takes. Seconds.
+/// The `Retry-After` of a 503. A failover takes about this long.
 const RETRY_AFTER_S: u64 = 1;
 
-/// Why a request got no 2xx.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ApiError {
-    /// The request cannot be read at all: no JSON, cut short, a key twice.
+    /// The request cannot be parsed: it is not JSON, is truncated, or has a duplicate key.
     Malformed(String),
-    /// A part of the request is invalid.
     InvalidArgument(Invalid),
     /// No such path.
     NotFound,
-    /// The path does not know this method.
+    /// `allow` is the value of the header `Allow`.
     MethodNotAllowed {
-        /// The methods that it knows, as in the header `Allow`.
         allow: String,
     },
-    /// The body is larger than this.
     BodyTooLarge {
-        /// The limit. Bytes.
         bytes_max: usize,
     },
-    /// The header is larger than this.
     HeaderTooLarge {
-        /// The limit. Bytes.
         bytes_max: usize,
     },
-    /// The body did not come in time.
     BodyTimeout,
-    /// The body has a type in which no text can be found, or in which another site may not send one. Says what to send.
+    /// The body's type is unsupported, or not allowed from another website. The text says which type to send.
     UnsupportedMediaType(&'static str),
-    /// A page of another website sent it.
+    /// A page of another website sent the request.
     ForeignOrigin,
-    /// The gateway follows events for as many clients as it may.
+    /// The gateway has reached its limit of event streams.
     TooManyStreams {
-        /// The limit.
         streams_max: usize,
     },
     /// The password is wrong, or there is no such user.
     WrongPassword,
-    /// Too many wrong passwords came lately.
+    /// There were too many wrong passwords recently. The caller must wait for `seconds`.
     TooManyTries {
-        /// How long to wait.
         seconds: u64,
     },
-    /// This client sends too many requests.
+    /// The client sends more than `max` requests a second.
     TooManyRequests {
-        /// How many a second it may send.
         max: u32,
     },
     /// The link for a new password is too old, or was used.
     DeadLink,
-    /// Nobody checks the names of authors, and the gateway does not allow edits then.
+    /// The author's name is not verified, and the gateway does not allow edits in that case.
     EditsOff,
-    /// The cluster did not carry it out.
+    /// The cluster returned an error. Only a write has a `key`.
     Operation {
-        /// Why.
         error: OperationError,
-        /// The key of a write.
         key: Option<IdempotencyKey>,
     },
     /// The gateway itself failed: a bug, or no randomness.
     Internal(&'static str),
 }
 
-/// One row of the table.
 struct Row {
     status: StatusCode,
     code: &'static str,
@@ -136,7 +122,6 @@ impl ApiError {
         }
     }
 
-    /// What happened, for people.
     pub(super) fn detail(&self) -> String {
         match self {
             Self::Malformed(reason) => reason.clone(),
@@ -177,13 +162,11 @@ impl ApiError {
         key.as_ref().map(IdempotencyKey::as_str)
     }
 
-    /// The status of its answer.
     #[must_use]
     pub fn status(&self) -> StatusCode {
         self.row().status
     }
 
-    /// After how many seconds the caller may try again.
     #[must_use]
     pub fn retry_after_s(&self) -> Option<u64> {
         match self {
@@ -193,7 +176,6 @@ impl ApiError {
         }
     }
 
-    /// Its body.
     #[must_use]
     pub fn json(&self) -> String {
         let Row { status, code, title } = self.row();
@@ -317,7 +299,6 @@ impl ApiError {
         matches!(self, Self::Operation { error: OperationError::Refused(Refusal::Unauthenticated), .. })
     }
 
-    /// Why a write with this key has no answer.
     #[must_use]
     pub fn of_write(failure: Failure, key: IdempotencyKey) -> Self {
         match failure {
@@ -328,7 +309,6 @@ impl ApiError {
 }
 
 impl From<Failure> for ApiError {
-    /// Why a read has no answer.
     fn from(failure: Failure) -> Self {
         match failure {
             Failure::Operation(error) => Self::Operation { error, key: None },

@@ -1,6 +1,6 @@
 //! Files: uploads, which the gateway stores part by part, and downloads.
 //!
-//! A repeated upload goes on where the first one ended, at any gateway, because its idempotency key names the file.
+//! A retried upload resumes where the first one ended, at any gateway, because its idempotency key identifies the file.
 //!
 //! Not here: how files are stored (`lockstep_chat::files`).
 
@@ -35,15 +35,12 @@ use std::io;
 
 /// How often a part is sent while its outcome is unknown.
 const TRIES_MAX: u32 = 5;
-/// The types that browsers show. Everything else is only saved, so that no file ever runs in the page's place.
+/// The types that browsers may show inline. Other files are only downloaded, so that no file runs with the page's
+/// origin.
 const SHOWN: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
-/// If a browser shows the file by itself, it may do nothing there.
+/// Sandboxes a file that a browser opens directly.
 const POLICY: &str = "default-src 'none'; img-src 'self'; sandbox";
 
-/// Answers a call about files.
-///
-/// # Errors
-/// When the request is invalid, the caller may not do this, or the cluster did not carry it out.
 pub async fn answer(
     api: &ClientApi,
     found: &Match<'_>,
@@ -72,7 +69,7 @@ impl Asked<'_> {
         Ok(HttpResponse::Created().json(json!({ "file": crate::api::json::FileJson::from(&file) })))
     }
 
-    /// Makes room for a file, and creates its channel as a post would.
+    /// Reserves space for a file, and creates its channel as a post would.
     async fn begin(&self, begun: BeginFile) -> Result<Timestamp, ApiError> {
         match self.write(begun.clone()).await {
             Err(ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. })
@@ -86,7 +83,7 @@ impl Asked<'_> {
         }
     }
 
-    /// Stores what is not `known` yet. Bytes.
+    /// Stores the parts, except for the first `known` bytes, which are stored already.
     async fn add(&self, id: Timestamp, known: u32, (first, mut parts): (Bytes, Parts)) -> Result<(), ApiError> {
         let (mut next, mut end) = (Some(first), 0);
         while let Some(part) = next {
@@ -114,7 +111,7 @@ impl Asked<'_> {
         write(self.api, Some(&key), (self.me.clone(), self.caller.proof), part).await.map(drop)
     }
 
-    /// A file, and how much of it is stored. Bytes.
+    /// A file, and how many of its bytes are stored.
     async fn find(&self, id: Timestamp) -> Result<(File, u32), ApiError> {
         match &self.api.service.read(self.caller.asks(Query::File(id))?).await?.found {
             Found::File { file, received } => Ok((file.clone(), *received)),
@@ -141,14 +138,14 @@ impl Asked<'_> {
     }
 }
 
-/// How an answer with a file begins, or one that the browser's copy is right.
+/// The headers of a download, or of a 304 answer.
 fn head(status: StatusCode, tag: String, info: &FileInfo) -> HttpResponseBuilder {
     let is_shown = SHOWN.contains(&info.kind.as_str());
     let name = utf8_percent_encode(info.name.as_str(), NON_ALPHANUMERIC);
     let place = if is_shown { "inline" } else { "attachment" };
     let mut response = HttpResponse::build(status);
     response
-        // Browsers ask each time, so that a deleted file is gone, and a former member sees it no more.
+        // Browsers must revalidate, so that they show no deleted file, and no file to a former member.
         .insert_header((CACHE_CONTROL, "private, no-cache"))
         .insert_header((ETAG, tag))
         .insert_header((CONTENT_SECURITY_POLICY, POLICY))
@@ -159,7 +156,7 @@ fn head(status: StatusCode, tag: String, info: &FileInfo) -> HttpResponseBuilder
 
 type Rest = (ClientService, u32);
 
-/// The part that begins at `offset`, for the caller of the first one.
+/// Reads the part that begins at `offset`, as the caller of the query `first`.
 async fn next_part(
     service: ClientService,
     first: Query,
@@ -182,7 +179,8 @@ async fn next_part(
     }
 }
 
-/// The type of a file, and the size of an image. Only the bytes make an image, since the page shows images.
+/// The type of a file, and the size of an image. The page shows images, so only the content decides whether a file is
+/// one.
 fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(FileKind, Option<(u32, u32)>), ApiError> {
     let image = match imagesize::image_type(first) {
         Ok(ImageType::Png) => Some("image/png"),
@@ -197,7 +195,7 @@ fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(FileKind, Option<(u32, 
         return Ok((FileKind::new(image)?, Some(pixels)));
     }
     let said = said.essence();
-    // Programs that know no type send that of a form.
+    // Programs that know no type send the type of a form.
     let is_type = !said.starts_with("image/") && said != "application/x-www-form-urlencoded";
     let kind = FileKind::new(said).ok().filter(|_| is_type);
     Ok((kind.map_or_else(|| FileKind::new("application/octet-stream"), Ok)?, None))

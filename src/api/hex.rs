@@ -1,12 +1,10 @@
-//! Bytes as hexadecimal digits, for texts that clients give back as they are.
+//! Hexadecimal encoding, for opaque texts that clients send back unchanged.
 
-/// Two digits a byte.
 #[must_use]
 pub fn encode(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The bytes of such a text.
 #[must_use]
 pub fn decode(text: &str) -> Option<Vec<u8>> {
     let digits = text.as_bytes();

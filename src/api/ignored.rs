@@ -1,4 +1,5 @@
-//! The header `Lockstep-Ignored`: the query parameters and fields of a request that had no effect, so that a misspelt one is noticed.
+//! The header `Lockstep-Ignored` lists the query parameters and fields that had no effect. It helps to notice misspelt
+//! names.
 
 use crate::api::routes::Route;
 use actix_web::http::header::{HeaderName, HeaderValue};
@@ -7,19 +8,15 @@ use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use std::collections::BTreeSet;
 use url::form_urlencoded;
 
-/// The header.
 pub const IGNORED: HeaderName = HeaderName::from_static("lockstep-ignored");
 
-/// How long the header may be. Bytes.
+/// The length limit of the header's value.
 const BYTES_MAX: usize = 1_024;
 
-/// What cannot stand in a name: the separators of the list, and `%` itself.
+/// The characters that are escaped in a name: the separators of the list, and `%` itself.
 const SPECIAL: &AsciiSet = &CONTROLS.add(b' ').add(b',').add(b'%');
 
-/// What a request has that its route does not read: query parameters, and a `body` where only a post has one.
-///
-/// # Errors
-/// When the route refuses such things.
+/// The query parameters that the route does not read, plus `body` for an unexpected body. A strict route fails instead.
 pub fn before_the_body(route: &Route, query: &str, has_body: bool) -> Result<BTreeSet<String>, Invalid> {
     let mut ignored = BTreeSet::new();
     if !query.is_empty() {

@@ -4,14 +4,14 @@
 
 use lockstep_protocol::ids::{TIMESTAMP_MAX, Timestamp};
 
-/// What [`parse`] reads.
+/// Describes the forms that [`parse`] accepts.
 pub const EXPECTED: &str =
     "must be a message id (1700000000.000123), an instant (2023-11-14T22:13:20Z), or seconds since 1970";
 
-/// How many digits seconds since 1970 have, from 2001 to 2286.
+/// Unix time in seconds has this many digits from 2001 to 2286.
 const SECONDS_DIGITS: usize = 10;
 
-/// The present, by the clock of this machine.
+/// The time by this machine's clock.
 #[must_use]
 pub fn now() -> Timestamp {
     Timestamp(u64::try_from(jiff::Timestamp::now().as_microsecond()).unwrap_or_default())
@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn what_could_mean_several_instants_is_refused() {
+    fn ambiguous_instants_are_refused() {
         let texts =
             ["", "1", "now", "170000000", "17000000000", "1700000000123.5", "2023-11-14T22:13:20", "-1700000000", "."];
         for text in texts {

@@ -1,6 +1,6 @@
-//! What answers look like: the JSON of messages, channels and pages, as `docs/api.md` gives it.
+//! The JSON of messages, channels and pages, as `docs/api.md` describes it.
 //!
-//! Fields stand in the order in which people look for them; programs need no order.
+//! The order of the fields is chosen for human readers. Programs do not depend on it.
 
 use crate::api::plain_json::{self, PlainStr};
 use crate::api::{query, retention};
@@ -27,7 +27,7 @@ pub fn instant(at: Timestamp) -> String {
     Instant(at).to_string()
 }
 
-/// The same, written without a text in between.
+/// Formats like `instant`, without allocating a string.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Instant(pub(super) Timestamp);
 
@@ -58,7 +58,6 @@ impl Serialize for Id {
     }
 }
 
-/// A message.
 #[derive(Debug, Serialize)]
 pub struct MessageJson<'a> {
     id: Id,
@@ -75,7 +74,7 @@ pub struct MessageJson<'a> {
     deleted_at: Option<Instant>,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     reactions: &'a [Reaction],
-    /// Of a reply, the first message of its thread.
+    /// For a reply: the first message of its thread.
     #[serde(skip_serializing_if = "Option::is_none")]
     thread: Option<Id>,
     #[serde(skip_serializing_if = "Not::not")]
@@ -86,12 +85,11 @@ pub struct MessageJson<'a> {
     last_reply_at: Option<Instant>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     files: Vec<FileJson<'a>>,
-    /// Extras for programs, as they came.
+    /// Extras for programs, as they were sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     extras: Option<&'a RawValue>,
 }
 
-/// A file of a message.
 #[derive(Debug, Serialize)]
 pub struct FileJson<'a> {
     id: Id,
@@ -150,14 +148,13 @@ impl<'a> MessageJson<'a> {
         json
     }
 
-    /// One message with the notes about it.
     #[must_use]
     pub fn of(message: &'a Message, notes: &'a [Note]) -> Self {
         let Message { id, channel, user, text, starred_by } = message;
         Self::new(MessageRef { id: *id, channel, user: user.as_str(), text: text.as_str(), starred_by }, notes)
     }
 
-    /// The same as events show it: those of private conversations do not tell stars.
+    /// A message as events show it. Events of private conversations omit the stars.
     #[must_use]
     pub fn in_event(message: &'a Message, notes: &'a [Note]) -> Self {
         let starred_by = (!message.channel.is_private()).then_some(&message.starred_by[..]);
@@ -165,20 +162,16 @@ impl<'a> MessageJson<'a> {
     }
 }
 
-/// One message by itself, as a line.
-///
-/// # Errors
-/// When it has no JSON.
+/// One message as a line of JSON.
 pub fn line(message: MessageRef<'_>, notes: &[Note]) -> serde_json::Result<Vec<u8>> {
     plain_json::write(&MessageJson::new(message, notes), MESSAGE_BYTES + message.text.len())
 }
 
-/// The notes about one of these messages.
 pub(crate) fn notes_about(id: Timestamp, notes: Option<&Notes>) -> &[Note] {
     notes.and_then(|notes| notes.get(&id)).map_or(&[], Vec::as_slice)
 }
 
-/// A page of messages, written one after the other, with the notes about them.
+/// A page of messages with their notes.
 #[derive(Debug)]
 pub struct MessagesJson<'a>(pub &'a Messages, pub Option<&'a Notes>);
 
@@ -188,7 +181,6 @@ impl Serialize for MessagesJson<'_> {
     }
 }
 
-/// A channel.
 #[derive(Debug, Serialize)]
 pub struct ChannelJson<'a> {
     name: &'a str,
@@ -212,7 +204,6 @@ impl<'a> From<&'a Channel> for ChannelJson<'a> {
 }
 
 impl<'a> ChannelJson<'a> {
-    /// A channel with what is known beside its record.
     #[must_use]
     pub fn of(channel: &'a Channel, details: Option<&'a Details>) -> Self {
         Self {
@@ -227,61 +218,46 @@ impl<'a> ChannelJson<'a> {
     }
 }
 
-/// What an answer about stored data holds; [`Body::json`] writes it.
+/// An answer about stored data; [`Body::json`] serializes it. In a page, `next` is the cursor of the next page.
+/// Messages are in the requested order, and channels are sorted by name.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 pub enum Body<'a> {
-    /// One message.
     Message {
-        /// The message.
         message: MessageJson<'a>,
-        /// Of a post: whether it created the channel.
+        /// Whether a post created the channel.
         #[serde(skip_serializing_if = "Not::not")]
         channel_created: bool,
     },
-    /// One channel.
     Channel {
-        /// The channel.
         channel: ChannelJson<'a>,
     },
-    /// That it was done, and the id of what it made.
+    /// A successful write, with the id of the object that it created.
     Done {
-        /// The id.
         id: Id,
     },
-    /// A page of messages.
     Messages {
-        /// In the order asked for.
         messages: MessagesJson<'a>,
-        /// The cursor of the next page.
         next: Option<String>,
-        /// Whether there is one.
         has_more: bool,
     },
     /// A page of messages of several channels.
     MessagesOfAll {
-        /// In the order asked for.
         messages: Vec<MessageJson<'a>>,
-        /// The cursor of the next page.
         next: Option<String>,
-        /// Whether there is one.
         has_more: bool,
     },
-    /// A page of channels.
     Channels {
-        /// By name.
         channels: Vec<ChannelJson<'a>>,
-        /// The cursor of the next page.
         next: Option<String>,
-        /// Whether there is one.
         has_more: bool,
     },
 }
 
-/// What most answers take at most. Bytes.
+/// Most answers fit into a buffer of this size.
 const BODY_BYTES: usize = 1_024;
 
-/// What a message takes beside what it has on its page, as a rule. Bytes.
+/// The usual JSON overhead of a message, on top of its size in a page.
 const MESSAGE_BYTES: usize = 256;
 
 type Beside<'a> = (Option<&'a Notes>, Option<&'a BTreeMap<ChannelName, Details>>);
@@ -298,7 +274,7 @@ impl<'a> Body<'a> {
         }
     }
 
-    /// The same with what is known beside the records: notes about messages, and titles and topics of channels.
+    /// Like `found`, with the notes of messages and the titles and topics of channels.
     fn noted(
         query: &Query,
         (found, last): (&'a Found, Option<Timestamp>),
@@ -337,7 +313,7 @@ impl<'a> Body<'a> {
         })
     }
 
-    /// What a write did. None when it did nothing.
+    /// The answer to a write. None for an aborted write and for an import.
     #[must_use]
     pub fn written(outcome: &'a Outcome, notes: &'a [Note]) -> Option<Self> {
         let message =
@@ -352,15 +328,11 @@ impl<'a> Body<'a> {
         }
     }
 
-    /// Its JSON.
-    ///
-    /// # Errors
-    /// When it has none.
     pub fn json(&self) -> serde_json::Result<Vec<u8>> {
         plain_json::write(self, self.room())
     }
 
-    /// Roughly how large it will be. Without this, a growing page would be copied twice. Bytes.
+    /// The estimated size of the JSON in bytes. Without it, a growing page would be copied twice.
     fn room(&self) -> usize {
         match self {
             Self::Messages { messages: MessagesJson(page, _), .. } => {

@@ -1,4 +1,4 @@
-//! What a client may send, and how long it may take.
+//! Limits on the size and duration of requests, and on connections.
 
 use crate::api::error::ApiError;
 use crate::api::routes::Call;
@@ -10,17 +10,12 @@ use lockstep_protocol::operation::FILE_BYTES_MAX;
 /// Beyond these limits, the request is refused and the connection is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientLimits {
-    /// How long a header may take. Milliseconds.
     pub header_timeout_ms: u64,
-    /// How long a body may take. Milliseconds.
     pub body_timeout_ms: u64,
-    /// The largest header. Bytes.
     pub header_bytes_max: usize,
-    /// The largest body, as it is sent and after it is unpacked. Bytes.
+    /// Applies both before and after decompression.
     pub body_bytes_max: usize,
-    /// How many clients may be connected at once.
     pub connections_max: usize,
-    /// How many of them may come from one address.
     pub connections_per_address_max: usize,
 }
 
@@ -41,11 +36,8 @@ impl From<&GatewaySettings> for ClientLimits {
 }
 
 impl ClientLimits {
-    /// Refuses a request whose header or announced body is too large, before anything else is done. The HTTP library's own limit on
-    /// headers, 128 KiB, cannot be set.
-    ///
-    /// # Errors
-    /// When either is too large.
+    /// Refuses a request whose header or announced body is too large, before any other work. The HTTP library's own
+    /// header limit of 128 KiB is not configurable.
     pub fn check(&self, request: &HttpRequest, call: Option<Call>) -> Result<(), ApiError> {
         let bytes_max = if call == Some(Call::Upload) { FILE_BYTES_MAX as usize } else { self.body_bytes_max };
         let fields = request.headers().iter().map(|(name, value)| name.as_str().len() + value.len() + 4);
@@ -60,7 +52,7 @@ impl ClientLimits {
     }
 }
 
-/// How long the body is, by the header. 0 when the header does not say.
+/// The `Content-Length`, or 0 if there is none.
 pub(super) fn announced_bytes(request: &HttpRequest) -> u64 {
     let announced = request.headers().get(CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
     announced.unwrap_or(0)

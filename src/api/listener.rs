@@ -1,6 +1,6 @@
-//! The client port: the client API at a port, and how it stops so that no client notices.
+//! The client port: serves the client API, and shuts down without failing a request.
 //!
-//! Not here: how connections are accepted and closed (`acceptor`), and what is answered (`v1.rs`).
+//! Not here: accepting and closing connections (`acceptor`), and the answers (`v1.rs`).
 
 use crate::acceptor::tls::Tls;
 use crate::acceptor::{self, Port, PortLimits, Server};
@@ -23,9 +23,9 @@ pub struct ClientServer {
 }
 
 impl ClientServer {
-    /// Serves on for `gateway.stop_delay_ms` while `/readyz` says 503, so that load balancers send new clients elsewhere. Then closes the
-    /// port, ends streams of events over 3 s, answers what is asked on open connections, and returns when all of them are closed, or after 5 s
-    /// all that wait for an answer.
+    /// Keeps serving for `gateway.stop_delay_ms` while `/readyz` says 503, so that load balancers send new clients
+    /// elsewhere. Then closes the port, ends the event streams within 3 s, and answers requests on open connections.
+    /// Returns when all connections are closed. After 5 s, it waits only for pending answers.
     pub async fn stop(self) {
         self.service.leave();
         if !self.stop_delay.is_zero() {
@@ -51,11 +51,7 @@ impl From<ClientLimits> for PortLimits {
     }
 }
 
-/// Serves the API on this port until it is stopped, on a thread of its own. `on_thread` is called there first. Within an actix system;
-/// signals are the caller's.
-///
-/// # Errors
-/// When the port cannot be listened on.
+/// Serves the API on a new thread, which calls `on_thread` first. Needs an actix system. The caller handles signals.
 pub fn serve(
     listener: TcpListener,
     api: ClientApi,
@@ -85,7 +81,7 @@ mod tests {
     use std::sync::Arc;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-    /// Answers after this time.
+    /// A gateway that answers `Overloaded` after this delay.
     struct Nobody(Duration);
 
     impl GatewayHandle for Nobody {
@@ -143,7 +139,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn requests_and_connections_are_counted_and_told() {
+    async fn requests_and_connections_appear_in_the_metrics() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address: SocketAddr = listener.local_addr().expect("bound");
         let api = api().telling(Arc::default(), Sources::default());
@@ -236,7 +232,7 @@ mod tests {
         stopped.await.expect("it stops once all have gone");
     }
 
-    /// Its client sends nothing meanwhile.
+    /// The client sends nothing while it waits.
     #[actix_rt::test]
     async fn a_request_that_is_held_when_the_server_stops_is_answered() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
@@ -245,14 +241,14 @@ mod tests {
         (api.limits.header_timeout_ms, api.limits.body_timeout_ms) = (300, 300);
         let server = serve(listener, api, None, || {}).expect("serves");
         let held = actix_rt::spawn(async move { ask_once(address, "/v1/channels").await });
-        actix_rt::time::sleep(Duration::from_millis(500)).await; // The request is served in any case; this way it is on hold when the port closes.
+        actix_rt::time::sleep(Duration::from_millis(500)).await; // So the request is held when the port closes.
         server.stop().await;
         let answer = held.await.expect("answered");
         assert!(answer.starts_with("HTTP/1.1 503") && answer.contains("overloaded"), "{answer}");
     }
 
     #[actix_rt::test]
-    async fn who_holds_a_connection_without_a_whole_request_is_sent_away() {
+    async fn a_connection_with_an_incomplete_request_is_closed() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address: SocketAddr = listener.local_addr().expect("bound");
         let mut api = api();
@@ -272,7 +268,7 @@ mod tests {
         server.stop().await;
     }
 
-    /// Connections were once closed after 5 s, just when a proxy sent its next post.
+    /// Closing an idle connection after 5 s would race with the next post of a proxy.
     #[actix_rt::test]
     async fn an_idle_connection_stays_as_long_as_is_promised() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
@@ -287,7 +283,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn no_more_clients_are_let_in_than_there_may_be() {
+    async fn clients_beyond_the_connection_limit_wait() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address: SocketAddr = listener.local_addr().expect("bound");
         let mut api = api();

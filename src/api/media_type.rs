@@ -1,4 +1,4 @@
-//! The header `Content-Type`: what a body is, and how its characters are encoded.
+//! Parses the header `Content-Type`: the type of a body and its character encoding.
 
 /// The header's text; empty without one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -11,7 +11,6 @@ impl<'a> MediaType<'a> {
         self.0.split(';').next().unwrap_or_default().trim()
     }
 
-    /// Whether the body is of this type.
     #[must_use]
     pub fn is(self, essence: &str) -> bool {
         self.essence().eq_ignore_ascii_case(essence)
@@ -24,7 +23,6 @@ impl<'a> MediaType<'a> {
         subtype.eq_ignore_ascii_case("json")
     }
 
-    /// The parameter `charset`.
     #[must_use]
     pub fn charset(self) -> Option<&'a str> {
         let mut parameters = self.0.split(';').skip(1).filter_map(|parameter| parameter.split_once('='));

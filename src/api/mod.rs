@@ -1,17 +1,19 @@
 //! The client port: the HTTP API, version 1.
 //!
-//! Reading order: [`routes`] (the table of all calls), [`calls`] (one function for each), [`service`] (what they stand on), [`pages`] (one read
-//! for many equal requests), [`positions`] (how far users have read). What they read: [`names`], [`query`], [`sought`], [`instants`]. What they answer: [`json`], [`cluster_json`], [`change_json`],
-//! [`plain_json`], and [`error`], the table of errors.
+//! In reading order:
 //!
-//! HTTP: [`v1`] (the handler), [`limits`], [`rates`], [`body`], [`media_type`], [`plain_bytes`] and [`posted`] (from bytes to a post's text), [`origins`]
-//! (pages of other websites), [`caller`] (who sent a request), [`ignored`], and [`listener`] (the port).
-//!
-//! People: [`accounts`] (users, tokens, the audit trail), [`conversations`] (private ones, and members), [`session`] (sign-in) and [`passwords`].
-//!
-//! For programs that were written for Slack: [`slack`], its Web API and its webhooks.
-//!
-//! Events: [`events`] (the feed, and streams of events) and [`socket`] (a web socket, for requests too). For people: [`web`], the web page.
+//! - Calls: [`routes`] (the table of all calls), [`calls`] (one function for each), [`service`] (typed reads and
+//!   writes), [`pages`] (one read for many equal requests), [`positions`] (how far users have read).
+//! - Request parsing: [`names`], [`query`], [`sought`], [`instants`].
+//! - Answers: [`json`], [`cluster_json`], [`change_json`], [`plain_json`], [`error`].
+//! - HTTP: [`v1`] (the handler), [`limits`], [`rates`], [`body`], [`media_type`], [`plain_bytes`] and [`posted`] (from
+//!   bytes to a post's text), [`origins`] (other websites), [`caller`] (authentication), [`ignored`], [`listener`] (the
+//!   port).
+//! - Users: [`accounts`] (users, tokens, the audit trail), [`conversations`] (private ones, and members), [`session`]
+//!   (sign-in), [`passwords`].
+//! - Slack's Web API and webhooks: [`slack`].
+//! - Events: [`events`] (the feed and the streams), [`socket`] (a web socket, for requests too).
+//! - The web page: [`web`].
 
 pub mod accounts;
 pub mod beside;

@@ -6,15 +6,11 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, IdempotencyKey, Invalid, KeyOwner, UserName};
 use uuid::Uuid;
 
-/// The header with the caller's name. There is no proof of it.
+/// The caller's name. This header proves nothing by itself.
 pub const USER_HEADER: &str = "Lockstep-User";
-/// The header with the caller's idempotency key.
 pub const KEY_HEADER: &str = "Idempotency-Key";
 
-/// A header's only value. With two of them, it would not be clear which one counts.
-///
-/// # Errors
-/// When there are two, or it is no visible ASCII.
+/// The value of a header. A repeated header is refused as ambiguous.
 pub fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, ApiError> {
     let mut values = headers.get_all(name);
     match (values.next(), values.next()) {
@@ -27,9 +23,6 @@ pub fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>,
 }
 
 /// The channel that a path names. `#general` and `General` mean `general`, because no channel can have these names.
-///
-/// # Errors
-/// When no channel can have this name.
 pub fn channel(text: &str) -> Result<ChannelName, ApiError> {
     let text = text.strip_prefix('#').unwrap_or(text);
     if text.bytes().any(|byte| byte.is_ascii_uppercase()) && ChannelName::new(text).is_err() {
@@ -38,45 +31,28 @@ pub fn channel(text: &str) -> Result<ChannelName, ApiError> {
     Ok(ChannelName::new(text)?)
 }
 
-/// The message that a path names.
-///
-/// # Errors
-/// When this is no message id.
 pub fn message(text: &str) -> Result<Timestamp, ApiError> {
     Timestamp::parse(text).map_err(|reason| Invalid::new("id", reason).into())
 }
 
-/// The caller.
-///
-/// # Errors
-/// When the name is invalid.
 pub fn user(name: Option<&str>) -> Result<UserName, ApiError> {
     let Some(name) = name else { return Ok(UserName::anonymous()) };
     UserName::new(name).map_err(|invalid| Invalid::new(USER_HEADER, invalid.reason).into())
 }
 
-/// The user whose handle a request has in its body. People may write `@ada`.
-///
-/// # Errors
-/// When the name is invalid.
+/// Parses a handle from a request's body. People may write `@ada`.
 pub fn handle(text: &str) -> Result<UserName, ApiError> {
     let user = UserName::new(text.trim().trim_start_matches('@'));
     user.map_err(|invalid| Invalid::new("handle", invalid.reason).into())
 }
 
-/// A title, a topic or a display name of a request. Null and an empty text take it away.
-///
-/// # Errors
-/// When it is too long, or has line ends.
+/// Parses a title, a topic or a display name. Null or an empty text gives None, which removes the old value.
 pub fn line<T>(field: &str, text: Option<&str>, new: fn(&str) -> Result<T, Invalid>) -> Result<Option<T>, ApiError> {
     let text = text.map(str::trim).filter(|text| !text.is_empty());
     text.map(new).transpose().map_err(|invalid| Invalid::new(field, invalid.reason).into())
 }
 
-/// The caller of a write and its idempotency key. Without a key, the write gets one that no other write has.
-///
-/// # Errors
-/// When the name or the key is invalid.
+/// The caller of a write and its idempotency key. A write without a key gets a unique one.
 pub fn owner(user: Option<&str>, key: Option<&str>) -> Result<KeyOwner, ApiError> {
     let user = self::user(user)?;
     let key = match key {
@@ -86,7 +62,7 @@ pub fn owner(user: Option<&str>, key: Option<&str>) -> Result<KeyOwner, ApiError
     Ok(KeyOwner { user, key })
 }
 
-/// A UUID of version 7. It begins with the time, so that the store keeps keys of the same time together, which costs it least.
+/// A UUID of version 7. It begins with the time, so the store keeps recent keys together, which is cheapest.
 #[must_use]
 pub fn fresh_key() -> String {
     Uuid::now_v7().to_string()

@@ -1,8 +1,10 @@
-//! What pages of other websites may do here.
+//! Restricts requests from pages of other websites (CSRF and CORS).
 //!
-//! A browser lets any page send a form or plain text to any server, with no question first. So such a request is refused when the browser
-//! says that another site sent it: otherwise every page that an employee opens could post. Before it sends JSON or reads an answer, the
-//! browser asks (CORS), and only the origins of `gateway.allowed_origins` are allowed. Cookies never are.
+//! A browser lets any page send a form or plain text to any server, without a preflight. The gateway refuses such a
+//! request if the browser marks it as cross-site. Otherwise every page that an employee opens could post.
+//!
+//! A page needs CORS permission to send JSON or to read an answer. Only the origins in `gateway.allowed_origins` get
+//! it, and never with cookies.
 
 use crate::api::error::ApiError;
 use crate::api::media_type::MediaType;
@@ -22,7 +24,7 @@ const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 /// The headers of answers that a page may read.
 const EXPOSED: &str = "Lockstep-View, Lockstep-Index, Lockstep-Copies, Lockstep-Ignored, Retry-After, Allow";
 
-/// How long a browser may remember what is allowed. Seconds.
+/// How long a browser may cache the answer to a preflight.
 const MAX_AGE_S: u64 = 600;
 
 const ANOTHER_SITE: &str = "a page of another website sent this, and may only send JSON, as application/json. To allow its forms and \
@@ -41,7 +43,7 @@ pub fn origin(text: &str) -> Option<String> {
 }
 
 impl Origins {
-    /// Those of the settings, which were checked.
+    /// `allowed` comes from the settings, and is validated already.
     #[must_use]
     pub fn new<'a>(allowed: impl IntoIterator<Item = &'a String>) -> Self {
         Self(allowed.into_iter().filter_map(|text| origin(text)).collect())
@@ -52,10 +54,8 @@ impl Origins {
         headers.get(ORIGIN).filter(|origin| self.0.iter().any(|allowed| origin.as_bytes() == allowed.as_bytes()))
     }
 
-    /// Refuses a body that another site's page can send without being asked.
-    ///
-    /// # Errors
-    /// When a browser says that such a page sent it, and its type is not `application/json`.
+    /// Refuses a cross-site body that is not `application/json`, unless its origin is allowed. Such a body may come
+    /// without a preflight.
     pub fn check(&self, headers: &HeaderMap, kind: MediaType<'_>) -> Result<(), ApiError> {
         if kind.is("application/json") || !is_from_another_site(headers) || self.allowed(headers).is_some() {
             return Ok(());
@@ -63,11 +63,8 @@ impl Origins {
         Err(ApiError::UnsupportedMediaType(ANOTHER_SITE))
     }
 
-    /// Refuses pages of other websites. A browser asks nobody before it opens a web socket for a page, or sends the cookie of this gateway with
-    /// a request from a page below the same domain.
-    ///
-    /// # Errors
-    /// When a browser says that another site's page sent the request, and that site is not allowed.
+    /// Refuses any cross-site request, unless its origin is allowed. Browsers open web sockets without a preflight.
+    /// They also send this gateway's cookie with requests from other pages under the same domain.
     pub fn check_own(&self, headers: &HeaderMap) -> Result<(), ApiError> {
         if !is_from_another_site(headers) || self.allowed(headers).is_some() {
             return Ok(());
@@ -102,7 +99,8 @@ impl Origins {
     }
 }
 
-/// Browsers send `Sec-Fetch-Site` over HTTPS and to the own machine, and `Origin` with every post. Other programs send neither.
+/// Browsers send `Sec-Fetch-Site` over HTTPS and to localhost, and `Origin` with every post. Other programs send
+/// neither.
 fn is_from_another_site(headers: &HeaderMap) -> bool {
     match (headers.get(FETCH_SITE), headers.get(ORIGIN)) {
         (Some(site), _) => site != "same-origin" && site != "none",
@@ -144,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_a_browser_marks_as_sent_by_another_site_is_refused() {
+    fn only_requests_marked_as_cross_site_are_refused() {
         let origins = Origins::new(&["https://friend.example/".to_owned()]);
         let host = (HOST, "chat.example:8080");
         for (marks, is_refused) in [

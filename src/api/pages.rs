@@ -1,13 +1,13 @@
-//! Reads a page once for all clients that ask for it at the same time. So a busy channel costs the cluster one read after the other, however
-//! many clients look at it.
+//! Reads a page once for all clients that ask for it at the same time. So a busy channel costs the cluster one read at
+//! a time, for any number of clients.
 //!
-//! A request that arrives during a read waits for the next read, because the current one may lack what was committed since. The next read
-//! begins after the last of its requests arrived, so each client sees what it would have seen alone (S2). ("Single flight" elsewhere also
-//! answers the late requests, with old data.)
+//! A request that arrives during a read waits for the next read, because the current one may lack recent commits. The
+//! next read begins after all its requests have arrived, so each client sees what it would have seen alone (S2). The
+//! usual "single flight" pattern would give the late requests stale data.
 //!
 //! A slow read delays later requests by 50 ms at most.
 //!
-//! Not here: how a page is read (`service.rs`) and what it looks like (`json.rs`).
+//! Not here: how a page is read (`service.rs`) and its JSON (`json.rs`).
 
 use crate::api::json::Body;
 use crate::api::service::Failure;
@@ -21,29 +21,26 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
-/// How long later requests wait for a read that is under way. Then they get a read of their own beside it.
+/// How long later requests wait for a running read. Then their own read starts in parallel.
 const PATIENCE: Duration = Duration::from_millis(50);
 
-/// What a query found.
+/// The result of a query.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Reading {
-    /// The query.
     pub query: Query,
-    /// What it found.
     pub found: Found,
-    /// The state of the store that it shows.
+    /// The state of the store that the result shows.
     pub receipt: Receipt,
     json: OnceLock<Option<Bytes>>,
 }
 
 impl Reading {
-    /// The answer to a query.
     #[must_use]
     pub fn new(query: Query, found: Found, receipt: Receipt) -> Self {
         Self { query, found, receipt, json: OnceLock::new() }
     }
 
-    /// Its JSON. It is written once for all who share the reading. None when it cannot be written.
+    /// The JSON, serialized once for all requests that share the result. None if it cannot be serialized.
     #[must_use]
     pub fn json(&self) -> Option<Bytes> {
         let write = || Body::found(&self.query, &self.found)?.json().ok().map(Bytes::from);
@@ -51,7 +48,6 @@ impl Reading {
     }
 }
 
-/// A reading, or why there is none.
 pub type Told = Result<Arc<Reading>, Failure>;
 
 /// The requests that wait for the next read of a page.
@@ -62,10 +58,7 @@ type Askers = Vec<oneshot::Sender<Told>>;
 pub struct Pages(Mutex<HashMap<Query, Askers>>);
 
 impl Pages {
-    /// The result of a `read` of this query that begins after this call. On an actix thread.
-    ///
-    /// # Errors
-    /// Those of `read`.
+    /// The result of a `read` of this query that begins after this call. Needs an actix thread.
     pub async fn get(self: &Arc<Self>, query: Query, read: impl AsyncFn(Query) -> Told + 'static) -> Told {
         let (tell, told) = oneshot::channel();
         if self.ask(&query, tell) {
@@ -125,7 +118,7 @@ mod tests {
     use std::collections::VecDeque;
     use tokio::task::yield_now;
 
-    /// Commits when it is told to, and answers each reading with what was committed when it began.
+    /// A fake cluster. It answers each read with the index that was committed when the read began.
     #[derive(Default)]
     struct Cluster {
         committed: Cell<u64>,
@@ -140,7 +133,7 @@ mod tests {
             if answered.await.expect("it is answered") { Ok(reading(seen)) } else { Err(nobody_leads()) }
         }
 
-        /// Ends the reading that began first, and lets everybody hear of it.
+        /// Completes the oldest read, and lets the waiting tasks run.
         async fn answer(&self, is_served: bool) {
             let (_, reading) = self.readings.borrow_mut().pop_front().expect("somebody reads");
             reading.send(is_served).expect("it is waited for");
@@ -182,7 +175,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn s2_who_asks_while_a_page_is_read_is_told_what_was_committed_before_it_asked() {
+    async fn s2_a_request_during_a_read_sees_all_earlier_commits() {
         let (pages, cluster) = (Arc::default(), Rc::new(Cluster::default()));
         let first = ask(&pages, &cluster, "general").await;
         cluster.committed.set(1);

@@ -1,7 +1,7 @@
-//! Passwords: their argon2id hashes, and the pause after wrong ones.
+//! Passwords: their argon2id hashes, and the back-off after wrong ones.
 //!
-//! A hash takes 19 MiB and some 30 ms of a core, so that stolen hashes are slow to guess from. Few are computed at a time, on threads of their
-//! own, or sign-ins would starve all other requests.
+//! A hash takes 19 MiB and about 30 ms of a core, so that stolen hashes are slow to crack. Only a few are computed at a
+//! time, on separate threads. Otherwise sign-ins would starve all other requests.
 
 use crate::api::error::ApiError;
 use argon2::Argon2;
@@ -18,12 +18,12 @@ const CHARS_MAX: usize = 200;
 /// How many hashes are computed at a time.
 const AT_ONCE: usize = 2;
 
-/// So many wrong passwords cost nothing. After each further one, the pause doubles.
+/// The number of wrong passwords that cause no pause for a user. Each further one doubles the pause.
 const FREE_TRIES: u32 = 5;
-/// The same of an address, which may be that of a whole company.
+/// The limit for an address is higher, because a whole company may share one.
 const FREE_TRIES_OF_ADDRESS: u32 = 100;
 const PAUSE_MAX: Duration = Duration::from_secs(60);
-/// After this time without a wrong password, a name or an address begins anew.
+/// The count of a name or an address is reset after this time without a wrong password.
 const FORGET: Duration = Duration::from_secs(900);
 /// How many names and addresses are remembered. Beyond that, the oldest are forgotten.
 const KNOWN_MAX: usize = 10_000;
@@ -41,7 +41,7 @@ impl Wrong {
     }
 }
 
-/// The passwords of one gateway. Copies share everything.
+/// Hashes and checks passwords for one gateway. Clones share the state.
 #[derive(Clone, Debug)]
 pub struct Passwords {
     threads: Arc<Semaphore>,
@@ -55,10 +55,6 @@ impl Default for Passwords {
 }
 
 impl Passwords {
-    /// The hash of a new password.
-    ///
-    /// # Errors
-    /// When the password is too short or too long.
     pub async fn hash(&self, password: String) -> Result<Password, ApiError> {
         if !(CHARS_MIN..=CHARS_MAX).contains(&password.chars().count()) {
             let reason =
@@ -76,17 +72,15 @@ impl Passwords {
         Password::new(&hashed).map_err(|_| FAILED)
     }
 
-    /// Checks a password of this user, sent from this address. An unknown user takes as long as a known one.
-    ///
-    /// # Errors
-    /// When the password is wrong, or when too many wrong ones came lately.
+    /// Checks a password, unless the user or the address must still pause. An unknown user takes as long as a known
+    /// one.
     pub async fn check(
         &self,
         (user, address): (&str, &str),
         password: String,
         stored: Option<Password>,
     ) -> Result<(), ApiError> {
-        // Those that come at the same time wait here, and each is counted before the next one begins.
+        // Concurrent tries wait here, so that each is counted before the next one begins.
         let _permit = self.threads.acquire().await.map_err(|_| ApiError::Internal("no thread for passwords"))?;
         // A name and an address cannot be mixed up: a name has no space.
         let keys = [(user.to_owned(), FREE_TRIES), (format!("from {address}"), FREE_TRIES_OF_ADDRESS)];
@@ -114,7 +108,7 @@ impl Passwords {
         Ok(())
     }
 
-    /// Counts a try as a wrong one, until it is known better.
+    /// Counts a try as wrong in advance. `check` undoes this if the password is right.
     fn count(&self, keys: &[(String, u32)]) {
         let mut wrong = self.wrong.lock().unwrap_or_else(PoisonError::into_inner);
         if wrong.len() >= KNOWN_MAX {

@@ -1,4 +1,4 @@
-//! Turns the bytes of a body into characters: unpacks gzip, and decodes what is not UTF-8.
+//! Turns the bytes of a body into text: decompresses gzip, and converts other encodings to UTF-8.
 
 use crate::api::error::ApiError;
 use bytes::Bytes;
@@ -7,13 +7,11 @@ use flate2::read::MultiGzDecoder;
 use std::borrow::Cow;
 use std::io::Read;
 
-/// What every gzip file begins with. No text does.
+/// The magic bytes of gzip. No text begins with them.
 const GZIP: &[u8] = &[0x1f, 0x8b];
 
-/// The body as it was before the client packed it. Clients that pack it do not always say so in a header, so its first bytes decide.
-///
-/// # Errors
-/// When it is damaged, or larger than this when it is unpacked.
+/// Decompresses a gzip body, up to `bytes_max`. The first bytes decide, because clients do not always send
+/// `Content-Encoding`.
 pub fn unpacked(body: Bytes, bytes_max: usize) -> Result<Bytes, ApiError> {
     if !body.starts_with(GZIP) {
         return Ok(body);
@@ -27,11 +25,8 @@ pub fn unpacked(body: Bytes, bytes_max: usize) -> Result<Bytes, ApiError> {
     Ok(unpacked.into())
 }
 
-/// The body's characters. A byte order mark decides first, then the zeros of UTF-16. Everything else is UTF-8 if it can be, or has the
-/// encoding that the client names.
-///
-/// # Errors
-/// When the encoding is not known.
+/// Decodes the body. A byte order mark decides first, then the zero bytes of UTF-16. Otherwise valid UTF-8 takes
+/// precedence over `charset`.
 pub fn characters<'a>(body: &'a [u8], charset: Option<&str>) -> Result<Cow<'a, str>, ApiError> {
     if let Some((encoding, mark_bytes)) = Encoding::for_bom(body) {
         return decoded(encoding, &body[mark_bytes..]);
@@ -49,7 +44,8 @@ pub fn characters<'a>(body: &'a [u8], charset: Option<&str>) -> Result<Cow<'a, s
     }
 }
 
-/// UTF-16 without a mark. One byte of its first character is 0, and no text begins with the character 0.
+/// Detects UTF-16 without a byte order mark. One byte of its first character is 0, and no text begins with the
+/// character 0.
 fn utf_16(body: &[u8]) -> Option<&'static Encoding> {
     match body {
         [0, 1..=255, ..] => Some(UTF_16BE),

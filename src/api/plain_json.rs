@@ -1,6 +1,6 @@
 //! Writes texts as JSON. Most need no escapes, and are copied at once instead of byte by byte.
 //!
-//! Not here: what answers look like (`json.rs`).
+//! Not here: the structure of answers (`json.rs`).
 
 use serde::{Serialize, Serializer};
 use serde_json::ser::{Formatter, Serializer as JsonSerializer};
@@ -20,12 +20,13 @@ impl Serialize for PlainStr<'_> {
     }
 }
 
-/// Whether JSON escapes a byte of it (RFC 8259, section 7). It never stops early, so that the compiler can check many bytes at a time.
+/// Whether JSON must escape a byte of `text` (RFC 8259, section 7). The loop has no early exit, so that the compiler
+/// can vectorize it.
 fn has_escapes(text: &str) -> bool {
     text.bytes().fold(false, |found, byte| found | (byte < b' ') | (byte == b'"') | (byte == b'\\'))
 }
 
-/// Compact JSON, in which bytes are a text without escapes.
+/// Compact JSON that writes a byte array as a string without escapes.
 struct Plain;
 
 impl Formatter for Plain {
@@ -36,10 +37,7 @@ impl Formatter for Plain {
     }
 }
 
-/// A value's JSON.
-///
-/// # Errors
-/// When the value has none.
+/// Serializes `value`. `room` is the initial capacity in bytes.
 pub fn write<T: Serialize>(value: &T, room: usize) -> serde_json::Result<Vec<u8>> {
     let mut json = Vec::with_capacity(room);
     value.serialize(&mut JsonSerializer::with_formatter(&mut json, Plain))?;
@@ -51,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_written_as_json_has_it_whatever_is_in_it() {
+    fn any_text_is_written_as_serde_json_writes_it() {
         let every = (0..=0x2ff).filter_map(char::from_u32);
         let more = ["\u{2028}", "\u{1f600}", "\u{ffff}", "\u{10ffff}", "", "\"", "\\", "plain"];
         for special in every.map(String::from).chain(more.map(str::to_owned)) {

@@ -1,5 +1,5 @@
-//! Read positions: how far users have read their conversations. Pages tell them often, and the cluster stores those of one caller once in 10 s
-//! at most. The last ones are lost when the gateway dies.
+//! Read positions: how far users have read their conversations. Web pages report them often, so the gateway writes a
+//! caller's positions at most every 10 s. Unwritten positions are lost if the gateway dies.
 
 use crate::api::names;
 use crate::api::service::{ClientService, Failure};
@@ -17,7 +17,7 @@ const PAUSE: Duration = Duration::from_secs(10);
 /// A user, with the proof of the name.
 type Reader = (UserName, Proof);
 
-/// The positions that wait, of all who have written some lately.
+/// The queued positions of each reader that has written recently.
 #[derive(Clone, Default)]
 pub struct Positions(Arc<Mutex<HashMap<Reader, BTreeMap<ChannelName, Timestamp>>>>);
 
@@ -26,7 +26,7 @@ impl Positions {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether this one must wait, because the reader has written lately.
+    /// Queues the position if the reader has written recently. Returns whether it was queued.
     fn keep(&self, reader: &Reader, channel: &ChannelName, id: Timestamp) -> bool {
         let mut all = self.all();
         let Some(waiting) = all.get_mut(reader) else {
@@ -37,7 +37,7 @@ impl Positions {
         true
     }
 
-    /// The positions since the last write. None if there are none: then the next position need not wait.
+    /// Takes the queued positions. If there are none, the reader's next position is written at once.
     fn take(&self, reader: &Reader) -> Option<BTreeMap<ChannelName, Timestamp>> {
         let mut all = self.all();
         let waiting = std::mem::take(all.get_mut(reader)?);
@@ -50,16 +50,14 @@ impl Positions {
 }
 
 impl ClientService {
-    /// Notes how far a user has read a conversation: now, or with the next ones after a pause. On an actix thread.
-    ///
-    /// # Errors
-    /// When it was tried now, and the cluster refused it.
+    /// Stores a read position now, or queues it for the next write. Only an immediate write reports errors. Needs an
+    /// actix thread.
     pub async fn mark_read(&self, reader: Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
         if self.positions.keep(&reader, &channel, id) {
             return Ok(());
         }
         let (service, (tell, told)) = (self.clone(), oneshot::channel());
-        // It goes on when the client has gone.
+        // The task continues if the client disconnects.
         actix_rt::spawn(async move {
             let stored = service.store_position(&reader, channel, id).await;
             let is_refused = stored.is_err();

@@ -1,9 +1,10 @@
 //! Finds the text of a post in a body: JSON, a form, or plain text, as people's scripts send them.
 //!
-//! A body that begins with `{` is JSON, whatever its type says. In JSON, fields that nobody asks for are ignored, so that newer clients
-//! can talk to older gateways; the answer names them. A key that is given twice is refused, because readers differ on which one counts.
+//! A body that begins with `{` is JSON, regardless of its type. Unknown JSON fields are ignored, so that newer clients
+//! can talk to older gateways. The answer lists these fields. A duplicate key is refused, because parsers disagree on
+//! which value counts.
 //!
-//! Not here: the encoding of the body's bytes (`plain_bytes.rs`), and which browsers' requests are refused (`origins.rs`).
+//! Not here: the encoding of the body (`plain_bytes.rs`), and cross-site requests (`origins.rs`).
 
 use crate::api::beside::{Beside, EXTRAS};
 use crate::api::error::ApiError;
@@ -27,28 +28,24 @@ use std::future::ready;
 
 const TEXT: &str = "text";
 
-/// What a body said.
+/// A parsed body.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Posted {
-    /// The text.
     pub text: Text,
-    /// The fields beside the text.
     pub beside: Beside,
     /// The names of fields that were ignored.
     pub ignored: BTreeSet<String>,
 }
 
-/// What a call reads of a body.
+/// The parts of a body that one call uses.
 #[derive(Debug)]
 pub struct Sent {
-    /// The text.
     pub text: Text,
-    /// The fields beside the text.
     pub beside: Beside,
 }
 
 impl Posted {
-    /// What this call reads. The rest is ignored, and named.
+    /// Keeps the fields that `call` reads, and adds the names of the others to `ignored`.
     pub fn read_by(mut self, call: Call, ignored: &mut BTreeSet<String>) -> Sent {
         ignored.append(&mut self.ignored);
         self.beside.keep_for(call, ignored);
@@ -56,14 +53,11 @@ impl Posted {
     }
 }
 
-/// Reads the body of a post. It may have this many bytes after it is unpacked.
-///
-/// # Errors
-/// When there is no text in it, or an invalid one.
+/// Parses the body of a post. `bytes_max` limits its size after decompression.
 pub async fn parse(body: Bytes, kind: MediaType<'_>, bytes_max: usize) -> Result<Posted, ApiError> {
     let body = unpacked(body, bytes_max)?;
     if kind.is("multipart/form-data") && !is_object(&body) {
-        return Box::pin(parts(body, kind)).await; // Rare and large: other requests need not have room for it.
+        return Box::pin(parts(body, kind)).await; // Boxed: this future is large and rarely needed.
     }
     let text = characters(&body, kind.charset())?;
     if is_object(text.as_bytes()) || kind.is_json() {
@@ -100,7 +94,7 @@ fn object(json: &str) -> Result<Posted, ApiError> {
     }
 }
 
-/// What is wrong, without the caller's own text.
+/// Describes the error without quoting the caller's text.
 fn not_an_object(error: &serde_json::Error) -> ApiError {
     let reason = match error.classify() {
         Category::Eof => "the body ends too early".to_owned(),
@@ -110,8 +104,8 @@ fn not_an_object(error: &serde_json::Error) -> ApiError {
     ApiError::Malformed(reason)
 }
 
-/// `text=hello&other=1`. Clients that encode a form leave no blank in it. With one, as in `curl -d 'text=see /?a=1&b=2 now'`, the text was
-/// written by hand: `+`, `%` and `&` mean themselves, and the text goes on to the end.
+/// Parses `text=hello&other=1`. An encoded form has no spaces. A form with a space was written by hand, as in
+/// `curl -d 'text=see /?a=1&b=2 now'`. Then `+`, `%` and `&` are literal, and the text runs to the end of the body.
 fn form(body: &str) -> Result<Posted, ApiError> {
     let mut fields = Fields::default();
     let is_encoded = body.bytes().all(|byte| byte.is_ascii_graphic());
@@ -127,7 +121,7 @@ fn form(body: &str) -> Result<Posted, ApiError> {
     fields.posted()
 }
 
-/// What stands before the field `text`, and everything after its name.
+/// Splits the body at `text=`.
 fn field_to_the_end(body: &str) -> Option<(&str, &str)> {
     match body.strip_prefix("text=") {
         Some(text) => Some(("", text)),
@@ -148,7 +142,7 @@ fn decoded(part: &str) -> Result<String, ApiError> {
     decoded.map(Cow::into_owned).map_err(|_| ApiError::Malformed("the form is not encoded as UTF-8".to_owned()))
 }
 
-/// What `curl -F` sends.
+/// Parses `multipart/form-data`, as `curl -F` sends it.
 async fn parts(body: Bytes, kind: MediaType<'_>) -> Result<Posted, ApiError> {
     let boundary = multer::parse_boundary(kind.0).map_err(|error| not_parts(&error))?;
     let mut parts = Multipart::new(once(ready(Ok::<_, multer::Error>(body))), boundary);

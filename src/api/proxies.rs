@@ -17,16 +17,16 @@ pub fn network(text: &str) -> Option<IpNet> {
 }
 
 impl Proxies {
-    /// Those of the settings, which were checked.
+    /// `trusted` comes from the settings, and is validated already.
     #[must_use]
     pub fn new(trusted: &[String]) -> Self {
         Self(trusted.iter().filter_map(|text| network(text)).collect())
     }
 
-    /// Whether requests from this address name their user truly.
+    /// Whether the gateway believes the user name in requests from this address.
     #[must_use]
     pub fn trusts(&self, peer: Option<SocketAddr>) -> bool {
-        // A port for both versions of IP shows an IPv4 address inside an IPv6 address.
+        // A dual-stack socket reports an IPv4 address as a mapped IPv6 address.
         peer.is_some_and(|peer| self.0.iter().any(|network| network.contains(&peer.ip().to_canonical())))
     }
 }

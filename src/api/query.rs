@@ -1,7 +1,7 @@
-//! Which part of a list a client asks for: `limit`, `before`, `after`, `order`, `cursor`.
+//! Parses query strings, including the paging parameters `limit`, `before`, `after`, `order` and `cursor`.
 //!
-//! A cursor names a list and the last message of a page. So the next page neither repeats nor skips messages while others post, and a
-//! cursor of another list is refused. A cursor replaces `before`, `after` and `order`.
+//! A cursor names a list and the last message of a page. So the next page neither repeats nor skips messages while
+//! others post. A cursor of another list is refused. A cursor replaces `before`, `after` and `order`.
 
 use crate::api::error::ApiError;
 use crate::api::{hex, instants, names, sought};
@@ -17,14 +17,14 @@ use std::collections::BTreeSet;
 /// How many messages or channels a page has without a `limit`.
 const PAGE_DEFAULT: u32 = 100;
 
-/// What a cursor says. Clients must not interpret its text.
+/// The content of a cursor. Its text is opaque to clients.
 #[derive(Debug, Serialize, Deserialize)]
 enum Cursor {
     Messages { list: List, ascending: bool, before: Option<Timestamp>, after: Option<Timestamp> },
     Channels { after: ChannelName },
 }
 
-/// The list that a cursor is of.
+/// The list that a cursor belongs to.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum List {
     History { channel: ChannelName },
@@ -35,10 +35,10 @@ enum List {
     Search { terms: Vec<Term> },
 }
 
-/// What a client wants to follow.
+/// The events that a client subscribes to.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Wanted {
-    /// From this position on. None for now.
+    /// None starts at the current position.
     pub after: Option<Position>,
     /// Only these channels. Empty for all.
     pub channels: BTreeSet<ChannelName>,
@@ -122,9 +122,6 @@ fn not_ours() -> Invalid {
 }
 
 /// `GET /v1/channels/{channel}/messages`.
-///
-/// # Errors
-/// When a parameter is not what it must be.
 pub fn history(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     if parameters.flag("replies")? == Some(false) {
@@ -136,17 +133,11 @@ pub fn history(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
 }
 
 /// `GET /v1/messages/{id}/replies`.
-///
-/// # Errors
-/// When a parameter is not what it must be.
 pub fn replies(query: &str, id: Timestamp) -> Result<Query, ApiError> {
     Ok(Query::Replies { id, page: Parameters::of(query)?.page(&List::Replies { id })? })
 }
 
-/// The name of a file. Some programs send its folder, too.
-///
-/// # Errors
-/// When there is none.
+/// The name of a file, without the directory that some programs send.
 pub fn file_name(query: &str) -> Result<FileName, ApiError> {
     let parameters = Parameters::of(query)?;
     let name = parameters.get("name")?.unwrap_or_default();
@@ -154,9 +145,6 @@ pub fn file_name(query: &str) -> Result<FileName, ApiError> {
 }
 
 /// `GET /v1/search`.
-///
-/// # Errors
-/// When a parameter is not what it must be.
 pub fn search(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let terms = sought::terms(parameters.get("q")?.unwrap_or_default())?;
@@ -168,9 +156,6 @@ pub fn search(query: &str) -> Result<Query, ApiError> {
 }
 
 /// `GET /v1/channels/{channel}/stars`.
-///
-/// # Errors
-/// When a parameter is not what it must be.
 pub fn stars(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let user = parameters.user()?;
@@ -179,18 +164,12 @@ pub fn stars(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
 }
 
 /// `GET /v1/stars`.
-///
-/// # Errors
-/// When a parameter is not what it must be.
 pub fn own_stars(query: &str, user: UserName) -> Result<Query, ApiError> {
     let page = Parameters::of(query)?.page(&List::StarsOf { user: user.clone() })?;
     Ok(Query::StarsOf { user, page })
 }
 
 /// `GET /v1/channels`.
-///
-/// # Errors
-/// When a parameter is not what it must be.
 pub fn channels(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let limit = parameters.limit()?;
@@ -202,48 +181,33 @@ pub fn channels(query: &str) -> Result<Query, ApiError> {
     Ok(Query::Channels { limit, after })
 }
 
-/// `GET /v1/users`. Its cursor is the last handle of the page before.
-///
-/// # Errors
-/// When a parameter is not what it must be.
+/// `GET /v1/users`. The cursor is the last handle of the previous page.
 pub fn users(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let after = parameters.get("cursor")?.map(UserName::new).transpose().map_err(|_| not_ours())?;
     Ok(Query::Accounts { limit: parameters.limit()?, after })
 }
 
-/// `GET /v1/channels/{channel}/members`. Its cursor is the last name of the page before.
-///
-/// # Errors
-/// When a parameter is not what it must be.
+/// `GET /v1/channels/{channel}/members`. The cursor is the last name of the previous page.
 pub fn members(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let after = parameters.get("cursor")?.map(UserName::new).transpose().map_err(|_| not_ours())?;
     Ok(Query::Members { channel, limit: parameters.limit()?, after })
 }
 
-/// The member that `DELETE /v1/channels/{channel}/members` removes.
-///
-/// # Errors
-/// When there is none.
+/// `DELETE /v1/channels/{channel}/members`.
 pub fn member(query: &str) -> Result<UserName, ApiError> {
     Ok(Parameters::of(query)?.user()?.ok_or_else(|| Invalid::new("user", "is missing: the member to remove"))?)
 }
 
-/// The message up to which the caller has read, in `PUT /v1/channels/{channel}/read`.
-///
-/// # Errors
-/// When there is none, or when it is no id.
+/// `PUT /v1/channels/{channel}/read`.
 pub fn last_read(query: &str) -> Result<Timestamp, ApiError> {
     let parameters = Parameters::of(query)?;
     let id = parameters.get("id")?;
     names::message(id.ok_or_else(|| Invalid::new("id", "is missing: the last message that you have read"))?)
 }
 
-/// The reaction that `PUT` or `DELETE /v1/messages/{id}/reactions` is about. People may write `:tada:`.
-///
-/// # Errors
-/// When there is none, or an invalid one.
+/// `PUT` and `DELETE /v1/messages/{id}/reactions`. People may write `:tada:`.
 pub fn reaction(query: &str) -> Result<Emoji, ApiError> {
     let parameters = Parameters::of(query)?;
     let name = parameters.get("name")?.ok_or_else(|| Invalid::new("name", "is missing: a reaction such as tada"))?;
@@ -252,21 +216,15 @@ pub fn reaction(query: &str) -> Result<Emoji, ApiError> {
     Ok(Emoji::new(&name)?)
 }
 
-/// `GET /v1/audit`. Its cursor is the number of the last entry of the page before.
-///
-/// # Errors
-/// When a parameter is not what it must be.
+/// `GET /v1/audit`. The cursor is the number of the last entry of the previous page.
 pub fn audit(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let before = parameters.get("cursor")?.map(str::parse).transpose().map_err(|_| not_ours())?;
     Ok(Query::Audit { limit: parameters.limit()?, before })
 }
 
-/// `GET /v1/events` and `GET /v1/socket`. `last` is the position that a browser adds when it connects again. It goes before `after`, which
-/// stays as it was in the address.
-///
-/// # Errors
-/// When a parameter is not what it must be.
+/// `GET /v1/events` and `GET /v1/socket`. `last` is the position that a browser sends when it reconnects. It overrides
+/// `after`, which still has its old value in the URL.
 pub fn events(query: &str, last: Option<&str>) -> Result<Wanted, ApiError> {
     let parameters = Parameters::of(query)?;
     let position =
@@ -280,15 +238,12 @@ pub fn events(query: &str, last: Option<&str>) -> Result<Wanted, ApiError> {
     Ok(Wanted { after, channels: channels.collect::<Result<_, _>>()?, has_events })
 }
 
-/// How many view changes a request asks for.
-///
-/// # Errors
-/// When the limit is malformed or out of bounds.
+/// `GET /v1/cluster/changes`.
 pub fn limit(query: &str) -> Result<usize, ApiError> {
     Ok(Parameters::of(query)?.limit()? as usize)
 }
 
-/// The cursor of the page after this one; none when this is the last. `last` is how far a page has looked that ended early.
+/// The cursor of the next page, if there is one. If the page ended early, `last` is where its scan stopped.
 #[must_use]
 pub fn next(query: &Query, found: &Found, last: Option<Timestamp>) -> Option<String> {
     match (query, found) {

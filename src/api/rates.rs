@@ -1,7 +1,7 @@
-//! How many requests a second one client may send, so that it cannot keep a gateway from all others.
+//! Limits the request rate of each client, so that one client cannot starve the others.
 //!
-//! A client is a token, or else an address. Without a setting, there is a limit in closed clusters alone: in an open one, all clients behind a
-//! proxy look like one.
+//! A client is a token, or else an address. By default only closed clusters have a limit. In an open cluster, all
+//! clients behind a proxy look like one.
 
 use crate::api::caller;
 use crate::api::error::ApiError;
@@ -16,24 +16,21 @@ use std::time::Instant;
 
 /// The limit in a closed cluster. Requests a second.
 const CLOSED_MAX: u32 = 1_000;
-/// For so many seconds' worth of requests, a client may be faster.
+/// A client may send a burst of this many seconds' worth of requests.
 const BURST_S: f64 = 2.0;
-/// How many clients are remembered. Beyond that, those go that are far below their limit.
+/// How many clients are tracked. Beyond this number, clients far below their limit are forgotten.
 const KNOWN_MAX: usize = 10_000;
 
-/// Who sent a request.
+/// The identity that a limit applies to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Sender {
-    /// The holder of a token.
     Token(TokenHash),
     /// A user whom a proxy has signed in. All users behind the proxy have its address.
     User(String),
-    /// Whoever is at an address.
     Address(Option<IpAddr>),
 }
 
 impl Sender {
-    /// The sender of a request.
     #[must_use]
     pub fn of(api: &ClientApi, request: &HttpRequest) -> Self {
         if let Some((token, _)) = caller::token(request.headers()) {
@@ -48,7 +45,7 @@ impl Sender {
     }
 }
 
-/// Requests that count now, and when the last one came. They stop counting as fast as the limit allows new ones.
+/// A leaky bucket: it held `requests` at the time `last`, and drains at the allowed rate.
 #[derive(Clone, Copy, Debug)]
 struct Bucket {
     requests: f64,
@@ -61,16 +58,15 @@ impl Bucket {
     }
 }
 
-/// The clients of one gateway. Copies share them.
+/// The rate limiter of one gateway. Clones share the state.
 #[derive(Clone, Debug)]
 pub struct Rates {
-    /// 0: the usual limit.
     max: u32,
     buckets: Arc<Mutex<HashMap<Sender, Bucket>>>,
 }
 
 impl Rates {
-    /// With the limit of the settings. Requests a second; 0 for the usual one.
+    /// `max` is in requests a second. 0 selects the default.
     #[must_use]
     pub fn new(max: u32) -> Self {
         Self { max, buckets: Arc::default() }
@@ -82,10 +78,7 @@ impl Rates {
         self.max > 0 || is_closed
     }
 
-    /// Counts a request.
-    ///
-    /// # Errors
-    /// When the sender is too fast.
+    /// Counts a request. Fails if the sender is over its limit.
     pub fn count(&self, sender: Sender, now: Instant) -> Result<(), ApiError> {
         let max = if self.max == 0 { CLOSED_MAX } else { self.max };
         let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);

@@ -1,6 +1,7 @@
-//! Retention: every gateway looks now and then whether channels have messages that are too old to be kept, and has them removed.
+//! Retention: every gateway periodically looks for channels with expired messages, and asks the cluster to remove these
+//! messages.
 //!
-//! Not here: which messages are too old. Each data node decides that by the log (`lockstep_chat::retention`).
+//! Not here: which messages have expired. Each data node decides that from the log (`lockstep_chat::retention`).
 
 use crate::api::instants::now;
 use crate::api::names::fresh_key;
@@ -10,14 +11,13 @@ use lockstep_protocol::operation::{
 };
 use std::time::Duration;
 
-/// Microseconds.
 pub const DAY_US: u64 = 24 * 3_600 * 1_000_000;
-/// The pause between two looks.
+/// The pause between two checks.
 const PAUSE: Duration = Duration::from_secs(600);
-/// How many times a gateway has messages removed after one look. The next look goes on.
+/// The most rounds of removals in one check. The next check removes the rest.
 const ROUNDS_MAX: u32 = 100;
 
-/// How many days a channel keeps its messages. None for ever.
+/// How many days a channel keeps its messages. None means forever.
 #[must_use]
 pub fn days(details: &Details) -> Option<u64> {
     details.kept_us.map(|us| us / DAY_US)

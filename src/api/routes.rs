@@ -1,14 +1,13 @@
-//! The routes of the client API. This one table decides which call a request is, which methods a path allows, how metrics name the call,
-//! and which query parameters it reads. A test compares it with `docs/api.md`.
+//! The routes of the client API. One table gives each call its method, path, metrics label and query parameters. A test
+//! compares the table with `docs/api.md`.
 //!
-//! A path means the same with repeated or trailing slashes. An empty channel or id is never skipped: `/v1/channels//messages` must
-//! not read the channel `messages`.
+//! Repeated and trailing slashes in a path are ignored. An empty channel or id is never skipped:
+//! `/v1/channels//messages` must not read the channel `messages`.
 
 use actix_web::http::Method;
 use percent_encoding::percent_decode_str;
 use std::borrow::Cow;
 
-/// What a request asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each is a row of the table below")]
 pub enum Call {
@@ -65,7 +64,7 @@ pub enum Call {
 }
 
 impl Call {
-    /// Whether it is about HTTP itself, and works over nothing else.
+    /// Whether the call works over HTTP only.
     #[must_use]
     pub fn is_of_http(self) -> bool {
         self.is_of_slack()
@@ -73,13 +72,12 @@ impl Call {
             || matches!(self, Self::Metrics | Self::Events | Self::Socket | Self::Upload | Self::File)
     }
 
-    /// Whether it is for programs that were written for Slack.
+    /// Whether the call belongs to the Slack-compatible API.
     #[must_use]
     pub fn is_of_slack(self) -> bool {
         matches!(self, Self::Slack | Self::SlackSocket | Self::Webhook)
     }
 
-    /// Whether it reads a body.
     #[must_use]
     pub fn takes_body(self) -> bool {
         matches!(
@@ -101,7 +99,7 @@ impl Call {
         )
     }
 
-    /// Whether it is about people: accounts and members.
+    /// Whether the call is about accounts or members.
     #[must_use]
     pub fn is_of_accounts(self) -> bool {
         match self {
@@ -159,20 +157,18 @@ impl Call {
     }
 }
 
-/// One row of the table.
 #[derive(Debug)]
 pub struct Route {
-    /// `HEAD` goes where `GET` does.
+    /// A `GET` route also serves `HEAD`.
     pub method: Method,
     /// The last variable part, such as `{channel}`, is the subject of the call.
     pub path: &'static str,
-    /// What it asks for.
     pub call: Call,
     /// The value of the metrics' label `call`.
     pub label: &'static str,
-    /// The query parameters that it reads.
+    /// The query parameters that the call reads.
     pub parameters: &'static [&'static str],
-    /// Whether anything that it does not read is refused. Calls of the first release ignore such things, and say so.
+    /// Whether unknown parameters and unexpected bodies are refused. Calls of the first release ignore and report them.
     pub is_strict: bool,
 }
 
@@ -199,7 +195,7 @@ const CHANNELS: &[&str] = &["limit", "cursor"];
 const EVENTS: &[&str] = &["after", "channel"];
 const SOCKET: &[&str] = &["after", "channel", "events"];
 
-/// Every route. Those that are used most come first, because the table is searched from the top.
+/// The most used routes come first, because the table is searched from the top.
 pub static ROUTES: &[Route] = &[
     route(Method::GET, "/v1/channels/{channel}/messages", (Call::History, "history"), HISTORY),
     route(Method::GET, "/v1/channels/{channel}/stars", (Call::Stars, "stars"), STARS),
@@ -258,15 +254,13 @@ pub static ROUTES: &[Route] = &[
 /// The route of a request.
 #[derive(Debug)]
 pub struct Match<'a> {
-    /// Its place in [`ROUTES`].
+    /// The index in [`ROUTES`].
     pub index: usize,
-    /// Its row.
     pub route: &'static Route,
     /// The last variable part of the path; empty when it has none.
     pub subject: Cow<'a, str>,
 }
 
-/// Which route a request takes, if there is one.
 #[must_use]
 pub fn find<'a>(method: &Method, path: &'a str) -> Option<Match<'a>> {
     let method = if *method == Method::HEAD { &Method::GET } else { method };
@@ -283,7 +277,7 @@ pub fn allowed(path: &str) -> Option<String> {
     (!methods.is_empty()).then(|| methods.join(", "))
 }
 
-/// The last variable part of a path of this form. None when it has another form.
+/// The last variable part of `path`. None if the path does not match the pattern `form`.
 fn subject<'a>(form: &'static str, path: &'a str) -> Option<Cow<'a, str>> {
     let mut parts = path.trim_matches('/').split('/');
     let mut subject = Cow::Borrowed("");
@@ -297,7 +291,7 @@ fn subject<'a>(form: &'static str, path: &'a str) -> Option<Cow<'a, str>> {
     parts.next().is_none().then_some(subject)
 }
 
-/// Bytes that are no UTF-8 become U+FFFD, which no name and no id has.
+/// Invalid UTF-8 becomes U+FFFD, which no name or id contains.
 fn decoded(part: &str) -> Cow<'_, str> {
     if part.contains('%') { percent_decode_str(part).decode_utf8_lossy() } else { Cow::Borrowed(part) }
 }

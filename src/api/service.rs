@@ -1,6 +1,6 @@
-//! What a gateway does for its clients: reads and writes with typed values, whatever protocol they came by.
+//! A gateway's typed reads and writes, independent of the client's protocol.
 //!
-//! Not here: HTTP (`v1.rs`), how requests are parsed and answers look (`calls.rs`), and what is done while no node leads
+//! Not here: HTTP (`v1.rs`), parsing and answers (`calls.rs`), and retries while there is no primary
 //! (`lockstep_actors::gateway`).
 
 use crate::api::instants::now;
@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 /// Why a read or a write has no result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
-    /// The cluster did not carry it out, or the outcome is not known.
+    /// The cluster did not execute the call, or the outcome is unknown.
     Operation(OperationError),
     /// The gateway itself failed.
     Internal(&'static str),
@@ -36,7 +36,7 @@ impl Failure {
     }
 }
 
-/// The calls that every client API stands on.
+/// The common base of all client APIs.
 #[derive(Clone)]
 pub struct ClientService {
     gateway: Arc<dyn GatewayHandle>,
@@ -46,7 +46,7 @@ pub struct ClientService {
     is_closed: Arc<AtomicBool>,
     /// Whether the cluster has said if it is closed.
     has_said: Arc<AtomicBool>,
-    /// Whose tokens are, and what for. This never changes, so nothing need be forgotten but for the room.
+    /// Caches the owner and kind of each token. They never change, so entries are evicted only to save memory.
     tokens: Arc<Mutex<HashMap<TokenHash, Known>>>,
     pub(super) positions: Positions,
 }
@@ -54,23 +54,22 @@ pub struct ClientService {
 /// A token that was looked up before.
 struct Known {
     token: Token,
-    /// When the gateway last looked whether the use of the token is noted.
+    /// When the gateway last checked that the token's use is recorded.
     looked: Instant,
 }
 
-/// A use is noted again after this time. Microseconds.
+/// The use of a token is recorded again after this time.
 const USE_PAUSE_US: u64 = 3_600_000_000;
-/// How often a gateway looks whether the use of a token is noted. Other gateways may have noted it.
+/// How often a gateway checks that a token's use is recorded. Another gateway may have recorded it.
 const LOOK_PAUSE: Duration = Duration::from_secs(600);
 
-/// The pause between two questions whether the cluster is closed.
+/// The pause between retries in `learn_access`.
 const LEARN_PAUSE: Duration = Duration::from_secs(5);
 
-/// How many tokens are remembered. One more, and it begins anew.
+/// The token cache is cleared when it would exceed this size.
 const TOKENS_MAX: usize = 20_000;
 
 impl ClientService {
-    /// Serves clients through this gateway.
     #[must_use]
     pub fn new(gateway: Arc<dyn GatewayHandle>) -> Self {
         Self {
@@ -84,10 +83,7 @@ impl ClientService {
         }
     }
 
-    /// Carries a write out.
-    ///
-    /// # Errors
-    /// When it had no effect, or when that is not known.
+    /// Executes a write. An error means that the write had no effect, or that its outcome is unknown.
     pub async fn write(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
         match self.gateway.call(ClientCall::write(operation)).await {
             Answer::Written(Outcome::Aborted, _) => Err(Failure::Operation(OperationError::Aborted)),
@@ -97,10 +93,7 @@ impl ClientService {
         }
     }
 
-    /// Answers a query. Equal pages that are asked for at the same time are read once. On an actix thread.
-    ///
-    /// # Errors
-    /// When it was not answered.
+    /// Answers a query. Concurrent requests for the same page share one read. Needs an actix thread.
     pub async fn read(&self, query: Query) -> Told {
         if !query.is_page() {
             return self.ask(query).await;
@@ -130,14 +123,14 @@ impl ClientService {
         }
     }
 
-    /// Finds out whether the cluster is closed, as soon as somebody can say so.
+    /// Asks whether the cluster is closed, and retries until it answers.
     pub async fn learn_access(&self) {
         while self.ask(Query::Access).await.is_err() {
             tokio::time::sleep(LEARN_PAUSE).await;
         }
     }
 
-    /// Whether the cluster is closed. Asks it, unless it has said so before.
+    /// Whether the cluster is closed. Asks the cluster only if it has never answered.
     pub async fn learn_closed(&self) -> bool {
         if !self.has_said.load(Ordering::Relaxed) {
             let _ = self.ask(Query::Access).await; // The next caller asks again.
@@ -159,7 +152,7 @@ impl ClientService {
         self.is_closed.load(Ordering::Relaxed)
     }
 
-    /// A token, if it was looked up before. Now and then, this has the use of the token noted. On an actix thread.
+    /// A token from the cache. Periodically also records the token's use. Needs an actix thread.
     #[must_use]
     pub fn known_token(&self, hash: &TokenHash) -> Option<Token> {
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
@@ -176,21 +169,16 @@ impl ClientService {
         Some(known.token.clone())
     }
 
-    /// A token that a request has. Whether it is still valid is for the primary to say. On an actix thread.
-    ///
-    /// # Errors
-    /// When there was never any, or when nobody can say so.
+    /// A token from the cache, or else from the cluster. Only the primary knows whether it is still valid. Needs an
+    /// actix thread.
     pub async fn whose(&self, hash: TokenHash) -> Result<Token, Failure> {
         match self.known_token(&hash) {
             Some(token) => Ok(token),
-            None => Box::pin(self.token(hash)).await, // Rare: other requests need no room for it.
+            None => Box::pin(self.token(hash)).await, // Boxed to keep the usual future small.
         }
     }
 
-    /// Looks a token up. On an actix thread.
-    ///
-    /// # Errors
-    /// When there is none, or when nobody can say so.
+    /// Reads a token from the cluster, and caches it. Needs an actix thread.
     pub async fn token(&self, hash: TokenHash) -> Result<Token, Failure> {
         let token = self.look_up(hash).await?;
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
@@ -208,11 +196,11 @@ impl ClientService {
     async fn look_up(&self, hash: TokenHash) -> Result<Token, Failure> {
         let reading = self.ask(Query::Token(hash)).await?;
         let Found::Token(token) = &reading.found else { return Err(Failure::Internal("no token was answered")) };
-        self.is_closed_by_now().await; // Whoever asks for the token wants to know this, too.
+        self.is_closed_by_now().await; // The caller needs this state, too.
         Ok(token.clone())
     }
 
-    /// Has the cluster note that a token is in use, unless another gateway did that lately.
+    /// Records in the cluster that a token is in use, unless another gateway did so recently.
     async fn note_use(&self, token: TokenHash, known: &Token) {
         let is_noted = known.used_at.is_some_and(|at| now().0.saturating_sub(at.0) < USE_PAUSE_US);
         if is_noted || known.kind == TokenKind::Link {
@@ -220,7 +208,7 @@ impl ClientService {
         }
         if let Ok(owner) = names::owner(Some(known.user.as_str()), None) {
             let operation = Operation::new(owner, NoteUse { token: token.into() }).with_proof(Proof::Token(token));
-            let _ = self.write(operation).await; // The gateway looks again soon.
+            let _ = self.write(operation).await; // The gateway checks again soon.
         }
     }
 
@@ -229,24 +217,18 @@ impl ClientService {
         self.gateway.cluster().await
     }
 
-    /// The last view changes, the newest last.
-    ///
-    /// # Errors
-    /// When no node answers.
+    /// The last view changes, the newest last. Fails if no node answers.
     pub async fn view_changes(&self, limit: usize) -> Result<Vec<Change>, Failure> {
         self.gateway.view_changes(limit).await.ok_or_else(nobody_leads)
     }
 
-    /// Whether clients should send requests here.
-    ///
-    /// # Errors
-    /// When no primary is known, or when the gateway is about to stop.
+    /// Fails if no primary is known, or if the gateway is about to stop.
     pub async fn ready(&self) -> Result<(), Failure> {
         let is_ready = !self.is_leaving.load(Ordering::Relaxed) && self.gateway.ready().await;
         is_ready.then_some(()).ok_or_else(nobody_leads)
     }
 
-    /// From now on it is not ready, though it serves on.
+    /// Makes `ready` fail from now on. Requests are still served.
     pub fn leave(&self) {
         self.is_leaving.store(true, Ordering::Relaxed);
     }

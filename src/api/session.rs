@@ -1,8 +1,9 @@
-//! Sign-in. Scripts cannot add headers to a web socket, so a browser shows who its user is with a cookie.
+//! Sign-in. Scripts cannot add headers to a web socket, so a browser identifies its user with a cookie.
 //!
-//! In an open cluster the cookie has the handle, which nobody checks. With a password, it has a token of this browser, in any cluster.
+//! In an open cluster the cookie holds an unverified handle. After a sign-in with a password, in any cluster, it holds
+//! a token for this browser.
 //!
-//! Not here: which websites' pages may use a cookie (`origins.rs`), and who sent a request (`caller.rs`).
+//! Not here: which websites may use a cookie (`origins.rs`), and identifying the caller (`caller.rs`).
 
 use crate::api::accounts;
 use crate::api::caller::{self, Caller, TOKEN_COOKIE, USER_COOKIE};
@@ -21,10 +22,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// How long a browser keeps the cookie. Seconds.
+/// How long a browser keeps the cookie.
 const MAX_AGE_S: u64 = 365 * 24 * 3_600;
 
-/// How long the page waits to hear how the cluster treats callers. It must open while no data node leads, too.
+/// The timeout for `Query::Access`. The page must also open while there is no primary.
 const PATIENCE: Duration = Duration::from_secs(1);
 
 #[derive(Deserialize)]
@@ -40,15 +41,11 @@ struct NewPassword {
     /// The secret of a link.
     #[serde(default)]
     secret: Option<String>,
-    /// The password so far.
+    /// The current password.
     #[serde(default)]
     old: Option<String>,
 }
 
-/// Answers the calls about the session.
-///
-/// # Errors
-/// When the handle or the password is wrong, or another website's page sent the request.
 pub async fn answer(
     api: &ClientApi,
     call: Call,
@@ -72,7 +69,7 @@ pub async fn answer(
 /// Whether the cluster is closed, and the account of a caller with a proof.
 type Access = (bool, Option<Account>);
 
-/// None when no answer comes soon.
+/// None if the cluster gives no answer within `PATIENCE`.
 async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, ApiError> {
     let asked = tokio::time::timeout(PATIENCE, api.service.read(caller.asks(Query::Access)?)).await;
     match asked {
@@ -90,7 +87,7 @@ async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, 
 
 async fn shown(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
     let (caller, access) = match known(api, request).await {
-        // Its token is void: the browser has to sign in again.
+        // The token is invalid, so the browser must sign in again.
         Err(error) if error.is_unauthenticated() => (Caller::default(), access(api, &Caller::default()).await?),
         known => known?,
     };
@@ -101,14 +98,14 @@ fn session_json(api: &ClientApi, caller: Caller<'_>, access: Option<Access>) -> 
     let is_unknown = access.is_none();
     let (is_closed, account) = access.unwrap_or((api.service.is_closed(), None));
     let is_believed = caller.proof != Proof::Claimed || !is_closed;
-    // While no data node leads, nobody says so. Only accounts have tokens.
+    // Without a primary the account is unknown, but only accounts have tokens.
     let has_account = account.is_some() || (is_unknown && caller.proof != Proof::Claimed);
     json!({
         "user": caller.user.filter(|_| is_believed),
         "account": has_account,
         "display_name": account.as_ref().and_then(|account| Some(account.display_name.as_ref()?.as_str())),
         "admin": account.is_some_and(|account| account.is_admin),
-        // Without this, the page shows no buttons for it.
+        // The page shows its buttons for edits only if this is true.
         "edits": is_closed || api.rules.edits,
         "cluster": if is_closed { "closed" } else { "open" },
     })
@@ -141,7 +138,7 @@ async fn sign_in(api: &ClientApi, request: &HttpRequest, asked: SignIn) -> Resul
         }
         let value = utf8_percent_encode(user.as_str(), NON_ALPHANUMERIC).to_string();
         let mut response = HttpResponse::Ok();
-        with_cookie(api, &mut response, TOKEN_COOKIE, "", 0); // It would go before the name.
+        with_cookie(api, &mut response, TOKEN_COOKIE, "", 0); // A token would override the name.
         with_cookie(api, &mut response, USER_COOKIE, &value, MAX_AGE_S);
         return Ok(response.json(json!({ "user": user.as_str() })));
     };
@@ -155,7 +152,7 @@ async fn stored(api: &ClientApi, user: &UserName) -> Result<Option<Password>, Ap
     Ok(stored.clone())
 }
 
-/// Checks a password. Returns it as it is stored.
+/// Checks a password, and returns its stored hash.
 async fn check(
     api: &ClientApi,
     request: &HttpRequest,

@@ -31,7 +31,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::time::Instant;
 
-/// How many requests of one socket may be under way. The next ones are read when some are answered.
+/// How many requests of one socket may be in flight. At this limit, the socket is not read.
 const REQUESTS_MAX: usize = 1_000;
 
 /// A request as the client sends it.
@@ -50,7 +50,6 @@ struct Asked<'a> {
 
 type Api = web::Data<ClientApi>;
 
-/// One client.
 struct Socket {
     api: Api,
     caller: Caller<'static>,
@@ -60,10 +59,6 @@ struct Socket {
     under_way: FuturesUnordered<LocalBoxFuture<'static, ByteString>>,
 }
 
-/// Opens a socket.
-///
-/// # Errors
-/// When the request is invalid, comes from another website's page, or the gateway cannot follow events now.
 pub async fn open(api: &Api, request: &HttpRequest, body: web::Payload) -> Result<HttpResponse, ApiError> {
     api.origins.check_own(request.headers())?;
     let caller = caller::of(api, request).await?.into_owned();
@@ -88,7 +83,7 @@ impl Socket {
         let _ = self.session.close(reason).await; // The client may have gone.
     }
 
-    /// Why the socket is closed; an error when the client has gone.
+    /// Returns the close reason, or an error if the client has disconnected.
     async fn serve_until_closed(&mut self, mut frames: AggregatedMessageStream) -> Result<Option<CloseReason>, Closed> {
         let hello = json!({
             "type": "hello",
@@ -126,7 +121,6 @@ impl Socket {
         }
     }
 
-    /// Has a request carried out.
     fn ask(&self, text: ByteString) -> LocalBoxFuture<'static, ByteString> {
         let (api, caller, sender) = (self.api.clone(), self.caller.clone(), self.sender.clone());
         Box::pin(async move { answer(&api, &caller, sender, &text).await })
@@ -162,7 +156,7 @@ async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str
     message(Some(asked.n), &answered, &ignored)
 }
 
-/// The call, with its place in the table of routes.
+/// Executes the request. Also returns its index in the table of routes.
 async fn carry_out(
     api: &ClientApi,
     caller: &Caller<'_>,
@@ -192,12 +186,12 @@ async fn carry_out(
     (index, calls::answer(&api.service, found.route.call, request, text).await)
 }
 
-/// An answer: what HTTP says in its headers, and the same body.
+/// An answer with the same body as over HTTP. The status and the headers become fields.
 fn message(n: Option<u64>, answered: &Answered, ignored: &BTreeSet<String>) -> ByteString {
     let mut text = String::with_capacity(answered.as_ref().map_or(512, |reply| reply.json.len() + 128));
     text.push_str(r#"{"type":"answer""#);
     let mut field = |name: &str, value: u64| {
-        let _ = write!(text, r#","{name}":{value}"#); // Memory takes all.
+        let _ = write!(text, r#","{name}":{value}"#); // Writing to a string cannot fail.
     };
     if let Some(n) = n {
         field("n", n);

@@ -6,15 +6,15 @@ use crate::api::error::ApiError;
 use crate::api::names;
 use lockstep_protocol::operation::{Invalid, Term, fold};
 
-/// How many words, phrases and conditions a search has.
+/// The most words, phrases and conditions in one search.
 const TERMS_MAX: usize = 20;
 
 fn is_quote(letter: char) -> bool {
-    // Phones put in the others.
+    // Phones insert typographic quotes.
     matches!(letter, '"' | '\u{201c}'..='\u{201f}' | '\u{ab}' | '\u{bb}')
 }
 
-/// The first word or phrase of a text, whether it stands in quotation marks, and what follows it.
+/// Returns the first word or phrase, whether it is quoted, and the rest of the text.
 fn next(typed: &str) -> Option<(&str, bool, &str)> {
     let typed = typed.trim_start();
     if let Some(quoted) = typed.strip_prefix(is_quote) {
@@ -39,10 +39,7 @@ fn term(typed: &str) -> Result<Term, ApiError> {
     }
 }
 
-/// The conditions of a search.
-///
-/// # Errors
-/// When that is nothing, too much, or a name that nobody can have.
+/// Parses a search.
 pub fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
     let (mut terms, mut rest) = (Vec::new(), typed);
     while let Some((piece, is_phrase, behind)) = next(rest) {

@@ -42,7 +42,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// What the handler holds.
+/// The shared state of the handler.
 #[derive(Clone)]
 pub struct ClientApi {
     pub(super) service: ClientService,
@@ -52,7 +52,7 @@ pub struct ClientApi {
     pub(super) clients: Connections,
     gateway: Arc<dyn GatewayHandle>,
     pub(super) rules: Rules,
-    /// How long all files may be together. Bytes.
+    /// The limit on the total size of all files.
     pub(super) files_bytes_max: u64,
     pub(super) origins: Origins,
     pub(super) events: Events,
@@ -60,17 +60,16 @@ pub struct ClientApi {
     pub(super) rates: Rates,
     pub(super) proxies: Proxies,
     pub(super) tickets: Tickets,
-    /// How browsers reach this gateway. Links begin with it.
+    /// The URL at which browsers reach this gateway. Links begin with it.
     pub(super) url: Arc<str>,
     pub(super) calls: Arc<CallFigures>,
     sources: Sources,
 }
 
 impl ClientApi {
-    /// The API over this gateway, with the settings' limits.
     #[must_use]
     pub fn new(gateway: Arc<dyn GatewayHandle>, settings: &Settings) -> Self {
-        // The others are for requests: above all those of health checks.
+        // A quarter of the connections is reserved for requests, above all for health checks.
         let streams_max = (settings.gateway.connections_max / 4 * 3).max(1);
         Self {
             service: ClientService::new(gateway.clone()),
@@ -81,21 +80,21 @@ impl ClientApi {
             events: Events::new(gateway.clone(), streams_max),
             passwords: Passwords::default(),
             rates: Rates::new(settings.gateway.requests_per_second_max),
-            // Without the cluster's secret, a process serves no cluster.
+            // A process without the cluster's secret serves no cluster, so any key will do.
             tickets: Tickets::new(&settings.secret().map_or_else(|_| fresh_key(), |secret| secret.as_str().to_owned())),
             proxies: Proxies::new(&settings.gateway.trusted_proxies),
             url: settings.gateway_url().trim_end_matches('/').into(),
             gateway,
             files_bytes_max: settings.files.max_bytes,
             rules: Rules { creates: settings.channels.create_on_post, edits: settings.channels.edit },
-            // Behind a proxy, the gateway's own page may have another address than the requests. An empty text is no origin.
+            // Behind a proxy, the origin of the gateway's own page may differ from `Host`. An empty URL is skipped.
             origins: Origins::new(settings.gateway.allowed_origins.iter().chain([&settings.gateway.url])),
             calls: Arc::default(),
             sources: Sources::default(),
         }
     }
 
-    /// Shows these too at `/metrics`, beside the requests that it counts.
+    /// Exposes `figures` and `others` at `/metrics`, together with the request counts.
     #[must_use]
     pub fn telling(mut self, figures: Arc<GatewayFigures>, others: Sources) -> Self {
         let (calls, clients) = (self.calls.clone(), self.clients.clone());
@@ -105,13 +104,12 @@ impl ClientApi {
         self
     }
 
-    /// What all of its calls stand on.
     #[must_use]
     pub fn service(&self) -> ClientService {
         self.service.clone()
     }
 
-    /// What it shows at `/metrics`.
+    /// The sources of `/metrics`.
     #[must_use]
     pub fn sources(&self) -> Sources {
         self.sources.clone()
@@ -150,10 +148,10 @@ fn refusal(call: Option<Call>, error: ApiError) -> HttpResponse {
     }
 }
 
-/// The paths of clients. Health checks must be answered in any case.
+/// The rate limit applies to these paths. Health checks must always be answered.
 const COUNTED: [&str; 4] = ["/v1/", "/api/", "/services/", "/hooks/"];
 
-/// Counts the request of a client.
+/// Applies the rate limit.
 fn count(api: &ClientApi, request: &HttpRequest) -> Result<(), ApiError> {
     let is_counted = COUNTED.iter().any(|path| request.path().starts_with(path));
     if !api.rates.is_on(api.service.is_closed()) || !is_counted {
@@ -164,7 +162,7 @@ fn count(api: &ClientApi, request: &HttpRequest) -> Result<(), ApiError> {
 
 fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpResponse) {
     let headers = response.headers_mut();
-    // A cache between client and gateway would break linearizable reads. The files of the web page say themselves how long they last.
+    // A cache between client and gateway would break linearizable reads. The web page's files set their own header.
     if !headers.contains_key(CACHE_CONTROL) {
         headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     }
@@ -202,7 +200,8 @@ fn tell_ignored(response: &mut HttpResponse, names: &BTreeSet<String>) {
     }
 }
 
-/// Carries out a call that is about HTTP itself. These are rare: its future goes into a box, so that other requests need not have room for it.
+/// Executes a call that works over HTTP only. Such calls are rare, so the caller boxes this future to keep its own
+/// small.
 async fn of_http(
     api: &Api,
     request: &HttpRequest,
@@ -235,8 +234,8 @@ fn no_route(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiE
     Err(ApiError::MethodNotAllowed { allow })
 }
 
-/// The caller of a request. Only a token, or a call that depends on the name, makes a difference to reads: other reads are not refused for an
-/// invalid name.
+/// The caller of a request. A read without a token ignores the name, even an invalid one, unless the call depends on
+/// it.
 async fn caller<'a>(api: &ClientApi, request: &'a HttpRequest, found: &Match<'_>) -> Result<Caller<'a>, ApiError> {
     let (headers, is_read) = (request.headers(), found.route.method == Method::GET);
     let is_named = found.route.call == Call::OwnStars || api.proxies.trusts(request.peer_addr());
@@ -277,7 +276,7 @@ async fn text(
     Ok(posted.read_by(call, &mut ignored.borrow_mut()))
 }
 
-/// Why a body could not be read that was packed in another way than with gzip.
+/// The error for a `Content-Encoding` other than gzip.
 fn encoding_error(headers: &HeaderMap) -> Option<ApiError> {
     let encoding = headers.get(CONTENT_ENCODING)?.to_str().ok()?;
     let is_read = ["gzip", "x-gzip", "identity"].iter().any(|known| encoding.eq_ignore_ascii_case(known));

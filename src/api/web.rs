@@ -12,7 +12,8 @@ use bytes::Bytes;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::OnceLock;
 
-/// What the browser lets the page do. Texts of users reach the document as text only, and nothing comes from another origin.
+/// The page's content security policy. Texts of users reach the document only as text, and nothing loads from another
+/// origin.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; \
     form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
@@ -62,7 +63,7 @@ files! {
 
 const HTML: &str = include_str!("web/index.html");
 
-/// Names this version of the page.
+/// A hash of all files of the page.
 #[must_use]
 pub fn version() -> &'static str {
     static VERSION: OnceLock<String> = OnceLock::new();
@@ -78,7 +79,7 @@ fn html() -> Bytes {
     PAGE.get_or_init(|| HTML.replace("{version}", version()).into()).clone()
 }
 
-/// The page or one of its files. None when the path is neither, or the request wants to change something.
+/// The page or one of its files. None for any other path, and for methods other than `GET` and `HEAD`.
 #[must_use]
 pub fn answer(request: &HttpRequest) -> Option<HttpResponse> {
     if !matches!(*request.method(), Method::GET | Method::HEAD) {

@@ -1,7 +1,7 @@
 //! `lockstep auth`, `user`, `token` and `audit`: accounts, for operators.
 //!
-//! They go to the peer ports with the cluster's secret, as `operator.rs` does. So they also work before there is any admin, and after the last
-//! password was lost.
+//! These commands use the peer ports and the cluster's secret, as `operator.rs` does. So they also work before there is
+//! any admin, and after the last password was lost.
 
 use super::operator::Operator;
 use super::people::{field, moment, print};
@@ -27,7 +27,7 @@ use std::time::Duration;
 /// The name of operators in the audit trail.
 const OPERATOR: &str = "operator";
 
-/// What all of them take.
+/// The arguments that all account commands share.
 #[derive(Debug, Args)]
 pub(super) struct Target {
     /// The settings of any process of the cluster: its seeds and its secret are needed
@@ -41,7 +41,6 @@ pub(super) struct Target {
     pub(super) json: bool,
 }
 
-/// What `auth` takes.
 #[derive(Debug, Args)]
 pub struct Auth {
     #[command(subcommand)]
@@ -56,7 +55,6 @@ enum AuthCommand {
     On,
 }
 
-/// What `user` takes.
 #[derive(Debug, Args)]
 pub struct User {
     #[command(subcommand)]
@@ -111,7 +109,6 @@ enum UserCommand {
     },
 }
 
-/// What `token` takes.
 #[derive(Debug, Args)]
 pub struct Token {
     #[command(subcommand)]
@@ -156,7 +153,6 @@ enum TokenCommand {
     },
 }
 
-/// The arguments of `retain`.
 #[derive(Debug, Args)]
 pub struct Retain {
     /// The channel
@@ -168,7 +164,6 @@ pub struct Retain {
     target: Target,
 }
 
-/// What `audit` takes.
 #[derive(Debug, Args)]
 pub struct Audit {
     /// How many entries
@@ -193,7 +188,6 @@ pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Manages users.
 pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     let User { what, target } = arguments;
     match what {
@@ -237,7 +231,6 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Manages tokens.
 pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
     let Token { what, target } = arguments;
     match what {
@@ -269,7 +262,7 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Says how long a channel keeps its messages.
+/// Sets how long a channel keeps its messages.
 pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
     let Retain { channel, days, target } = arguments;
     let channel = ChannelName::new(channel)?;
@@ -347,7 +340,7 @@ impl Target {
         Operator::new(self.config.as_deref().ok_or_else(missing)?, Duration::from_secs(self.patience))
     }
 
-    /// Has an operation carried out. Returns its instant.
+    /// Executes an operation, and returns its timestamp.
     pub(super) fn write(&self, action: impl Into<Action>) -> Result<Timestamp, Failure> {
         block_on(async { write(&self.operator()?, action).await })
     }
@@ -375,7 +368,7 @@ pub async fn found(operator: &Operator, admin: &str) -> Result<Option<String>, F
     Ok(link)
 }
 
-/// Whether there is an account of this name among the first ones.
+/// Whether the user is among the first `PAGE_MAX` accounts.
 pub(super) async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, Failure> {
     let found = read(operator, Query::Accounts { limit: PAGE_MAX, after: None }).await?;
     Ok(matches!(found, Found::Accounts { accounts, .. } if accounts.iter().any(|one| one.user == *user)))
@@ -403,7 +396,7 @@ async fn read(operator: &Operator, query: Query) -> Result<Found, Failure> {
     }
 }
 
-/// Has a link made with which the user sets a password.
+/// Creates a link with which the user sets a password.
 async fn link(
     operator: &Operator,
     user: &UserName,
@@ -414,7 +407,7 @@ async fn link(
     Ok(caller::link(&gateway_url(operator).await, user, &secret))
 }
 
-/// How browsers and programs reach a gateway of the cluster.
+/// The URL of any gateway of the cluster.
 pub(super) async fn gateway_url(operator: &Operator) -> String {
     let report = operator.gateway.cluster().await;
     let gateway = report.primary().and_then(|primary| primary.gateways.first());

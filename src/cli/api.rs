@@ -1,4 +1,4 @@
-//! What every client command takes: which gateways to ask, for whom, and for how long.
+//! The arguments that all client commands share: the gateways, the user, and how long to retry.
 
 use super::Failure;
 use super::people::{self, safe};
@@ -10,12 +10,11 @@ use serde_json::Value;
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// For how long a call is tried when nobody says. Seconds.
+/// How long a call is retried by default.
 const PATIENCE_S: u64 = 30;
-/// For how long a read is tried when nobody says, while no gateway accepts a connection.
+/// How long a read is retried by default while no gateway accepts a connection.
 const NOBODY_PATIENCE: Duration = Duration::from_secs(1);
 
-/// What every client command takes.
 #[derive(Clone, Debug, Args)]
 pub struct Target {
     /// The gateways to ask, with commas between them [default: LOCKSTEP_GATEWAY, else http://127.0.0.1:8080]
@@ -33,14 +32,14 @@ pub struct Target {
 }
 
 impl Target {
-    /// Changes a message, and prints it as it is then.
+    /// Changes a message, and prints the result.
     pub async fn change(&self, call: Call<OneMessage>, key: Option<String>) -> Result<ExitCode, Failure> {
         let answer = self.writer()?.ask(&call.with_key(key).as_json()).await?;
         people::print(self.json, &answer, [people::message(&answer["message"])]);
         Ok(ExitCode::SUCCESS)
     }
 
-    /// A client for a write, which waits for a gateway that starts.
+    /// A client for writes. It waits for a gateway that is still starting.
     pub fn writer(&self) -> Result<Client, Failure> {
         let patience_s = self.patience.unwrap_or(PATIENCE_S);
         let client = Client::of(Gateway::named_or_default(self.gateway.as_deref())?);
@@ -52,14 +51,14 @@ impl Target {
             Some(user) => client.as_user(&user)?,
             None => client,
         };
-        // Not an argument: other users of the machine can read those.
+        // The token is not an argument, because other users of the machine can read arguments.
         match std::env::var("LOCKSTEP_TOKEN").ok().filter(|token| !token.trim().is_empty()) {
             Some(token) => Ok(client.with_token(token.trim())?),
             None => Ok(client),
         }
     }
 
-    /// A client for a read, which soon says so when no gateway runs.
+    /// A client for reads. It fails quickly if no gateway runs.
     pub fn reader(&self) -> Result<Client, Failure> {
         let client = self.writer()?;
         if self.patience.is_some() {
@@ -73,7 +72,7 @@ impl Target {
     }
 }
 
-/// The parts of a list from all of its pages.
+/// Collects the items of the field `list` from all pages.
 pub async fn all_pages(
     client: &Client,
     list: &str,
@@ -108,7 +107,7 @@ impl From<Error> for Failure {
     }
 }
 
-/// The error with the next step. It may hold what a stranger's server said.
+/// The error and the next step. The text is escaped, because it may quote an untrusted server.
 fn explain(error: &Error) -> String {
     let next = match error {
         Error::Unreachable(_) => ". `lockstep demo` starts a cluster on this machine, and --gateway names another one",

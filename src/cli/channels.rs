@@ -7,7 +7,6 @@ use lockstep_client::{ChannelChange, call};
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Show or change only this channel
@@ -21,7 +20,6 @@ pub struct Arguments {
     target: Target,
 }
 
-/// The changes of a channel.
 #[derive(Debug, Args)]
 struct Changes {
     /// The title of the channel, for people; "" takes it away
@@ -68,7 +66,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The details stand at the end, because programs read the first word.
+/// The details come last, because scripts read the first word.
 fn line(channel: &Value) -> String {
     let at = people::moment(&people::field(channel, "created_at"));
     let mut line =

@@ -1,4 +1,4 @@
-//! `lockstep conversations`: lists what the caller is in, begins a private conversation, and changes its members.
+//! `lockstep conversations`: lists the caller's conversations, begins a private one, or changes its members.
 
 use super::api::{Target, all_pages};
 use super::{Failure, people};
@@ -7,7 +7,6 @@ use lockstep_client::call;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
-/// The arguments of the command.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Show the members of this channel, such as GABCDEFGHIJKLMNOPQRST

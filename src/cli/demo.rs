@@ -1,14 +1,14 @@
-//! `lockstep demo`: a whole cluster on this machine, each data node and gateway a process of its own.
+//! `lockstep demo`: a whole cluster on this machine, with one process for each data node and gateway.
 //!
-//! It starts them, waits until they serve, says how to try them, and stops them in order at Ctrl-C: data nodes first, the
-//! lowest first, so that leadership moves once at most; gateways last, because their witnesses vote until the end. What
-//! was posted stays in the directory and is there at the next start.
+//! The demo starts the processes, waits until they serve, and prints how to try them. At Ctrl-C it stops the data
+//! nodes, the lowest id first, so that the primary changes at most once. The gateways stop last, because their
+//! witnesses vote until the end. The data stays in the directory for the next start.
 //!
-//! A process that dies is not started again: whoever tries out what happens then wants to see it.
+//! A process that dies is not restarted, so that users can watch the effect of the failure.
 //!
-//! It also stops when nobody reads what it prints any more, and with its terminal, unless it was started with `nohup`.
+//! The demo also stops when its output is closed. It stops with its terminal, unless it was started with `nohup`.
 //!
-//! Not here: where files lie and what they say, and starting and ending processes (`lockstep_lab::local`).
+//! Not here: the files of the cluster, and starting and stopping processes (`lockstep_lab::local`).
 
 mod earlier;
 
@@ -34,10 +34,9 @@ const JOIN: Duration = Duration::from_secs(30);
 const ANSWER: Duration = Duration::from_secs(3);
 /// The handle of the first admin.
 const ADMIN: &str = "admin";
-/// How often is looked whether something happened.
+/// The polling interval.
 const LOOK: Duration = Duration::from_millis(200);
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Where everything is kept
@@ -165,12 +164,12 @@ async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<()
     Ok(())
 }
 
-/// Asks one gateway, without another try.
+/// A client for one gateway, without retries.
 fn client(gateway: &Member) -> Result<Client, Failure> {
     Ok(Client::new(&gateway.url())?.asking_once(ANSWER))
 }
 
-/// How many data nodes are in the view, once it is all of them or the time is over.
+/// Waits up to `JOIN` until all data nodes are in the view. Returns how many are.
 async fn wait_until_joined(layout: &Layout, operator: &Operator) -> usize {
     let begun = Instant::now();
     loop {
@@ -206,7 +205,7 @@ fn welcome(layout: &Layout, joined: usize, is_closed: bool, link: Option<String>
     ));
 }
 
-/// The way into a closed cluster.
+/// Prints how to sign in to a closed cluster.
 fn invite(layout: &Layout, link: Option<String>) {
     let config = layout.members[0].config.display();
     match link {
@@ -217,7 +216,7 @@ fn invite(layout: &Layout, link: Option<String>) {
     }
 }
 
-/// What brings a node back that an operator removed: with its directory it would only end again.
+/// Advice for a node that an operator removed. With its old directory, the node would only exit again.
 fn way_back(layout: &Layout, name: &str) -> Option<String> {
     let was_removed = tail(&layout.log(name)).contains("was removed from cluster");
     let data = layout.data_dir(name);

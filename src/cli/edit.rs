@@ -6,7 +6,6 @@ use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
 
-/// What an edit takes.
 #[derive(Debug, Args)]
 pub struct Edit {
     /// The message's id, such as 1700000000.000123
@@ -20,7 +19,6 @@ pub struct Edit {
     target: Target,
 }
 
-/// What a deletion takes.
 #[derive(Debug, Args)]
 pub struct Delete {
     /// The message's id, such as 1700000000.000123

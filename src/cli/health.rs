@@ -1,9 +1,11 @@
-//! `lockstep health`: how the process of a settings file is, asked at its own port. Exit code 0 well, 1 not.
+//! `lockstep health`: checks the process of a settings file at its own port. The exit code is 0 if it is healthy, else
+//! 1.
 //!
-//! For whoever starts processes (containers, service managers): it needs nothing but the binary and the settings. A data node is
-//! well when it answers and belongs to a cluster, whether it is in the view or not; a gateway, when it can serve requests.
+//! The command is for containers and service managers: it needs only the binary and the settings. A data node is
+//! healthy if it answers and belongs to a cluster, even outside the view. A gateway is healthy if it can serve
+//! requests.
 //!
-//! Not here: how the cluster is (`status.rs`).
+//! Not here: the health of the cluster (`status.rs`).
 
 use super::people::safe;
 use super::process::peer_key;
@@ -25,7 +27,6 @@ use std::time::Duration;
 /// How long the process may take to answer.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The settings that the process was started with; a gateway's have a name for it
@@ -68,7 +69,7 @@ fn told(leading: &Leading) -> Result<String, Failure> {
     }
 }
 
-/// A port that is listened on everywhere is asked on the loopback interface.
+/// Replaces a wildcard address with the loopback address.
 fn here(listen: SocketAddr) -> SocketAddr {
     let ip = match listen.ip() {
         IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),

@@ -7,7 +7,6 @@ use lockstep_client::call;
 use serde_json::Value;
 use std::process::ExitCode;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Which channel
@@ -18,7 +17,7 @@ pub struct Arguments {
     target: Target,
 }
 
-/// Which part of a channel.
+/// The paging arguments.
 #[derive(Debug, Args)]
 pub struct Page {
     /// How many messages: 1 to 1000
@@ -36,14 +35,13 @@ pub struct Page {
 }
 
 impl Page {
-    /// The same, as the client takes it.
     pub fn asked(&self) -> call::Page {
         let Self { limit, before, after, oldest } = self;
         let (before, after) = (before.as_deref().map(instant), after.as_deref().map(instant));
         call::Page { limit: Some(*limit), before, after, oldest_first: *oldest, cursor: None }
     }
 
-    /// Prints what came, a `line` for each message, oldest first, and how to see more.
+    /// Prints a `line` for each message, oldest first, and how to see more.
     pub fn print(&self, json: bool, answer: &Value, line: fn(&Value) -> String) {
         let mut lines = people::messages(answer, !self.oldest, line);
         if answer["has_more"] == Value::Bool(true) {
@@ -61,7 +59,7 @@ impl Page {
     }
 }
 
-/// Messages show `2026-12-18 19:00:00`, in UTC. The gateway refuses it, since it could be of any time zone.
+/// Adds the UTC zone to a time as messages show it, `2026-12-18 19:00:00`. The gateway refuses a time without a zone.
 fn instant(typed: &str) -> String {
     let utc = format!("{typed}Z");
     if utc.parse::<jiff::Timestamp>().is_ok() { utc } else { typed.to_owned() }

@@ -21,7 +21,6 @@ const CLIENT_PORT: u16 = 8080;
 const WITNESS_OFFSET: u16 = 100;
 const SECRET_BYTES: usize = 32;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Where the files go, such as /var/lib/lockstep. It must be new, or empty
@@ -43,7 +42,8 @@ struct Place {
 }
 
 impl Place {
-    /// The address that it listens at. A host name may stand for several addresses of the machine.
+    /// The listen address. A host name gives the wildcard address, because it may stand for several addresses of the
+    /// machine.
     fn listen(&self, port: u16) -> String {
         let ip = self.host.parse::<IpAddr>().unwrap_or(match self.host.as_str() {
             "localhost" => Ipv4Addr::LOCALHOST.into(),
@@ -71,7 +71,7 @@ fn place(default: u16) -> impl Fn(&str) -> Result<Place, String> + Clone + Send 
     }
 }
 
-/// A process, and the settings that are its own.
+/// A process. `own` holds the settings that it does not share with others.
 struct Member {
     name: String,
     command: &'static str,
@@ -79,7 +79,6 @@ struct Member {
     own: String,
 }
 
-/// Writes everything.
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let Arguments { dir, nodes, gateways } = arguments;
     refuse_doubles(nodes, gateways)?;
@@ -182,7 +181,7 @@ fn unit(folder: &Path, member: &Member) -> String {
     )
 }
 
-/// The cluster's own authority. Its key is needed for later processes alone.
+/// The cluster's certificate authority. Its key is needed only to add processes later.
 struct Authority {
     issuer: Issuer<'static, KeyPair>,
     certificate: String,

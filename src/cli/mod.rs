@@ -1,8 +1,12 @@
-//! The commands, one file each, and the command line that names them.
+//! The command line, with one file for each command.
 //!
-//! Commands print through `lockstep_lab::output`: a closed pipe or terminal must not end one halfway.
+//! Commands print through `lockstep_lab::output`, so that a closed pipe or terminal does not end them halfway.
 //!
-//! Exit codes: 0 done, 1 not done (or, of `status`, degraded; of `verify`, not equal), 2 a wrong command line (or, of `status`, not serving).
+//! Exit codes:
+//!
+//! - 0: success.
+//! - 1: failure. For `status`: degraded. For `verify`: not equal.
+//! - 2: a wrong command line. For `status`: not serving.
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 
@@ -44,10 +48,10 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 use terminal_size::{Width, terminal_size};
 
-/// Below so many columns clap's help is wider than the terminal: it breaks no usage line, and leaves no room beside long flags.
+/// Below this width clap's help overflows the terminal: clap does not wrap usage lines, and long flags leave no room.
 const NARROW: usize = 64;
 
-/// Why a command did not do what it was asked, in a sentence for people.
+/// The error of a command, as a sentence for people.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Failure(String);
@@ -225,7 +229,7 @@ fn parse(typed: &[OsString]) -> Result<Command, clap::Error> {
     })
 }
 
-/// Ends the program with the help that was asked for, or with what is wrong with the command line.
+/// Prints the requested help or the usage error, and exits.
 fn end(typed: &[OsString], error: &clap::Error) -> ! {
     let variable = || std::env::var("COLUMNS").ok()?.parse().ok();
     let columns = terminal_size().map(|(Width(columns), _)| usize::from(columns)).or_else(variable).unwrap_or(NARROW);
@@ -239,7 +243,7 @@ fn end(typed: &[OsString], error: &clap::Error) -> ! {
     error.exit()
 }
 
-/// The text in so many columns, with half of its indentation.
+/// Wraps the text to `columns`, and halves its indentation.
 fn fit(text: &str, columns: usize) -> String {
     let fit = |line: &str| {
         let words = line.trim_start();

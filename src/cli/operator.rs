@@ -1,9 +1,11 @@
-//! `lockstep remove` and `lockstep drain`: a node leaves, for good or for a while. `lockstep upgrade`: the cluster version.
+//! `lockstep remove` and `lockstep drain` take a node out permanently or temporarily. `lockstep upgrade`
+//! raises the cluster version.
 //!
-//! They go to the peer ports, with the cluster's secret out of a settings file: clients cannot prove who they are, so the client
-//! port does not know these calls. The primary is found, and asked again after a failover, as a gateway does it.
+//! These commands use the peer ports, with the cluster's secret from a settings file. The client port lacks these
+//! calls, because clients cannot prove that they are operators. The commands find the primary and retry after a
+//! failover, as a gateway does.
 //!
-//! Not here: who may leave, and how it goes (`lockstep_protocol`).
+//! Not here: when and how a node may leave (`lockstep_protocol`).
 
 use super::process::peer_key;
 use super::{Failure, block_on};
@@ -26,13 +28,13 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// How often the cluster is looked at while a node leaves.
+/// The polling interval while a node leaves.
 const LOOK: Duration = Duration::from_millis(200);
 
 /// How long the node itself may take to answer.
 const NODE_PATIENCE: Duration = Duration::from_secs(5);
 
-/// What both take.
+/// The arguments that these commands share.
 #[derive(Debug, Args)]
 struct Target {
     /// The settings of any process of the cluster: its seeds and its secret are needed
@@ -43,7 +45,6 @@ struct Target {
     patience: u64,
 }
 
-/// What `remove` takes.
 #[derive(Debug, Args)]
 pub struct Remove {
     /// A data node's id, such as 3 or node-3, or a gateway's name
@@ -53,7 +54,6 @@ pub struct Remove {
     target: Target,
 }
 
-/// What `drain` takes.
 #[derive(Debug, Args)]
 pub struct Drain {
     /// A data node's id, such as 3 or node-3
@@ -66,7 +66,6 @@ pub struct Drain {
     target: Target,
 }
 
-/// What `upgrade` takes.
 #[derive(Debug, Args)]
 pub struct Upgrade {
     #[command(flatten)]
@@ -80,7 +79,7 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Drains a node, or ends that.
+/// Starts or ends the drain of a node.
 pub fn drain(arguments: &Drain) -> Result<ExitCode, Failure> {
     let said = block_on(async { Operator::of(&arguments.target)?.drain(arguments.node, !arguments.end).await })?;
     say(said);
@@ -94,7 +93,7 @@ pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// A number is a data node's id, also behind `node-`, as the demo names it. Everything else is a gateway's name.
+/// A number is a data node's id, with or without the demo's prefix `node-`. Any other text is a gateway's name.
 fn voter(text: &str) -> Result<Voter, Infallible> {
     Ok(data_node(text).map_or_else(|_| Voter::Witness(WitnessName::new(text)), Voter::Replica))
 }
@@ -104,11 +103,11 @@ fn data_node(text: &str) -> Result<NodeId, String> {
     number.parse().map(NodeId).map_err(|_| format!("{text} is no data node; `lockstep status` shows their ids"))
 }
 
-/// Who asks.
+/// An operator's client for the peer ports.
 pub struct Operator {
-    /// Finds the nodes.
+    /// Finds the nodes, and sends calls to the primary.
     pub gateway: Gateway,
-    /// Asks one of them.
+    /// Calls one specific node.
     pub port: CallClient,
     patience: Duration,
 }
@@ -118,7 +117,7 @@ impl Operator {
         Self::new(&target.config, Duration::from_secs(target.patience))
     }
 
-    /// With the seeds and the secret out of the settings of any process.
+    /// Takes the seeds and the secret from the settings of any process.
     pub fn new(config: &Path, patience: Duration) -> Result<Self, Failure> {
         let as_gateway = Settings::load(Some(config), Role::Gateway);
         let settings = as_gateway.or_else(|_| Settings::load(Some(config), Role::Node))?;
@@ -184,7 +183,8 @@ impl Operator {
         if let Some(node) = report.nodes.iter().find(is_it) {
             return Ok(node.address.clone());
         }
-        // Who is out of the view, and in nobody's seeds, is known to the store alone; where it was may be somebody else by now.
+        // Only the store knows a node that is in neither the view nor the seeds. Another node may have its address by
+        // now.
         let members = report.primary().map(|primary| primary.status.members.clone()).unwrap_or_default();
         for member in members.iter().filter(|member| member.peer.voter == *voter && !member.removed) {
             let report = tokio::time::timeout(NODE_PATIENCE, self.port.report(&member.peer.address)).await;
@@ -195,7 +195,7 @@ impl Operator {
         Err(Failure::new(format!("{voter} is nowhere to be found")))
     }
 
-    /// Waits until a primary serves in a view without it.
+    /// Waits until a primary serves in a view without `voter`.
     async fn leaves(&self, voter: &Voter, else_what: &str) -> Result<Arc<View>, Failure> {
         let begin = Instant::now();
         loop {

@@ -1,5 +1,5 @@
-//! How stored things look on a terminal. What others wrote is shown with its control characters made visible: a message
-//! must not move the cursor, clear the screen or forge a line.
+//! Formats stored data for a terminal. Control characters in the texts of users are escaped: a message must not move
+//! the cursor, clear the screen or forge a line.
 
 use lockstep_lab::output::say;
 use serde_json::Value;
@@ -29,12 +29,12 @@ pub fn moment(rfc_3339: &str) -> String {
     rfc_3339.chars().take(19).map(|c| if c == 'T' { ' ' } else { c }).collect()
 }
 
-/// One message: when, who, its stars, its id, and its text with later lines moved in.
+/// A message's time, author, id and stars, followed by its indented text.
 pub fn message(message: &Value) -> String {
     line(message, "")
 }
 
-/// The same with its channel, for a list of several.
+/// Like `message`, for a list that spans several channels.
 pub fn message_with_channel(message: &Value) -> String {
     line(message, &format!("#{}  ", field(message, "channel")))
 }
@@ -88,7 +88,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn what_others_wrote_cannot_steer_the_terminal() {
+    fn user_text_cannot_control_the_terminal() {
         assert_eq!(safe("a\x1b[2Jb\r\u{202E}c\td"), "a\\u{1b}[2Jb\\u{d}\\u{202e}c d");
         let forged = json!({"id": "1", "user": "ada", "text": "hi\n2023 root [2]\x07", "posted_at": "2023-11-14T22:13:20.000123Z",
             "starred_by": ["x", "y"]});

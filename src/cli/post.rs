@@ -12,7 +12,6 @@ use std::io::Read;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Where to
@@ -36,10 +35,11 @@ pub struct Arguments {
     target: Target,
 }
 
-/// Stands where the text was while the rest of a command line is read. No argument can hold it.
+/// Replaces the text while the rest of the command line is parsed. No real argument can contain NUL.
 const PLACE: &str = "\0";
 
-/// Reads a refused command line with an argument that looks like a flag as its text: `post general --json` posts `--json`.
+/// Parses a refused command line again, and takes an argument that looks like a flag as the text. So
+/// `post general --json` posts `--json`.
 pub fn read_again(typed: &[OsString]) -> Option<Arguments> {
     let may_be_text = |place: &usize| typed[*place].as_encoded_bytes().starts_with(b"-") && !is_help(&typed[*place]);
     (2..typed.len()).rev().filter(may_be_text).find_map(|place| {
@@ -62,7 +62,7 @@ pub fn refusal(typed: &[OsString], mut error: clap::Error) -> clap::Error {
             error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
             error
         }
-        // `-hhh` asks for help, too, as clap reads it. A script would take the exit code for that of a post.
+        // clap treats `-hhh` as a request for help. A script would mistake the exit code for a successful post.
         ErrorKind::DisplayHelp if !typed.iter().any(is_help) => {
             let why = "`post` takes a channel and one text; only -h and --help show the help";
             CommandLine::command().error(ErrorKind::UnknownArgument, why)
@@ -74,7 +74,7 @@ pub fn refusal(typed: &[OsString], mut error: clap::Error) -> clap::Error {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let Arguments { channel, text, thread, broadcast, files, key, target } = arguments;
     let (text, client) = (text_of(text)?, target.writer()?);
-    // A later try must find the same files, so their keys follow from that of the message.
+    // A retry must find the same files, so their keys are derived from the message's key.
     let key = key.or_else(|| (!files.is_empty()).then(fresh_key));
     let mut beside = Beside { thread, broadcast, files: Vec::new() };
     for (number, path) in files.iter().enumerate() {
@@ -103,12 +103,12 @@ fn read_input() -> Result<String, Failure> {
     let mut text = String::new();
     let read = std::io::stdin().lock().read_to_string(&mut text);
     read.map_err(|e| Failure::new(format!("the standard input cannot be read as text: {e}")))?;
-    // Some programs mark their output as UTF-8 with it.
+    // Some programs begin their output with a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(&text);
     Ok(text.strip_suffix('\n').unwrap_or(text).to_owned())
 }
 
-/// The text with the line ends of this store: those of Windows have one character more.
+/// Converts Windows line ends to `\n`.
 fn clean(text: String) -> String {
     if !text.contains('\r') {
         return text;

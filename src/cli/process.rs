@@ -21,13 +21,13 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// What a gateway opens beside its clients' connections, its witness included.
+/// The file descriptors that a gateway and its witness need in addition to the client connections.
 const OTHER_FILES: u64 = 500;
 
 /// The longest pid file: digits and the line's end.
 const PID_FILE_BYTES_MAX: u64 = 32;
 
-/// What both take.
+/// The arguments of `node` and `gateway`.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The settings that differ from config/default.toml
@@ -60,7 +60,7 @@ fn exit_code(stopped: Stopped) -> ExitCode {
     }
 }
 
-/// What a process with these settings shows its peers.
+/// The credentials for the peer ports.
 pub fn peer_key(settings: &Settings) -> Result<PeerKey, Failure> {
     let (secret, files) = (settings.secret()?, settings.cluster_tls());
     PeerKey::new(secret.as_str(), files.as_ref(), settings.cluster.tls_required).map_err(Failure::new)
@@ -99,7 +99,7 @@ fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
     })
 }
 
-/// A witness is told of the data nodes that its gateway knows.
+/// The seeds of a witness are the data nodes that its gateway knows.
 fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &Path) -> NodeConfig {
     let seeds = if voter.node().is_some() { settings.seeds() } else { settings.data_nodes() };
     let fail_flush_file = std::env::var_os(FAIL_FLUSH_VARIABLE).map(PathBuf::from);
@@ -129,9 +129,9 @@ fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>
     Ok((settings, pid_file))
 }
 
-/// Lines for people, short: when, how grave, what. `RUST_LOG` goes before the settings.
+/// Logs short lines with time, level and message. `RUST_LOG` overrides the settings.
 fn begin_logger(level: &str) {
-    // What libraries say is for their makers, except when it is grave.
+    // Only the warnings and errors of libraries matter to operators.
     let others = if matches!(level, "off" | "error") { level } else { "warn" };
     let filter = env_logger::Env::default().default_filter_or(format!("{others},lockstep={level}"));
     let line = |out: &mut env_logger::fmt::Formatter, record: &log::Record<'_>| {
@@ -140,7 +140,7 @@ fn begin_logger(level: &str) {
     env_logger::Builder::from_env(filter).format(line).init();
 }
 
-/// A file with this process's id, there and locked as long as this value.
+/// A file with this process's id. It exists and is locked until this value is dropped.
 struct PidFile {
     path: PathBuf,
     _locked: File,
@@ -175,7 +175,7 @@ fn holds_pid(file: &mut File) -> std::io::Result<bool> {
 
 impl Drop for PidFile {
     fn drop(&mut self) {
-        // One that stays behind names a process that is gone, and is told from a live one by that.
+        // A leftover file is recognizable as stale, because its process is gone.
         let _ = std::fs::remove_file(&self.path);
     }
 }
@@ -184,7 +184,7 @@ impl Drop for PidFile {
 mod tests {
     use super::*;
 
-    /// A second start that failed took the living process's file with it.
+    /// A failed second start must not delete the file of the running process.
     #[test]
     fn a_pid_file_has_one_process() {
         let folder = tempfile::tempdir().expect("a directory");
@@ -196,7 +196,7 @@ mod tests {
         assert!(!path.exists());
     }
 
-    /// `--pid-file` with the name of the settings took them with it.
+    /// `--pid-file` with the name of the settings file must not destroy that file.
     #[test]
     fn a_file_that_holds_something_else_is_no_pid_file() {
         let folder = tempfile::tempdir().expect("a directory");

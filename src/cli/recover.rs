@@ -1,10 +1,11 @@
-//! `lockstep recover`: the operator's last resort (section 9), when the disks of the last view are gone or its quorum never
-//! comes back. It makes one stopped data node a cluster of its own: view `n+1000`, with that node alone.
+//! `lockstep recover`: the last resort (section 9) if the disks or the quorum of the last view are lost. It turns one
+//! stopped data node into a cluster: view `n+1000`, with that node alone.
 //!
-//! It says first what the node knows and what may be missing, and changes nothing until the cluster's id is typed.
+//! The command first prints the node's state and the writes that may be missing. It changes nothing until the operator
+//! types the cluster's id.
 //!
-//! Why it needs a person: nobody else can know that the others are gone. A node of an older view may lack what later views
-//! acknowledged, and if those still serve there are two clusters of one name.
+//! Only a person can know that the other nodes are gone. A node of an older view may lack writes that later views
+//! acknowledged. If a later view still serves, recovery creates a second cluster with the same id.
 
 use super::Failure;
 use crate::api::json::instant;
@@ -22,10 +23,9 @@ use std::io::{BufRead, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// How far the new view's number is from the last known one: further than any view that others may have decided meanwhile.
+/// Added to the last known view number, to pass any view that other nodes may have decided since.
 pub(super) const VIEWS_SKIPPED: u64 = 1_000;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The settings of the stopped data node
@@ -45,7 +45,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     recover(&settings, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())
 }
 
-/// The same, with the conversation as arguments.
+/// Like `run`, with the input and output as arguments.
 fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Write) -> Result<ExitCode, Failure> {
     let (mut storage, recovered) = open(&settings.node.data_dir, settings.node_voter(), &settings.limits())?;
     let plan = Plan::new(&recovered, NodeId(settings.node.id), settings.node_address())?;
@@ -71,21 +71,21 @@ fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Writ
     Ok(ExitCode::SUCCESS)
 }
 
-/// Opens what a stopped data node keeps.
+/// Opens the storage of a stopped data node.
 pub fn open(data_dir: &Path, voter: Voter, limits: &Limits) -> Result<(Storage<Engine>, Recovered), Failure> {
     refuse_empty(data_dir)?;
     let engine = Engine::open(data_dir, FaultPlan::default()).map_err(StorageError::from)?;
     Ok(Storage::open(engine, voter, fresh_incarnation()?, limits)?)
 }
 
-/// Opening would create what is not there.
+/// Opening a missing or empty directory would create a new store.
 fn refuse_empty(data_dir: &Path) -> Result<(), Failure> {
     let shown = data_dir.display();
     let mut entries = std::fs::read_dir(data_dir).map_err(|e| Failure::new(format!("{shown} cannot be read: {e}")))?;
     entries.next().map(|_| ()).ok_or_else(|| Failure::new(format!("{shown} is empty: there is nothing to recover")))
 }
 
-/// Only an empty directory would take it, and those are refused.
+/// A random incarnation. Only an empty directory adopts it, and `open` refuses empty directories.
 pub(super) fn fresh_incarnation() -> Result<Incarnation, Failure> {
     let digits = random_hex(8)?;
     u64::from_str_radix(&digits, 16).map(Incarnation).map_err(|e| Failure::new(e.to_string()))
@@ -99,7 +99,7 @@ pub(super) fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: VoteRecord) -> R
     if durable { Ok(()) } else { Err(Failure::new("the storage did not confirm the write; nothing is certain")) }
 }
 
-/// What will be written, and what the operator is told before.
+/// The vote to write, and the explanation that the operator sees first.
 #[derive(Debug, PartialEq, Eq)]
 struct Plan {
     vote: VoteRecord,
@@ -134,7 +134,7 @@ impl Plan {
     }
 }
 
-/// By this machine's clock; for people.
+/// This machine's time, for display only.
 pub(super) fn now() -> Result<Timestamp, Failure> {
     let since = std::time::UNIX_EPOCH.elapsed().map_err(|e| Failure::new(format!("the clock is before 1970: {e}")))?;
     Ok(Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX)))
@@ -172,7 +172,7 @@ fn until(last: Timestamp) -> String {
     }
 }
 
-/// A commit needs all replicas of its view. So whoever the last view lists holds all that was acknowledged up to then.
+/// A commit needs all replicas of its view. So each replica of the last view holds all writes acknowledged up to then.
 fn what_may_be_missing(recovered: &Recovered, vote: &VoteRecord) -> Vec<String> {
     let view = &vote.view;
     let end = recovered.tail.last().map_or(recovered.committed.0, |record| record.entry.index);

@@ -7,7 +7,6 @@ use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
 
-/// Its arguments.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The id of the first message, such as 1700000000.000123

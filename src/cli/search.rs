@@ -7,7 +7,6 @@ use lockstep_client::call;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
-/// Its arguments.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The words: a message must have all of them. Also from:ada, in:general, and '"words in this order"'
@@ -28,7 +27,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let (words, client) = (words.join(" "), target.reader()?);
     let mut page = call::Page { limit: Some(limit), before, ..call::Page::default() };
     let mut found = Vec::new();
-    // The primary looks at a part of the messages for each answer.
+    // The primary scans only a part of the messages for each answer.
     let has_more = loop {
         let answer = client.ask(&call::search(&words, &page).as_json()).await?;
         found.extend(answer["messages"].as_array().into_iter().flatten().cloned());

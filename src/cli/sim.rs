@@ -1,7 +1,7 @@
-//! `lockstep sim`: runs seeds of the simulator on all cores, tells which faults and corners they met, and the shortest story of
-//! one that fails.
+//! `lockstep sim`: runs seeds of the simulator on all cores. Prints the faults and corner cases that they covered, and
+//! the shortest trace of a failure.
 //!
-//! Not here: what a run is and what it must keep (`lockstep_protocol::sim`).
+//! Not here: the simulation and its checks (`lockstep_protocol::sim`).
 
 use clap::Args;
 use lockstep_lab::output::{complain, say};
@@ -61,7 +61,7 @@ fn parse_range(text: &str) -> Result<Range<u64>, String> {
 }
 
 thread_local! {
-    /// Which seed this thread runs: a machine that panics takes the process with it, and its seed is wanted then.
+    /// The seed that this thread runs. A panic in a machine ends the process, so the panic hook prints the seed.
     static RUNNING: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
@@ -114,7 +114,7 @@ fn describe(report: &Report) -> String {
     )
 }
 
-/// What all threads share.
+/// The state that all threads share.
 struct Shared {
     next: AtomicU64,
     done: AtomicU64,
@@ -189,7 +189,7 @@ fn run_thread(shared: &Shared, end: u64, shape: Shape, keep_going: bool) {
     whole(&shared.met).merge(&met);
 }
 
-/// Who holds it never panics while it does.
+/// Ignores poisoning, because no thread panics while it holds the lock.
 fn whole<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

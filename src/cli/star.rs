@@ -6,7 +6,6 @@ use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The message's id, such as 1700000000.000123

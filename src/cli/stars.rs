@@ -8,7 +8,6 @@ use lockstep_client::call;
 use serde_json::Value;
 use std::process::ExitCode;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Which channel [default: what you starred in all channels]

@@ -1,4 +1,4 @@
-//! `lockstep status`: how the cluster is, on one screen. Exit code 0 healthy, 1 degraded, 2 not serving.
+//! `lockstep status`: the state of the cluster on one screen. Exit code 0 healthy, 1 degraded, 2 not serving.
 
 mod screen;
 
@@ -14,10 +14,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 use terminal_size::{Width, terminal_size_of};
 
-/// Clears a terminal, and goes to its first place.
+/// Clears a terminal, and moves the cursor to the top left.
 const CLEAR: &str = "\u{1b}[2J\u{1b}[H";
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Show it again every so many seconds, until Ctrl-C
@@ -27,16 +26,15 @@ pub struct Arguments {
     target: Target,
 }
 
-/// How a cluster is, as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Health {
     /// Every known node and witness takes part.
     Healthy,
-    /// It serves, but somebody is missing.
+    /// The cluster serves, but a member is missing.
     Degraded,
-    /// Somebody leads, and refuses writes.
+    /// The primary refuses writes, because there are too few copies.
     NoWrites,
-    /// Nobody leads.
+    /// There is no primary.
     NotServing,
 }
 

@@ -8,7 +8,6 @@ use lockstep_lab::output::{complain, say, until_gone};
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// Which channels [default: all]
@@ -20,7 +19,7 @@ pub struct Arguments {
     target: Target,
 }
 
-/// Follows until it is stopped, or its reader ends.
+/// Prints events until the process is stopped or its output is closed.
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let Arguments { channels, after, target } = arguments;
     let channels: Vec<&str> = channels.iter().map(String::as_str).collect();
@@ -56,7 +55,7 @@ impl Paint {
         self.with(2, text)
     }
 
-    /// Each name has its own colour of six.
+    /// A name always gets the same one of six colours.
     fn name(self, name: &str) -> String {
         let sum: u32 = name.bytes().map(u32::from).sum();
         self.with(31 + u8::try_from(sum % 6).unwrap_or(0), name)
@@ -105,7 +104,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn an_event_is_a_line_and_what_others_wrote_cannot_move_the_cursor() {
+    fn an_event_is_a_line_and_user_text_cannot_move_the_cursor() {
         let json = json!({
             "id": "3-7-0", "type": "message_posted", "at": "2026-12-19T20:46:42.750501Z", "user": "ada",
             "message": { "id": "1", "channel": "general", "user": "ada", "text": "a\x1b[2J\nb", "posted_at": "", "starred_by": [] },

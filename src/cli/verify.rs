@@ -1,10 +1,10 @@
-//! `lockstep verify`: whether all replicas hold the same (S5), while they serve. Exit code 0 all equal, 1 one differs, cannot
-//! read what it holds, or could not be asked.
+//! `lockstep verify`: checks that all replicas hold the same data (S5), while they serve. The exit code is 0 if all are
+//! equal. It is 1 if a replica differs, cannot read its data, or is unreachable.
 //!
-//! All are frozen at one index, each is read whole where it is, and the answers are compared here. It goes to the peer ports, as
-//! `remove` and `drain` do. Nothing is changed: what to do is said, and an operator does it.
+//! All replicas freeze a snapshot at the same index. Each one scans its snapshot, and this command compares the
+//! results. It uses the peer ports, like `remove` and `drain`. It changes nothing, and only advises the operator.
 //!
-//! Not here: what differs since when (`lockstep_protocol::verify`).
+//! Not here: finding the first difference (`lockstep_protocol::verify`).
 
 use super::Failure;
 use super::operator::Operator;
@@ -25,13 +25,12 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How long a node waits for the index at which all are to be frozen.
+/// How long a node waits to reach the index of the snapshot.
 const FREEZE_WAIT: Duration = Duration::from_secs(2);
 
-/// How often all are asked for another index, while more is applied than was foreseen.
+/// The most tries to freeze at a common index. A try fails if a replica has already passed the index.
 const ROUNDS_MAX: u32 = 10;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// The settings of any process of the cluster: its seeds and its secret are needed
@@ -61,13 +60,13 @@ struct Run {
     patience: Duration,
 }
 
-/// What came of it.
+/// The result of a comparison.
 struct Report {
     view: Arc<View>,
     index: Index,
     held: BTreeMap<NodeId, Held>,
     verdict: Verdict,
-    /// Of those with another history.
+    /// Where each replica with a different history diverged.
     since: BTreeMap<NodeId, Since>,
 }
 
@@ -83,7 +82,7 @@ impl Run {
         Ok(Report { view, index, held, verdict, since })
     }
 
-    /// Has all keep what they hold at one index. Who does not answer is asked no more.
+    /// Freezes a snapshot on all replicas at one index. A replica that does not answer is not asked again.
     async fn freeze(
         &self,
         places: &mut BTreeMap<NodeId, Place>,
@@ -126,7 +125,7 @@ impl Run {
         join_all(each).await.into_iter().collect()
     }
 
-    /// Looks for the first entry that differs, of each that has another history.
+    /// Bisects for the first differing entry of each replica with a different history.
     async fn search(
         &self,
         places: &BTreeMap<NodeId, Place>,
@@ -147,7 +146,7 @@ impl Run {
                 let port = &self.operator.port;
                 let (Ok(one), Ok(other)) = futures_util::join!(port.chain_at(here, at), port.chain_at(there, at))
                 else {
-                    break; // What is known by now is told.
+                    break; // Report the result so far.
                 };
                 bisect.hear(at, one, other);
             }
@@ -167,13 +166,13 @@ fn held(answer: Result<ScanAnswer, CallFailed>) -> Held {
     }
 }
 
-/// The last entry that any of them has applied.
+/// The last entry that any node has applied.
 pub(super) fn last_applied(cluster: &ClusterReport) -> Index {
     let reports = cluster.nodes.iter().filter_map(|node| node.report.as_ref().ok());
     reports.map(|report| report.status.applied).max().unwrap_or_default()
 }
 
-/// All data nodes that are not removed: a copy that is not there is no copy that is equal.
+/// All data nodes that are not removed. Unreachable nodes are included, because a missing copy must not count as equal.
 pub(super) fn places(cluster: &ClusterReport, view: &View) -> BTreeMap<NodeId, Place> {
     let members = cluster.primary().map(|primary| primary.status.members.clone()).unwrap_or_default();
     let known = members.iter().map(|member| member.peer.voter.clone());
@@ -236,7 +235,7 @@ impl Report {
         }
     }
 
-    /// What to do next, a line for each kind of trouble.
+    /// The next steps, one line for each kind of problem.
     fn advice(&self) -> Vec<String> {
         let ids = |wanted: fn(&Standing) -> bool| {
             let such = self.verdict.standings.iter().filter(|(_, standing)| wanted(standing));
@@ -347,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn s5_who_differs_since_when_and_what_to_do_is_told() {
+    fn s5_the_report_names_the_differing_replica_the_entry_and_the_remedy() {
         let apart = report(vec![scan(1, 1), scan(2, 2), scan(1, 1)], Since::Entry(Index(7)));
         let lines = apart.lines();
         assert_eq!(lines[0], "NOT ALL EQUAL at entry 9, view 4; the measure is node 3.");

@@ -15,7 +15,6 @@ use std::process::ExitCode;
 /// The user of webhooks, unless another one is named. It is added with the first webhook, and nobody can sign in as it.
 const USER: &str = "webhook";
 
-/// What `webhook` takes.
 #[derive(Debug, Args)]
 pub struct Webhook {
     #[command(subcommand)]
@@ -36,7 +35,6 @@ enum WebhookCommand {
     },
 }
 
-/// Manages webhooks.
 pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
     let Webhook { what: WebhookCommand::Create { channel, user }, target } = arguments;
     let (channel, user) = (ChannelName::new(channel.trim_start_matches('#'))?, named(user)?);

@@ -8,7 +8,6 @@ use lockstep_client::call;
 use serde_json::Value;
 use std::process::ExitCode;
 
-/// What it takes.
 #[derive(Debug, Args)]
 pub struct Arguments {
     /// How many changes to show; the cluster keeps the last 1,000

@@ -13,10 +13,9 @@ use std::time::Instant;
 /// The label of a request that has no route.
 const OTHER: &str = "other";
 
-/// The classes of status.
 const CLASSES: [&str; 4] = ["2xx", "3xx", "4xx", "5xx"];
 
-/// The upper bounds of the distribution's buckets. Microseconds.
+/// The upper bounds of the histogram's buckets.
 const BOUNDS_US: &[u64] = &[
     500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000, 5_000_000,
     10_000_000, 30_000_000,
@@ -41,7 +40,7 @@ impl Default for CallFigures {
 }
 
 impl CallFigures {
-    /// A request with this place in [`ROUTES`], or with no route, got this answer.
+    /// Records an answer. `route` is the request's index in [`ROUTES`], if it has a route.
     pub(crate) fn answered(&self, route: Option<usize>, status: StatusCode, begun: Instant) {
         let class = usize::from(status.as_u16() / 100).saturating_sub(2).min(CLASSES.len() - 1);
         let classes = route.and_then(|index| self.calls.get(index)).unwrap_or(&self.others);

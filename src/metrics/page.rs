@@ -1,13 +1,12 @@
-//! A page of metrics in the Prometheus text format, version 0.0.4, and every metric that may stand on one.
+//! Defines all metrics, and writes them in the Prometheus text format, version 0.0.4.
 //!
-//! Every metric has its entry in this file, so [`ALL`] is the list of names. Tests compare the dashboard, the alerts and the documentation
-//! with it.
+//! [`ALL`] lists the metrics. Tests compare the dashboard, the alerts and the documentation with this list.
 //!
-//! The crate `prometheus` writes the text, in the format that every Prometheus reads. `prometheus-client` writes only OpenMetrics, in which
-//! `promtool check metrics` finds errors.
+//! The crate `prometheus` writes the text, in the format that every Prometheus reads. `prometheus-client` writes only
+//! OpenMetrics, in which `promtool check metrics` finds errors.
 //!
-//! Names begin with `lockstep_`, or with `process_` if every program has the metric. They end with the base unit (seconds, bytes), and with
-//! `_total` if the value only grows.
+//! Names begin with `lockstep_`, or with `process_` if every program has the metric. They end with the base unit
+//! (seconds, bytes), and with `_total` if the value only grows.
 //!
 //! Not here: where the numbers come from (`sources.rs`).
 
@@ -18,10 +17,10 @@ use prometheus::proto::{Bucket, Counter, Gauge, Histogram, LabelPair, Metric, Me
 /// The media type of a page.
 pub const TEXT_FORMAT: &str = prometheus::TEXT_FORMAT;
 
-/// One metric: a name, what kind it is, and what it says.
+/// The definition of one metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Family {
-    /// Its name; of a distribution, without `_bucket`, `_sum` and `_count`.
+    /// For a histogram, the name without `_bucket`, `_sum` and `_count`.
     pub name: &'static str,
     kind: MetricType,
     help: &'static str,
@@ -121,7 +120,7 @@ impl Page {
         self.push(family, metrics);
     }
 
-    /// A metric with a distribution for each of these labels. So many of its values' units make one of the metric's.
+    /// Adds a histogram for each set of labels. Values are divided by `per_unit` to get the metric's unit.
     pub fn distributions<'a>(
         &mut self,
         family: Family,
@@ -137,7 +136,7 @@ impl Page {
         self.push(family, metrics);
     }
 
-    /// A family without a sample is left out: the format knows no empty ones.
+    /// Skips a family without samples, because the format does not allow it.
     fn push(&mut self, family: Family, metrics: Vec<Metric>) {
         if metrics.is_empty() {
             return;
@@ -150,16 +149,11 @@ impl Page {
         self.0.push(all);
     }
 
-    /// The names on it, in order.
     #[must_use]
     pub fn names(&self) -> Vec<&str> {
         self.0.iter().map(MetricFamily::name).collect()
     }
 
-    /// The page as text.
-    ///
-    /// # Errors
-    /// When it cannot be encoded, for people.
     pub fn text(&self) -> Result<String, String> {
         TextEncoder::new().encode_to_string(&self.0).map_err(|error| error.to_string())
     }

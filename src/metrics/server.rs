@@ -1,9 +1,9 @@
-//! The metrics port of a process: `GET /metrics`, and nothing else. Data nodes need it most, because their only other port demands the
-//! cluster's secret.
+//! The metrics port of a process serves only `GET /metrics`. Data nodes need it most, because their only other port
+//! requires the cluster's secret.
 //!
-//! It shows numbers and ids, no text of any user, and no address. Everybody who reaches the port may read them.
+//! The port has no authentication. It shows numbers and ids, but no user text and no address.
 //!
-//! Not here: what is told (`sources.rs`). A gateway tells the same at its client port (`v1.rs`).
+//! Not here: the values (`sources.rs`). A gateway also serves them at its client port (`v1.rs`).
 
 use crate::acceptor::{self, Port, PortLimits, Server, Serving};
 use crate::api::routes::{self, Call};
@@ -23,10 +23,7 @@ const LIMITS: PortLimits = PortLimits {
     connections_per_address_max: usize::MAX,
 };
 
-/// Serves the port until the process ends. Within an actix system.
-///
-/// # Errors
-/// When the port cannot be listened on.
+/// Serves the port until the process ends. Needs an actix system.
 pub fn serve(listener: TcpListener, sources: Sources) -> std::io::Result<Server> {
     serve_within(LIMITS, listener, sources)
 }
@@ -45,7 +42,6 @@ async fn metrics(sources: web::Data<Sources>, request: HttpRequest) -> HttpRespo
     HttpResponse::NotFound().body("only GET /metrics is answered at this port")
 }
 
-/// The page, as an answer.
 pub(crate) async fn answer(sources: &Sources) -> HttpResponse {
     match sources.page().await.text() {
         Ok(text) => HttpResponse::Ok().content_type(TEXT_FORMAT).body(text),

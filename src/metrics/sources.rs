@@ -1,7 +1,7 @@
-//! What a process tells Prometheus: a page of its node's or witness's state, its gateway's calls, and its own use of the system.
+//! Collects the metrics of a process: the state of its node or witness, its gateway's calls, and its resource use.
 //!
-//! The machines are asked for their state when the page is requested. The storage is never asked, so a page delays no write, and is answered
-//! while the disk hangs. Events are counted as they happen, with two atomic additions each.
+//! The machines are asked for their state at each scrape. The storage is never asked, so a scrape delays no write, and
+//! is answered while the disk hangs. Events are counted as they happen, with two atomic additions each.
 //!
 //! Not here: the names and the format (`page.rs`), and the ports (`server.rs`, and the client port).
 
@@ -26,7 +26,7 @@ use std::sync::Arc;
 /// The lanes' names, in the order of [`Lane`].
 const LANES: [&str; 3] = ["vital", "work", "bulk"];
 
-/// Letters to other nodes, by lane.
+/// Counts outgoing peer messages, by lane.
 #[derive(Debug, Default)]
 pub struct LetterFigures {
     sent: [Counter; LANES.len()],
@@ -34,7 +34,7 @@ pub struct LetterFigures {
 }
 
 impl LetterFigures {
-    /// Counts letters of one lane, by whether their receiver took them.
+    /// `is_sent` says whether the receiver accepted the messages.
     pub fn add(&self, lane: Lane, is_sent: bool, count: u64) {
         let counters = if is_sent { &self.sent } else { &self.failed };
         counters[lane as usize].add(count);
@@ -45,7 +45,7 @@ impl LetterFigures {
 #[derive(Clone, Debug, Default)]
 pub struct Connections(Arc<Level>);
 
-/// In a connection's own data, for as long as it is open.
+/// A guard that lives in the data of an open connection.
 struct Open(Arc<Level>);
 
 impl Drop for Open {
@@ -55,66 +55,55 @@ impl Drop for Open {
 }
 
 impl Connections {
-    /// How many are open now.
     #[must_use]
     pub fn count_now(&self) -> u64 {
         self.0.get()
     }
 
-    /// A connection with this data is open, until its data are dropped.
+    /// Counts a connection as open until its `data` is dropped.
     pub fn count(&self, data: &mut Extensions) {
         self.0.raise();
         data.insert(Open(self.0.clone()));
     }
 }
 
-/// A data node or a witness, and what is around it.
+/// The metric sources of a data node or a witness.
 #[derive(Clone)]
 pub struct NodeSource {
-    /// The node.
     pub node: Node,
-    /// What it owns on disk.
     pub data_dir: PathBuf,
-    /// Its letters.
     pub letters: Arc<LetterFigures>,
     /// Connections at its peer port.
     pub peers: Connections,
 }
 
-/// A gateway.
 #[derive(Clone)]
 pub struct GatewaySource {
-    /// The gateway.
     pub handle: Arc<dyn GatewayHandle>,
-    /// What it counts.
     pub figures: Arc<GatewayFigures>,
     /// Requests at its client port.
     pub calls: Arc<CallFigures>,
     /// Connections at its client port.
     pub clients: Connections,
-    /// Its events, and the clients that follow them.
     pub events: Events,
 }
 
-/// All that one process can tell.
+/// All metric sources of one process.
 #[derive(Clone, Default)]
 pub struct Sources {
     /// Its data node, or its witness.
     pub node: Option<NodeSource>,
-    /// Its gateway.
     pub gateway: Option<GatewaySource>,
-    /// Its certificates.
     pub certificates: Certificates,
-    /// When it began. Seconds since 1970.
+    /// Seconds since 1970.
     pub started_at: f64,
 }
 
 impl Sources {
-    /// The page as it is now.
     pub async fn page(&self) -> Page {
         let mut page = Page::default();
         let data_dir = self.node.as_ref().map(|source| source.data_dir.clone());
-        // Files are read on a thread that may wait.
+        // Files are read on a thread that may block.
         let certificates = self.certificates.clone();
         let ask = move || {
             (system::process_figures(), data_dir.and_then(|dir| system::disk_figures(&dir)), certificates.ends())
@@ -153,12 +142,11 @@ impl Sources {
     }
 }
 
-/// 1 or 0.
 fn flag(is_so: bool) -> f64 {
     f64::from(u8::from(is_so))
 }
 
-/// One of these words is so: 1 for it, 0 for the others.
+/// One sample for each word: 1 for `now`, and 0 for the others.
 fn one_of<'a>(label: &'static str, words: &'a [&'a str], now: &str) -> Vec<(Vec<(&'static str, &'a str)>, f64)> {
     words.iter().map(|word| (vec![(label, *word)], flag(*word == now))).collect()
 }
@@ -200,7 +188,7 @@ fn add_status(page: &mut Page, status: &NodeStatus, now: Millis) {
     page.one(names::SYNC_INDEX, sync.map_or(0, |sync| sync.index.0) as f64);
 }
 
-/// What the primary knows of the other replicas.
+/// The lag and silence of the other replicas, as the primary sees them.
 fn add_replicas(page: &mut Page, status: &NodeStatus, now: Millis) {
     let replica = |(voter, peer)| match voter {
         &Voter::Replica(id) => Some((id.to_string(), peer)),

@@ -1,12 +1,12 @@
-//! Takes clients' calls from a gateway to data nodes: the [`NodePort`] of its actor.
+//! Sends the calls of clients from a gateway to data nodes: the [`NodePort`] of the gateway's actor.
 //!
-//! Calls to one node travel together: a lone one goes at once, and while a few requests are under way, what comes gathers
-//! and goes with the next. Reads and writes travel apart, for a read must not wait for a disk.
+//! Calls to one node are batched. A single call goes at once. While `FLIGHTS_MAX` requests are in flight, new calls
+//! queue for the next request. Reads and writes use separate requests, because a read must not wait for a disk.
 //!
-//! A call that came with a later cluster version is held back until the cluster has this version. A node that cannot read one call can read
-//! none of those that travel with it.
+//! A call that needs a newer cluster version is not sent until the cluster has this version. A node that cannot decode
+//! one call cannot decode its batch either.
 //!
-//! Not here: which node is asked, and what happens after a failure (`gateway/actor.rs`).
+//! Not here: choosing the node, and retries (`gateway/actor.rs`).
 
 use crate::api::hex;
 use crate::peer::certificates::{CERTIFICATES_HEADER, Certificates};
@@ -33,29 +33,29 @@ use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// How many requests with calls may be under way to one node, of each kind.
+/// The most requests in flight to one node. Reads and writes are counted separately.
 const FLIGHTS_MAX: usize = 4;
 
-/// A request takes no more calls once it has so many, or so much text, or asks for so many pages: the answer must not be larger than
-/// a node may send. Count; bytes; count.
+/// A request is full when it reaches one of these limits on calls, text and pages. They keep the answer within the size
+/// that a node may send.
 const FLIGHT_CALLS_MAX: usize = 448;
 const FLIGHT_BYTES: usize = 4 << 20;
 const FLIGHT_PAGES_MAX: usize = 8;
-/// The largest page: of messages, of who starred them, of who reacted, one message more than that, and all reactions. Bytes.
+/// The largest page in bytes: messages, names of users who starred or reacted, one extra message, and all reactions.
 const PAGE_MAX: usize = 4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
-/// The largest message, whose characters may have four bytes each. Bytes.
+/// The largest message. Each character may have four bytes.
 const MESSAGE_BYTES_MAX: usize =
     4 * TEXT_CHARS_MAX + STARS_MAX * (USER_BYTES_MAX + 1) + NAMES_BYTES_MAX + USERS_BYTES_MAX + 1024;
 const _: () =
     assert!(FLIGHT_PAGES_MAX * PAGE_MAX + FLIGHT_CALLS_MAX * MESSAGE_BYTES_MAX < crate::peer::server::BODY_BYTES_MAX);
 
-/// How long a node may take to answer calls. Longer than it keeps one, so that it says itself what became of it.
+/// The timeout for calls. It is longer than a node holds a call, so that the node itself reports the outcome.
 const CALL_PATIENCE: Duration = Duration::from_secs(90);
 
-/// How long for small questions. The caller usually waits less.
+/// The timeout for small queries. The caller usually waits less.
 const ASK_PATIENCE: Duration = Duration::from_secs(5);
 
-/// How long for a part of a backup. Disks may be busy.
+/// The timeout for a part of a backup. Disks may be busy.
 const COPY_PATIENCE: Duration = Duration::from_secs(60);
 
 /// How many connections to nodes there may be.
@@ -69,7 +69,7 @@ struct Waiting {
     reply: oneshot::Sender<Reply>,
 }
 
-/// Calls of one kind to one node.
+/// The queue of reads, or of writes, to one node.
 struct Route {
     shared: Rc<Shared>,
     to: Address,
@@ -79,14 +79,15 @@ struct Route {
 
 struct Shared {
     client: awc::Client,
-    /// For what anybody may ask as often as they like: it must not take a connection that calls need, or the question who leads.
+    /// A separate pool for queries that any client can trigger without limit. They must not take connections from calls
+    /// or from `leading`.
     client_for_status: awc::Client,
     refusals: Refusals,
-    /// The highest cluster version that a node said. It never falls.
+    /// The highest cluster version that a node has reported. It never decreases.
     cluster_version: Cell<u16>,
 }
 
-/// The port. For one thread.
+/// A client of the peer ports, for use on one thread.
 pub struct CallClient {
     own_name: String,
     certificates: Certificates,
@@ -95,7 +96,7 @@ pub struct CallClient {
 }
 
 impl CallClient {
-    /// Shows this secret to the nodes. A gateway also says how browsers reach it.
+    /// Only a gateway has `own_url`, the URL at which browsers reach it.
     #[must_use]
     pub fn new(key: impl Into<PeerKey>, own_name: &str, own_url: Option<&str>) -> Self {
         let key = key.into();
@@ -110,7 +111,7 @@ impl CallClient {
         Self { own_name, certificates, shared: Rc::new(shared), routes: RefCell::default() }
     }
 
-    /// Says when these certificates of its process end.
+    /// Reports the expiry of these certificates to the nodes.
     #[must_use]
     pub fn telling(self, certificates: Certificates) -> Self {
         Self { certificates, ..self }
@@ -160,9 +161,9 @@ impl CallClient {
     }
 }
 
-/// What only an operator asks.
+/// Requests that only operators send.
 impl CallClient {
-    /// Has a node keep what it holds once it has applied this entry, or as it is after `wait`.
+    /// Asks a node to freeze a snapshot when it has applied the entry `at`, or after `wait` at the latest.
     pub fn freeze(
         &self,
         of: &Address,
@@ -173,7 +174,7 @@ impl CallClient {
         self.ask_within(ASK_PATIENCE + wait, of, &what, |body| postcard::from_bytes(body).ok())
     }
 
-    /// Has a node read all that it froze.
+    /// Asks a node to scan its whole snapshot.
     pub fn scan(
         &self,
         of: &Address,
@@ -184,7 +185,7 @@ impl CallClient {
         self.ask_within(patience, of, &what, |body| postcard::from_bytes(body).ok())
     }
 
-    /// A part of what a node froze.
+    /// Fetches a part of a node's snapshot.
     pub fn copy(
         &self,
         of: &Address,
@@ -196,7 +197,7 @@ impl CallClient {
         self.ask_within(COPY_PATIENCE, of, &format!("copy?ticket={ticket}&from={from}"), read)
     }
 
-    /// The chain of a node's log at an index, if it knows it (any more).
+    /// The chain hash of a node's log at an index, if the node has it.
     pub fn chain_at(&self, of: &Address, at: Index) -> LocalBoxFuture<'static, Result<Option<Hash>, CallFailed>> {
         self.ask(of, &format!("chain?at={at}"), |body| postcard::from_bytes(body).ok())
     }
@@ -277,7 +278,7 @@ impl Route {
         answered.map(|reply| reply.unwrap_or(Err(CallFailed::Lost)))
     }
 
-    /// Takes what waits to the node, until nothing does.
+    /// Sends batches until the queue is empty.
     async fn fly(self: Rc<Self>) {
         while let Some((request, replies)) = self.board() {
             self.take(request, replies).await;
@@ -285,7 +286,7 @@ impl Route {
         self.flights.set(self.flights.get().saturating_sub(1));
     }
 
-    /// What goes next; those whose caller went away stay behind.
+    /// Takes the next batch from the queue. Drops calls whose callers have gone.
     fn board(&self) -> Option<(CallRequest, Vec<oneshot::Sender<Reply>>)> {
         let mut waiting = self.waiting.borrow_mut();
         let mut request = CallRequest { known: ViewNumber(u64::MAX), calls: Vec::new() };
@@ -313,7 +314,7 @@ impl Route {
         let url = peer_http::url(&self.to, "calls");
         let answered = {
             let post = peer_http::post(&self.shared.client, &url, Bytes::from(body), CALL_PATIENCE);
-            // A node that hangs must not keep the flight once all its callers have gone elsewhere.
+            // A hanging node must not occupy this slot after all callers have gone.
             let all_gone = async {
                 for reply in &mut replies {
                     reply.closed().await;
@@ -352,7 +353,7 @@ impl Shared {
     async fn ask_cluster_version(&self, of: &Address) -> Result<(u16, Leading), CallFailed> {
         let url = peer_http::url(of, &format!("leading?known={}", u64::MAX));
         let answered = peer_http::get_with_versions(&self.client, &url, ASK_PATIENCE).await;
-        // The call itself was not sent, whatever became of the question.
+        // The call itself was not sent, so every failure here is `Unreached`.
         let (body, versions) = answered.map_err(|_| CallFailed::Unreached)?;
         let leading = postcard::from_bytes(&body).map_err(|_| CallFailed::Unreached)?;
         self.cluster_version.set(versions.cluster.max(self.cluster_version.get()));

@@ -1,7 +1,8 @@
-//! When the certificates of the cluster's processes end.
+//! Collects the expiry times of the certificates of all processes.
 //!
-//! A data node or a witness says it in its report. A gateway may have no witness, so it says it in a header whenever it asks which node leads.
-//! The data nodes pass it on in their reports. The first release sends no such header, and ignores it.
+//! A data node or a witness includes its expiry in its report. A gateway may have no witness, so it sends a header with
+//! each `leading` request. The data nodes add these values to their reports. The first release neither sends nor reads
+//! the header.
 
 use super::versions::sender;
 use crate::acceptor::tls::Tls;
@@ -12,13 +13,13 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// The header of gateways with the ends of their certificates by port, such as `clients=1798761600,peers=1798761600`. Seconds since 1970.
+/// The expiry of a gateway's certificates by port, in seconds since 1970: `clients=1798761600,peers=1798761600`.
 pub const CERTIFICATES_HEADER: &str = "lockstep-certificates";
 
 /// The ports, as the metrics call them.
 const PORTS: [&str; 2] = ["clients", "peers"];
 
-/// How long a gateway's word counts. Longer than the longest `gateway.refresh_ms`.
+/// How long a gateway's report stays valid. This is longer than the largest `gateway.refresh_ms`.
 const LATELY: Duration = Duration::from_secs(900);
 
 /// The most gateways that are remembered. A caller with the secret could make up any number.
@@ -29,26 +30,26 @@ const NAMES_MAX: usize = 1_000;
 pub struct Certificates([Option<Arc<Tls>>; PORTS.len()]);
 
 impl Certificates {
-    /// That of the client port, if it has one, and that which it shows its peers.
+    /// The certificates of the client port and of the peer port.
     #[must_use]
     pub fn new(clients: Option<Arc<Tls>>, key: &PeerKey) -> Self {
         Self([clients, key.server()])
     }
 
-    /// When they end, by port. Seconds since 1970.
+    /// The expiry for each port, in seconds since 1970.
     #[must_use]
     pub fn ends(&self) -> Vec<(&'static str, u64)> {
         let end = |(port, tls): (_, &Option<Arc<Tls>>)| Some((port, tls.as_ref()?.end()?));
         PORTS.into_iter().zip(&self.0).filter_map(end).collect()
     }
 
-    /// The same, for others than the process itself.
+    /// Like `ends`, with the name of the process, for reports.
     #[must_use]
     pub fn seen(&self, process: &str) -> Vec<CertificateSeen> {
         self.ends().into_iter().map(|(port, ends_at)| seen(process, port, ends_at)).collect()
     }
 
-    /// What [`CERTIFICATES_HEADER`] says. None: there is no certificate.
+    /// The value of [`CERTIFICATES_HEADER`]. None if there is no certificate.
     pub(super) fn header(&self) -> Option<String> {
         let ends: Vec<_> = self.ends().iter().map(|(port, end)| format!("{port}={end}")).collect();
         (!ends.is_empty()).then(|| ends.join(","))
@@ -59,12 +60,12 @@ fn seen(process: &str, port: &str, ends_at: u64) -> CertificateSeen {
     CertificateSeen { process: process.to_owned(), port: port.to_owned(), ends_at }
 }
 
-/// The latest news of the certificates of gateways, by name.
+/// The certificates that each gateway reported last, by its name.
 #[derive(Debug, Default)]
 pub struct HeardCertificates(Mutex<BTreeMap<String, (Instant, Vec<CertificateSeen>)>>);
 
 impl HeardCertificates {
-    /// A gateway asked which node leads. Without the header, it has no certificate any more.
+    /// Records the header of a `leading` request. A missing header means that the gateway no longer has a certificate.
     pub fn hear(&self, headers: &HeaderMap) {
         let Some(name) = sender(headers) else { return };
         let said = headers.get(CERTIFICATES_HEADER).and_then(|value| value.to_str().ok()).unwrap_or_default();
@@ -82,7 +83,7 @@ impl HeardCertificates {
         }
     }
 
-    /// All of them.
+    /// All certificates that were reported within `LATELY`.
     #[must_use]
     pub fn lately(&self) -> Vec<CertificateSeen> {
         let heard = self.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -98,7 +99,7 @@ mod tests {
     use actix_web::http::header::{HeaderName, HeaderValue};
 
     #[test]
-    fn the_last_word_of_each_gateway_counts() {
+    fn the_latest_report_of_each_gateway_counts() {
         let heard = HeardCertificates::default();
         let hear = |name: &'static str, said: Option<&'static str>| {
             let mut headers = HeaderMap::new();

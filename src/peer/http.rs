@@ -1,8 +1,8 @@
-//! One HTTP client for what goes to peers: headers, connections, and what its failures mean.
+//! The HTTP client for all requests to peers: headers, connections, and the kinds of failure.
 //!
-//! - **Refused**: the connection was not made. Certainly without effect, and the process is not there.
-//! - **Broken**: the connection ended before the answer. A pooled one may just have been closed by the other end.
-//! - **Silent**: no answer in time; the letter is simply lost.
+//! - **Refused**: no connection was made. The request had no effect, and the process is not there.
+//! - **Broken**: the connection ended before the answer. The peer may only have closed a pooled connection.
+//! - **Silent**: the request timed out, and counts as lost.
 
 use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions};
 use crate::peer::key::{PeerKey, PeerStream};
@@ -22,17 +22,16 @@ use std::io::Error;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// How long a connection may take to be made.
 const CONNECT_PATIENCE: Duration = Duration::from_secs(1);
 
-/// How long one may take to a peer whose last connection just broke: a live one is back at once, or refuses. One that is gone
-/// together with its address does neither, and everybody waits until that is known.
+/// The connect timeout after a connection broke. A live host accepts or refuses at once. A vanished host does neither,
+/// and the cluster waits until this timeout.
 const RECONNECT_PATIENCE: Duration = Duration::from_millis(100);
 
 /// How long an idle connection is kept. Shorter than the server keeps it.
 const KEEP_ALIVE: Duration = Duration::from_secs(90);
 
-/// The longest reason of a refusal that is read. Bytes.
+/// The longest body of a refusal that is read.
 const REASON_BYTES_MAX: usize = 4_096;
 
 /// The same refusal is logged this often at most.
@@ -50,18 +49,18 @@ pub enum PostFailed {
     Broken,
     /// No answer in time.
     Silent,
-    /// The peer begins or ends. Without effect.
+    /// The peer is starting or stopping. The request had no effect.
     NotReady,
     /// The peer refused the request unread, and says why.
     Denied(String),
 }
 
-/// A client for one thread, of the process that calls itself so.
+/// A client for one thread. `own_name` is the name of this process.
 pub fn client(key: impl Into<PeerKey>, own_name: &str, connections_max: usize) -> awc::Client {
     connecting_within(CONNECT_PATIENCE, key.into(), own_name, None, connections_max)
 }
 
-/// The same, of a gateway that browsers reach at this URL.
+/// Like `client`, but also sends the URL at which browsers reach this gateway.
 pub fn gateway_client(key: &PeerKey, own_name: &str, own_url: Option<&str>, connections_max: usize) -> awc::Client {
     connecting_within(CONNECT_PATIENCE, key.clone(), own_name, own_url, connections_max)
 }
@@ -100,7 +99,7 @@ fn connecting_within(
     }
 }
 
-/// Connections that send at once: the end of a large letter must not wait for the acknowledgement of its middle.
+/// Connects with `TCP_NODELAY`: the end of a large message must not wait for the acknowledgement of earlier packets.
 fn connector(
     key: PeerKey,
 ) -> impl Service<ConnectInfo<Uri>, Response = Connection<Uri, PeerStream>, Error = TcpError, Future: 'static>
@@ -135,15 +134,11 @@ fn without_delay(stream: &TcpStream) {
     }
 }
 
-/// Where a peer's call is.
 pub fn url(of: &Address, call: &str) -> String {
     format!("http://{of}/peer/v1/{call}")
 }
 
-/// Sends a body and takes the answer's.
-///
-/// # Errors
-/// When there is no answer, or a refusal.
+/// Posts `body`, and returns the body of the answer.
 pub async fn post(client: &awc::Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, PostFailed> {
     let answered = async {
         read(client.post(url).insert_header((CLOCK_HEADER, wall_us())).send_body(body).await, BYTES_MAX).await
@@ -151,19 +146,13 @@ pub async fn post(client: &awc::Client, url: &str, body: Bytes, patience: Durati
     actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(PostFailed::Silent))
 }
 
-/// Sends a question, and takes the answer's body.
-///
-/// # Errors
-/// When there is no answer, or a refusal.
+/// Sends a request, and returns the body of the answer.
 pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Bytes, PostFailed> {
     let answered = async { read(question.insert_header((CLOCK_HEADER, wall_us())).send().await, BYTES_MAX).await };
     actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(PostFailed::Silent))
 }
 
-/// The same, with what the answering process says of versions.
-///
-/// # Errors
-/// When there is no answer, or a refusal.
+/// Like `get`, but also returns the versions from the headers of the answer.
 pub async fn get_with_versions(
     client: &awc::Client,
     url: &str,
@@ -180,7 +169,7 @@ pub async fn get_with_versions(
     actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(PostFailed::Silent))
 }
 
-/// The largest answer. Bytes.
+/// The largest answer.
 const BYTES_MAX: usize = crate::peer::server::BODY_BYTES_MAX;
 
 type Response<S> = awc::ClientResponse<S>;
@@ -198,12 +187,11 @@ where
     let said = response.headers().get(header::CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse().ok());
     let body = response.body().limit(bytes_max).await.map_err(|_| PostFailed::Broken)?;
     if said.is_some_and(|said: usize| body.len() < said) {
-        return Err(PostFailed::Broken); // The connection ended, which the client library takes for the body's end.
+        return Err(PostFailed::Broken); // The library mistakes the end of the connection for the end of the body.
     }
     if status.is_success() { Ok(body) } else { Err(denied(status, &body)) }
 }
 
-/// What a refusal says.
 pub fn denied(status: StatusCode, body: &[u8]) -> PostFailed {
     if status == StatusCode::SERVICE_UNAVAILABLE {
         return PostFailed::NotReady;
@@ -211,7 +199,6 @@ pub fn denied(status: StatusCode, body: &[u8]) -> PostFailed {
     PostFailed::Denied(format!("{}: {}", status.as_u16(), String::from_utf8_lossy(body).escape_debug()))
 }
 
-/// What a failure means.
 pub fn failed(error: &SendRequestError) -> PostFailed {
     match error {
         SendRequestError::Connect(ConnectError::Timeout) | SendRequestError::Timeout => PostFailed::Silent,
@@ -227,12 +214,12 @@ pub fn failed(error: &SendRequestError) -> PostFailed {
     }
 }
 
-/// Says refusals to people, each once in a while.
+/// A rate-limited log of refusals.
 #[derive(Debug, Default)]
 pub struct Refusals(Mutex<HashMap<(Address, String), Instant>>);
 
 impl Refusals {
-    /// Logs it, unless it was logged lately.
+    /// Logs a refusal, unless it was logged within `REFUSAL_QUIET`.
     pub fn log(&self, peer: &Address, reason: &str) {
         if self.is_news(peer, reason, Instant::now()) {
             log::warn!("{peer} refuses what this process sends: {reason}");
@@ -267,14 +254,14 @@ mod tests {
         assert!(refusals.is_news(&peer, "401", now + Duration::from_secs(61)));
     }
 
-    /// Asks a peer that answers this.
+    /// Sends a request to a fake peer that replies with `answer`.
     async fn asked(answer: String) -> Result<Bytes, PostFailed> {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let url = format!("http://{}/", listener.local_addr().expect("bound"));
         let peer = std::thread::spawn(move || {
             let (mut asked, _) = listener.accept().expect("it asks");
             let _ = asked.read(&mut [0; 4_096]).expect("its head");
-            let _ = asked.write_all(answer.as_bytes()); // It may have heard enough.
+            let _ = asked.write_all(answer.as_bytes()); // The client may have stopped reading.
         });
         let answered = get(client("a secret of the cluster", "n1", 1).get(&url), Duration::from_secs(60)).await;
         peer.join().expect("no panic");
@@ -304,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_refusal_says_cannot_break_a_log_line() {
+    fn the_text_of_a_refusal_cannot_break_a_log_line() {
         let said = denied(StatusCode::CONFLICT, b"two\nlines");
         assert_eq!(said, PostFailed::Denied("409: two\\nlines".to_owned()));
     }

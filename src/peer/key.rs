@@ -1,7 +1,8 @@
-//! What a process shows its peers: the cluster's secret, and a certificate if the cluster has TLS.
+//! The credentials of a process for its peers: the cluster's secret, and a certificate if the cluster has TLS.
 //!
-//! A running cluster changes to TLS in two rounds of restarts. After the first, each process has a certificate. It accepts plain connections,
-//! too, and makes them to peers that speak no TLS yet. After the second, with `cluster.tls_required`, none of this is possible any more.
+//! A running cluster migrates to TLS in two rounds of restarts. After the first round, each process has a certificate.
+//! It still accepts plain connections, and opens them to peers without TLS. The second round sets
+//! `cluster.tls_required`, which forbids plain connections.
 
 use crate::acceptor::tls::{Plain, Tls};
 use crate::tls::{Renewed, TlsFiles};
@@ -18,13 +19,12 @@ use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::ClientConfig;
 use tokio_rustls::rustls::pki_types::ServerName;
 
-/// For how long a peer that spoke no TLS is taken for one that does not.
+/// How long plain HTTP is used for a peer after a failed TLS handshake.
 const PLAIN_FOR: Duration = Duration::from_secs(10);
 
 /// The secret and the certificate.
 #[derive(Clone)]
 pub struct PeerKey {
-    /// The cluster's secret.
     pub secret: Arc<str>,
     tls: Option<Arc<PeerTls>>,
 }
@@ -33,15 +33,11 @@ struct PeerTls {
     server: Arc<Tls>,
     client: Renewed<ClientConfig>,
     is_required: bool,
-    /// Hosts that spoke no TLS, and when.
+    /// The time of each peer's last failed handshake.
     plain: Mutex<HashMap<String, Instant>>,
 }
 
 impl PeerKey {
-    /// With a certificate.
-    ///
-    /// # Errors
-    /// What is wrong with which file.
     pub fn new(secret: &str, files: Option<&TlsFiles>, is_required: bool) -> Result<Self, String> {
         let tls = |files: &TlsFiles| {
             let plain = if is_required { Plain::Never } else { Plain::Always };
@@ -119,9 +115,7 @@ impl std::fmt::Debug for PeerKey {
 /// A connection to a peer.
 #[derive(Debug)]
 pub enum PeerStream {
-    /// In the clear.
     Plain(TcpStream),
-    /// Through TLS.
     Tls(Box<TlsStream<TcpStream>>),
 }
 

@@ -1,7 +1,7 @@
-//! The peer port, for nodes and gateways of one cluster, and its clients.
+//! The peer port and its clients. Only the nodes and gateways of one cluster use it.
 //!
-//! Reading order: [`server`] (the port), [`outbox`] (messages between nodes), [`calls`] (calls of gateways), [`http`] (the connections below both),
-//! [`key`] (the secret and the certificate), [`versions`] (what each process can read), [`certificates`] (when they end).
+//! Reading order: [`server`] (the port), [`outbox`] (peer messages), [`calls`] (calls of gateways), [`http`] (the
+//! connections for both), [`key`] (credentials), [`versions`] (version headers), [`certificates`] (expiry times).
 
 pub mod calls;
 pub mod certificates;

@@ -1,16 +1,17 @@
-//! Takes letters to other nodes: the [`Outbox`] of a data node or a witness.
+//! Sends peer messages to other nodes: the [`Outbox`] of a data node or a witness.
 //!
-//! - One task for each address and lane, so that a snapshot never delays a heartbeat, and letters of one lane stay in order.
-//!   It sends all that waits together: the bundle grows with the load, and a lone letter goes at once.
-//! - The first bundle is a request of its own, whose answer says whether the peer takes letters at all, and if not, why. Those
-//!   that follow are frames of a stream, which nobody answers. When it ends, it begins anew in the same way.
-//! - A refused or reset connection loses letters and is told to the node (`unreachable`). A connection that was idle may
-//!   have been closed by the other end's restart: the request is sent once more on a new one first. Letters may be repeated.
-//!   When a stream ends soon after something was sent, the peer is asked at once whether it is there.
-//! - A bundle that is not taken in time is lost, and nothing else. Nobody answers the frames of a stream, and a network that
-//!   loses them all says nothing for a quarter of an hour: so the stream is asked, too, and given up when it does not answer.
+//! - Each address and lane has one task. So a snapshot never delays a heartbeat, and the messages of a lane stay in
+//!   order.
+//! - The task sends all queued messages as one bundle. Bundles grow with the load, and a single message goes at once.
+//! - The first bundle is an HTTP request, whose answer says whether and why the peer refuses messages. Later bundles
+//!   are unacknowledged frames of a stream. When the stream ends, the task starts again with a request.
+//! - A refused or reset connection loses messages, and is reported to the node (`unreachable`). A restart of the peer
+//!   may have closed an idle connection, so the request is first retried on a new one. This can duplicate messages.
+//! - If a stream ends soon after a send, the task probes the peer at once.
+//! - A bundle that times out is lost without a report. TCP needs about 15 minutes to notice that all packets are lost.
+//!   So the task pings the stream, and drops it if no pong comes.
 //!
-//! Not here: what a loss means. The machines send again what matters.
+//! Not here: recovery from losses. The machines resend the messages that matter.
 
 use crate::metrics::sources::LetterFigures;
 use crate::peer::http::{self as peer_http, PostFailed, Refusals};
@@ -36,28 +37,28 @@ use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, watch};
 use tokio::time::MissedTickBehavior;
 
-/// How many letters may wait in one lane; more are lost.
+/// The queue length of a lane. Further messages are dropped.
 const LANE_LETTERS_MAX: usize = 4_096;
 
-/// A request takes no more letters once it is this large. Bytes.
+/// A bundle takes no more messages once it has this size.
 const REQUEST_BYTES: usize = 4 << 20;
 
-/// How long a peer may take to take letters.
+/// The timeout for sending a bundle.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// How long for snapshots.
+/// The timeout in the bulk lane, which carries snapshots.
 const BULK_PATIENCE: Duration = Duration::from_secs(20);
 
-/// How long a watch may show nothing before it is opened anew: two of its bytes were lost. That it shows nothing is no
-/// sign that the process ended.
+/// A watch is reopened after this time of silence, which means two missed keep-alives. Silence does not prove that the
+/// process ended.
 const WATCH_PATIENCE: Duration = Duration::from_secs(12);
 
 /// The wait before a peer that refuses connections is tried again.
 const REFUSED_PAUSE: Duration = Duration::from_millis(25);
 
-/// One in so many lost letters is logged.
+/// The number of dropped messages for each log line.
 const LOSSES_PER_LINE: u64 = 1_000;
 
-/// Hears what the network reports.
+/// Receives reports of network failures.
 pub trait HearsNetwork: Send + Sync {
     /// A connection to this address was refused or reset.
     fn unreachable(&self, address: &Address);
@@ -66,7 +67,7 @@ pub trait HearsNetwork: Send + Sync {
     fn watch_ended(&self, address: &Address);
 }
 
-/// A node that may not run yet: there is nobody to tell then.
+/// Reports are dropped until the node runs.
 impl HearsNetwork for OnceLock<Node> {
     fn unreachable(&self, address: &Address) {
         if let Some(node) = self.get() {
@@ -81,7 +82,6 @@ impl HearsNetwork for OnceLock<Node> {
     }
 }
 
-/// The outbox.
 pub struct PeerClient {
     context: Arc<LaneContext>,
     arbiters: Arbiters,
@@ -90,7 +90,7 @@ pub struct PeerClient {
     watched: watch::Sender<Option<Address>>,
 }
 
-/// What each lane's task holds.
+/// The state that the tasks of all lanes share.
 struct LaneContext {
     key: PeerKey,
     own_name: String,
@@ -100,7 +100,7 @@ struct LaneContext {
 }
 
 impl PeerClient {
-    /// Tells `hears` what the network reports. Its tasks run on these arbiters.
+    /// Reports network failures to `hears`. The tasks run on `arbiters`.
     #[must_use]
     pub fn new(key: impl Into<PeerKey>, own_name: &str, hears: Arc<dyn HearsNetwork>, arbiters: Arbiters) -> Arc<Self> {
         let (key, own_name) = (key.into(), own_name.to_owned());
@@ -114,13 +114,13 @@ impl PeerClient {
         Arc::new(Self { context, arbiters, lanes: Mutex::default(), losses: AtomicU64::new(0), watched })
     }
 
-    /// Counts its letters.
+    /// The counters of sent and failed messages.
     #[must_use]
     pub fn letters(&self) -> Arc<LetterFigures> {
         self.context.letters.clone()
     }
 
-    /// Where a lane's task runs: with the actor that sends most of its letters.
+    /// A lane's task shares a thread with the actor that sends most of its messages.
     fn arbiter(&self, lane: Lane) -> &ArbiterHandle {
         match lane {
             Lane::Vital => &self.arbiters.vital,
@@ -157,12 +157,12 @@ impl Outbox for PeerClient {
     }
 
     fn watch(&self, address: Option<Address>) {
-        // Told even if it is the same: after its end it is opened anew.
+        // Notify the task even if the address is unchanged, so that it reopens a watch that has ended.
         self.watched.send_replace(address);
     }
 }
 
-/// Letters as one request's body: how many, and each.
+/// The encoded messages for one request or frame.
 #[derive(Debug, Default)]
 struct Bundle {
     letters_count: usize,
@@ -170,7 +170,7 @@ struct Bundle {
 }
 
 impl Bundle {
-    /// Takes a letter; one that is too large for any request is lost, loudly.
+    /// Appends a message. A message that is too large for any request is logged and dropped.
     fn push(&mut self, letter: &Envelope) {
         let start = self.encoded.len();
         self.encoded.reserve(letter.room());
@@ -228,7 +228,7 @@ async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, letters: m
 }
 
 impl LaneTask {
-    /// This letter, and all that wait behind it.
+    /// Bundles `first` with the messages that are queued behind it.
     fn bundle(&mut self, first: &Envelope) -> Bundle {
         let mut bundle = Bundle::default();
         bundle.push(first);
@@ -244,7 +244,7 @@ impl LaneTask {
         if self.lane == Lane::Bulk { BULK_PATIENCE } else { PATIENCE }
     }
 
-    /// Whether the peer took them.
+    /// Posts a bundle. Returns whether the peer accepted it.
     async fn request(&self, bundle: Bundle) -> bool {
         let (url, count) = (peer_http::url(&self.to, "letters"), bundle.letters_count as u64);
         let posted = post_twice([&self.client, &self.again], &url, bundle.body(), self.patience()).await;
@@ -275,7 +275,7 @@ impl LaneTask {
         }
     }
 
-    /// Sends what comes until the stream ends. Whether letters may be lost with it whose answer somebody waits for.
+    /// Sends messages until the stream ends. Returns whether to probe the peer, because recent messages may be lost.
     async fn stream(&mut self, mut stream: Stream) -> bool {
         let mut sent_at: Option<Instant> = None;
         let (mut beat, mut asked_at) = (interval(STREAM_BEAT), None);
@@ -289,7 +289,7 @@ impl LaneTask {
                         continue;
                     }
                     Some(Ok(ws::Frame::Ping(_))) => continue,
-                    // What else the other end says, it says by ending it.
+                    // The peer reports every problem by closing the stream.
                     Some(_) | None => return sent_at.is_some_and(|at| at.elapsed() < PATIENCE),
                 },
                 _ = beat.tick() => {
@@ -305,7 +305,7 @@ impl LaneTask {
                 next = self.letters.recv() => next,
             };
             let Some(first) = next else { return false };
-            // What follows from the same event goes with it: the next entry, with the last one's commit.
+            // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
             queue_again().await;
             let bundle = self.bundle(&first);
             let count = bundle.letters_count as u64;
@@ -327,7 +327,7 @@ async fn post_twice(
     patience: Duration,
 ) -> Result<Bytes, PostFailed> {
     match peer_http::post(client, url, body.clone(), patience).await {
-        // That it broke stays true when the second try is not answered either.
+        // If the retry times out, the broken connection is still reported.
         Err(PostFailed::Broken) => match peer_http::post(again, url, body, patience).await {
             Err(PostFailed::Silent) => Err(PostFailed::Broken),
             other => other,
@@ -336,7 +336,7 @@ async fn post_twice(
     }
 }
 
-/// Keeps one request open where it is told, and tells its end.
+/// Keeps one request open at the watched address, and reports when it ends.
 async fn keep_watch(context: Arc<LaneContext>, mut watched: watch::Receiver<Option<Address>>) {
     let client = peer_http::client(&context.key, &context.own_name, 1);
     loop {
@@ -346,7 +346,7 @@ async fn keep_watch(context: Arc<LaneContext>, mut watched: watch::Receiver<Opti
             tokio::select! {
                 () = ended => {
                     context.hears.watch_ended(address);
-                    sleep(REFUSED_PAUSE).await; // Told to open it again at once, it would spin.
+                    sleep(REFUSED_PAUSE).await; // Prevents a busy loop if the node reopens it at once.
                 }
                 is_told = told_another(&mut watched, address) => if is_told { continue } else { return },
             }
@@ -357,7 +357,7 @@ async fn keep_watch(context: Arc<LaneContext>, mut watched: watch::Receiver<Opti
     }
 }
 
-/// Another address, or none; false when there is nobody left to tell.
+/// Waits until the watched address changes. Returns false if the sender was dropped.
 async fn told_another(watched: &mut watch::Receiver<Option<Address>>, address: &Address) -> bool {
     watched.wait_for(|now| now.as_ref() != Some(address)).await.is_ok()
 }
@@ -369,7 +369,7 @@ async fn hold_open(context: &LaneContext, client: &awc::Client, address: &Addres
     }
 }
 
-/// Opens a watch. Whether it showed nothing for too long; else it ended, or could not be opened.
+/// Opens a watch. Returns true after `WATCH_PATIENCE` of silence, and false if the watch ends or cannot be opened.
 async fn falls_silent(context: &LaneContext, client: &awc::Client, address: &Address) -> bool {
     match client.get(peer_http::url(address, "watch")).send().await {
         Ok(mut response) if response.status().is_success() => loop {
@@ -390,7 +390,7 @@ async fn falls_silent(context: &LaneContext, client: &awc::Client, address: &Add
     false
 }
 
-/// Lets the tasks run that are due already. Unlike tokio's `yield_now`, it asks the kernel for no new events before.
+/// Yields to the tasks that are ready. Unlike tokio's `yield_now`, it does not poll the kernel for new events first.
 fn queue_again() -> impl Future<Output = ()> {
     let mut is_queued = false;
     poll_fn(move |context| {
@@ -413,7 +413,7 @@ mod tests {
 
     const SECRET: &str = "a secret of the cluster";
 
-    /// What was heard, and what a peer got.
+    /// Records the reports of network failures.
     #[derive(Default)]
     struct Heard(Mutex<Vec<String>>);
 
@@ -439,7 +439,7 @@ mod tests {
         PeerClient::new(SECRET, "test", heard.clone(), arbiters)
     }
 
-    /// A peer that keeps each bundle's letters, and takes its time for the first.
+    /// The bundles that the fake peer received. The peer delays its answer to the first one.
     #[derive(Default)]
     struct Bundles {
         letters: Vec<Vec<Envelope>>,
@@ -495,7 +495,7 @@ mod tests {
         (address, got, handle)
     }
 
-    /// Waits for what comes from other threads; a test that waits in vain fails by its assertion.
+    /// Polls for up to 5 s. After a timeout, the test fails at its own assertion.
     async fn until(is_so: impl Fn() -> bool) {
         for _ in 0..500 {
             if is_so() {
@@ -542,7 +542,7 @@ mod tests {
             until(|| got.lock().expect("no panic").letters.concat().len() == count).await;
         }
         assert_eq!(heard.all(), Vec::<String>::new());
-        // The second was a frame of the stream, which nobody answered: it may have been lost.
+        // The second message was an unacknowledged frame of the stream, so it may have been lost.
         server.stop(false).await;
         until(|| !heard.all().is_empty()).await;
         assert_eq!(heard.all(), [format!("unreachable {to}")]);
@@ -550,7 +550,7 @@ mod tests {
 
     #[actix_rt::test]
     async fn a_stream_that_leads_nowhere_is_given_up() {
-        // The test's peer takes frames and answers no question: a network that loses all looks the same from here.
+        // The fake peer accepts frames but answers no ping. A network that drops all packets looks the same.
         let (to, got, server) = peer();
         let heard = Arc::<Heard>::default();
         let outbox = outbox(&heard);
@@ -574,7 +574,7 @@ mod tests {
         let outbox = outbox(&heard);
         outbox.send(&to, letter(1));
         until(|| got.lock().expect("no panic").letters.len() == 1).await;
-        sleep(Duration::from_millis(50)).await; // Until its answer is there, and the connection idle.
+        sleep(Duration::from_millis(50)).await; // Wait until the connection is idle.
         server.stop(false).await;
         let listener = TcpListener::bind(to.as_str()).expect("the port again");
         let again = got.clone();
@@ -585,7 +585,7 @@ mod tests {
         let handle = server.handle();
         actix_rt::spawn(server);
         outbox.send(&to, letter(2));
-        // The first letter comes again if the old process ended before it had answered.
+        // The first message is resent if the old process ended before it answered.
         until(|| got.lock().expect("no panic").letters.len() >= 2).await;
         assert_eq!(heard.all(), Vec::<String>::new());
         handle.stop(false).await;

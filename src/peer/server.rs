@@ -1,25 +1,25 @@
-//! The peer port: what other nodes and gateways ask of this process (section 11).
+//! The peer port: serves the requests of other nodes and of gateways (section 11).
 //!
 //! | call | body | answer |
 //! | --- | --- | --- |
-//! | `POST /peer/v1/letters` | postcard, `Vec<Envelope>` | 204; what they set off comes as letters of its own |
-//! | `GET /peer/v1/stream` | a web socket; each binary frame is a body of `letters` | none; it is closed when one is refused |
+//! | `POST /peer/v1/letters` | postcard, `Vec<Envelope>` | 204; replies are separate peer messages |
+//! | `GET /peer/v1/stream` | a web socket; each binary frame is a body of `letters` | none; a refusal closes it |
 //! | `POST /peer/v1/calls` | postcard, `CallRequest` | postcard, `CallReplies` |
 //! | `GET /peer/v1/leading?known=` | | postcard, `Leading` |
 //! | `GET /peer/v1/status` | | JSON, `NodeReport` |
 //! | `GET /peer/v1/changes?limit=` | | postcard, `Vec<Change>`: why views changed |
 //! | `GET /peer/v1/feed?after=&wait_ms=` | | postcard, `Feed`: events after a position, as soon as there are some |
-//! | `GET /peer/v1/freeze?at=&wait_ms=` | | postcard, `FreezeAnswer`: all that it holds, kept at one index |
-//! | `GET /peer/v1/scan?ticket=` | | postcard, `ScanAnswer`; takes as long as reading all that was frozen |
-//! | `GET /peer/v1/copy?ticket=&from=` | | postcard, `Copied`: a part of what was frozen, for a backup |
-//! | `GET /peer/v1/chain?at=` | | postcard, `Option<Hash>`: the log's chain at an index |
+//! | `GET /peer/v1/freeze?at=&wait_ms=` | | postcard, `FreezeAnswer`: freezes a snapshot at one index |
+//! | `GET /peer/v1/scan?ticket=` | | postcard, `ScanAnswer`, after the node has read the whole snapshot |
+//! | `GET /peer/v1/copy?ticket=&from=` | | postcard, `Copied`: a part of the snapshot, for a backup |
+//! | `GET /peer/v1/chain?at=` | | postcard, `Option<Hash>`: the log's chain hash at an index |
 //! | `GET /peer/v1/watch` | | a body that ends when this process does |
 //!
-//! Every request shows the cluster's secret and its protocol version; without them nothing is read, and nothing changes.
-//! A refusal says which it was, as text: 401 the secret, 400 the version or a malformed body, 409 another cluster; 503 is no
-//! refusal: the node begins, ends, or knows no cluster yet.
+//! Every request must carry the cluster's secret and the protocol version. Otherwise it is not read and has no effect.
+//! A refusal gives its reason as text. The status is 401 for the secret, 400 for the version or a malformed body, and
+//! 409 for another cluster. 503 is not a refusal: the node is starting, is stopping, or knows no cluster yet.
 //!
-//! Not here: what a letter means, and the other end (`outbox.rs`, `calls.rs`).
+//! Not here: the meaning of peer messages, and the client side (`outbox.rs`, `calls.rs`).
 
 use super::versions;
 use crate::acceptor::{self, Port, PortLimits, Server};
@@ -57,16 +57,17 @@ use tokio::sync::watch;
 pub const SECRET_HEADER: &str = "lockstep-secret";
 /// The header with the protocol's version.
 pub const VERSION_HEADER: &str = "lockstep-version";
-/// Names the sending process, for people who look at the traffic. No decision depends on it: a letter names its sender itself.
+/// Names the sending process, for people who inspect the traffic. The protocol does not use it, because a peer message
+/// names its sender.
 pub const FROM_HEADER: &str = "lockstep-from";
 
-/// The largest body: the largest batch that settings allow, with everything around its texts. Bytes.
+/// Fits the largest batch that the settings allow, including all overhead.
 pub const BODY_BYTES_MAX: usize = 192 << 20;
 
-/// What the port allows. Only a client that has shown the secret may be silent for longer: its watches and streams stay open for days.
+/// A client that has sent the secret is exempt from `silence_max`, because its watches and streams stay open for days.
 const LIMITS: PortLimits = PortLimits {
     header_timeout: Duration::from_secs(10),
-    // Longer than the clients keep theirs, so that they close first and never find one closed.
+    // Longer than the keep-alive of the clients, so that they close first and never reuse a closed connection.
     idle_timeout: Duration::from_secs(120),
     silence_max: Duration::from_secs(20),
     connections_max: 25_600,
@@ -79,47 +80,39 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(120);
 /// How often a watch sends a byte, so that the node notices when its reader is gone.
 const WATCH_BEAT: Duration = Duration::from_secs(5);
 
-/// How often the sender of a stream of letters checks that it is still open.
+/// How often the sender pings a stream of peer messages.
 pub const STREAM_BEAT: Duration = Duration::from_secs(1);
 
-/// A stream is closed after this time without a letter or a check.
+/// A stream is closed after this time without a message or a ping.
 const STREAM_QUIET: Duration = Duration::from_secs(60);
 
 /// Why a request was refused. Nothing changed.
 #[derive(Debug, thiserror::Error)]
 pub enum PeerRefused {
-    /// No secret, or another.
     #[error("{SECRET_HEADER} is missing or wrong: peers of one cluster share one secret")]
     Secret,
-    /// No version, or another.
     #[error("{VERSION_HEADER} is {theirs:?}, and this node speaks {PROTOCOL_VERSION}")]
     Version {
-        /// What the header says.
         theirs: String,
     },
-    /// The process does not know the version that the cluster has by now.
+    /// The sender does not know the current cluster version.
     #[error(
         "this cluster has version {cluster}, and the program of this process knows versions up to {theirs}: install a newer release"
     )]
     Older {
-        /// The cluster's version.
         cluster: u16,
-        /// The highest one that the sender knows.
         theirs: u16,
     },
-    /// The body is not what it should be.
     #[error("malformed body: {0}")]
     Malformed(postcard::Error),
-    /// The position is none.
     #[error(transparent)]
     Position(#[from] NoPosition),
-    /// The letter was for another cluster, or from another version.
+    /// The peer message was for another cluster, or from another version.
     #[error("{0}")]
     Letter(#[from] LetterRefused),
-    /// The body did not come in time.
     #[error("the body took longer than {BODY_TIMEOUT:?}")]
     BodyTimeout,
-    /// The process begins or ends.
+    /// The process is starting or stopping.
     #[error("this node does not run yet")]
     NotRunning,
 }
@@ -139,7 +132,7 @@ impl ResponseError for PeerRefused {
     }
 }
 
-/// What the handlers hold.
+/// The shared state of the handlers.
 #[derive(Clone)]
 pub struct PeerApi {
     key: PeerKey,
@@ -147,12 +140,11 @@ pub struct PeerApi {
     stopping: watch::Receiver<bool>,
     data_dir: Arc<Path>,
     certificates: Arc<HeardCertificates>,
-    /// How many are open at the port.
     pub connections: Connections,
 }
 
 impl PeerApi {
-    /// The node may be set later: letters that come before are told so. When `stopping` turns true, watches end.
+    /// `node` may be set later. Until then, requests get 503. When `stopping` turns true, watches end.
     #[must_use]
     pub fn new(
         key: impl Into<PeerKey>,
@@ -170,7 +162,7 @@ impl PeerApi {
 
     fn refusal(&self, headers: &HeaderMap) -> Option<PeerRefused> {
         let shown = headers.get(SECRET_HEADER).map_or(&b""[..], |value| value.as_bytes());
-        // How long the comparison takes must not tell how good a guess was.
+        // The duration of the comparison must not reveal how close a guess was.
         if !constant_time_eq(self.key.secret.as_bytes(), shown) {
             return Some(PeerRefused::Secret);
         }
@@ -200,7 +192,7 @@ async fn authorised(
     }
 }
 
-/// Parses the whole body. More bytes than the value has are refused, because this version does not understand them.
+/// Parses the whole body. Trailing bytes are refused, because this version does not understand them.
 fn parse<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, PeerRefused> {
     let (value, rest) = postcard::take_from_bytes(body).map_err(PeerRefused::Malformed)?;
     if rest.is_empty() { Ok(value) } else { Err(PeerRefused::Malformed(postcard::Error::DeserializeBadEncoding)) }
@@ -210,13 +202,12 @@ fn encoded<T: Serialize>(value: &T) -> Result<HttpResponse, PeerRefused> {
     encoded_in(Vec::new(), value)
 }
 
-/// The same, in a buffer that has room for most of the answer.
+/// Like `encoded`, with a preallocated buffer.
 fn encoded_in<T: Serialize>(buffer: Vec<u8>, value: &T) -> Result<HttpResponse, PeerRefused> {
     let body = postcard::to_extend(value, buffer).map_err(PeerRefused::Malformed)?;
     Ok(HttpResponse::Ok().content_type("application/octet-stream").body(body))
 }
 
-/// The whole body.
 async fn read(request: &HttpRequest, body: web::Payload) -> actix_web::Result<Bytes> {
     let body = Bytes::from_request(request, &mut body.into_inner());
     timeout(BODY_TIMEOUT, body).await.unwrap_or_else(|_| Err(PeerRefused::BodyTimeout.into()))
@@ -230,7 +221,7 @@ async fn letters(api: web::Data<PeerApi>, request: HttpRequest, body: web::Paylo
     Ok(HttpResponse::NoContent().finish())
 }
 
-/// Takes letters without answering each, because an answer would cost more than most letters do.
+/// Receives peer messages without acknowledgements, because an answer would cost more than most messages do.
 async fn stream(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
     api.node()?;
     let (response, session, frames) = actix_ws::handle(&request, body)?;
@@ -239,7 +230,8 @@ async fn stream(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payloa
     Ok(response)
 }
 
-/// Ends when the sender closes the stream, or when a letter is refused. The sender learns the reason from its next request.
+/// Ends when the sender closes the stream, or when a message is refused. The sender learns the reason from its next
+/// request.
 async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session, mut frames: MessageStream) {
     while let Ok(Some(Ok(frame))) = timeout(STREAM_QUIET, frames.next()).await {
         let taken = match frame {
@@ -277,7 +269,7 @@ struct Known {
     known: u64,
 }
 
-/// Gateways are no members: they are known by what they ask.
+/// Gateways are not members, so a node learns of them only from their requests.
 fn hear_caller(api: &PeerApi, request: &HttpRequest) {
     if let (Some(node), Some(name)) = (api.node.get(), versions::sender(request.headers())) {
         node.heard_caller(name, versions::spoken(request.headers()), versions::url(request.headers()));
@@ -295,7 +287,7 @@ async fn leading(
     encoded(&api.node()?.leading(ViewNumber(query.known)))
 }
 
-/// How long a disk may take to say how full it is. The status of a node must not depend on a disk that hangs.
+/// The timeout for reading the disk usage. The status of a node must not depend on a disk that hangs.
 const DISK_PATIENCE: Duration = Duration::from_millis(800);
 
 async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
@@ -346,7 +338,7 @@ async fn freeze(api: web::Data<PeerApi>, query: web::Query<FreezeAt>) -> Result<
 #[derive(Deserialize)]
 struct Ticket {
     ticket: u64,
-    /// Whether the digest over what users stored is wanted. Tools of the first release cannot read it.
+    /// Whether to include the digest of the users' data. Tools of the first release cannot read it.
     #[serde(default)]
     content: bool,
 }
@@ -412,11 +404,8 @@ pub fn configure(config: &mut web::ServiceConfig) {
     );
 }
 
-/// Serves the peer port on one thread. `on_thread` is called there first, so that the actors which get most letters can run on the same
-/// thread. A wake-up across threads costs more than the step that a letter causes.
-///
-/// # Errors
-/// When the port cannot be listened on.
+/// Serves the peer port on one thread. The thread calls `on_thread` first, so that the actors that get most peer
+/// messages can run there. A wake-up across threads costs more than handling a message.
 pub fn serve(
     listener: TcpListener,
     api: PeerApi,
@@ -526,7 +515,8 @@ mod tests {
         String::from_utf8_lossy(&answer[..length]).into_owned()
     }
 
-    /// A stranger's connection is closed after the silence that is allowed, or up to twice that time. Three of them take longer than that.
+    /// An untrusted connection is closed after one to two times `silence_max`. So three in a row outlast that limit for
+    /// the trusted one.
     #[test]
     async fn section_11_only_a_client_with_the_secret_may_be_silent() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");

@@ -1,7 +1,7 @@
-//! What a process says of itself in the headers of each request and answer: the cluster versions that it knows, its clock, and of a
-//! gateway its URL.
+//! The headers in which a process describes itself: its known cluster versions, its clock, and a gateway's
+//! URL.
 //!
-//! The first release sends no such headers, and ignores them.
+//! The first release neither sends nor reads these headers.
 
 use super::server::FROM_HEADER;
 use actix_web::http::header::{HeaderMap, HeaderName, HeaderValue};
@@ -10,16 +10,16 @@ use lockstep_protocol::version::{FIRST, NEWEST};
 
 /// The header with the highest cluster version that the sender knows.
 pub const SPEAKS_HEADER: &str = "lockstep-speaks";
-/// The header of answers with the version of the cluster, as far as the answering node knows.
+/// In answers: the cluster version, as far as the answering node knows.
 pub const CLUSTER_VERSION_HEADER: &str = "lockstep-cluster-version";
 
-/// The header of gateways with the URL at which browsers reach them.
+/// In requests of a gateway: the URL at which browsers reach it.
 pub const URL_HEADER: &str = "lockstep-url";
 
 /// The header with the sender's wall clock. Microseconds since 1970.
 pub const CLOCK_HEADER: &str = "lockstep-clock";
 
-/// Lets a node know what the sender of a request says of its clock.
+/// Passes the sender's wall clock to the node.
 pub fn hear_clock(node: &Node, headers: &HeaderMap) {
     let wall = headers.get(CLOCK_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
     if let (Some(name), Some(wall)) = (sender(headers), wall) {
@@ -27,7 +27,7 @@ pub fn hear_clock(node: &Node, headers: &HeaderMap) {
     }
 }
 
-/// What an answer says of versions.
+/// The versions in the headers of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Versions {
     /// The highest cluster version that the process knows.
@@ -43,19 +43,18 @@ pub fn spoken(headers: &HeaderMap) -> u16 {
     value.unwrap_or(FIRST)
 }
 
-/// The name of the sender, if it says one.
 #[must_use]
 pub fn sender(headers: &HeaderMap) -> Option<&str> {
     headers.get(FROM_HEADER)?.to_str().ok()
 }
 
-/// How browsers reach the sender, which is a gateway.
+/// The URL of the sending gateway.
 #[must_use]
 pub fn url(headers: &HeaderMap) -> Option<&str> {
     headers.get(URL_HEADER)?.to_str().ok()
 }
 
-/// Says what this process knows.
+/// Adds the version headers to an answer.
 pub fn tell(headers: &mut HeaderMap, node: Option<&Node>) {
     let cluster = node.map_or(FIRST, Node::version);
     for (name, version) in [(SPEAKS_HEADER, NEWEST), (CLUSTER_VERSION_HEADER, cluster)] {

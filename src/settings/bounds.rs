@@ -1,20 +1,18 @@
-//! The range of every number, what must hold between two of them, and the keys that each process needs.
+//! Checks the range of every number, the relations between numbers, and the keys that each process needs.
 //!
-//! A number out of its range would start a process that fails later, far from the typing error.
+//! With a number out of range, a process would start and fail later, far from the typing error.
 
 use super::layers::Layers;
 use super::{Role, SettingsError};
 
-/// The range of one number.
+/// The inclusive range of one number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bound {
     /// Its dotted key.
     pub key: &'static str,
-    /// The least.
     pub min: i64,
-    /// The most.
     pub max: i64,
-    /// What the number counts, for errors.
+    /// Shown in errors.
     pub unit: &'static str,
 }
 
@@ -76,7 +74,7 @@ pub const BOUNDS: &[Bound] = &[
     bound("gateway.stop_delay_ms", 0, 10 * MINUTE_MS, MS),
 ];
 
-/// The longest name of a gateway. Bytes.
+/// The longest name of a gateway.
 const NAME_BYTES_MAX: usize = 40;
 
 /// Checks everything that a process of this role uses.
@@ -93,7 +91,7 @@ pub(super) fn check(layers: &Layers, role: Role) -> Result<(), SettingsError> {
     }
 }
 
-/// What must hold between two numbers. The error names the place of the one that somebody set.
+/// Checks the relations between two numbers. The error names the origin of the one that the user set.
 fn check_relations(layers: &Layers) -> Result<(), SettingsError> {
     let least = |key: &str, times: i64, of: &str| {
         let min = times * layers.number(of);

@@ -1,6 +1,6 @@
-//! What a key's value means, in each way in which people write it: `True`, `"15000"`, `INFO`, `localhost:8080`.
+//! Parses a value in all the ways that people write it: `True`, `"15000"`, `INFO`, `localhost:8080`.
 //!
-//! A value that can mean only one thing is accepted. Any other is refused, and the error shows the right form.
+//! An unambiguous value is accepted. Any other is refused, and the error shows the right form.
 
 use super::BOUNDS;
 use super::toml_file::Written;
@@ -10,13 +10,13 @@ use config::ValueKind;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use toml::de::DeValue;
 
-/// What the value of a key must be.
+/// The type of a key's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Form {
     Flag,
     Number,
     Text,
-    /// Of a file or a directory (`paths.rs`).
+    /// A file or a directory (`paths.rs`).
     Path,
     /// Where a process listens.
     Listen,
@@ -32,7 +32,7 @@ pub(super) enum Form {
     Url,
 }
 
-/// The texts and lists that are more than that. `*` stands for every table.
+/// The texts and lists that have a more specific form. `*` stands for every table.
 const FORMS: &[(&str, Form)] = &[
     ("*.data_dir", Form::Path),
     ("*.secret_file", Form::Path),
@@ -66,7 +66,7 @@ impl Form {
         })
     }
 
-    /// The value, if what was written can mean only one.
+    /// None if the value is invalid or ambiguous.
     pub(super) fn read(self, written: &Written) -> Option<ValueKind> {
         match (self, written) {
             (Self::Flag, Written::Bare(text) | Written::Text(text)) => flag(text).map(ValueKind::Boolean),
@@ -168,7 +168,7 @@ fn listen_allowed(written: &Written) -> String {
     format!("\"127.0.0.1:{port}\" for this machine alone, or \"0.0.0.0:{port}\" for every network interface")
 }
 
-/// A list; or one text with commas between the parts, or with a whole list in it, as variables have it.
+/// Parses a list. A variable may hold it as a comma-separated text, or in TOML syntax.
 fn texts(written: &Written) -> Option<Vec<String>> {
     match written {
         Written::List(parts) => {

@@ -1,6 +1,6 @@
-//! The layers of the settings over each other: the defaults, the file, the variables of the environment.
+//! Merges the layers of the settings: the defaults, the file, and the environment variables.
 //!
-//! The last layer that has a key decides. Only that value is read, so a wrong one below it does no harm.
+//! The last layer that has a key decides. Only that value is parsed, so a wrong value in an earlier layer does no harm.
 
 use super::forms::Form;
 use super::schema::Schema;
@@ -24,12 +24,12 @@ struct Placed {
 #[derive(Debug)]
 pub(super) struct Layers {
     values: BTreeMap<String, Placed>,
-    /// Where a missing key should be.
+    /// The file that the error for a missing key names.
     file: String,
     pub(super) warnings: Vec<String>,
 }
 
-/// A variable that concerns the settings, as text. Signs that are not Unicode stay visible as `\u{fffd}`.
+/// Converts a variable to text if it concerns the settings. Invalid Unicode stays visible as `\u{fffd}`.
 pub(super) fn variable((name, value): (OsString, OsString)) -> Option<(String, String)> {
     let name = name.into_string().ok()?;
     let concerns = name == "HOME" || name.to_uppercase().starts_with("LOCKSTEP_");
@@ -68,7 +68,7 @@ impl Layers {
         Ok(layers)
     }
 
-    /// Reads what was written for a key, and keeps it.
+    /// Parses and stores the value of a key.
     fn place(
         &mut self,
         schema: &Schema,
@@ -94,7 +94,6 @@ impl Layers {
         Ok(())
     }
 
-    /// A number by its key.
     pub(super) fn number(&self, key: &str) -> i64 {
         match self.values.get(key).map(|placed| &placed.value) {
             Some(ValueKind::I64(number)) => *number,
@@ -102,7 +101,6 @@ impl Layers {
         }
     }
 
-    /// A text by its key.
     pub(super) fn text(&self, key: &str) -> &str {
         match self.values.get(key).map(|placed| &placed.value) {
             Some(ValueKind::String(text)) => text,
@@ -123,7 +121,7 @@ impl Layers {
         self.values.get(key).is_some_and(|placed| placed.origin.is_none())
     }
 
-    /// The error that the value of a key deserves. `blamed` is the key that somebody must change.
+    /// The error for an invalid or missing value of `key`. `blamed` is the key that the user must change.
     pub(super) fn refused(&self, key: &str, blamed: &str, allowed: &str) -> SettingsError {
         let origin = self.values.get(blamed).and_then(|placed| placed.origin.clone());
         let (key, allowed) = (key.to_owned(), allowed.to_owned());
@@ -147,7 +145,7 @@ impl Layers {
     }
 }
 
-/// The values of a settings file. Signs in an unknown encoding do no harm in comments.
+/// The values of a settings file. Characters in an unknown encoding are tolerated in comments.
 fn read_file(path: &Path, name: &str) -> Result<BTreeMap<String, Written>, SettingsError> {
     let file = text::read(path, "the settings file")?;
     match (toml_file::parse(&file.text, name), file.broken) {
@@ -157,7 +155,7 @@ fn read_file(path: &Path, name: &str) -> Result<BTreeMap<String, Written>, Setti
     }
 }
 
-/// What the checks before should have caught. The error of `config` names the key.
+/// An error that the earlier checks should have caught. The error of `config` names the key.
 fn unexpected(path: &str, error: &ConfigError) -> SettingsError {
     SettingsError::File { path: path.to_owned(), reason: error.to_string() }
 }

@@ -1,13 +1,16 @@
-//! Every setting, as checked values: what `config/default.toml` describes, key by key.
+//! Loads and validates the settings that `config/default.toml` describes.
 //!
-//! Three layers, each over the one before: the defaults that are compiled in, the file, `LOCKSTEP__SECTION__KEY` variables.
-//! A key that the defaults do not have, another type, or a value out of range stops the start. The error names the place, the
-//! key and the next step.
+//! There are three layers: the built-in defaults, the file, and `LOCKSTEP__SECTION__KEY` variables. Each overrides the
+//! one before. Lockstep refuses to start if a key is unknown, or if a value has the wrong type or is out of range. The
+//! error names the place, the key and the next step.
 //!
-//! A new setting needs three lines: its default and reason in `config/default.toml`, its field in `tables.rs`, and the range of
-//! a number in `bounds.rs` or the form of a text in `forms.rs`.
+//! A new setting needs:
 //!
-//! Not here: what a setting does (the protocol, and the code that reads it).
+//! - its default and reason in `config/default.toml`,
+//! - its field in `tables.rs`,
+//! - the range of a number in `bounds.rs`, or the form of a text in `forms.rs`.
+//!
+//! Not here: the effect of a setting (the protocol, and the code that reads it).
 
 mod bounds;
 mod error;
@@ -36,33 +39,25 @@ use std::path::Path;
 /// The text of `config/default.toml`: every key, with its unit and reason.
 pub const DEFAULT_TOML: &str = include_str!("../../config/default.toml");
 
-/// What the process is: it decides which keys must be set.
+/// The kind of process, which decides the required keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// `lockstep node`.
     Node,
-    /// `lockstep gateway`.
     Gateway,
 }
 
 impl Settings {
-    /// Reads the file over the defaults, and the variables of this process's environment over both. Warnings go to standard
-    /// error: the logger's level is one of the settings, so there is no logger yet.
-    ///
-    /// # Errors
-    /// The first thing that is wrong, with the key, its place, and what is allowed.
+    /// Loads the defaults, the file and the environment, and stops at the first error. Warnings go to standard error:
+    /// the logger's level is a setting, so there is no logger yet.
     pub fn load(file: Option<&Path>, role: Role) -> Result<Self, SettingsError> {
         let settings = Self::from_layers(file, role, std::env::vars_os().filter_map(layers::variable))?;
         for warning in &settings.warnings {
-            let _ = writeln!(std::io::stderr(), "lockstep: warning: {warning}"); // Nobody may be reading.
+            let _ = writeln!(std::io::stderr(), "lockstep: warning: {warning}"); // Standard error may be closed.
         }
         Ok(settings)
     }
 
-    /// The same, with these variables instead of the environment's, and without output. `HOME` is one of them.
-    ///
-    /// # Errors
-    /// As [`Settings::load`].
+    /// Like [`Settings::load`], but prints nothing, and uses `variables` instead of the environment, also for `HOME`.
     pub fn from_layers(
         file: Option<&Path>,
         role: Role,

@@ -1,6 +1,6 @@
 //! Paths in the settings: a leading `~` or `$HOME` is the home directory, as in a shell.
 //!
-//! Earlier releases took such a text as it is. A folder that really has this name and holds data stays in use.
+//! Earlier releases took such a path literally. A folder that really has this name and holds data stays in use.
 
 use super::forms::plain;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ pub(super) struct Resolved {
     pub(super) warning: Option<String>,
 }
 
-/// The path that a text means, or what to write in its place.
+/// Expands a path. The error says how to write it instead.
 pub(super) fn resolve(text: &str, home: Option<&str>) -> Result<Resolved, String> {
     let meant = expand(plain(text), home);
     if meant.as_deref() != Ok(text) && holds_data(Path::new(text)) {

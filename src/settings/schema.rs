@@ -1,4 +1,4 @@
-//! The keys that there are, with the form of each: those of the defaults. A key that is not there is misspelt.
+//! The known keys and their forms, derived from the defaults. Any other key counts as misspelt.
 
 use super::SettingsError;
 use super::forms::{Form, plain};
@@ -6,7 +6,7 @@ use super::toml_file::Written;
 use config::ValueKind;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What the variable of a setting begins with.
+/// The prefix of environment variables that hold settings.
 pub(super) const PREFIX: &str = "LOCKSTEP__";
 
 pub(super) struct Schema {
@@ -24,12 +24,11 @@ impl Schema {
         }
     }
 
-    /// The form of a key that there is.
     pub(super) fn form(&self, key: &str) -> Form {
         self.forms.get(key).copied().unwrap_or(Form::Text)
     }
 
-    /// The value that was written for a key, if it can mean only one.
+    /// Parses the value of a key. None if it is invalid or ambiguous.
     pub(super) fn read(&self, key: &str, written: &Written) -> Option<ValueKind> {
         match written {
             Written::Text(text) if plain(text).is_empty() && self.optional.contains(key) => {
@@ -76,7 +75,8 @@ impl Schema {
         Err(SettingsError::UnknownKey { key, origin, hint })
     }
 
-    /// The variable that was meant, if this one has single underscores throughout. It sets nothing, and need not be ours.
+    /// The intended variable, if `name` differs only by having single underscores. Such a variable sets nothing, and
+    /// may belong to another program.
     pub(super) fn nearly(&self, name: &str) -> Option<String> {
         let is_meant = |key: &&String| variable(key).replace("__", "_") == name;
         self.forms.keys().find(is_meant).map(|key| variable(key))
@@ -89,7 +89,7 @@ impl Schema {
         known.min_by_key(|known| distance(key, known)).unwrap_or_default()
     }
 
-    /// The most similar variable. One underscore in the place of two is the usual slip.
+    /// The most similar variable. The usual mistake is one underscore instead of two.
     fn nearest_variable(&self, key: &str) -> String {
         let key = key.trim_matches(['.', '_']);
         let nearest = self.forms.keys().min_by_key(|known| match known.replace('.', "_") == key.replace('.', "_") {

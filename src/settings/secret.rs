@@ -1,19 +1,17 @@
-//! The cluster's secret: what peers show each other. It is read from a file and never printed.
+//! The cluster's secret, with which peers authenticate. It is read from a file and never printed.
 
 use super::{SettingsError, text};
 use std::fmt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-/// The fewest bytes that the cluster's secret may have.
 pub const SECRET_BYTES_MIN: usize = 16;
-/// The most bytes that the cluster's secret may have: it goes into a header of each peer message.
+/// The length is limited because the secret goes into a header of each peer request.
 pub const SECRET_BYTES_MAX: usize = 1_024;
 
 /// The permission bits of users who are neither the owner nor in the group of a file.
 const OTHERS: u32 = 0o007;
 
-/// The cluster's secret.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Secret(String);
 
@@ -39,7 +37,6 @@ impl Secret {
         Err(SettingsError::File { path: path.display().to_string(), reason })
     }
 
-    /// The secret, for a header.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0

@@ -6,17 +6,16 @@ use serde::Deserialize;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-/// The `[node]` table: who this data node is.
+/// The `[node]` table.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NodeSettings {
-    /// Its id and rank; 0 when not set, which no data node is started with.
+    /// The node's id and rank. 0 means not set, and a data node refuses to start with it.
     pub id: u32,
-    /// Where it keeps everything.
     pub data_dir: PathBuf,
     /// The peer port.
     pub listen: SocketAddr,
-    /// How others reach it; empty: as in `listen`. [`Settings::node_address`] says which.
+    /// The address that peers connect to. If it is empty, [`Settings::node_address`] uses `listen`.
     pub address: String,
 }
 
@@ -26,17 +25,15 @@ pub struct NodeSettings {
 pub struct ClusterSettings {
     /// The data nodes that a new cluster is made of, `host:port`.
     pub seeds: Vec<String>,
-    /// The file with the cluster's secret.
     pub secret_file: PathBuf,
     /// The certificate that this process shows its peers, in PEM; empty: no TLS between peers.
     pub tls_certificate: PathBuf,
-    /// Its key.
     pub tls_key: PathBuf,
     /// The authority that has signed the certificates of all peers.
     pub tls_authority: PathBuf,
     /// Whether peers without TLS are refused.
     pub tls_required: bool,
-    /// How long a seed that did not answer is left alone. Milliseconds.
+    /// The pause before a silent seed is tried again.
     pub seek_interval_ms: u64,
 }
 
@@ -44,9 +41,9 @@ pub struct ClusterSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HeartbeatSettings {
-    /// How often a node tells the primary that it lives. Milliseconds.
+    /// How often a node sends a heartbeat to the primary.
     pub interval_ms: u64,
-    /// How long silence lasts before the silent one is suspected. Milliseconds, at least two intervals.
+    /// A node is suspected after this time of silence. At least two intervals.
     pub timeout_ms: u64,
 }
 
@@ -54,13 +51,13 @@ pub struct HeartbeatSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReplicationSettings {
-    /// How long the primary waits for a vote. Milliseconds.
+    /// How long the primary waits for a vote.
     pub vote_timeout_ms: u64,
-    /// How often an unanswered letter is sent again. Milliseconds.
+    /// How often an unanswered peer message is resent.
     pub resend_ms: u64,
     /// Voting attempts for one batch.
     pub attempts_max: u32,
-    /// Fewer replicas than this: writes are refused.
+    /// Writes are refused while there are fewer replicas.
     pub min_replicas: u32,
 }
 
@@ -68,9 +65,9 @@ pub struct ReplicationSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SlowReplicaSettings {
-    /// A vote that comes so long after all others' is late. Milliseconds.
+    /// A vote is late if it comes this long after all other votes.
     pub limit_ms: u64,
-    /// How long a replica may be late on end. Seconds.
+    /// How long a replica may be late continuously.
     pub window_s: u64,
 }
 
@@ -80,7 +77,7 @@ pub struct SlowReplicaSettings {
 pub struct BatchSettings {
     /// The most writes in one batch.
     pub max_ops: usize,
-    /// The most text in one batch. Bytes.
+    /// The most text in one batch.
     pub max_bytes: usize,
 }
 
@@ -96,7 +93,7 @@ pub struct QueueSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LockSettings {
-    /// How long a wait for locks lasts. Milliseconds.
+    /// How long an operation may wait for locks.
     pub timeout_ms: u64,
 }
 
@@ -104,15 +101,15 @@ pub struct LockSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ElectionSettings {
-    /// How long a candidate waits for `Alive`. Milliseconds.
+    /// How long a candidate waits for `Alive`.
     pub answer_timeout_ms: u64,
-    /// How long it then waits for `Victory`. Milliseconds, longer than the answer's.
+    /// How long the candidate then waits for `Victory`. Longer than `answer_timeout_ms`.
     pub victory_timeout_ms: u64,
-    /// The longest random wait before the next try. Milliseconds.
+    /// The longest random wait before the next try.
     pub retry_ms: u64,
-    /// How often a takeover is asked for at most, and how long after a join. Milliseconds.
+    /// The minimum time before a takeover request, after the previous request or after a join.
     pub takeover_backoff_ms: u64,
-    /// How long a candidate waits for slow voters. Milliseconds.
+    /// How long a candidate waits for slow voters.
     pub gather_timeout_ms: u64,
 }
 
@@ -120,9 +117,8 @@ pub struct ElectionSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SyncSettings {
-    /// How long the other side may be silent. Milliseconds.
+    /// How long the other side may be silent.
     pub timeout_ms: u64,
-    /// The size of one piece. Bytes.
     pub chunk_bytes: usize,
     /// Rounds of entries before the primary paces its writes.
     pub rounds_max: u32,
@@ -132,7 +128,7 @@ pub struct SyncSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct IdempotencySettings {
-    /// How long keys are kept. Hours.
+    /// How long keys are kept.
     pub retention_hours: u64,
 }
 
@@ -142,7 +138,7 @@ pub struct IdempotencySettings {
 pub struct LogSettings {
     /// How many applied entries are kept.
     pub retain_entries: u64,
-    /// How many bytes of them.
+    /// How many bytes of applied entries are kept.
     pub retain_bytes: u64,
 }
 
@@ -150,17 +146,17 @@ pub struct LogSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ChannelSettings {
-    /// Of a gateway: whether posting to an unknown channel creates it.
+    /// Whether a post at this gateway creates an unknown channel.
     pub create_on_post: bool,
-    /// Of a gateway: whether users edit and delete their messages also in an open cluster, where anybody can use their names.
+    /// Whether this gateway allows edits and deletions in an open cluster, where anybody can claim any name.
     pub edit: bool,
 }
 
-/// The `[files]` table: what people attach to messages.
+/// The `[files]` table: attachments of messages.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileSettings {
-    /// Of a gateway: how long all files of the cluster may be together. Bytes.
+    /// This gateway's limit on the total size of all files in the cluster.
     pub max_bytes: u64,
 }
 
@@ -168,41 +164,35 @@ pub struct FileSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct GatewaySettings {
-    /// Its name, and that of its witness.
+    /// The name of the gateway and of its witness.
     pub name: String,
     /// The client port.
     pub listen: SocketAddr,
-    /// How browsers reach it; empty: as in `listen`. [`Settings::gateway_url`] says which.
+    /// The URL for browsers. If it is empty, [`Settings::gateway_url`] uses `listen`.
     pub url: String,
-    /// Data nodes to ask for the view; empty: the seeds. [`Settings::data_nodes`] says which.
+    /// The data nodes to ask for the view. If the list is empty, [`Settings::data_nodes`] uses the seeds.
     pub data_nodes: Vec<String>,
-    /// How long a request is held and tried again. Milliseconds.
+    /// How long a request is held and retried.
     pub request_timeout_ms: u64,
-    /// How often the view is asked for in the background. Milliseconds.
+    /// How often the view is refreshed in the background.
     pub refresh_ms: u64,
-    /// How long a client may take for a header. Milliseconds.
     pub header_timeout_ms: u64,
-    /// How long a client may take for a body. Milliseconds.
     pub body_timeout_ms: u64,
-    /// The largest header. Bytes.
     pub header_bytes_max: usize,
-    /// The largest body. Bytes.
     pub body_bytes_max: usize,
-    /// How many clients may be connected at once.
     pub connections_max: usize,
-    /// How many of them may come from one address; 0: all.
+    /// 0 means no limit.
     pub connections_per_address_max: usize,
-    /// How many requests a second one token or address may send; 0: 1,000 in a closed cluster, any number in an open one.
+    /// The limit for one token or address. 0 means 1,000 in a closed cluster, and no limit in an open one.
     pub requests_per_second_max: u32,
-    /// How long the gateway serves on after SIGTERM, while `/readyz` says 503. Milliseconds.
+    /// How long the gateway keeps serving after SIGTERM, while `/readyz` says 503.
     pub stop_delay_ms: u64,
     /// The certificate of the client port, with its chain, in PEM; empty: plain HTTP.
     pub tls_certificate: PathBuf,
-    /// Its key.
     pub tls_key: PathBuf,
     /// The origins whose pages may call the API from a browser.
     pub allowed_origins: Vec<String>,
-    /// Addresses of proxies that sign users in, and name them truly.
+    /// The addresses of proxies that sign users in. The gateway believes the user names that they send.
     pub trusted_proxies: Vec<String>,
 }
 
@@ -214,7 +204,7 @@ pub struct WitnessSettings {
     pub data_dir: PathBuf,
     /// Its peer port.
     pub listen: SocketAddr,
-    /// How others reach it; empty: as in `listen`. [`Settings::witness_address`] says which.
+    /// The address that peers connect to. If it is empty, [`Settings::witness_address`] uses `listen`.
     pub address: String,
 }
 
@@ -222,11 +212,12 @@ pub struct WitnessSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MetricsSettings {
-    /// Where metrics are told; empty: nowhere, or of a gateway at its client port alone. [`Settings::metrics_listen`] parses it.
+    /// The metrics port, which [`Settings::metrics_listen`] parses. Empty means none. A gateway always serves metrics
+    /// at its client port.
     pub listen: String,
 }
 
-/// The `[logger]` table: lines for people.
+/// The `[logger]` table: diagnostic output.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LoggerSettings {
@@ -243,7 +234,6 @@ pub struct Settings {
     pub cluster: ClusterSettings,
     pub heartbeat: HeartbeatSettings,
     pub replication: ReplicationSettings,
-    /// See [`SlowReplicaSettings`].
     pub slow_replica: SlowReplicaSettings,
     pub batch: BatchSettings,
     pub queue: QueueSettings,
@@ -258,7 +248,7 @@ pub struct Settings {
     pub witness: WitnessSettings,
     pub metrics: MetricsSettings,
     pub logger: LoggerSettings,
-    /// What the operator should know, although the process can start. [`Settings::load`] prints it.
+    /// Problems that do not prevent the start. [`Settings::load`] prints them.
     #[serde(skip)]
     pub warnings: Vec<String>,
 }

@@ -6,11 +6,10 @@ use super::SettingsError;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 use std::path::Path;
 
-/// The text of a file.
 pub(super) struct Text {
-    /// With `\n` at the end of its lines, and U+FFFD in the place of what is not in the file's encoding.
+    /// Lines end with `\n`. U+FFFD replaces bytes that are invalid in the file's encoding.
     pub(super) text: String,
-    /// The error that this deserves, if it matters.
+    /// Set if there were invalid bytes. The caller decides whether they matter.
     pub(super) broken: Option<SettingsError>,
 }
 
@@ -36,7 +35,8 @@ fn not_in(encoding: &'static Encoding, text: &str) -> String {
     format!("line {line} is not in {name}.{guess} Save the file as UTF-8")
 }
 
-/// The encoding of a file without a mark. Its first character is ASCII, which has a zero byte in UTF-16 only.
+/// The encoding of a file without a byte order mark. The first character is ASCII, which has a zero byte only in
+/// UTF-16.
 fn unmarked(bytes: &[u8]) -> &'static Encoding {
     match bytes {
         [0, low, ..] if *low != 0 => UTF_16BE,

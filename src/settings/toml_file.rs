@@ -1,4 +1,4 @@
-//! A TOML document as values by their dotted keys, each as it was written; and what is said of one that is not TOML.
+//! Parses a TOML document into raw values by their dotted keys, and explains syntax errors.
 
 use super::SettingsError;
 use std::borrow::Cow;
@@ -66,11 +66,11 @@ pub(super) fn parse(text: &str, path: &str) -> Result<BTreeMap<String, Written>,
             let reason = format!("line {} {}", number + 1, explain(line, &error));
             return Err(SettingsError::File { path: path.to_owned(), reason });
         };
-        lines[number] = mended.into(); // It is never mended twice, so the loop ends.
+        lines[number] = mended.into(); // A line is never repaired twice, so the loop ends.
     }
 }
 
-/// The line with what can only be meant: quotes around `level = INFO`, and nothing in the place of a fence of Markdown.
+/// Repairs an unambiguous mistake: quotes the value in `level = INFO`, or removes a Markdown code fence.
 fn mended(line: &str) -> Option<String> {
     if line.starts_with("```") {
         return Some(String::new());
@@ -101,7 +101,7 @@ fn flatten(table: &DeTable<'_>, prefix: &str, values: &mut BTreeMap<String, Writ
     }
 }
 
-/// The place of the error's line, from 0.
+/// The zero-based line number of the error.
 fn line_of(text: &str, error: &Error) -> usize {
     let at = error.span().map_or(0, |span| span.start);
     text.bytes().take(at).filter(|byte| *byte == b'\n').count()
@@ -116,7 +116,7 @@ fn explain(line: &str, error: &Error) -> String {
     format!("is not TOML: {message}. It is: {}. Write it as in config/default.toml", line.trim())
 }
 
-/// What a word processor or a web page puts in the place of a sign of TOML.
+/// The right replacement for a character that word processors and web pages substitute for TOML syntax.
 fn look_alike(sign: char) -> Option<&'static str> {
     match sign {
         '“' | '”' | '„' | '‟' | '«' | '»' | '″' | '＂' => Some("a straight quote (\")"),

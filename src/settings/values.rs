@@ -1,4 +1,4 @@
-//! What the rest of the program asks of the settings: limits of the protocol, voters, addresses and the secret.
+//! Values derived from the settings: limits of the protocol, voters, addresses and the secret.
 
 use super::{ClusterSettings, GatewaySettings, Secret, Settings, SettingsError};
 use crate::tls::TlsFiles;
@@ -45,7 +45,6 @@ impl Settings {
         }
     }
 
-    /// The data node's place among the voters.
     #[must_use]
     pub fn node_voter(&self) -> Voter {
         Voter::Replica(NodeId(self.node.id))
@@ -82,7 +81,7 @@ impl Settings {
         Some(files).filter(|files| !files.certificate.as_os_str().is_empty())
     }
 
-    /// The witness's place among the voters; none when this gateway does not vote.
+    /// None if this gateway does not vote.
     #[must_use]
     pub fn witness_voter(&self) -> Option<Voter> {
         let votes = !self.witness.data_dir.as_os_str().is_empty();
@@ -108,16 +107,12 @@ impl Settings {
         if own.is_empty() { self.seeds() } else { sorted(own) }
     }
 
-    /// The port at which metrics are told, if there is one.
     #[must_use]
     pub fn metrics_listen(&self) -> Option<SocketAddr> {
-        self.metrics.listen.parse().ok() // What is neither empty nor a port did not pass the checks.
+        self.metrics.listen.parse().ok() // After validation, only an empty text fails to parse.
     }
 
     /// Reads the cluster's secret from its file.
-    ///
-    /// # Errors
-    /// When the file cannot be read, or holds no secret of 16 to 1024 visible ASCII characters.
     pub fn secret(&self) -> Result<Secret, SettingsError> {
         Secret::read(&self.cluster.secret_file)
     }

@@ -1,17 +1,16 @@
-//! When certificates end.
+//! Reads the expiry of certificates.
 //!
-//! Most programs refuse a certificate whose authority has ended, so the earlier of the two ends counts. The peers of a cluster still accept it:
-//! rustls does not look at the end of an authority.
+//! Most programs refuse a certificate whose authority has expired, so the earlier expiry counts. The peers of a cluster
+//! still accept such a certificate, because rustls ignores the expiry of an authority.
 
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-/// When the first certificate ends on which this chain depends. `roots` may hold several authorities; only those that signed the chain count,
-/// and of an authority that was renewed with its key, the latest. Without `roots`, only the first certificate counts: browsers have copies of
-/// the authorities, which may last longer than those in the chain. Seconds since 1970.
+/// The earliest expiry among the certificates that this chain depends on, in seconds since 1970.
 ///
-/// # Errors
-/// When a certificate cannot be read.
+/// Of `roots`, only the authorities that signed the chain count. If an authority was renewed with the same key, its
+/// latest expiry counts. Without `roots`, only the first certificate counts, because the browsers' copies of the
+/// authorities may last longer than those in the chain.
 pub fn first_end(chain: &[CertificateDer<'_>], roots: &[CertificateDer<'_>]) -> Result<Option<u64>, String> {
     let (chain, roots) = (parsed(chain)?, parsed(roots)?);
     let chain = if roots.is_empty() { chain.get(..1).unwrap_or_default() } else { &chain };
@@ -36,7 +35,7 @@ mod tests {
     use super::*;
     use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 
-    /// Of a certificate that ends in this year.
+    /// Parameters for a certificate that expires in `year`.
     fn parameters(name: &str, year: i32) -> CertificateParams {
         let mut parameters = CertificateParams::new(Vec::new()).expect("parameters");
         parameters.distinguished_name.push(DnType::CommonName, name);
@@ -63,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_end_counts_of_a_certificate_and_its_authority() {
+    fn the_earlier_expiry_of_a_certificate_and_its_authority_counts() {
         let (late, own) = signed(&[2_040], 2_035);
         assert_eq!(first_end(&own, &[]), end_of(2_035), "without an authority");
         assert_eq!(first_end(&own, &late), end_of(2_035));
@@ -78,14 +77,14 @@ mod tests {
     fn only_the_authority_that_signed_counts() {
         let (early, first) = signed(&[2_031], 2_035);
         let (late, second) = signed(&[2_040], 2_035);
-        let both = [early, late].concat(); // Of one name, with two keys.
+        let both = [early, late].concat(); // The same name, but different keys.
         assert_eq!((first_end(&first, &both), first_end(&second, &both)), (end_of(2_031), end_of(2_035)));
         let (renewed, own) = signed(&[2_031, 2_040], 2_035);
         assert_eq!(first_end(&own, &renewed), end_of(2_035), "the same key");
     }
 
     #[test]
-    fn what_is_no_certificate_is_an_error_wherever_it_breaks_off() {
+    fn a_truncated_certificate_is_an_error() {
         let (_, own) = signed(&[2_040], 2_035);
         for length in 0..own[0].len() {
             let part = CertificateDer::from(own[0][..length].to_vec());
@@ -94,7 +93,7 @@ mod tests {
         for at in 0..own[0].len() {
             let mut changed = own[0].to_vec();
             changed[at] ^= 0x81;
-            let _ = first_end(&[changed.into()], &own); // It may be read as another one; it must not panic.
+            let _ = first_end(&[changed.into()], &own); // It may still parse, but must not panic.
         }
     }
 }

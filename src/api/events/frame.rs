@@ -1,4 +1,4 @@
-//! An event as clients get it. It is written once for all of them, and not before the first one wants it.
+//! An event as clients receive it. It is serialized once for all clients, when the first one needs it.
 
 use super::Word;
 use crate::api::json::{ChannelJson, Id, Instant, MessageJson};
@@ -13,7 +13,7 @@ use serde_json::json;
 use std::ops::Not;
 use std::sync::{Arc, OnceLock};
 
-/// What most events take. Bytes.
+/// Most events fit into a buffer of this size.
 const EVENT_BYTES: usize = 512;
 
 /// An event, for web sockets and for server-sent events.
@@ -22,7 +22,7 @@ pub struct Frame(Arc<(Told, OnceLock<Written>)>);
 
 #[derive(Debug)]
 struct Written {
-    /// Its JSON, which is a part of `stream`.
+    /// A slice of `stream`.
     json: ByteString,
     stream: Bytes,
 }
@@ -43,13 +43,13 @@ struct EventJson<'a> {
     /// The user who was added or removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     member: Option<&'a str>,
-    /// The reaction that was given or taken back.
+    /// The reaction that was added or removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     reaction: Option<&'a str>,
     /// The last message that the user has read.
     #[serde(skip_serializing_if = "Option::is_none")]
     read: Option<Id>,
-    /// The user who has another display name.
+    /// The user whose display name changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     account: Option<NameJson<'a>>,
 }
@@ -67,7 +67,7 @@ impl Frame {
         if let Subject::Message(message, _) = &self.0.0.subject { Some(message.id) } else { None }
     }
 
-    /// The same event with its message as a later event shows it.
+    /// A copy of this event that shows the message as it is in the event `later`.
     #[must_use]
     pub fn as_in(&self, later: &Self) -> Self {
         let Told { id, event, .. } = self.0.0.clone();
@@ -75,25 +75,21 @@ impl Frame {
         Self::of(Told { id, event, subject })
     }
 
-    /// The event in the form that clients get.
     #[must_use]
     pub fn of(told: Told) -> Self {
         Self(Arc::new((told, OnceLock::new())))
     }
 
-    /// The channel that it is about.
     #[must_use]
     pub fn channel(&self) -> &ChannelName {
         self.0.0.event.change.channel()
     }
 
-    /// The event itself.
     #[must_use]
     pub fn told(&self) -> &Told {
         &self.0.0
     }
 
-    /// What changed.
     #[must_use]
     pub fn change(&self) -> &Change {
         &self.0.0.event.change
@@ -104,7 +100,7 @@ impl Frame {
         written.get_or_init(|| Written::of(told))
     }
 
-    /// The memory that it takes, roughly. Bytes.
+    /// The approximate memory use.
     #[must_use]
     pub fn bytes(&self) -> usize {
         const BESIDE: usize = 600;
@@ -191,7 +187,7 @@ impl Word {
     pub fn server_sent(&self) -> Bytes {
         match self {
             Self::Event(frame) => frame.written().stream.clone(),
-            // Browsers take the id from it, and fire no event.
+            // Browsers remember the id, and fire no event.
             Self::Position(position) => format!("id: {position}\n:\n\n").into(),
             Self::Reset(position) => server_sent(&position.to_string(), self.message().as_bytes()),
             Self::Stopping | Self::SignedOut => format!("data: {}\n\n", self.message()).into(),

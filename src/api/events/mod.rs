@@ -1,10 +1,12 @@
 //! The events of a gateway: one feed from a data node, kept in one buffer for all clients (S6).
 //!
-//! - The gateway follows the feed only while it has clients for it.
-//! - Clients are told together, at most every 20 ms. So one that has missed several events gets them in one write. While the thread is short of
-//!   time, the pause grows to 100 ms.
-//! - Each client was confirmed by the primary. When its account changes, it is confirmed again before it is told anything that happened later.
-//! - A client is a position in the buffer. A slow one costs no memory, and one that has fallen behind the buffer reads from a data node.
+//! - The gateway follows the feed only while it has subscribers.
+//! - All clients are woken together, at most every 20 ms, so a client gets several events in one write. While the
+//!   thread is busy, the pause grows to 100 ms.
+//! - The primary authorizes each client. After a change of its account, the client is authorized again before it gets
+//!   later events.
+//! - A client is only a position in the buffer, so a slow client costs no memory. A client that falls behind the buffer
+//!   reads from a data node.
 //!
 //! Not here: which events come next (`lockstep_protocol::feed`), how they are sent (`stream.rs`, `api/socket.rs`).
 
@@ -32,9 +34,9 @@ use tokio::time::{sleep, timeout_at};
 const FEED_WAIT: Duration = Duration::from_secs(1);
 /// The pause before the next data node is asked.
 const RETRY: Duration = Duration::from_millis(50);
-/// How often clients are woken though nothing has happened, so that they can tell theirs that they live.
+/// How often subscriptions are woken without an event, so that they can send keep-alives.
 const BEAT: Duration = Duration::from_secs(1);
-/// The pause between two waves of events.
+/// The pause between two deliveries of events.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 /// How long the feed is followed without a client.
@@ -42,7 +44,7 @@ const IDLE_MAX: Duration = Duration::from_secs(60);
 /// How long a new client waits until the gateway knows where the log ends.
 const START_PATIENCE: Duration = Duration::from_secs(5);
 
-/// The events of one gateway. Copies share them.
+/// The events of one gateway. Clones share the state.
 #[derive(Clone)]
 pub struct Events(Arc<Shared>);
 
@@ -56,7 +58,8 @@ struct Shared {
 
 struct State {
     buffer: Buffer<Frame>,
-    /// Of each channel the last event that the buffer got. So a client need not look at the events of busy channels that it does not follow.
+    /// The newest buffered event of each channel. It lets a client skip the events of busy channels that it does not
+    /// follow.
     newest: HashMap<ChannelName, Position>,
     /// Whether the cluster has events. None while no data node has said so.
     has_events: Option<bool>,
@@ -68,13 +71,12 @@ struct State {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct News {
-    /// Counts up with each wave of events, and with each beat.
+    /// Grows with each delivery of events, and with each `BEAT`.
     count: u64,
     is_stopping: bool,
 }
 
 impl Events {
-    /// Those of this gateway, for this many clients at most.
     #[must_use]
     pub fn new(gateway: Arc<dyn GatewayHandle>, streams_max: usize) -> Self {
         let begun = Instant::now();
@@ -85,16 +87,17 @@ impl Events {
         Self(Arc::new(shared))
     }
 
-    /// How many clients follow now.
+    /// The number of open subscriptions.
     #[must_use]
     pub fn streams(&self) -> usize {
         self.0.state().streams
     }
 
-    /// Follows these channels from a position, or from now. Without a channel, follows all. On an actix thread.
+    /// Subscribes to `channels`, or to all if the set is empty. Starts after `after`, or else now. Needs an actix
+    /// thread.
     ///
     /// # Errors
-    /// When the caller may not read, when there are too many clients already, when the cluster has no events, and when no data node answers.
+    /// The caller may not read, there are too many clients, the cluster has no events, or no data node answers.
     pub async fn follow(
         &self,
         caller: Caller<'static>,
@@ -123,7 +126,7 @@ impl Events {
         }
     }
 
-    /// From now on all clients are told to go elsewhere, over some seconds.
+    /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
     pub fn stop(&self) {
         self.0.news.send_modify(|news| news.is_stopping = true);
     }
@@ -142,7 +145,7 @@ impl Shared {
         Millis(u64::try_from(self.begun.elapsed().as_millis()).unwrap_or(u64::MAX))
     }
 
-    /// The private conversations of a caller who may still read after this entry; none when the caller may not. Waits until somebody leads.
+    /// Like `private_of`, but retries until a primary answers. None if the caller may no longer read.
     async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Private> {
         loop {
             match self.private_of(caller, entry).await {
@@ -153,10 +156,7 @@ impl Shared {
         }
     }
 
-    /// The private conversations of a caller who may read after this entry.
-    ///
-    /// # Errors
-    /// When the caller may not read, or when nobody can say so.
+    /// Checks that the caller may still read after `entry`, and returns the caller's private conversations.
     async fn private_of(&self, caller: &Caller<'_>, entry: Index) -> Result<Private, ApiError> {
         if caller.proof == Proof::Claimed {
             self.ask(caller.asks_as_itself(Query::Access)?, entry).await?;
@@ -168,7 +168,8 @@ impl Shared {
         Ok(Private::new(user, all.into_iter().map(|one| one.channel.name), as_of))
     }
 
-    /// Asks the primary, in a state that holds this entry. A replica may tell of an entry a moment before the primary has applied it.
+    /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
+    /// applies it.
     async fn ask(&self, query: Query, entry: Index) -> Result<(Found, Index), ApiError> {
         loop {
             match self.gateway.call(ClientCall::Read(query.clone())).await {
@@ -231,7 +232,7 @@ impl Shared {
             (frame, bytes)
         });
         if !changed.is_empty() {
-            // The old texts must not come back with earlier events.
+            // Earlier events must not show the old text of an edited or deleted message.
             buffer.revise(|frame| {
                 let frame = frame.as_in(changed.get(&frame.message()?)?);
                 let bytes = frame.bytes();
@@ -242,7 +243,8 @@ impl Shared {
         if is_news { Heard::More } else { heard }
     }
 
-    /// Whether there is a client, or was one lately. If not, everything is forgotten: the next client begins anew.
+    /// Whether there was a client within `IDLE_MAX`. If not, this resets the state, and the next client restarts the
+    /// feed.
     fn is_wanted(&self) -> bool {
         let mut state = self.state();
         if state.streams > 0 || state.idle_since.elapsed() < IDLE_MAX {
@@ -255,7 +257,7 @@ impl Shared {
     }
 }
 
-/// Pauses, and returns the next pause: longer when this one ended late, because then the thread has much to do.
+/// Sleeps, and returns the next pause. A late wake-up means that the thread is busy, so the next pause is longer.
 async fn rest(pause: Duration) -> Duration {
     let begun = Instant::now();
     sleep(pause).await;
@@ -263,7 +265,7 @@ async fn rest(pause: Duration) -> Duration {
     (PAUSE_MIN + 2 * late).min(PAUSE_MAX)
 }
 
-/// A client's place among those that a gateway has room for.
+/// One of the gateway's `streams_max` slots for subscriptions.
 struct Place(Arc<Shared>);
 
 impl Place {

@@ -19,13 +19,10 @@ use std::convert::Infallible;
 /// Tells nginx to pass each event on at once.
 const X_ACCEL_BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
 
-/// The position after which a browser goes on by itself when it connects again.
+/// A browser sends its last position in this header when it reconnects.
 const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
 
 /// Answers with a stream that lasts for as long as the client reads it.
-///
-/// # Errors
-/// When the request is invalid, or the gateway cannot follow events now.
 pub async fn answer(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
     let last = request.headers().get(LAST_EVENT_ID).and_then(|id| id.to_str().ok()).filter(|id| !id.is_empty());
     let wanted = query::events(request.query_string(), last)?;
@@ -39,7 +36,7 @@ pub async fn answer(api: &ClientApi, request: &HttpRequest) -> Result<HttpRespon
 }
 
 fn body(subscription: Subscription) -> impl Stream<Item = Result<Bytes, Infallible>> {
-    // The first one tells the client its position, and proxies that the answer has begun.
+    // The first item gives the client its position, and shows proxies that the answer has begun.
     let hello = vec![Word::Position(subscription.position())];
     unfold((Some(subscription), hello), |(subscription, mut words)| async move {
         let mut subscription = subscription?;

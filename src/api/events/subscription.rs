@@ -1,4 +1,4 @@
-//! One client's events, one after the other, whatever carries them to the client.
+//! The events of one client, in order and independent of the transport.
 
 use super::{News, Place};
 use crate::api::caller::Caller;
@@ -12,39 +12,37 @@ use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 use tokio::time::{sleep, sleep_until};
 
-/// A client hears something at least this often, or a little later.
+/// After about this time without an event, the client gets its position as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(4);
 /// How many events are passed on at once.
 const WORDS_MAX: usize = 256;
-/// When a gateway stops, its clients leave one after the other within this time, so that they do not all connect elsewhere at once.
+/// When a gateway stops, its clients leave at random moments within this time. So they do not all reconnect at once.
 const LEAVING_MAX_MS: u64 = 3_000;
-/// The pause after a data node that did not know what comes next.
+/// The pause after a data node could not supply the next events.
 const RETRY: Duration = Duration::from_millis(100);
 
-/// What a client is told.
+/// An item of a client's event stream.
 #[derive(Clone, Debug)]
 pub enum Word {
-    /// An event.
     Event(Frame),
     /// Nothing has happened up to this position.
     Position(Position),
-    /// Events were lost to this client: it must load its pages again. It goes on from this position.
+    /// The client missed events and must reload its pages. The stream continues from this position.
     Reset(Position),
-    /// The gateway stops. This is the last word.
+    /// The gateway is stopping. Ends the stream.
     Stopping,
-    /// The client may not read any more. This is the last word.
+    /// The client may no longer read. Ends the stream.
     SignedOut,
 }
 
-/// The client.
 pub struct Subscription {
     place: Place,
     follower: Follower,
     caller: Caller<'static>,
     private: Private,
-    /// After this entry, the caller's rights may be others. They must be read again before the caller is told more.
+    /// This entry may have changed the caller's rights. They must be checked before the caller gets more events.
     doubt: Option<Index>,
-    /// The answer to the question for that.
+    /// The pending result of the check of rights.
     checked: Option<oneshot::Receiver<Option<Private>>>,
     /// Empty for all channels.
     channels: BTreeSet<ChannelName>,
@@ -81,13 +79,13 @@ impl Subscription {
         }
     }
 
-    /// Up to where the client has everything.
+    /// The client has all events up to this position.
     #[must_use]
     pub fn position(&self) -> Position {
         self.follower.position()
     }
 
-    /// Waits for the next words, and appends them. May be given up at any time.
+    /// Waits for the next items, and appends them to `words`. Cancel-safe.
     pub async fn next(&mut self, words: &mut Vec<Word>) {
         loop {
             if self.news.borrow_and_update().is_stopping {
@@ -121,8 +119,8 @@ impl Subscription {
         }
     }
 
-    /// Waits until the primary says whether the caller may still read, and in which private conversations. If not at all, this is the last word.
-    /// The question goes on when this is given up: a busy socket gives up often.
+    /// Asks the primary whether the caller may still read, and in which private conversations. If not, appends
+    /// `SignedOut`. The check survives cancellation, because a busy socket cancels this future often.
     async fn is_confirmed(&mut self, entry: Index, words: &mut Vec<Word>) -> bool {
         let (shared, caller) = (&self.place.0, &self.caller);
         let checked = self.checked.get_or_insert_with(|| {
@@ -156,7 +154,7 @@ impl Subscription {
         self.channels.is_empty() || self.channels.contains(channel)
     }
 
-    /// Takes what the buffer has.
+    /// Takes the next events from the buffer.
     fn take(&mut self, words: &mut Vec<Word>) -> Blocked {
         let now = self.place.0.now();
         let state = self.place.0.state();
@@ -181,7 +179,7 @@ impl Subscription {
                 Step::Read => return Blocked::Reads,
                 Step::Reset => {
                     words.push(Word::Reset(self.follower.position()));
-                    self.doubt = Some(self.follower.position().index); // Who knows what was skipped.
+                    self.doubt = Some(self.follower.position().index); // Skipped events may have changed rights.
                     break;
                 }
             }
@@ -189,7 +187,7 @@ impl Subscription {
         Blocked::Waits
     }
 
-    /// Takes from a data node what the buffer does not have any more.
+    /// Fetches from a data node the events that the buffer no longer has.
     async fn read(&mut self, words: &mut Vec<Word>) {
         let feed = self.place.0.gateway.feed(Some(self.position()), Duration::ZERO).await;
         match feed {

@@ -18,18 +18,16 @@ use lockstep_protocol::operation::{
 use std::borrow::Cow;
 use std::sync::Arc;
 
-/// How often a write is tried that was aborted. Each time it waited longer for its turn than a write may.
+/// Limits the tries of an aborted write. Each abort means that the write waited too long for its turn.
 const TRIES_MAX: u32 = 5;
 
-/// What stands for a token in an open cluster. `open-ada` is ada, without a proof.
+/// Replaces a token in an open cluster. `open-ada` claims to be ada, without a proof.
 const OPEN: &str = "open";
 
-/// One request.
 pub struct Asked<'a> {
     pub api: &'a ClientApi,
     pub parameters: Parameters,
     pub caller: Caller<'static>,
-    /// The caller's name.
     pub me: UserName,
     /// The idempotency key of the header.
     pub key: Option<String>,
@@ -37,22 +35,23 @@ pub struct Asked<'a> {
     pub host: Option<String>,
 }
 
-/// Something was answered that was not asked for.
+/// The error for an answer of an unexpected type.
 pub fn another() -> Refused {
     ApiError::Internal("another request was answered").into()
 }
 
-/// What the key of a write is after the write was aborted, since that key stands for this for ever. Each repeat of the request takes the same way.
+/// The key for the retry of an aborted write, because the old key stays aborted. A repeated request derives the same
+/// sequence of keys.
 fn next(key: &str) -> String {
     blake3::hash(key.as_bytes()).to_hex().to_string()
 }
 
-/// The key of a message that has an id of its client: one for each channel.
+/// The idempotency key for a `client_msg_id`. It differs for each channel.
 pub fn key_of(channel: &ChannelName, client_id: &str) -> String {
     next(&format!("{channel}\0{client_id}"))
 }
 
-/// Has a write carried out, under this idempotency key if there is one.
+/// Executes a write, with the idempotency key if there is one. Retries after an abort.
 pub async fn write(
     service: &ClientService,
     (user, proof): (&UserName, Proof),
@@ -83,7 +82,7 @@ async fn caller_of(
         let user = Some(Cow::Owned(user.as_str().to_owned()));
         return Ok(Caller { user, proof: Proof::Token(hash), is_from_cookie: false });
     }
-    // Pages of other websites know this one, too.
+    // An `open` token is not secret, so pages of other websites could send it.
     api.origins.check_own(request.headers())?;
     let user = match token.strip_prefix(OPEN) {
         Some("") => None,
@@ -97,7 +96,6 @@ async fn caller_of(
 }
 
 impl<'a> Asked<'a> {
-    /// A request with these parameters.
     pub async fn of(api: &'a ClientApi, request: &HttpRequest, parameters: Parameters) -> Result<Self, Refused> {
         let caller = caller_of(api, request, &parameters).await?;
         let (me, key) = (names::user(caller.user.as_deref())?, single(request.headers(), KEY_HEADER)?);
@@ -105,7 +103,6 @@ impl<'a> Asked<'a> {
         Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host })
     }
 
-    /// How the caller sees things.
     pub fn view(&self) -> View<'_> {
         View { me: &self.me, url: &self.api.url }
     }
@@ -114,7 +111,7 @@ impl<'a> Asked<'a> {
         Ok(self.api.service.read(self.caller.asks(query)?).await?)
     }
 
-    /// The same for a query that depends on the name, also without a proof.
+    /// Like `read`, but always sends the caller's name, even without a proof.
     pub async fn read_own(&self, query: Query) -> Result<Arc<Reading>, Refused> {
         Ok(self.api.service.read(self.caller.asks_as(&self.me, query)).await?)
     }
@@ -144,7 +141,7 @@ impl<'a> Asked<'a> {
         }
     }
 
-    /// The same if it was not deleted.
+    /// Like `found`, but fails for a deleted message.
     pub async fn message(&self, field: &str) -> Result<(Timestamp, Arc<Reading>), Refused> {
         let (id, reading) = self.found(field).await?;
         if is_deleted(id, layers(&reading.found).1) {

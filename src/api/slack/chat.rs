@@ -56,7 +56,7 @@ impl Asked<'_> {
         self.shown(outcome.map_err(|refused| refused.or("message_not_found", "thread_not_found"))?)
     }
 
-    /// An author edits a message. What the caller leaves out stays, so the message is read first.
+    /// Edits a message. Omitted fields keep their values, so the message is read first.
     pub async fn update(&self) -> Answer {
         may_edit(&self.api.service, self.caller.proof, self.api.rules).await?;
         for _ in 1..EDITS_MAX {

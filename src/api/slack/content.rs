@@ -1,7 +1,7 @@
-//! What a program posts: a text that people read, and extras with the parts that only programs read.
+//! Splits a program's post into a text for people and extras for programs.
 //!
-//! The extras hold the blocks and attachments as they came. If people read another text than the program sent, the extras hold that one, too. So
-//! programs get back what they sent.
+//! The extras hold the blocks and attachments unchanged. They also hold the original text if people see a different
+//! one. So programs get back what they sent.
 
 use super::parameters::Parameters;
 use super::plain::shown;
@@ -11,9 +11,7 @@ use lockstep_protocol::operation::{Extras, TEXT_CHARS_MAX, Text};
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 
-/// How many blocks a message has.
 const BLOCKS_MAX: usize = 50;
-/// How many attachments a message has.
 const ATTACHMENTS_MAX: usize = 100;
 
 /// The types of blocks that Slack knows. Some clients cannot read a page with any other.
@@ -33,12 +31,9 @@ const BLOCKS: &[&str] = &[
     "video",
 ];
 
-/// A text with its extras.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Content {
-    /// What people read.
     pub text: Text,
-    /// The parts for programs.
     pub extras: Option<Extras>,
 }
 
@@ -46,7 +41,7 @@ fn has_known_type(block: &Value) -> bool {
     block["type"].as_str().is_some_and(|kind| BLOCKS.contains(&kind))
 }
 
-/// A list that the caller gives. None when the caller leaves it out.
+/// A parameter that holds a list. None if the caller omits it.
 fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Option<Vec<Value>>, Refused> {
     match parameters.json(name).map(|value| value.map(Cow::into_owned)) {
         None => Ok(None),
@@ -55,24 +50,19 @@ fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Opti
     }
 }
 
-/// The text without what is behind its first 40,000 characters.
+/// The first 40,000 characters of the text.
 fn cut(text: &str) -> &str {
     text.char_indices().nth(TEXT_CHARS_MAX).map_or(text, |(end, _)| &text[..end])
 }
 
 impl Content {
     /// The content of a new message.
-    ///
-    /// # Errors
-    /// When there is nothing to read, too much, or something that is not what it must be.
     pub fn of(parameters: &Parameters) -> Result<Self, Refused> {
         Self::changed(parameters, "", Map::new())
     }
 
-    /// The content of a message after an edit. What the caller leaves out stays, but blocks go when a new text comes alone.
-    ///
-    /// # Errors
-    /// The same.
+    /// The content of a message after an edit. Omitted fields keep their values, but a new text without blocks removes
+    /// the old blocks.
     pub fn changed(parameters: &Parameters, old: &str, mut extras: Map<String, Value>) -> Result<Self, Refused> {
         let given = parameters.text("text").or(parameters.text("markdown_text"));
         let blocks = list(parameters, "blocks", "invalid_blocks_format")?;
@@ -111,7 +101,7 @@ impl Content {
     }
 }
 
-/// The small parts: who seems to post, what only programs read, and the client's own id.
+/// The small extras: the displayed name and icon, the metadata, and the client's message id.
 fn beside_text(parameters: &Parameters) -> Map<String, Value> {
     let mut all = Map::new();
     for name in ["username", "client_msg_id"] {
@@ -163,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_has_slacks_code() {
+    fn invalid_content_is_refused_with_slacks_codes() {
         for (given, code) in [
             (json!({}), "no_text"),
             (json!({ "text": " " }), "no_text"),
@@ -179,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn an_edit_keeps_what_it_does_not_name() {
+    fn an_edit_keeps_omitted_fields() {
         let old = json!({ "attachments": [{ "text": "below" }], "blocks": [{ "type": "divider" }], "text": "old" });
         let edit = |given: Value| {
             let extras = old.as_object().cloned().expect("an object");

@@ -1,6 +1,6 @@
 //! `conversations.*`: channels, private conversations, and their members.
 //!
-//! Everybody reads and posts in public channels, so there everybody is a member, and to join changes nothing.
+//! Every user can read and post in public channels. So every user counts as a member, and joining changes nothing.
 
 use super::asked::{Asked, another};
 use super::history::paged;
@@ -14,11 +14,10 @@ use lockstep_protocol::operation::{
 };
 use serde_json::{Value, json};
 
-/// What Slack calls the kinds of conversations, and the field that says so.
+/// Slack's conversation types, each with the JSON field that marks it.
 const TYPES: [(&str, &str); 4] =
     [("public_channel", "is_channel"), ("private_channel", "is_group"), ("mpim", "is_mpim"), ("im", "is_im")];
 
-/// What is wrong with the name of a new channel, if anything is.
 fn check_name(name: &str) -> Result<(), Refused> {
     let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
     let code = if name.is_empty() {
@@ -179,7 +178,8 @@ impl Asked<'_> {
         Ok(json!({ "channel": self.channel_json(&channel, &details).await? }))
     }
 
-    /// The private conversations of the caller, and then the public channels. A cursor is the id of the last one of a page.
+    /// Lists the caller's private conversations, and then the public channels. A cursor is the last id of the previous
+    /// page.
     pub async fn channels(&self) -> Answer {
         let types = self.parameters.text("types").unwrap_or(TYPES[0].0);
         let types: Vec<_> = types.split(',').map(str::trim).collect();

@@ -1,10 +1,10 @@
-//! A webhook's message in Discord's form, as the same message in Slack's.
+//! Converts a webhook message from Discord's format to Slack's.
 //!
 //! Source: Discord's documentation, "Execute Webhook" and "Embed Object".
 
 use serde_json::{Map, Value, json};
 
-/// Gives Discord's fields the names that Slack has for them. Those of Slack stay.
+/// Renames Discord's fields to Slack's. Existing Slack fields take precedence.
 pub fn read(mut fields: Map<String, Value>) -> Map<String, Value> {
     for (theirs, ours) in [("content", "text"), ("avatar_url", "icon_url")] {
         if let Some(value) = fields.remove(theirs) {

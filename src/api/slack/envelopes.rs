@@ -46,12 +46,11 @@ impl Envelopes {
         text
     }
 
-    /// The client has this one.
     pub fn acknowledge(&mut self, id: &str) {
         self.0.retain(|envelope| envelope.json["envelope_id"] != id);
     }
 
-    /// Those that are sent again now.
+    /// The envelopes to resend now.
     pub fn overdue(&mut self, now: Instant) -> Vec<String> {
         self.0.retain(|envelope| envelope.tries < TRIES_MAX || now < envelope.sent_at + PATIENCE);
         let overdue = self.0.iter_mut().filter(|envelope| now >= envelope.sent_at + PATIENCE);

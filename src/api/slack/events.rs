@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 
 const SECOND_US: u64 = 1_000_000;
 
-/// What an event is about.
 fn channel_of(subject: &Subject) -> Option<(&Channel, Option<&Details>)> {
     match subject {
         Subject::Channel(channel) => Some((channel, None)),
@@ -18,7 +17,7 @@ fn channel_of(subject: &Subject) -> Option<(&Channel, Option<&Details>)> {
     }
 }
 
-/// A letter for the kind of a conversation.
+/// Slack's `channel_type`.
 fn kind(channel: &ChannelName) -> &'static str {
     match (channel.is_direct(), channel.is_private()) {
         (true, _) => "im",
@@ -27,7 +26,7 @@ fn kind(channel: &ChannelName) -> &'static str {
     }
 }
 
-/// The events that a client is told of a change. Most changes are one.
+/// The Slack events for one change. Most changes give one event.
 #[must_use]
 pub fn of(view: View<'_>, told: &Told) -> Vec<Value> {
     let (event, by) = (&told.event, slack::user_id(told.event.user.as_str()));
@@ -84,7 +83,7 @@ pub fn of(view: View<'_>, told: &Told) -> Vec<Value> {
     all
 }
 
-/// A new message. A user whom it mentions is told this, too: apps listen for it.
+/// The event of a new message. A mentioned user also gets `app_mention`, which apps listen for.
 fn posted(view: View<'_>, message: &Message, notes: &[Note]) -> Vec<Value> {
     let Some(json) = view.message(reference(message), notes) else { return Vec::new() };
     let is_for_caller = message.user != *view.me && mentioned(message.text.as_str()).contains(view.me);

@@ -43,7 +43,7 @@ impl Asked<'_> {
         instant(text).map(Some).ok_or_else(reason)
     }
 
-    /// The part of a list that the caller asks for. `oldest` and `latest` are outside of it, unless `inclusive` is set.
+    /// The requested page. `oldest` and `latest` are exclusive, unless `inclusive` is set.
     fn page(&self, ascending: bool) -> Result<Page, Refused> {
         let limit = self.parameters.limit()?;
         let (oldest, latest) = (self.bound("oldest", "invalid_ts_oldest")?, self.bound("latest", "invalid_ts_latest")?);
@@ -60,7 +60,7 @@ impl Asked<'_> {
         })
     }
 
-    /// The last message of the page before.
+    /// The last message of the previous page.
     pub fn cursor(&self) -> Result<Option<Timestamp>, Refused> {
         let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
         let wrong = |_| Refused::because("invalid_cursor", "take `next_cursor` of the page before");

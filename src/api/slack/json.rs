@@ -1,5 +1,5 @@
-//! Messages, channels and users as Slack's clients read them. Some clients give up a whole page for one field of another type, so each field has the
-//! type that Slack's documentation names.
+//! Messages, channels and users in Slack's JSON. Each field has the type in Slack's documentation, because some clients
+//! reject a whole page for one wrong type.
 
 use super::TEAM;
 use crate::api::json::notes_about;
@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 
 const SECOND_US: u64 = 1_000_000;
 
-/// What was found without what is around it: the notes about its messages, and how far an early ending page has looked.
+/// Unwraps a result. Also returns the notes of its messages, and where the scan stopped if the page ended early.
 pub fn layers(found: &Found) -> (&Found, Option<&Notes>, Option<Timestamp>) {
     match found {
         Found::Until(found, last) => {
@@ -24,28 +24,25 @@ pub fn layers(found: &Found) -> (&Found, Option<&Notes>, Option<Timestamp>) {
     }
 }
 
-/// Whether the notes say that the message was deleted.
 pub fn is_deleted(id: Timestamp, notes: Option<&Notes>) -> bool {
     notes_about(id, notes).iter().any(|note| matches!(note, Note::DeletedAt(_)))
 }
 
-/// A message with its stars.
 pub fn reference(message: &Message) -> MessageRef<'_> {
     let Message { id, channel, user, text, starred_by } = message;
     MessageRef { id: *id, channel, user: user.as_str(), text: text.as_str(), starred_by }
 }
 
-/// How one caller sees things.
+/// Renders JSON for the caller `me`.
 #[derive(Clone, Copy, Debug)]
 pub struct View<'a> {
-    /// The caller.
     pub me: &'a UserName,
-    /// How programs reach this gateway.
+    /// The URL of this gateway.
     pub url: &'a str,
 }
 
 impl View<'_> {
-    /// A message. None for one that Slack's clients do not see: it was deleted, and has no replies.
+    /// None for a deleted message without replies, which Slack's clients do not see.
     pub fn message(self, message: MessageRef<'_>, notes: &[Note]) -> Option<Value> {
         let MessageRef { id, user, text, starred_by, .. } = message;
         let mut json = json!({
@@ -80,7 +77,7 @@ impl View<'_> {
         if starred_by.contains(self.me) {
             json["is_starred"] = json!(true);
         }
-        // Clients know their own messages by it.
+        // Clients recognize their own messages by `bot_id`.
         if user == self.me.as_str() || json.get("username").is_some() {
             json["bot_id"] = json!(slack::bot_id(user));
         }
@@ -101,7 +98,7 @@ impl View<'_> {
         })
     }
 
-    /// A channel. `members` are those of a direct conversation.
+    /// `members` is needed only for a direct conversation.
     pub fn channel(self, channel: &Channel, details: &Details, members: &[UserName]) -> Value {
         let (name, is_private, is_direct) =
             (channel.name.as_str(), channel.name.is_private(), channel.name.is_direct());
@@ -146,7 +143,7 @@ fn reaction(Reaction { name, count, users }: &Reaction) -> Value {
 
 type HasType = fn(&Value) -> bool;
 
-/// What a program sent beside the text. Other programs may have extras of another kind.
+/// Copies the extras that have Slack's names and types. Other programs may store other extras.
 fn add_extras(json: &mut Value, extras: &Extras) {
     let Ok(mut extras) = serde_json::from_str::<Map<String, Value>>(extras.as_str()) else { return };
     let known: [(&str, HasType); 7] = [

@@ -1,6 +1,7 @@
-//! `stars.*` and `reactions.*`: what users mark messages with.
+//! `stars.*` and `reactions.*`.
 //!
-//! Slack says whether a mark changed anything. So these are operations that are refused if they would change nothing.
+//! Slack reports whether a star or a reaction changed anything. So these methods use operations that are refused if
+//! they would change nothing.
 
 use super::asked::{Asked, another, channel};
 use super::history::paged;
@@ -14,11 +15,11 @@ use lockstep_protocol::page::MessageRef;
 use serde_json::{Value, json};
 
 const SECOND_US: u64 = 1_000_000;
-/// How far `page` goes. Everything behind it can be reached with cursors.
+/// The highest `page` number. Cursors reach the later pages.
 const PAGES_MAX: u32 = 1_000;
 
 impl Asked<'_> {
-    /// The message that a mark is about.
+    /// The message that the star or the reaction is for.
     async fn item(&self) -> Result<Timestamp, Refused> {
         if self.parameters.text("channel").or(self.parameters.text("timestamp")).is_none() {
             return Err(Refused::because("no_item_specified", "name the message with `channel` and `timestamp`"));
@@ -93,7 +94,7 @@ impl Asked<'_> {
             page = page.beyond(last);
             (items, next) = self.starred(channel.as_ref(), page).await?;
         }
-        // The number of all is not known, but at least one more follows if there is a next page.
+        // The total is unknown, but a next page means at least one more item.
         let more = u32::from(next.is_some());
         let total = (number - 1) * limit + u32::try_from(items.len()).unwrap_or(limit) + more;
         let paging = json!({ "per_page": limit, "page": number, "pages": number + more, "total": total, "spill": 0 });

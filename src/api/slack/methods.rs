@@ -11,10 +11,8 @@ use actix_web::{HttpRequest, web};
 use lockstep_protocol::operation::{Caller, Query, slack};
 use serde_json::{Map, Value, json};
 
-/// What a method answers, or why not.
 pub type Answer = Result<Value, Refused>;
 
-/// Carries a method out.
 pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload: web::Payload) -> Answer {
     let parameters = Parameters::of(api, request, payload).await?;
     if method == "api.test" {
@@ -26,7 +24,7 @@ pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload:
     Ok(json)
 }
 
-/// Gives the parameters back, and the error that the caller wants to see.
+/// `api.test` echoes the parameters, and the error that the caller asks for.
 fn test(parameters: &Parameters) -> Value {
     let plain = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let given = parameters.0.iter().filter(|(name, _)| *name != "token");
@@ -84,7 +82,8 @@ impl Asked<'_> {
         }))
     }
 
-    /// The address of a web socket. It is at the gateway that the client has reached, or at any other behind the same address.
+    /// Returns the URL of a web socket, with the host that the client used. Any gateway behind this host can serve the
+    /// socket.
     async fn connect(&self, kind: Kind) -> Answer {
         self.read_own(Query::Access).await?;
         let caller = Caller { user: self.me.clone(), proof: self.caller.proof };

@@ -1,14 +1,15 @@
-//! Slack's Web API at `/api/METHOD`, for programs that were written for Slack: bots, senders of alerts, build servers. They need another
-//! address, and nothing else.
+//! Slack's Web API at `/api/METHOD`, for programs that were written for Slack: bots, senders of alerts, build servers.
+//! They only need another address.
 //!
-//! A call here is the same operation or query as a call of our own API, so no rule is written twice. What differs is the form: `parameters`
-//! come in any of four ways, errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`), and channels and users have ids
-//! (`lockstep_chat::slack`).
+//! Each method uses the operations and queries of our own API, so no rule is written twice. Only the format differs:
 //!
-//! Reading order: `asked` (one request), `methods` (the table of methods), then a file for each group of them. `content` turns what a
-//! program posts into a text and extras; `plain` turns blocks and attachments into text. `webhook` is for programs that only post.
+//! - `parameters` come in any of four ways.
+//! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`).
+//! - Channels and users have ids (`lockstep_chat::slack`).
 //!
-//! Live: `tickets` let a client open a `socket`, which tells it `events`.
+//! Reading order: `asked` (one request), `methods` (the table of methods), then a file for each group of methods.
+//! `content` splits a post into a text and extras; `plain` turns blocks and attachments into text. `webhook` is for
+//! programs that only post. `tickets` let a client open a `socket`, which carries `events`.
 
 mod asked;
 mod chat;
@@ -35,7 +36,6 @@ use actix_web::{HttpRequest, HttpResponse, web};
 
 /// The id of the only team.
 pub(crate) const TEAM: &str = "TLOCKSTEP";
-/// Its name.
 const TEAM_NAME: &str = "Lockstep";
 
 /// Answers a method of Slack's Web API.

@@ -15,15 +15,11 @@ use std::borrow::Cow;
 use std::future::ready;
 use url::form_urlencoded;
 
-/// The parameters by name. Numbers and truth values are texts, as in a form.
+/// The parameters by name. Numbers and booleans are strings, as in a form.
 #[derive(Debug, Default, PartialEq)]
 pub struct Parameters(pub Map<String, Value>);
 
 impl Parameters {
-    /// Those of a request.
-    ///
-    /// # Errors
-    /// When they cannot be read.
     pub async fn of(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -> Result<Self, Refused> {
         let kind = request.headers().get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default();
         let body = unpacked(body::read(payload, &api.limits).await?, api.limits.body_bytes_max)?;
@@ -50,10 +46,6 @@ impl Parameters {
         }
     }
 
-    /// The fields of a JSON object.
-    ///
-    /// # Errors
-    /// When it is none.
     pub fn of_json(text: &str) -> Result<Self, Refused> {
         let all: Map<String, Value> =
             serde_json::from_str(text).map_err(|error| Refused::because("invalid_json", error.to_string()))?;
@@ -82,16 +74,12 @@ impl Parameters {
         Ok(Self(all))
     }
 
-    /// A text. An empty one counts as none, because some clients send all that they know.
+    /// An empty text counts as missing, because some clients send every parameter that they know.
     #[must_use]
     pub fn text(&self, name: &str) -> Option<&str> {
         self.0.get(name)?.as_str().filter(|text| !text.is_empty())
     }
 
-    /// A text that the method needs.
-    ///
-    /// # Errors
-    /// When it is missing.
     pub fn needed(&self, name: &str) -> Result<&str, Refused> {
         self.text(name).ok_or_else(|| Refused::because("invalid_arguments", format!("missing required field: {name}")))
     }
@@ -102,7 +90,8 @@ impl Parameters {
         matches!(self.text(name), Some("1" | "true" | "True"))
     }
 
-    /// A list or an object, which forms hold as the text of its JSON. None when it is missing, and `Some(None)` when it is no JSON.
+    /// A list or an object, which a form holds as JSON text. None if it is missing, and `Some(None)` if it is invalid
+    /// JSON.
     #[must_use]
     pub fn json(&self, name: &str) -> Option<Option<Cow<'_, Value>>> {
         match self.0.get(name)? {
@@ -112,10 +101,7 @@ impl Parameters {
         }
     }
 
-    /// How many things a page may have.
-    ///
-    /// # Errors
-    /// When that is no number above 0.
+    /// The page size, from `limit` or `count`.
     pub fn limit(&self) -> Result<u32, Refused> {
         const DEFAULT: u32 = 100;
         const MAX: u32 = 1_000;
@@ -155,7 +141,7 @@ mod tests {
     }
 
     #[actix_rt::test]
-    async fn what_cannot_be_read_has_slacks_code() {
+    async fn unreadable_parameters_are_refused_with_slacks_codes() {
         for (kind, body, code) in [
             ("application/json", "{\"channel\"", "invalid_json"),
             ("application/json", "[1]", "json_not_object"),

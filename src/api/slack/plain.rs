@@ -1,11 +1,12 @@
-//! The text that people read of a message whose program sent blocks or attachments: pages and terminals show texts only.
+//! Renders blocks and attachments as text, because the web page and terminals show only text. Elements without text,
+//! such as menus and colours, are left out.
 //!
-//! Source: Slack's documentation of Block Kit, and of attachments. What has no text (a menu, a colour) is left out.
+//! Source: Slack's documentation of Block Kit, and of attachments.
 
 use serde_json::Value;
 use std::borrow::Cow;
 
-/// A text in which `&`, `<` and `>` mean themselves.
+/// Escapes the characters that are special in Slack's markup.
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
@@ -54,7 +55,7 @@ fn image(object: &Value) -> String {
     link(string(object, "image_url"), &label)
 }
 
-/// An element of a row. Only those with an address mean anything to a reader.
+/// An element of a row. A button is useful to a reader only if it has a URL.
 fn element(object: &Value) -> String {
     match string(object, "type") {
         "image" => image(object),
@@ -156,7 +157,7 @@ fn blocks<'v>(all: impl Iterator<Item = &'v Value>) -> String {
     lines(all.map(block))
 }
 
-/// What people read of a message. Blocks stand in the place of the text, except for the rich text that the program made of it.
+/// The text that people see. Blocks replace `text`, unless they are only its rich text version.
 #[must_use]
 pub fn shown(text: &str, all: &[Value], attachments: &[Value]) -> String {
     let are_shown = text.trim().is_empty() || all.iter().any(|block| string(block, "type") != "rich_text");

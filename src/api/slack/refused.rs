@@ -1,4 +1,4 @@
-//! Errors as Slack's clients know them: a code of Slack's, and HTTP 200 for all but a client that is too fast.
+//! Errors in Slack's format, with Slack's codes. The status is HTTP 200, except for a rate-limited client.
 
 use crate::api::error::ApiError;
 use crate::api::service::Failure;
@@ -7,7 +7,6 @@ use actix_web::http::header::RETRY_AFTER;
 use lockstep_protocol::operation::{Invalid, OperationError, Refusal};
 use serde_json::json;
 
-/// Why a call was not carried out.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refused {
     /// Slack's code.
@@ -18,25 +17,22 @@ pub struct Refused {
 }
 
 impl Refused {
-    /// An error that its code says all about.
     #[must_use]
     pub fn new(code: &'static str) -> Self {
         Self { code, detail: None, retry_after_s: None }
     }
 
-    /// An error with a reason, for people.
     #[must_use]
     pub fn because(code: &'static str, detail: impl Into<String>) -> Self {
         Self { detail: Some(detail.into()), ..Self::new(code) }
     }
 
-    /// The same with `another` code if it has this one. Slack names some errors by the method.
+    /// Replaces the code `code` with `another`. Some of Slack's codes depend on the method.
     #[must_use]
     pub fn or(self, code: &str, another: &'static str) -> Self {
         if self.code == code { Self { code: another, ..self } } else { self }
     }
 
-    /// The answer.
     #[must_use]
     pub fn response(&self) -> HttpResponse {
         let mut body = json!({ "ok": false, "error": self.code });

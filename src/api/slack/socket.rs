@@ -1,7 +1,8 @@
 //! `GET /rtm/{ticket}`: the web socket of Slack's Real Time Messaging and of Slack's Socket Mode.
 //!
-//! Python's client joins no frames, so each event is one frame. It also drops a connection whose pongs do not carry what its pings did. A client
-//! that connects again is told nothing of the time between; it reads the history from its last message on.
+//! Python's client does not reassemble frames, so each event is one frame. That client also disconnects unless a pong
+//! echoes the payload of its ping. A client that reconnects gets no missed events. It reads the history after its last
+//! message instead.
 
 use super::asked::Asked;
 use super::envelopes::Envelopes;
@@ -28,9 +29,9 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::time::interval;
 
-/// How many messages of a client may wait until those before them are posted.
+/// How many posts of one client may be queued.
 const POSTS_MAX: usize = 100;
-/// How often unacknowledged events are looked for.
+/// The interval of the check for unacknowledged events.
 const LOOK: Duration = Duration::from_secs(1);
 
 type Api = web::Data<ClientApi>;
@@ -45,10 +46,6 @@ struct Socket {
     posts: mpsc::Sender<Value>,
 }
 
-/// Opens a socket.
-///
-/// # Errors
-/// When the ticket is not valid any more, or the gateway cannot follow events now.
 pub async fn open(
     api: &Api,
     ticket: &str,
@@ -112,7 +109,7 @@ impl Socket {
         let _ = self.session.close(reason).await; // The client may have gone.
     }
 
-    /// Why the socket is closed; an error when the client has gone.
+    /// Returns the close reason, or an error if the client has disconnected.
     async fn serve_until_closed(&mut self, mut frames: AggregatedMessageStream) -> Result<Option<CloseReason>, Closed> {
         let (mut words, mut look) = (Vec::new(), interval(LOOK));
         let info = json!({ "app_id": "ALOCKSTEP" });
@@ -144,7 +141,7 @@ impl Socket {
         self.envelopes.as_mut().map_or_else(Vec::new, |envelopes| envelopes.overdue(Instant::now()))
     }
 
-    /// Takes what the client says: a ping, a message or an acknowledgement. Clients also tell that their user types.
+    /// Handles a ping, a message or an acknowledgement. Ignores the rest, such as typing notices.
     async fn hear(&mut self, text: &str) -> Result<(), Closed> {
         let Ok(mut sent) = serde_json::from_str::<Value>(text) else { return Ok(()) };
         if let (Some(id), Some(envelopes)) = (sent["envelope_id"].as_str(), &mut self.envelopes) {
@@ -159,7 +156,8 @@ impl Socket {
         Ok(())
     }
 
-    /// Tells the client what happened. Returns a reason if that was the last word: the client connects again, at any gateway.
+    /// Sends one item of the event stream. Returns a close reason if the stream ends. The client then reconnects at any
+    /// gateway.
     async fn tell(&mut self, word: Word) -> Result<Option<CloseReason>, Closed> {
         match word {
             Word::Position(_) => {}

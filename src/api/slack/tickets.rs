@@ -1,7 +1,7 @@
-//! Tickets: a part of the address of a web socket, because Slack's clients send no token there.
+//! A ticket authenticates a web socket through its URL, because Slack's clients send no token there.
 //!
-//! A ticket names its caller and lasts 30 s. All gateways sign with the same key, which they derive from the cluster's secret. So any gateway takes
-//! a ticket, and each one takes it once.
+//! A ticket names its caller and lasts 30 s. All gateways sign with the same key, which they derive from the cluster's
+//! secret. So every gateway accepts a ticket, but only once.
 
 use crate::api::hex;
 use blake3::{Hash, OUT_LEN, derive_key, keyed_hash};
@@ -10,13 +10,12 @@ use lockstep_protocol::operation::Caller;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Microseconds.
 const LIFE_US: u64 = 30_000_000;
 
 /// How a socket carries events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
-    /// As they are: Slack's Real Time Messaging.
+    /// Without envelopes: Slack's Real Time Messaging.
     Rtm,
     /// In envelopes that the client acknowledges: Slack's Socket Mode.
     App,
@@ -29,29 +28,28 @@ struct Ticket {
     ends_at: Timestamp,
 }
 
-/// The tickets of one gateway. Copies share them.
+/// The tickets of one gateway. Clones share the state.
 #[derive(Clone)]
 pub struct Tickets {
     key: [u8; 32],
-    /// The signatures of those that were taken, and when they would have ended.
+    /// The signature and expiry of each used ticket.
     taken: Arc<Mutex<Vec<(Hash, Timestamp)>>>,
 }
 
 impl Tickets {
-    /// Signed with this secret.
     #[must_use]
     pub fn new(secret: &str) -> Self {
         Self { key: derive_key("lockstep 2026-12 tickets of web sockets", secret.as_bytes()), taken: Arc::default() }
     }
 
-    /// A new ticket. None for a caller that cannot be written.
+    /// None if the caller cannot be serialized.
     #[must_use]
     pub fn issue(&self, caller: Caller, kind: Kind, now: Timestamp) -> Option<String> {
         let ticket = postcard::to_stdvec(&Ticket { caller, kind, ends_at: Timestamp(now.0 + LIFE_US) }).ok()?;
         Some(hex::encode(&[&ticket[..], keyed_hash(&self.key, &ticket).as_bytes()].concat()))
     }
 
-    /// The caller of a ticket that is valid and was not taken before.
+    /// Redeems a ticket. None if it is invalid, expired or used.
     #[must_use]
     pub fn take(&self, ticket: &str, now: Timestamp) -> Option<(Caller, Kind)> {
         let bytes = hex::decode(ticket)?;

@@ -8,7 +8,7 @@ use super::refused::Refused;
 use lockstep_protocol::operation::{Account, Found, Query, USER_BYTES_MAX, UserName, slack};
 use serde_json::json;
 
-/// The last name that can stand before this one in a list. So an account is the first one of the page after it.
+/// The greatest possible name that sorts before `user`. The page after this name begins with the user's account.
 fn before(user: &UserName) -> Option<UserName> {
     let name = user.as_str();
     let (rest, last) = name.split_at(name.len() - 1);
@@ -21,7 +21,7 @@ fn before(user: &UserName) -> Option<UserName> {
 }
 
 impl Asked<'_> {
-    /// The last user of the page before.
+    /// The last user of the previous page.
     pub fn user_before(&self) -> Result<Option<UserName>, Refused> {
         let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
         let wrong = || Refused::because("invalid_cursor", "take `next_cursor` of the page before");

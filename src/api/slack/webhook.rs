@@ -1,7 +1,7 @@
-//! Incoming webhooks: `POST /services/T/B/SECRET` as Slack has them, and `POST /hooks/SECRET` as Mattermost does.
+//! Incoming webhooks: `POST /services/T/B/SECRET` as in Slack, and `POST /hooks/SECRET` as in Mattermost.
 //!
-//! A webhook is a token that only posts. Its answers are the short texts and the statuses that senders of alerts know. Some of them give up on 429
-//! and try again on 503, so too many requests get 503.
+//! A webhook is a token that can only post. The answers use the short texts and the statuses that alerting tools
+//! expect. Some tools give up on 429 but retry on 503, so a rate-limited request gets 503.
 //!
 //! Source: Slack's change log of 2016-05-17, "Changes to errors for incoming webhooks".
 
@@ -22,7 +22,6 @@ use lockstep_protocol::operation::{Proof, TokenKind};
 
 const PLAIN: &str = "text/plain; charset=utf-8";
 
-/// Answers a sender.
 pub async fn answer(api: &ClientApi, found: &Match<'_>, request: &HttpRequest, payload: web::Payload) -> HttpResponse {
     match post(api, &found.subject, request, payload).await {
         Ok(()) => HttpResponse::Ok().content_type(PLAIN).body("ok"),
@@ -45,7 +44,6 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     write(&api.service, (&token.user, Proof::Token(hash)), key, post).await.map(drop)
 }
 
-/// What a sender is told.
 #[must_use]
 pub fn refusal(refused: &Refused) -> HttpResponse {
     let (status, text) = match refused.code {

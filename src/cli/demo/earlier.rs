@@ -1,7 +1,7 @@
-//! Whether the cluster that an earlier demo left in a directory can serve again, as this demo would start it.
+//! Checks that the cluster of an earlier demo in the same directory can serve with the current arguments.
 //!
-//! A cluster knows its members by their addresses. It never serves again without a quorum of its last view, and with other ports every
-//! member is a stranger to it. Waiting would not help, so the demo says at once what does.
+//! A cluster needs a quorum of its last view, and knows its members by their addresses. With other ports, it recognizes
+//! no member. Waiting would not help, so the demo fails at once and names the remedy.
 
 use crate::cli::{Failure, recover};
 use crate::settings::{Role, Settings};
@@ -57,13 +57,14 @@ fn last_view(layout: &Layout, places: &Places) -> Option<View> {
     views.max_by_key(|view| view.number)
 }
 
-/// A node that cannot be read says so itself, when it is started.
+/// Ignores errors, because a node reports unreadable data itself when it starts.
 fn stored_view(data_dir: &Path, id: NodeId, limits: &Limits) -> Option<View> {
     let (_, recovered) = recover::open(data_dir, Voter::Replica(id), limits).ok()?;
     recovered.vote.map(|vote| vote.view)
 }
 
-/// A voter that is not where the view has it, if too many are not: the highest data node, since it stops last.
+/// If the view cannot serve, returns a voter that is missing at its address. Prefers the highest data node, because it
+/// stops last.
 fn missing(view: &View, addresses: &BTreeMap<Voter, Address>) -> Option<Peer> {
     let (there, gone): (Vec<_>, Vec<_>) =
         view.voters().partition(|peer| addresses.get(&peer.voter) == Some(&peer.address));
@@ -88,7 +89,7 @@ fn explain(layout: &Layout, port_offset: u32, peer: &Peer, now_at: Option<&Addre
     Failure::new(format!("the cluster in {dir} cannot serve like this: {why}. Take {remedy}{others}"))
 }
 
-/// Which offset the earlier demo had, by the distance between a member's ports.
+/// Derives the earlier demo's port offset from the old and the new port of a member.
 fn earlier_offset(port_offset: u32, then_at: &Address, now_at: &Address) -> Option<u32> {
     let port = |address: &Address| address.to_string().rsplit(':').next()?.parse::<u32>().ok();
     (port_offset + port(then_at)?).checked_sub(port(now_at)?)

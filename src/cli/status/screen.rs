@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// How long before its end a certificate is named. The alert `CertificateEnds` has the same time.
+/// How long before its expiry a certificate causes a warning. The alert `CertificateEnds` uses the same time.
 const CERTIFICATE_NOTICE: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 const TITLES: [&str; 7] = ["NODE", "ADDRESS", "STATE", "LOG END", "APPLIED", "LAG", "DISK"];
@@ -30,7 +30,7 @@ pub fn screen(cluster: &Value, health: Health, width: Option<usize>) -> Vec<Stri
     lines.iter().flat_map(|line| wrapped(line, width)).collect()
 }
 
-/// Later lines of one that is too long are moved in.
+/// Wraps a long line, and indents its continuation lines.
 fn wrapped(line: &str, width: usize) -> Vec<String> {
     if line.chars().count() <= width {
         return vec![line.to_owned()];
@@ -67,7 +67,7 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     lines
 }
 
-/// The cluster version, and the newest version that each process knows. An earlier gateway tells neither.
+/// The cluster version, and the newest version that each process knows. An older gateway reports neither.
 fn version(cluster: &Value) -> Option<String> {
     let version = cluster["version"].as_u64()?;
     let members = |name: &str, key: &'static str| {
@@ -93,7 +93,7 @@ fn version(cluster: &Value) -> Option<String> {
     Some(format!("Cluster version {version}; {programs}"))
 }
 
-/// A line for each certificate that ends soon, or has ended. An earlier gateway tells none.
+/// A line for each certificate that expires soon or has expired. An older gateway reports none.
 fn certificates(cluster: &Value, now: Timestamp) -> Vec<String> {
     let warning = |certificate: &Value| {
         let end: Timestamp = certificate["ends_at"].as_str()?.parse().ok()?;
@@ -108,14 +108,14 @@ fn certificates(cluster: &Value, now: Timestamp) -> Vec<String> {
     list(cluster, "certificates").iter().filter_map(warning).collect()
 }
 
-/// A data node or a witness, as the table has it.
+/// The table row of a data node or a witness.
 struct Member {
     cells: [String; 7],
     detail: String,
 }
 
 impl Member {
-    /// The same for terminals that are narrower than the table.
+    /// The row as a sentence, for terminals that are narrower than the table.
     fn sentence(&self) -> String {
         let [who, address, state, rest @ ..] = &self.cells;
         let mut parts = vec![format!("{who}: {state}"), address.clone()];
@@ -147,7 +147,7 @@ fn or_none(text: &str) -> String {
     if text.is_empty() { "-".to_owned() } else { text.to_owned() }
 }
 
-/// What the data directory takes, and how much is left for it.
+/// The size of the data directory, and the free space.
 fn disk(disk: &Value) -> String {
     let part = |name: &str| disk[name].as_u64().map(bytes);
     match (part("used_bytes"), part("free_bytes")) {
@@ -156,7 +156,7 @@ fn disk(disk: &Value) -> String {
     }
 }
 
-/// As people read it: three digits or so.
+/// Formats a size with about three digits.
 fn bytes(count: u64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
     let unit = UNITS.len().min(1 + count.checked_ilog2().map_or(0, |power| power as usize / 10)) - 1;
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn the_screen_says_who_leads_and_what_changed() {
+    fn the_screen_shows_the_primary_and_the_changes() {
         let cluster = cluster(&["primary", "offline"], &["voting"]);
         let screen = screen(&cluster, Health::of(&cluster), None).join("\n");
         for part in [
