@@ -1,18 +1,18 @@
-//! The first view, and refusing a second cluster (section 9).
+//! Creates the first view, and prevents a second cluster (section 9).
 //!
-//! A node that knows no view asks every seed, again and again, until one of them tells it a view. A data node founds a
-//! cluster, view 1 with itself alone, only when
+//! A node without a view keeps asking all seeds until one of them sends a view. A data node founds a cluster, as the
+//! only replica of view 1, if all of these hold:
 //!
-//! - it is itself among the seeds, by the address that it is known by;
-//! - every other seed has answered just now (an old answer may be from a disk that is gone), knows no view, and was told
-//!   the same seeds;
-//! - the seeds are data nodes, their ids differ, and its own is the highest.
+//! - Its own address is among the seeds.
+//! - Every other seed has answered recently, knows no view, and has the same list of seeds. An old answer could come
+//!   from a disk that is gone.
+//! - The seeds are data nodes with different ids, and its own id is the highest. So two seeds never both found a
+//!   cluster.
 //!
-//! Two seeds never found beside each other, since each would have to have the highest id. Else it waits, and says for whom.
-//! A witness asks too, never founds, and answers as everyone does.
+//! Otherwise the node waits, and reports the reason. A witness asks and answers too, but never founds a cluster.
 //!
-//! Not here: joining (`sync.rs`), the durable view (`replica.rs`), and a restarted node whose peers cannot be reached: it
-//! knows a view, and stands in elections of that one.
+//! Not here: joining (`sync/`), and the durable view (`replica.rs`). A restarted node that cannot reach its peers knows
+//! a view, so it takes part in that view's elections.
 
 use crate::change::{Cause, Reason};
 use crate::ids::{Address, ClusterId, Millis, Now, Peer, ViewNumber, Voter};
@@ -24,26 +24,22 @@ use crate::view::{Seat, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// For how many asking rounds an answer counts.
+/// The number of `Hello` rounds for which an answer counts.
 const ANSWER_ROUNDS_MAX: u64 = 3;
-/// What sets this machine's randomness apart from that of the others, which begin with the same seed.
+/// Separates this machine's random numbers from those of other machines with the same seed.
 const SEED_SALT: u64 = 0x6269_7274_6800;
-/// The same for the number of its first question.
+/// Likewise, for the number of the first round.
 const ROUND_SALT: u64 = 0x0050_4c1d;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
-    /// Somebody asks who this is.
     Hello { from: Peer, round: u64, seeds: Vec<Address> },
-    /// A seed answers.
     HelloAnswer { from: Peer, round: u64, seeds: Vec<Address>, view: Option<View> },
-    /// A view is in force.
     ViewChanged(Arc<View>),
 }
 
-/// What a seed said last.
+/// The latest answer of a seed.
 #[derive(Clone, Debug)]
 struct SeedAnswer {
     voter: Voter,
@@ -53,32 +49,31 @@ struct SeedAnswer {
     at: Millis,
 }
 
-/// What stands between this node and a cluster.
+/// Whether to found a cluster, or why to wait.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Verdict {
     Found,
     Wait(String),
 }
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
     setup: Setup,
     seeds: BTreeSet<Address>,
     /// The latest view in force here.
     view: Option<Arc<View>>,
-    /// It decided view 1, which is on its way to the disk.
+    /// This node decided view 1, which is being made durable.
     founded: bool,
     answers: BTreeMap<Address, SeedAnswer>,
-    /// The first round of questions of this process, and the last. An answer to any other was for another life of this node's
-    /// address, when the seed may well have known nothing.
+    /// The first and the latest `Hello` round of this process. Answers to other rounds were meant for an earlier
+    /// process at this address. The seed may have learnt a view since.
     rounds: (u64, u64),
     ask_at: Millis,
     waiting_for: String,
 }
 
 impl Bootstrap {
-    /// A machine that has heard nothing yet; its first `tick` begins.
+    /// The machine starts with its first `tick`.
     #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         let round = u64::from(fastrand::Rng::with_seed(setup.seed ^ ROUND_SALT).u32(..)) << 32;
@@ -94,7 +89,6 @@ impl Bootstrap {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         if self.is_asking() {
             status.waiting_for.clone_from(&self.waiting_for);
@@ -109,7 +103,7 @@ impl Bootstrap {
         self.seeds.iter().filter(|seed| **seed != self.setup.me.address)
     }
 
-    /// Everyone answers, a node without a view too: that it has none is what the founder needs to hear.
+    /// A node without a view answers too, because the founder must know that it has none.
     fn on_hello(&self, from: &Peer, round: u64) -> Effects {
         let mut effects = Effects::none();
         let view = self.view.as_ref().map(|view| View::clone(view));
@@ -118,7 +112,7 @@ impl Bootstrap {
         effects
     }
 
-    /// The view in it goes to the replica machine by another way; here it only forbids to found.
+    /// The replica machine gets the answer's view separately. Here a view only prevents founding.
     fn on_answer(&mut self, now: Now, from: Peer, round: u64, seeds: Vec<Address>, knows_view: bool) -> Effects {
         if !self.is_asking() || from.address == self.setup.me.address || !self.seeds.contains(&from.address) {
             return Effects::none();
@@ -186,7 +180,7 @@ impl Bootstrap {
     }
 
     fn dissenters(&self) -> Option<String> {
-        self.setup.me.voter.node()?; // A gateway is told of the data nodes that it needs, not of all.
+        self.setup.me.voter.node()?; // A gateway's settings need not list all seeds.
         let (seed, answer) = self.answers.iter().find(|(_, answer)| answer.seeds != self.seeds)?;
         let [ours, theirs] = [&self.seeds, &answer.seeds].map(|seeds| list(seeds.iter()));
         Some(format!("{seed} was told other seeds ({theirs}) than this node ({ours}): they must be the same"))
@@ -422,7 +416,7 @@ mod tests {
     }
 
     #[test]
-    fn section_9_whoever_hears_of_a_view_founds_nothing() {
+    fn section_9_a_node_that_hears_of_a_view_founds_nothing() {
         let mut bootstrap = bootstrap(&node(3, 3), &ALL);
         drop(bootstrap.tick(at(0)));
         answers(&mut bootstrap, 1, node(2, 2), &ALL, Some(view(7)));
@@ -511,7 +505,7 @@ mod tests {
     }
 
     #[test]
-    fn section_9_answers_of_those_who_are_no_seeds_do_not_count() {
+    fn section_9_only_answers_of_seeds_count() {
         let mut bootstrap = bootstrap(&node(3, 3), &[2, 3]);
         drop(bootstrap.tick(at(0)));
         assert_eq!(answers(&mut bootstrap, 1, node(1, 7), &[2, 3], None), NONE);

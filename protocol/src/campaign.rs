@@ -1,11 +1,15 @@
-//! Deciding the next view (R-13..R-17): Paxos, whose acceptors are the voters of the view in force.
+//! Decides the next view (R-13..R-17) by Paxos. The acceptors are the voters of the view in force.
 //!
-//! One campaign at a time. A candidate first asks whether it would be heard (a trial that changes nothing), then gathers
-//! promises from all who live, then proposes. It promises and accepts itself, durably, before it asks others: so it never
-//! uses one ballot twice, and so no entry commits in the old view once it has accepted the next one.
+//! One campaign runs at a time. The candidate holds a trial, which changes nothing. Then it gathers promises from all
+//! live voters, and proposes a view.
 //!
-//! `goals.rs`: what the next view is to look like; `answers.rs`: what comes back; `account.rs`: what is told of it later. Not here: when to stand (`election.rs`), whom to set offline
-//! (`coordinator.rs`), and the votes themselves (`replica.rs`), this node's own included.
+//! The candidate makes its own promise and acceptance durable before it asks others. So it never uses a ballot twice,
+//! and no entry commits in the old view once it has accepted the next one.
+//!
+//! `goals.rs` builds the proposal, `answers.rs` handles answers, and `account.rs` collects facts for the view's record.
+//!
+//! Not here: when to stand (`election.rs`), which voter to set offline (`coordinator.rs`), and the votes, including
+//! this node's own (`replica.rs`).
 //!
 //! Source: Lamport, "Paxos Made Simple", 2001.
 
@@ -26,19 +30,18 @@ use goals::Goals;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
-    /// Election: stand.
+    /// From the election: stand as a candidate.
     Campaign { view: ViewNumber, suspicion: Option<Suspicion> },
-    /// Coordinator: leave these out; nobody: bring a half-decided view to its end.
+    /// From the coordinator: leave voters out, or only finish a half-decided view.
     SetOffline { view: ViewNumber, reasons: Vec<Reason> },
-    /// Sync: a replica more.
+    /// From the sync machine.
     AddReplica { view: ViewNumber, peer: Peer, locked_at: Millis },
-    /// Heartbeat: a witness more.
+    /// From the heartbeat machine.
     AddWitness { view: ViewNumber, peer: Peer },
-    /// Coordinator: another primary.
+    /// From the coordinator: name another primary.
     HandOverNow { view: ViewNumber, to: NodeId, leaves: Option<Leave>, since: Millis },
     ///
     TrialAnswer {
@@ -55,24 +58,23 @@ pub enum Input {
     Accepted { from: Peer, view: ViewNumber, ballot: Ballot, answer: BallotAnswer },
     /// A connection was refused or reset.
     Unreachable { address: Address },
-    /// This node serves no more; `can_lead`: since it has begun anew, or accepted a next view.
+    /// This node no longer serves. `can_lead` is false if it stepped down.
     NotServing { view: ViewNumber, can_lead: bool },
-    /// A view is in force.
     ViewChanged(Arc<View>),
 }
 
-/// How often the primary tries again at once when it is outbid: a candidate that outbids it was let by a quorum.
+/// How often an outbid primary retries at once. The limit is low, because the rival has won its trial with a quorum.
 const OUTBID_TRIES_MAX: u32 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
-    /// Would you promise?
+    /// Asks whether the voters would promise.
     Trial,
-    /// The own promise is being made durable.
+    /// This node's promise is being made durable.
     PromiseSelf,
     /// Promises come in.
     Promise,
-    /// The own acceptance is being made durable.
+    /// This node's acceptance is being made durable.
     AcceptSelf,
     /// Acceptances come in.
     Accept,
@@ -84,25 +86,24 @@ struct Run {
     campaign: u64,
     stage: Stage,
     ballot: Ballot,
-    /// Who said yes at this stage.
+    /// The voters that said yes at this stage.
     yes: BTreeSet<Voter>,
-    /// Who said no at this stage, or cannot be reached.
+    /// The voters that said no at this stage, or are unreachable.
     no: BTreeSet<Voter>,
-    /// It suspects the primary and does not support itself: its history is not the primary's, and it cannot lead either.
+    /// This node suspects the primary but refused its own trial: its history has diverged, so it cannot lead.
     is_unfit: bool,
-    /// Who answered anything at this stage: of a trial, an unwilling quorum is a quorum all the same.
+    /// The voters that gave any answer at this stage. In a trial, an unwilling quorum still counts as reachable.
     answered: BTreeSet<Voter>,
     /// The accepted view of the highest ballot that was reported.
     accepted: Option<(Ballot, View)>,
     proposal: Option<View>,
     resend_at: Millis,
-    /// Till then everyone is waited for, though a quorum has answered.
+    /// Until then the candidate waits for all voters, even with a quorum.
     gather_until: Millis,
     deadline: Millis,
     account: Account,
 }
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Campaign {
     me: Peer,
@@ -115,13 +116,12 @@ pub struct Campaign {
     /// The highest ballot round heard of for the view after the one in force.
     round: u64,
     outbid_tries: u32,
-    /// What this campaign had decided and is not in force here yet: till then nothing is begun.
+    /// A decided view that is not in force here yet. No campaign begins until it is.
     decided: Option<Closed>,
     retry_at: Option<Millis>,
 }
 
 impl Campaign {
-    /// A machine that has heard of no view yet.
     #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
@@ -139,19 +139,18 @@ impl Campaign {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         if self.run.is_some() && status.waiting_for.is_empty() {
             "a quorum for the next view".clone_into(&mut status.waiting_for);
         }
     }
 
-    /// The view in force, if it is this one and lists this node as a replica: nobody else stands.
+    /// The view in force, if it is `view` and lists this node as a replica. Only replicas may stand.
     fn electorate(&self, view: ViewNumber) -> Option<Arc<View>> {
         self.view.clone().filter(|known| known.number == view && known.lists_replica(&self.me))
     }
 
-    /// A goal has come: begins a campaign, or changes the one that has not proposed yet.
+    /// Acts on a new goal: begins a campaign, or updates one that has not proposed yet.
     fn pursue(&mut self, now: Now) -> Effects {
         match &self.run {
             None if self.retry_at.is_none() && self.decided.is_none() => self.begin(now),
@@ -184,7 +183,7 @@ impl Campaign {
     }
 
     fn enter(&mut self, now: Now, view: &View, stage: Stage) -> Effects {
-        // Disks are waited for as long as for votes; a trial of a candidate that nobody supports costs nothing to repeat.
+        // Stages that need a disk get the vote timeout. A candidate's trial is cheap to repeat.
         let only_asks = stage == Stage::Trial && !self.goals.as_primary;
         let patience_ms = if only_asks { self.timing.gather_timeout_ms } else { self.timing.vote_timeout_ms };
         let resend_ms = (self.timing.gather_timeout_ms / 3).max(1);
@@ -199,11 +198,11 @@ impl Campaign {
         run.deadline = now.elapsed.plus(patience_ms);
         run.resend_at = now.elapsed.plus(resend_ms);
         let mut effects = self.ask(view);
-        effects.append(self.advance(now)); // Alone in its view, it is done already.
+        effects.append(self.advance(now)); // The only voter of a view is done already.
         effects
     }
 
-    /// The stage's letter to all who are asked and have not answered.
+    /// Sends the stage's request to the voters that have not answered.
     fn ask(&self, view: &View) -> Effects {
         let mut effects = Effects::none();
         let Some(run) = &self.run else { return effects };
@@ -218,15 +217,15 @@ impl Campaign {
                 (Stage::AcceptSelf | Stage::Accept, Some(proposal)) => {
                     PeerMessage::Accept { view, ballot, proposal: proposal.clone() }
                 }
-                (Stage::AcceptSelf | Stage::Accept, None) => return effects, // Never: a proposal precedes these stages.
+                (Stage::AcceptSelf | Stage::Accept, None) => return effects, // Cannot happen.
             };
             effects.send(&peer.address, letter);
         }
         effects
     }
 
-    /// Whom a stage asks: itself first, where its own durability must come first. A primary needs nobody's leave to begin
-    /// only its own last ballot.
+    /// Whether this stage asks the voter. This node's own vote must be durable first. A primary needs no permission to
+    /// begin, so its trial only fetches its own last ballot.
     fn is_asked(&self, run: &Run, voter: &Voter) -> bool {
         match run.stage {
             Stage::PromiseSelf | Stage::AcceptSelf => *voter == self.me.voter,
@@ -235,7 +234,7 @@ impl Campaign {
         }
     }
 
-    /// Whether this stage has heard enough, and what follows.
+    /// Moves on if this stage has enough answers, or gives up.
     fn advance(&mut self, now: Now) -> Effects {
         let (Some(view), Some(run)) = (self.view.clone(), &self.run) else { return Effects::none() };
         let timed_out = run.deadline <= now.elapsed;
@@ -253,7 +252,7 @@ impl Campaign {
             Stage::AcceptSelf if own => self.enter(now, &view, Stage::Accept),
             Stage::Accept if quorum => self.decide(now, &view),
             Stage::Trial | Stage::PromiseSelf | Stage::Promise | Stage::AcceptSelf | Stage::Accept => {
-                // Who is to be set offline is waited for after all: without a quorum, it may be alive.
+                // Without a quorum, also wait for voters that will be set offline. They may be alive.
                 let hopeless = view.voters().all(|peer| heard(&peer)) && run.stage != Stage::Accept;
                 if hopeless || timed_out { self.give_up(&view) } else { Effects::none() }
             }
@@ -269,7 +268,7 @@ impl Campaign {
         self.enter(now, view, Stage::PromiseSelf)
     }
 
-    /// what was accepted under the highest ballot; else this campaign's own wish.
+    /// proposes the view accepted under the highest ballot, or else this campaign's own.
     fn propose(&mut self, now: Now, view: &View) -> Effects {
         let Some(run) = &mut self.run else { return Effects::none() };
         let accepted = run.accepted.clone().map(|(_, view)| view);
@@ -330,7 +329,8 @@ impl Campaign {
         effects
     }
 
-    /// a random wait, then again under a higher round; a candidate's wait is its election's.
+    /// a primary retries with a higher round after a random wait. For other candidates, the election schedules
+    /// the retry.
     fn outbid(&mut self, now: Now, higher: Ballot) -> Effects {
         let Some(view) = self.view.clone() else { return Effects::none() };
         self.round = self.round.max(higher.round);
@@ -344,7 +344,7 @@ impl Campaign {
         Effects::none()
     }
 
-    /// what a primary wanted is nothing to one that stepped down, whose election stands like any other's.
+    /// a primary that stepped down drops its goals, and campaigns like any other replica.
     fn on_not_serving(&mut self, view: ViewNumber, can_lead: bool) -> Effects {
         match self.electorate(view) {
             Some(view) if self.goals.as_primary && !can_lead => self.fail(&view, false, "its primary has stepped down"),
@@ -352,7 +352,7 @@ impl Campaign {
         }
     }
 
-    /// What this primary still wants goes on in the next view that it leads.
+    /// A primary's remaining goals continue in the next view, if it leads that view.
     fn on_view_changed(&mut self, now: Now, view: &Arc<View>) -> Effects {
         if self.view.as_ref().is_some_and(|known| known.number >= view.number) {
             return Effects::none();
@@ -448,7 +448,7 @@ impl Machine for Campaign {
         }
         run.resend_at = now.elapsed.plus((self.timing.gather_timeout_ms / 3).max(1));
         if run.stage != Stage::Trial {
-            run.no.clear(); // Who was unreachable may be back.
+            run.no.clear(); // An unreachable voter may be back.
         }
         self.ask(&view)
     }

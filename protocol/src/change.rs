@@ -1,13 +1,11 @@
-//! Why a view changed, and how that went: the record that every view leaves behind, and the sentences that tell it.
+//! The record of a view change, and all texts that describe one.
 //!
-//! - The [`Cause`] is decided with the view, so that all nodes tell one story: what was wanted, who asked, who saw what.
-//! - The [`Course`] is what only its primary knows once it serves: votes, durations, and the time without service.
-//! - All of it is bounded: a list is cut to [`LIST_MAX`], and a letter that brings a longer one is malformed.
+//! - The [`Cause`] is decided with the view, so all nodes report the same reasons, proposer and observations.
+//! - The [`Course`] holds facts that only the serving primary knows: votes, durations, and the time without service.
+//! - Lists are cut to [`LIST_MAX`]. A peer message with a longer list is malformed.
 //!
-//! Every sentence about a view change is made here, and nowhere else.
-//!
-//! Not here: who notices what (`heartbeat.rs`, `coordinator.rs`), how it is measured (`campaign/account.rs`,
-//! `coordinator/course.rs`), and where the records lie (`store/views.rs`).
+//! Not here: detecting faults (`heartbeat.rs`, `coordinator.rs`), measuring (`campaign/account.rs`,
+//! `coordinator/course.rs`), and storing the records (`store/views.rs`).
 
 use crate::ids::{Ballot, Millis, NodeId, Timestamp, ViewNumber, Voter, WitnessName};
 use crate::view::View;
@@ -18,19 +16,18 @@ use std::fmt;
 /// The most reasons, sightings or voters that a record lists.
 pub const LIST_MAX: usize = 64;
 
-/// What a voter noticed of the primary that it suspects.
+/// Why a voter suspects the primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Sign {
     /// Its connection was refused or reset: its process, or the link to it, ended.
     Reset,
-    /// It answered no heartbeat for so long. Milliseconds.
+    /// The primary answered no heartbeat for `ms`.
     Silent {
-        /// Since its last answer.
         ms: u64,
     },
-    /// It answered that it leads no more.
+    /// The primary answered that it no longer leads.
     SteppedDown,
-    /// It is this node itself, which has restarted (section 2), or stepped down.
+    /// The primary is this node, which has restarted (section 2) or stepped down.
     Restarted,
 }
 
@@ -39,32 +36,28 @@ pub enum Sign {
 pub enum Fault {
     /// Its connection was refused or reset while its answer was awaited.
     Reset,
-    /// No heartbeat came for so long. Milliseconds.
+    /// No heartbeat came for `ms`.
     Silent {
-        /// Since the last one.
         ms: u64,
     },
-    /// It neither voted nor acknowledged for so long, though it may be alive. Milliseconds.
+    /// The voter neither voted nor acknowledged for `ms`, though it may be alive.
     Slow {
-        /// Since it was asked.
         ms: u64,
     },
-    /// It voted so long after all others, and so for this while on end.
+    /// For a period of `ms`, its votes came more than `limit_ms` after all others.
     Late {
-        /// More than this. Milliseconds.
         limit_ms: u64,
-        /// For so long. Milliseconds.
         ms: u64,
     },
-    /// It voted `storage`: its disk fails, or its history is another.
+    /// The voter voted `storage`: its disk fails, or its history has diverged.
     Storage,
-    /// It called an entry malformed that may be committed.
+    /// The voter rejected an entry as malformed, but the entry may be committed.
     Malformed,
-    /// Its log ends before what this view has sent.
+    /// Its log has a gap that the recent entries of this view cannot fill.
     Gap,
 }
 
-/// Why a voter leaves that nothing is wrong with.
+/// Why a healthy voter leaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Leave {
     /// its process ends.
@@ -76,7 +69,7 @@ pub enum Leave {
 }
 
 impl Leave {
-    /// In one word, for programs.
+    /// The machine-readable name.
     fn kind(self) -> &'static str {
         match self {
             Self::Stops => "stopped",
@@ -96,71 +89,57 @@ impl fmt::Display for Leave {
     }
 }
 
-/// One thing that the next view was wanted for.
+/// One reason for a view change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Reason {
     /// Section 9: the first view.
     Founded,
-    /// Section 9: `lockstep recover` made this view of a node's last known one.
+    /// Section 9: `lockstep recover` created view `made`. `from` is the last view that the node knew.
     Recovered {
-        /// The last view that the node knew.
         from: ViewNumber,
-        /// The view that the operator made.
         made: ViewNumber,
     },
-    /// the primary is suspected; who saw what stands beside it.
+    /// the primary is suspected. `Cause::seen` has the observations.
     PrimaryLost {
-        /// The primary.
         primary: NodeId,
     },
     /// left out.
     SetOffline {
-        /// Who.
         voter: Voter,
-        /// Why.
         fault: Fault,
     },
     ///
     NodeJoined {
-        /// Who.
         node: NodeId,
     },
     ///
     WitnessJoined {
-        /// Who.
         name: WitnessName,
     },
-    /// another primary.
+    /// `leaves` says why `from` leaves the view. If it is `None`, `to` asked to take over with its higher id
+    ///
     HandedOver {
-        /// Who was it.
         from: NodeId,
-        /// Who is.
         to: NodeId,
-        /// Why the first one leaves the view; else the second one asked, having the higher id.
         leaves: Option<Leave>,
     },
-    /// a voter had accepted a next view that nobody brought to its end.
+    /// a voter had accepted a next view whose campaign never finished.
     Unfinished {
-        /// Who.
         voter: Voter,
     },
-    /// it leaves by somebody's wish, not by a fault.
+    /// a planned departure.
     Left {
-        /// Who.
         voter: Voter,
-        /// Why.
         why: Leave,
     },
-    /// Section 9: `lockstep restore` made this view of a backup.
+    /// Section 9: `lockstep restore` created view `made` from the backup taken at `backup`.
     Restored {
-        /// When the backup was made.
         backup: Timestamp,
-        /// The view that the operator made.
         made: ViewNumber,
     },
 }
 
-/// What kinds of causes there are, by the first reason of each; `election` when none is given.
+/// The kinds of causes. The first reason gives the kind. A cause without reasons is an `election`.
 pub const KINDS: [&str; 13] = [
     "election",
     "founded",
@@ -178,7 +157,7 @@ pub const KINDS: [&str; 13] = [
 ];
 
 impl Reason {
-    /// What kind it is, in one word for programs.
+    /// The machine-readable name.
     #[must_use]
     pub fn kind(&self) -> &'static str {
         match self {
@@ -199,32 +178,31 @@ impl Reason {
 /// Why a view was proposed. Decided with it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Cause {
-    /// When who proposed it noticed that it was needed, by its clock.
+    /// When the proposer noticed the need for the view, by its own clock.
     pub at: Timestamp,
-    /// Who proposed it.
+    /// The proposer.
     pub asked_by: NodeId,
-    /// What it was wanted for, in order.
+    /// In order of occurrence.
     pub reasons: Vec<Reason>,
-    /// What the voters noticed of the lost primary, as far as they said before it was proposed.
+    /// The voters' observations of the lost primary, as reported before the proposal.
     pub seen: Vec<(Voter, Sign)>,
-    /// Who else did not promise in time, and was left out for it.
+    /// Other voters that were left out because they did not promise in time.
     pub unheard: BTreeSet<Voter>,
 }
 
 impl Cause {
-    /// A cause without sightings.
     #[must_use]
     pub fn new(at: Timestamp, asked_by: NodeId, reasons: Vec<Reason>) -> Self {
         Self { at, asked_by, reasons, seen: Vec::new(), unheard: BTreeSet::new() }
     }
 
-    /// What kind it is: one of [`KINDS`].
+    /// One of [`KINDS`].
     #[must_use]
     pub fn kind(&self) -> &'static str {
         self.reasons.first().map_or(KINDS[0], Reason::kind)
     }
 
-    /// Whether what came from the network can be one.
+    /// Validates a value from the network.
     #[must_use]
     pub fn is_well_formed(&self) -> bool {
         self.reasons.len().max(self.seen.len()).max(self.unheard.len()) <= LIST_MAX
@@ -272,7 +250,7 @@ impl Cause {
 }
 
 impl Sign {
-    /// The same but for its length.
+    /// Equal apart from the duration.
     fn is_like(&self, other: &Self) -> bool {
         std::mem::discriminant(self) == std::mem::discriminant(other)
     }
@@ -342,71 +320,64 @@ impl fmt::Display for Cause {
     }
 }
 
-/// How a decided view was decided, as its decider knows it.
+/// How a view was decided, as the deciding node saw it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Decision {
-    /// Under which ballot; it names the decider.
+    /// Also names the deciding node.
     pub ballot: Ballot,
-    /// How many votes there were in the view before.
+    /// The number of voters in the previous view.
     pub votes: u32,
-    /// Who promised.
     pub promised: BTreeSet<Voter>,
-    /// Who is known to have accepted: a quorum, or more.
+    /// The voters known to have accepted: at least a quorum.
     pub accepted: BTreeSet<Voter>,
-    /// From the last sign of life until the suspicion; 0 when nobody was suspected. Milliseconds.
+    /// From the last sign of life until the suspicion; 0 without a suspicion.
     pub suspect_ms: u64,
-    /// From there until the campaign could begin: the election and the trial. Milliseconds.
+    /// From there until the end of the election and the trial.
     pub trial_ms: u64,
-    /// Until the promises were gathered. Milliseconds.
+    /// From there until the promises were gathered.
     pub promise_ms: u64,
-    /// Until a quorum had accepted. Milliseconds.
+    /// From there until a quorum had accepted.
     pub accept_ms: u64,
-    /// For how long the cluster had been without service when this was told. Milliseconds.
+    /// The time without service up to this report.
     pub stalled_ms: u64,
 }
 
 impl Decision {
-    /// Whether what came from the network can be one.
+    /// Validates a value from the network.
     #[must_use]
     pub fn is_well_formed(&self) -> bool {
         self.promised.len().max(self.accepted.len()) <= LIST_MAX
     }
 }
 
-/// What the primary of a view knows once it serves. What it never learnt is none.
+/// The facts that the primary of a view knows once it serves.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Course {
-    /// Of which view.
     pub view: ViewNumber,
-    /// How it was decided; none when another node decided it and its letter was lost.
+    /// `None` if another node decided the view and its message was lost.
     pub decision: Option<Decision>,
-    /// From the view's beginning here until the log was finished. Milliseconds.
+    /// From the start of the view on this node until the log was finished.
     pub finish_ms: u64,
-    /// From there until this primary served. Milliseconds.
+    /// From there until this primary served.
     pub serve_ms: u64,
-    /// The time without service; none when its beginning is not known. Milliseconds.
+    /// The time without service. `None` if its start is unknown.
     pub stall_ms: Option<u64>,
 }
 
 /// One view change, as every replica keeps it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Change {
-    /// The view's number.
     pub view: ViewNumber,
-    /// Its primary.
     pub primary: NodeId,
-    /// Its replicas.
     pub replicas: BTreeSet<NodeId>,
-    /// Its witnesses.
     pub witnesses: BTreeSet<WitnessName>,
-    /// Why it was proposed.
     pub cause: Cause,
-    /// How it came about; none until its primary has told, and for ever when it could not.
+    /// `None` until the primary has logged it, which may never happen.
     pub course: Option<Course>,
 }
 
 impl Change {
-    /// What is known when the view entry is committed.
+    /// The record at the commit of the view entry.
     #[must_use]
     pub fn new(view: &View) -> Self {
         Self {
@@ -419,7 +390,7 @@ impl Change {
         }
     }
 
-    /// The time without service, if it is known. Milliseconds.
+    /// The time without service, if it is known.
     #[must_use]
     pub fn stall_ms(&self) -> Option<u64> {
         self.course.as_ref().and_then(|course| course.stall_ms)
@@ -440,10 +411,9 @@ impl fmt::Display for Change {
     }
 }
 
-/// Since when, by one node's clock.
+/// A suspicion of the primary, with times by this node's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Suspicion {
-    /// What was noticed.
     pub sign: Sign,
     /// When the primary was last known to serve.
     pub served_at: Millis,
@@ -517,7 +487,7 @@ mod tests {
     }
 
     #[test]
-    fn section_12_what_lists_more_than_a_record_holds_is_malformed() {
+    fn section_12_a_record_with_too_long_a_list_is_malformed() {
         let voters = |count: usize| -> BTreeSet<Voter> { (1..).take(count).map(|n| node(n).voter).collect() };
         for (count, fits) in [(0, true), (LIST_MAX, true), (LIST_MAX + 1, false)] {
             let empty = || cause(3, Vec::new());
@@ -533,7 +503,7 @@ mod tests {
     }
 
     #[test]
-    fn section_12_a_lost_primary_is_told_of_as_the_one_who_stood_saw_it() {
+    fn section_12_a_lost_primary_is_described_as_the_candidate_saw_it() {
         let silent = |ms| Sign::Silent { ms };
         let seen = [(node(1).voter, silent(3_000)), (node(3).voter, Sign::Reset), (witness(1).voter, silent(2_900))];
         let told = |asked_by, seen: &[(Voter, Sign)]| {

@@ -1,16 +1,22 @@
-//! The primary's side of two-phase commit (R-1..R-10), and what a new primary does first (R-16).
+//! The primary's side of two-phase commit (R-1..R-10), and the start of a view (R-16).
 //!
-//! One entry is out for votes at a time: while it is, the next batch gathers, and the store is asked about what gathers. That one is
-//! sent as soon as the store here was asked to apply the decided one, whose acknowledgements come in meanwhile: so one slot is in
-//! doubt on each replica, as before.
-//! Votes and acknowledgements count only for the view and attempt in which they were asked. A replica that does not answer is
-//! set offline by a view change, after which the entry goes on in the new view; only what this primary formed itself may be aborted.
+//! One entry is out for votes at a time. Meanwhile the store validates the operations of the next batch. That batch is
+//! sent as soon as the local store was asked to apply the decided entry, without waiting for acknowledgements. So each
+//! replica has only one slot in doubt.
 //!
-//! `queue.rs`: what waits, and its locks. `flight.rs`: the entry in flight. `leaving.rs`: who leaves by somebody's wish. `course.rs`: what is told of a view. Not here: this node's own vote, which is cast
-//! like any other (`replica.rs`), and deciding the next view (`campaign.rs`).
+//! Votes and acknowledgements count only for the view and attempt of their request. A view change sets a silent replica
+//! offline, and the entry continues in the new view. A primary may abort only batches that it formed itself.
+//!
+//! - `queue.rs`: waiting writes and their locks.
+//! - `flight.rs`: the entry in flight.
+//! - `leaving.rs`: removal and drain.
+//! - `course.rs`: the record of a view change.
+//!
+//! Not here: this node's own vote, which is cast like any other (`replica.rs`), and deciding the next view
+//! (`campaign.rs`).
 //!
 //! Source: Gray, "Notes on Data Base Operating Systems", 1978, for two-phase commit; Liskov, Cowling, "Viewstamped
-//! Replication Revisited", 2012, for a primary that first finishes what it finds in its log.
+//! Replication Revisited", 2012, for a primary that first finishes its log.
 
 mod course;
 mod flight;
@@ -53,7 +59,6 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use upgrade::Upgrade;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
@@ -61,69 +66,66 @@ pub enum Input {
     Submit { request: RequestId, operation: Operation },
     /// A ticket's or an inherited entry's locks are held.
     Granted { owner: LockOwner },
-    /// What the store says of operations that wait.
+    /// The store's verdicts on waiting operations.
     Examined { round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp },
     /// R-5.
     Vote { from: Peer, view: ViewNumber, attempt: Attempt, index: Index, refusal: Option<Refusal> },
     /// R-6.
     Committed { from: Peer, view: ViewNumber, attempt: Attempt, index: Index },
-    /// The store here was asked to apply what is committed up to this index.
+    /// The local store was asked to apply the committed entries up to this index.
     Applying { index: Index },
     /// The entry is applied here.
     Applied { index: Index, outcomes: Vec<Outcome> },
-    /// A view is in force.
     ViewChanged(Arc<View>),
-    /// It names this node, which may lead.
+    /// The view names this node as primary.
     Lead { view: Arc<View>, tail: Vec<Arc<Entry>>, committed: (Index, Hash), last_timestamp: Timestamp },
     /// A voter was silent too long.
     Silent { view: ViewNumber, voter: Voter, ms: u64 },
-    /// A connection was refused or reset: whoever is there has crashed.
+    /// A connection was refused or reset, so the process at this address has crashed.
     Unreachable { address: Address },
-    /// The view that it wanted was not decided.
+    /// The requested view was not decided.
     CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
     /// How a view was decided, by this node's campaign or another's.
     Decided { view: ViewNumber, decision: Decision },
     /// R-17.
     HandOver { to: Option<NodeId> },
-    /// R-12.5, a letter.
+    /// R-12.5.
     TakeOver { from: Peer, view: ViewNumber },
     /// R-20.
     Pace { delay_ms: u64 },
     /// R-25, R-26: an operator's call.
     Operator { request: RequestId, call: OperatorCall },
-    /// R-26, a letter.
+    /// R-26.
     LetMeGo { from: Peer, view: ViewNumber },
-    /// R-25: who is a member.
+    /// R-25.
     Members(Members),
     /// R-27: the cluster version.
     Version(u16),
-    /// R-27: raise it. `speakers` are the processes that this node heard of lately.
+    /// R-27: raise the cluster version. `speakers` are the processes that this node heard from recently.
     Upgrade { request: Option<RequestId>, speakers: Speakers },
 }
 
-/// What the coordinator does in the view.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
     /// Another node leads, or nobody does.
     Idle,
-    /// R-16: what was found in the log, then the view entry.
+    /// R-16: commits the inherited entries, then the view entry.
     Recovering,
     /// Takes writes.
     Serving,
-    /// R-17: finishes what is in flight; the next view is to name this node as primary.
+    /// R-17: finishes the entries in flight. The next view will name `to` as primary.
     HandingOver { to: NodeId, leaves: Option<Leave>, since: Millis },
 }
 
 /// How many decided entries may wait for acknowledgements before the next one is sent for votes.
 const COMMITTING_MAX: usize = 4;
 
-/// An id that is this far ahead of the clock does not tell the time. Microseconds.
+/// An id that is further ahead of the clock no longer gives the time of its message.
 const AHEAD_US_MAX: u64 = 1_000_000;
 
 /// How many entries of this view are remembered for a replica with a gap.
 const SENT_ENTRIES_MAX: usize = 8;
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Coordinator {
     me: Peer,
@@ -134,10 +136,10 @@ pub struct Coordinator {
     /// The last view in which this process led until the view's end.
     led: Option<ViewNumber>,
     attempt: Attempt,
-    /// The last decided entry, and the chain there.
+    /// The last decided entry.
     end: (Index, Hash),
     last_timestamp: Timestamp,
-    /// The keys' clock when this node first asked for it as primary, and when that was (section 4).
+    /// The idempotency keys' clock when this primary first read it, and the time of that read (section 4).
     keys_clock_base: Option<(Timestamp, Millis)>,
     queue: Queue,
     /// The entry that is out for votes, or waits for its locks.
@@ -147,11 +149,11 @@ pub struct Coordinator {
     /// R-16: entries of the log that are still to be committed again, in order.
     inherited: VecDeque<Flight>,
     view_entry_done: bool,
-    /// Decided batches whose clients hear once this view's entry is committed (R-9).
+    /// Decided batches whose clients are answered once the view entry is committed (R-9).
     settled: Vec<(Index, Own)>,
     /// Entries of this view and the attempts under which they were committed.
     sent: VecDeque<(Attempt, Arc<Entry>)>,
-    /// When the campaign for the next view, which is under way, may be asked for again.
+    /// A running campaign is not requested again before this time.
     campaign_until: Option<Millis>,
     laggard: Laggard,
     pace_ms: u64,
@@ -163,7 +165,6 @@ pub struct Coordinator {
 }
 
 impl Coordinator {
-    /// A coordinator that has heard of no view yet.
     #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
@@ -195,7 +196,6 @@ impl Coordinator {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         if let Phase::Serving | Phase::HandingOver { .. } = self.phase {
             status.serving = Some(self.number());
@@ -223,7 +223,7 @@ impl Coordinator {
         OperationError::NotPrimary { view: self.number(), primary }
     }
 
-    /// Why an operation is turned away before anything is done for it.
+    /// The reason to refuse an operation before it is queued, if any.
     fn refusal(&self) -> Option<OperationError> {
         let view = self.view.as_ref()?;
         if let Phase::Idle | Phase::HandingOver { .. } = self.phase {
@@ -249,7 +249,7 @@ impl Coordinator {
         }
         if let Some(pending) = self.sent_with_key(&operation.owner) {
             if pending.operation.proof != operation.proof {
-                // The store looks at the proof once the first one is done.
+                // The store checks this proof on a retry, after the first operation is done.
                 effects.answer(request, Answer::Failed(OperationError::OutcomeUnknown));
             } else if pending.operation.action.is_same_request(&operation.action) {
                 pending.requests.push(request);
@@ -263,7 +263,7 @@ impl Coordinator {
             if is_same {
                 pending.requests.push(request);
             } else {
-                // Which of the two the key will stand for is not known yet: it may be this one.
+                // The key may still turn out to belong to either request.
                 effects.answer(request, Answer::Failed(OperationError::OutcomeUnknown));
             }
         } else {
@@ -273,7 +273,7 @@ impl Coordinator {
         effects
     }
 
-    /// R-2: an operation with this key that was sent, and whose clients have not heard.
+    /// R-2: the operation with this key that was sent but not answered yet.
     fn sent_with_key(&mut self, key: &KeyOwner) -> Option<&mut Pending> {
         let flights = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
         let settled = self.settled.iter_mut().map(|(_, own)| own);
@@ -281,7 +281,7 @@ impl Coordinator {
         owns.find_map(|own| own.picked.with_key(key))
     }
 
-    /// Has the store look at what has come since it was asked last.
+    /// Asks the store to validate the new operations.
     fn ask_store(&mut self) -> Effects {
         let asked = self.queue.ask(self.limits.batch_ops_max, self.limits.batch_bytes_max);
         asked.map_or_else(Effects::none, |(round, operations)| {
@@ -289,7 +289,7 @@ impl Coordinator {
         })
     }
 
-    /// R-2: what is valid waits for its locks; the rest is answered.
+    /// R-2: valid operations wait for their locks. The others are answered.
     fn on_examined(&mut self, now: Now, round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp) -> Effects {
         if !self.is_leading() {
             return Effects::none();
@@ -337,8 +337,8 @@ impl Coordinator {
         effects
     }
 
-    /// R-3: unique and increasing in log order, across failovers and clock jumps. Release 1 cannot read ids beyond those of digits.
-    /// An operation that needs several gets the last of them.
+    /// R-3: timestamps are unique and increase in log order, across failovers and clock jumps. Release 1 cannot read
+    /// ids above `DIGITS_MAX`. An operation that needs `count` ids gets the last of them.
     fn next_timestamp(&mut self, now: Now, count: u64) -> Timestamp {
         let at = now.wall.0.max(self.last_timestamp.0.saturating_add(count));
         let max = if self.upgrade.version >= RichPost::SINCE { TIMESTAMP_MAX } else { DIGITS_MAX };
@@ -346,8 +346,10 @@ impl Coordinator {
         self.last_timestamp
     }
 
-    /// Adds to a post what the log must say of it, because only this node can: the users whom the text mentions, and its time. R-3: ids only
-    /// grow, so they are ahead for a while after a clock was fast. A message keeps its true time beside its id then.
+    /// Adds to a post the facts that only the primary can log: the mentioned users and the true time.
+    ///
+    /// Ids only grow (R-3), so they stay ahead for a while after a clock was fast. A message then stores its true time
+    /// beside its id.
     fn complete(&self, action: &mut Action, at: Timestamp, wall: Timestamp) {
         let (text, is_dated) = match &*action {
             Action::Post(post) => (&post.text, false),
@@ -370,8 +372,8 @@ impl Coordinator {
         }
     }
 
-    /// Section 4: goes on from what the log says of it, by the time that goes by while this node leads, and by no clock on
-    /// any wall: so no key is dropped before its time, whatever clocks do (S3).
+    /// Section 4: the clock of the idempotency keys. It continues from the log's value, and advances while this node
+    /// leads. It ignores wall clocks, so no key expires early (S3).
     fn keys_clock(&self, now: Now) -> Timestamp {
         assert!(
             self.keys_clock_base.is_some(),
@@ -382,7 +384,7 @@ impl Coordinator {
         Timestamp(base.0.saturating_add(elapsed_us))
     }
 
-    /// Answers all who wait for an operation; one that has no outcome, though it was applied, is not called anything else.
+    /// Answers all requests for an operation. A missing outcome is reported as unknown.
     fn tell(&self, pending: &Pending, outcome: Option<Outcome>, index: Index) -> Effects {
         fail_or(pending.requests.iter().copied(), &self.answer(outcome, index))
     }
@@ -397,8 +399,8 @@ impl Coordinator {
         }
     }
 
-    /// The batch is committed by all: every client hears. Its locks went when the commit was ordered; those of one that a view change
-    /// settled go here.
+    /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless a view change
+    /// settled the batch.
     fn tell_all(&mut self, index: Index, own: Own) -> Effects {
         self.tally.finished(own.aborted, own.picked.operations.len(), own.picked.bytes());
         let mut effects = release(own.picked.tickets);
@@ -415,19 +417,20 @@ impl Coordinator {
         self.committing.iter().all(|flight| flight.ordered)
     }
 
-    /// Whether another entry may be sent for votes. A removal waits until all before it is acknowledged, and everybody else then waits
-    /// for the removal.
+    /// Whether another entry may be sent for votes. A removal or an upgrade waits until all earlier entries are
+    /// acknowledged, and other entries wait behind it.
     fn may_send(&self) -> bool {
         let committing_max = if self.leaving.is_waiting() || self.upgrade.is_wanted() { 1 } else { COMMITTING_MAX };
         self.flight.is_none() && self.is_ordered() && self.committing.len() < committing_max
     }
 
-    /// Whether it serves, and nothing holds locks up that a client could wait for.
+    /// Whether this node serves, and no entry holds locks that a client could wait for.
     fn is_idle(&self) -> bool {
         self.phase == Phase::Serving && self.flight.is_none() && self.is_ordered()
     }
 
-    /// What happens next when nothing is out for votes; a view begins, and ends, with nothing to be acknowledged either.
+    /// Takes the next step if no entry is out for votes. The start and the end of a view also wait for all
+    /// acknowledgements.
     fn next(&mut self, now: Now) -> Effects {
         if self.flight.is_some() {
             return Effects::none();

@@ -1,11 +1,10 @@
-//! Bully: who stands.
+//! The Bully election, which picks the candidate for primary.
 //!
-//! A replica that suspects the primary asks every replica with a higher id whether it lives; if none does, or none that
-//! can lead, it campaigns. Any replica of the view may lead, since each holds every committed entry: so ids decide, and
-//! logs need not be compared.
+//! A replica that suspects the primary asks all replicas with a higher id. It campaigns if none of them is alive and
+//! able to lead. Every replica of the view holds every committed entry, so ids decide and logs need no comparison.
 //!
-//! Not here: who is suspected (`heartbeat.rs`), and whether a quorum agrees (`campaign.rs`): an election that stands wrongly
-//! costs only letters.
+//! Not here: failure detection (`heartbeat.rs`), and winning a quorum (`campaign.rs`). A needless election only costs
+//! messages.
 //!
 //! Source: Garcia-Molina, "Elections in a Distributed Computing System", 1982.
 
@@ -21,29 +20,26 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     /// The primary is suspected.
     Suspected { view: ViewNumber, suspicion: Suspicion },
-    /// It is not any more.
+    /// The primary is no longer suspected.
     Trusted { view: ViewNumber },
     /// A lower replica stands.
     Election { from: Peer, view: View },
     /// A higher replica lives.
     Alive { from: Peer, view: ViewNumber, can_lead: bool },
-    /// Somebody leads.
+    /// The sender announces a decided view.
     Victory { from: Peer, view: View },
     /// A node answered `AskView`: it can be reached, and knows this view.
     Reached { from: Peer, view: ViewNumber },
     /// A connection was refused or reset.
     Unreachable { address: Address },
-    /// A view is in force.
     ViewChanged(Arc<View>),
-    /// This node serves as primary.
     Serving { view: ViewNumber },
-    /// It does not any more; whether it may stand again at once.
+    /// This node no longer serves. `can_lead` says whether it may stand again at once.
     NotServing { view: ViewNumber, can_lead: bool },
     /// A campaign of this node's own ended without its view.
     CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
@@ -51,34 +47,32 @@ pub enum Input {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
-    /// No election.
     Idle,
-    /// higher replicas were asked; these have not answered.
+    /// higher replicas were asked. Those in `waiting` have not answered.
     Asking { waiting: BTreeSet<NodeId>, until: Millis },
-    /// a higher one that can lead lives.
+    /// a higher replica is alive and can lead.
     AwaitingVictory { until: Millis },
-    /// This node stands. The wait is only for a campaign that says nothing.
+    /// This node stands. The timeout only guards against a campaign that never reports.
     Campaigning { until: Millis },
     /// a random wait after a campaign that failed.
     Resting { until: Millis },
 }
 
-/// a higher replica asks whether it reaches everyone, then asks the primary to hand over.
+/// a higher replica checks that it reaches all voters, then asks the primary to hand over.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TakeOver {
     at: Millis,
-    /// None before the question went out.
+    /// The voters that answered. `None` while no check runs.
     reached: Option<BTreeSet<Voter>>,
 }
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Election {
     me: Peer,
     timing: Timing,
     rng: fastrand::Rng,
     view: Option<Arc<View>>,
-    /// This node is the view's primary, from the view's beginning on and until it ceases to be it.
+    /// This node is the view's primary and has not stepped down. It need not serve yet.
     leading: bool,
     suspected: Option<Suspicion>,
     phase: Phase,
@@ -91,7 +85,6 @@ pub struct Election {
 }
 
 impl Election {
-    /// A machine that has heard of no view yet.
     #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
@@ -109,7 +102,6 @@ impl Election {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         if let (Some(suspicion), true) = (&self.suspected, status.waiting_for.is_empty()) {
             status.waiting_for = format!("a primary: the last one is suspected ({})", suspicion.sign);
@@ -159,7 +151,7 @@ impl Election {
         effects
     }
 
-    /// Somebody who was asked has answered that it cannot lead, or cannot be reached.
+    /// A higher replica cannot lead, or is unreachable.
     fn cross_off(&mut self, now: Now, id: NodeId) -> Effects {
         let Phase::Asking { waiting, .. } = &mut self.phase else { return Effects::none() };
         waiting.remove(&id);
@@ -193,7 +185,7 @@ impl Election {
         }
     }
 
-    /// of a lower id. A sender that is behind is told the view by `replica.rs`.
+    /// a lower id has started an election. `replica.rs` sends the view to a sender that is behind.
     fn on_election(&mut self, now: Now, from: &Peer, theirs: ViewNumber) -> Effects {
         let mut effects = Effects::none();
         let Some((view, _)) = self.electorate() else { return effects };
@@ -231,8 +223,8 @@ impl Election {
         }
     }
 
-    /// The serving primary of this very view says so: the suspicion was wrong, or one's own link is bad. Then heartbeats
-    /// will say it again; and if the primary has lost its own quorum, they will get `not_primary`.
+    /// The primary of this view still leads: the suspicion was wrong, or this node's link is bad. Heartbeats will show
+    /// which. They get `not_primary` if the primary has lost its quorum.
     fn on_victory(&mut self, now: Now, from: &Peer, view: &View) -> Effects {
         let known = self.electorate().is_some_and(|(known, _)| known.number == view.number && known.is_primary(from));
         if known && self.phase != Phase::Idle {
@@ -249,7 +241,7 @@ impl Election {
         }
     }
 
-    /// a random wait, then R-12 again. It grows, so that duelling candidates part.
+    /// repeats R-12 after a random back-off, which grows to separate duelling candidates.
     fn on_campaign_failed(&mut self, now: Now, view: ViewNumber, no_quorum: bool) -> Effects {
         if self.electorate().is_none_or(|(known, _)| known.number != view) {
             return Effects::none();
@@ -264,13 +256,13 @@ impl Election {
         Effects::none()
     }
 
-    /// Lets others stand first, who hear with their next beat that nobody leads.
+    /// Lets others stand first. Their next heartbeat tells them that no node leads.
     fn stand_back(&mut self, now: Now) {
         let ms = self.timing.heartbeat_interval_ms + self.timing.election_retry_ms;
         self.cannot_lead_until = now.elapsed.plus(ms);
     }
 
-    /// What made it step down may last: a disk that hangs, or a link that is cut.
+    /// The cause of a step-down may persist, such as a hung disk or a broken link.
     fn on_not_serving(&mut self, now: Now, view: ViewNumber, can_lead: bool) {
         if self.view.as_ref().is_none_or(|known| known.number != view) {
             return;
@@ -288,7 +280,7 @@ impl Election {
         self.failures = 0;
         self.take_over = None;
         if view.lists(&self.me) && self.view.as_ref().is_some_and(|last| !last.lists(&self.me)) {
-            self.last_take_over = Some(now.elapsed); // Who comes and goes must not lead whenever it is there.
+            self.last_take_over = Some(now.elapsed); // A flapping node must not take over at each return.
         }
         let lower_leads = Voter::Replica(view.primary) < self.me.voter && view.lists_replica(&self.me);
         self.view = Some(view);
@@ -298,7 +290,7 @@ impl Election {
         Effects::none()
     }
 
-    /// Not before the new view has had time to settle, and once per `takeover_backoff` at most, the join being the first time.
+    /// Waits for the new view to settle, and for `takeover_backoff` after the join or the last attempt.
     fn plan_take_over(&mut self, now: Now) {
         let settled = now.elapsed.plus(self.timing.election_victory_timeout_ms);
         let backoff_ms = self.timing.takeover_backoff_ms;
@@ -306,7 +298,7 @@ impl Election {
         self.take_over = Some(TakeOver { at, reached: None });
     }
 
-    /// first, does it reach everyone? One that cannot hear a witness would lead a smaller view.
+    /// first checks that this node reaches all voters. Otherwise it would lead a smaller view.
     fn on_take_over_due(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         let Some((view, _)) = self.electorate() else { return effects };

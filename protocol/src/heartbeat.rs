@@ -1,11 +1,13 @@
-//! Who is alive.
+//! Failure detection.
 //!
-//! Every other voter tells the primary each `heartbeat.interval` that it lives, and keeps one request open there, which the
-//! kernel ends when the primary's process dies: so a dead process is noticed at once, and a silent one after
-//! `heartbeat.timeout`. A voter that the view does not list, and one that has lost its primary, asks around for the view; the
-//! primary tells those who may know nobody any more.
+//! Every other voter sends the primary a heartbeat each `heartbeat.interval`. It also keeps one request open there,
+//! which the kernel ends when the primary's process dies. So a dead process is noticed at once, and a silent one after
+//! `heartbeat.timeout`.
 //!
-//! Not here: what follows from a suspicion (`election.rs`) or from silence (`coordinator.rs`).
+//! A voter that is not listed, or has lost its primary, asks other nodes for the view. The primary sends its view to
+//! unlisted members, which may know no live node.
+//!
+//! Not here: reacting to a suspicion (`election.rs`) or to a silent voter (`coordinator.rs`).
 
 #[cfg(test)]
 mod tests;
@@ -20,11 +22,9 @@ use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
-    /// A replica or witness lives.
     Heartbeat {
         from: Peer,
         view: ViewNumber,
@@ -40,66 +40,60 @@ pub enum Input {
     WatchEnded { address: Address },
     /// A connection was refused or reset.
     Unreachable { address: Address },
-    /// A view is in force.
     ViewChanged(Arc<View>),
-    /// Where this node's log stands.
     LogPosition { log_end: Index, committed: (Index, Hash) },
-    /// This node serves as primary.
     Serving { view: ViewNumber },
-    /// It does not any more.
     NotServing { view: ViewNumber },
     /// R-24, a witness asks to be listed.
     ListMe { from: Peer, view: ViewNumber },
     /// R-25, a primary says that this disk was removed.
     Removed { incarnation: Incarnation },
-    /// R-25, who is a member.
+    ///
     Members(Members),
     ///
     Draining { on: bool },
 }
 
-/// Who is late by such a part of an interval has stood still.
+/// A node was frozen if it notices a silence late by `heartbeat_interval_ms / LATE_PART`.
 const LATE_PART: u64 = 20;
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Heartbeats {
     me: Peer,
     seeds: Vec<Address>,
     timing: Timing,
     view: Option<Arc<View>>,
-    /// This node is the view's primary and has not ceased to be it: from the view's beginning on, so that those who beat
-    /// while it finishes its log do not elect another.
+    /// This node is the view's primary and has not stepped down. True from the start of the view, so that no election
+    /// begins while it finishes its log.
     leading: bool,
     log_end: Index,
     committed: (Index, Hash),
     beats: u64,
-    /// When the beats were sent that no answer came to yet, nor to a later one; none that was sent longer ago than the timeout.
+    /// The heartbeats after the last answered one, with their send times. They expire after the timeout.
     unanswered: VecDeque<(u64, Millis)>,
     next_beat: Millis,
     /// When the primary last answered that it leads.
     answered_at: Millis,
     suspected: bool,
-    /// This node found that it had stood still itself, and suspects nobody before.
+    /// This node was frozen itself, and suspects no other node before this time.
     excused_until: Millis,
-    /// When a primary was last known to serve, from the first suspicion until one answers again: a view whose primary never
-    /// did is no end of the silence.
+    /// When a primary was last known to serve. Kept from the first suspicion until a primary answers, even across
+    /// views.
     lost_at: Option<Millis>,
-    /// Of the primary: when each other voter was last heard, and where its log stood.
+    /// On the primary: the last heartbeat of each other voter.
     heard: BTreeMap<Voter, PeerStatus>,
-    /// Whom to ask next for the view when the primary says nothing.
+    /// Rotates the requests for the view while the primary is silent.
     asked: Turns,
     members: Members,
-    /// Who is told of the view next, of those whom it does not list.
+    /// Rotates the announcements of the view among the unlisted members.
     told: Turns,
     /// The view in which this node serves as primary.
     serving: Option<ViewNumber>,
-    /// It is to leave the view.
+    /// This node is drained.
     draining: bool,
 }
 
 impl Heartbeats {
-    /// A machine that has heard of no view yet.
     #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
@@ -126,7 +120,6 @@ impl Heartbeats {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         if self.leading {
             status.peers.clone_from(&self.heard);
@@ -147,7 +140,7 @@ impl Heartbeats {
         effects
     }
 
-    /// where members are whom a primary that serves does not list: nobody whom they know may be there any more.
+    /// the addresses of unlisted members, if this node serves. These members may know no live node.
     fn outside(&self) -> BTreeSet<Address> {
         let serving = self.view.as_ref().filter(|view| self.serving == Some(view.number));
         serving.map(|view| self.members.missing_in(view)).unwrap_or_default()
@@ -162,8 +155,8 @@ impl Heartbeats {
         effects
     }
 
-    /// One beat to the primary, of a witness that is not listed too. Who hears nothing from the primary asks another node for the
-    /// view, which may have changed without it.
+    /// Sends a heartbeat to the primary. An unlisted witness does so too. A node without answers also asks another node
+    /// for the view, which may have changed.
     fn beat(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         let Some(view) = self.view.clone() else { return effects };
@@ -185,7 +178,7 @@ impl Heartbeats {
                 effects.send(&primary.address, beat);
             }
             if self.draining {
-                // Out of the view too: so it hears of later views, and of its removal.
+                // Also sent from outside the view, so that this node learns of later views and of its removal.
                 effects.send(&primary.address, PeerMessage::LetMeGo { view: view.number });
             }
         }
@@ -217,7 +210,7 @@ impl Heartbeats {
         now.elapsed >= self.answered_at.plus(self.timing.heartbeat_timeout_ms)
     }
 
-    /// One that hears no answer does not count as heard: it can be asked nothing, and would be listed for ever.
+    /// A heartbeat that reports missing answers does not count. Its sender cannot vote, but would stay listed for ever.
     fn on_heartbeat(
         &mut self,
         now: Now,
@@ -258,7 +251,8 @@ impl Heartbeats {
         self.lost_at = None;
         effects.tell(Note::CommitSeen { index, hash });
         if !is_listed && self.is_witness() {
-            // with an answer in hand only. One that hears of views from others alone would be listed and set offline for ever.
+            // ask only after an answer. A witness that cannot hear the primary would be listed and set offline in
+            // a loop.
             effects.send(&from.address, PeerMessage::ListMe { view });
         }
         if std::mem::take(&mut self.suspected) {
@@ -267,8 +261,8 @@ impl Heartbeats {
         effects
     }
 
-    /// Whether this answer says that the primary lives: it is the first to its beat, and that was sent within the timeout. A late
-    /// copy says nothing: it would renew the trust in a primary that is long silent.
+    /// Whether this is the first answer to a heartbeat that was sent within the timeout. A late copy must not renew the
+    /// trust in a silent primary.
     fn counts(&mut self, now: Now, beat: u64) -> bool {
         self.forget_late_beats(now);
         let is_awaited = self.unanswered.iter().any(|(known, _)| *known == beat);
@@ -276,7 +270,7 @@ impl Heartbeats {
         is_awaited
     }
 
-    /// An answer to a beat that was sent longer ago than the timeout says nothing any more.
+    /// Forgets heartbeats older than the timeout, so their answers no longer count.
     fn forget_late_beats(&mut self, now: Now) {
         let timeout_ms = self.timing.heartbeat_timeout_ms;
         self.unanswered.retain(|(_, sent_at)| now.elapsed < sent_at.plus(timeout_ms));
@@ -299,8 +293,8 @@ impl Heartbeats {
         effects
     }
 
-    /// The primary's process is gone, or the link to it: suspected at once, and asked again at once, since it may only be
-    /// the link.
+    /// The connection to the primary is lost. Suspects it at once, and also sends a heartbeat, because only the link
+    /// may have failed.
     fn on_lost(&mut self, now: Now, address: &Address, watch: bool) -> Effects {
         let primary = self.view.as_ref().and_then(|view| view.primary_peer());
         let Some(primary) = primary.filter(|peer| peer.address == *address && peer.voter != self.me.voter) else {
@@ -317,7 +311,8 @@ impl Heartbeats {
         effects
     }
 
-    /// One whose letters arrive while it learns of no view would be listed and set offline again, for ever.
+    /// The witness must know the current view. A witness that can send but not receive would be listed and set
+    /// offline in a loop.
     fn on_list_me(&self, from: &Peer, theirs: ViewNumber) -> Effects {
         let mut effects = Effects::none();
         let current = |view: &&Arc<View>| self.leading && view.number == theirs;
@@ -334,8 +329,8 @@ impl Heartbeats {
         effects
     }
 
-    /// a primary that serves says that this disk was removed. Nobody else's word will do, this node's own neither: it may
-    /// be the only one that knows the view that leaves it out.
+    /// ends the process after a serving primary reported its removal. The local store is not enough, because this
+    /// node may be the only one that knows the new view.
     fn retire(&self) -> Effects {
         let mut effects = Effects::none();
         if let Some(view) = self.view.as_ref().filter(|view| !view.lists(&self.me)) {
@@ -348,26 +343,26 @@ impl Heartbeats {
         effects
     }
 
-    /// it says so at once, and with each beat for as long as it lasts.
+    /// a drained replica asks to leave at once, and again with each heartbeat.
     fn on_draining(&mut self, now: Now, on: bool) -> Effects {
         self.draining = on;
         if on && !self.leading { self.beat(now) } else { Effects::none() }
     }
 
-    /// When the first silence has lasted too long.
+    /// The earliest heartbeat timeout.
     fn suspects_at(&self) -> Option<Millis> {
         let heard_at = if self.leading {
             self.heard.values().map(|status| status.heard_at).min()
         } else {
-            // Who is not listed suspects nobody: it would be called for ever.
+            // An unlisted node suspects no primary, so this deadline would stay due for ever.
             let suspects = !self.suspected && self.view.as_ref().is_some_and(|view| view.lists(&self.me));
             suspects.then_some(self.answered_at)
         };
         heard_at.map(|at| at.plus(self.timing.heartbeat_timeout_ms).max(self.excused_until))
     }
 
-    /// Who notices a silence late has stood still itself: what the others said meanwhile lies unread, or they stood still too. So they have two
-    /// intervals more, once: a node that is always late must suspect somebody in the end.
+    /// A node that notices a silence late was frozen itself. Messages may be waiting unread, or the others were frozen
+    /// too. So they get two more intervals, but only once: a node that is always late must still detect failures.
     fn excuse_others(&mut self, now: Now) {
         let Timing { heartbeat_interval_ms: interval_ms, heartbeat_timeout_ms: timeout_ms, .. } = self.timing;
         let is_late = self.suspects_at().is_some_and(|due| now.elapsed >= due.plus((interval_ms / LATE_PART).max(1)));
@@ -377,7 +372,7 @@ impl Heartbeats {
         }
     }
 
-    /// R-11, of the primary: who was silent too long.
+    /// R-11, on the primary: reports voters that were silent too long.
     fn report_silent(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.excused_until) else {
@@ -387,7 +382,7 @@ impl Heartbeats {
         for (voter, status) in &mut self.heard {
             if now.elapsed >= status.heard_at.plus(timeout_ms) {
                 let ms = now.elapsed.since(status.heard_at);
-                status.heard_at = now.elapsed; // Reported again only after as long a silence.
+                status.heard_at = now.elapsed; // Report again only after another timeout.
                 effects.tell(Note::Silent { view: view.number, voter: voter.clone(), ms });
             }
         }
@@ -428,7 +423,7 @@ impl Machine for Heartbeats {
             }
             Input::ListMe { from, view } => self.on_list_me(&from, view),
             Input::Removed { incarnation } if incarnation == self.me.incarnation => self.retire(),
-            Input::Removed { .. } => Effects::none(), // For the disk that was here before.
+            Input::Removed { .. } => Effects::none(), // Meant for an earlier incarnation.
             Input::Members(members) => {
                 self.members = members;
                 Effects::none()

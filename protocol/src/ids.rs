@@ -1,6 +1,6 @@
-//! The words of the protocol that are numbers or names, each a type of its own, so that a view is never taken for an index.
+//! Newtypes for the protocol's numbers and names, so that a view is never mistaken for an index.
 //!
-//! Text from outside becomes one of these by a constructor that checks it; whoever holds one need not check again.
+//! Any check of outside text happens in the constructor, so a value needs no further check.
 
 pub use lockstep_chat::{DIGITS_MAX, TIMESTAMP_MAX, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,7 @@ macro_rules! number {
         pub struct $name(pub u64);
 
         impl $name {
-            /// The one after this; stays at the largest number, which no cluster lives long enough to reach.
+            /// Saturates at the largest number, which no cluster lives long enough to reach.
             #[must_use]
             pub fn next(self) -> Self {
                 Self(self.0.saturating_add(1))
@@ -39,7 +39,7 @@ number! {
     Index
 }
 number! {
-    /// What the primary counts up, from 1 in each view, with every entry that it sends for votes (section 4).
+    /// Counts the entries that the primary sends for votes, from 1 in each view (section 4).
     Attempt
 }
 number! {
@@ -55,7 +55,7 @@ number! {
     RequestId
 }
 number! {
-    /// A write to the disk that somebody waits for; unique within the machine that asked.
+    /// A pending write to the disk; unique within the machine that asked.
     WriteId
 }
 number! {
@@ -64,7 +64,6 @@ number! {
 }
 
 impl Millis {
-    /// This instant and `ms` milliseconds more.
     #[must_use]
     pub fn plus(self, ms: u64) -> Self {
         Self(self.0.saturating_add(ms))
@@ -96,7 +95,7 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// Names one cluster for ever; drawn at random by whoever decides view 1 (section 9).
+/// Identifies a cluster for ever; drawn at random by its founder (section 9).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClusterId(pub u128);
@@ -119,13 +118,12 @@ impl fmt::Debug for ClusterId {
 pub struct Address(Arc<str>);
 
 impl Address {
-    /// Takes any text: whether it can be reached is found out by sending.
+    /// Accepts any text. Only sending shows whether the address works.
     #[must_use]
     pub fn new(text: &str) -> Self {
         Self(text.into())
     }
 
-    /// The text, `host:port`.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -138,13 +136,13 @@ impl fmt::Display for Address {
     }
 }
 
-/// The name of a witness: that of the gateway in which it runs.
+/// The name of the gateway in which the witness runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct WitnessName(Arc<str>);
 
 impl WitnessName {
-    /// Takes any text; settings bound it.
+    /// Accepts any text. The settings check the name.
     #[must_use]
     pub fn new(text: &str) -> Self {
         Self(text.into())
@@ -157,7 +155,7 @@ impl fmt::Display for WitnessName {
     }
 }
 
-/// Who votes on views: a replica, or a witness. Ordered replicas first, by id.
+/// A voter on views. Replicas sort first, by id.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Voter {
     /// A data node.
@@ -167,7 +165,7 @@ pub enum Voter {
 }
 
 impl Voter {
-    /// How its process calls itself to others. A witness goes by its gateway's name.
+    /// The name that the process gives to others. A witness uses its gateway's name.
     #[must_use]
     pub fn process_name(&self) -> String {
         match self {
@@ -195,14 +193,11 @@ impl fmt::Display for Voter {
     }
 }
 
-/// One process as others know it: who it is, which life of its data directory, and where.
+/// A process as other nodes know it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Peer {
-    /// Its place among the voters.
     pub voter: Voter,
-    /// Its data directory's incarnation.
     pub incarnation: Incarnation,
-    /// Its peer port.
     pub address: Address,
 }
 
@@ -221,7 +216,7 @@ impl fmt::Display for Ballot {
     }
 }
 
-/// Both clocks at one step, as arguments: no machine reads one.
+/// The time of a step, by both clocks. Machines never read a clock themselves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Now {
     /// For timeouts.

@@ -2,22 +2,31 @@
 //!
 //! # The contract
 //!
-//! - A [`machine::Machine`] hears inputs, and answers with [`machine::Effects`], which are carried out in order.
-//! - Nothing is durable by implication: a machine asks the storage to write, and hears later that it is flushed. What a
-//!   vote or a promise rests on is durable before the letter that says so is sent.
-//! - Letters may be lost, delayed, repeated and overtaken; every step is idempotent or refuses.
-//! - No machine reads a clock or draws randomness; the same inputs give the same effects, for ever.
+//! - A [`machine::Machine`] takes inputs and returns [`machine::Effects`], which must be carried out in order.
+//! - Durability is explicit: a machine asks the storage to write, and learns later that the write is flushed. A vote or
+//!   a promise is durable before it is sent.
+//! - Peer messages may be lost, delayed, repeated and reordered. Every step is idempotent, or refuses its input.
+//! - No machine reads a clock or the system's randomness. The same inputs always give the same effects.
 //!
-//! What holds always (`docs/protocol.md`, section 1): (S1) what a client was told is done is never lost while one replica
-//! of the last view keeps its disk; (S2) reads and writes are linearizable; (S3) an idempotency key takes effect at most
-//! once; (S4) what was told `aborted` never takes effect; (S5) every two replicas applied the same entries in the same order; (S6) a client
-//! that follows events gets each one once and in order, or is told to load its pages again.
+//! These promises always hold (`docs/protocol.md`, section 1):
+//!
+//! - S1: A confirmed write is never lost while one replica of the last view keeps its disk.
+//! - S2: Reads and writes are linearizable.
+//! - S3: An idempotency key takes effect at most once.
+//! - S4: An operation that was reported as `aborted` never takes effect.
+//! - S5: Any two replicas have applied the same entries in the same order.
+//! - S6: A client that follows events gets each one once and in order, or is told to reload its pages.
 //!
 //! # Reading order
 //!
-//! The words: [`ids`], [`view`], [`member`], [`change`], [`log`], [`operation`], [`operator`], [`message`], [`version`]. The frame: [`machine`], [`storage`], [`route`], [`node`].
-//! A write: [`lock`], [`replica`], [`coordinator`], [`store`]. A read: [`read`]. Events: [`feed`]. A failure: [`heartbeat`], [`election`],
-//! [`campaign`]. A node: [`bootstrap`], [`sync`]. What people see: [`status`], [`outlook`], [`tally`], [`verify`]. How it is shown to work: `sim`.
+//! - Types: [`ids`], [`view`], [`member`], [`change`], [`log`], [`operation`], [`operator`], [`message`], [`version`].
+//! - Framework: [`machine`], [`storage`], [`route`], [`node`].
+//! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
+//! - Reads and events: [`read`], [`feed`].
+//! - Failures: [`heartbeat`], [`election`], [`campaign`].
+//! - New nodes: [`bootstrap`], [`sync`].
+//! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`].
+//! - The simulator: `sim`.
 
 pub mod backup;
 pub mod bootstrap;

@@ -1,20 +1,21 @@
-//! The lock table: who may touch what, while a batch is in doubt.
+//! The lock table, which protects data while a batch is in doubt.
 //!
-//! Strict two-phase locking (section 6): an operation takes its locks before it is prepared and keeps them until its commit
-//! or abort is applied, on every replica. So no reader ever sees a write that could still be taken back (S2).
+//! Strict two-phase locking (section 6): on every replica, an operation takes its locks before it is prepared. It keeps
+//! them until its commit or abort is applied. So no reader sees a write that could still be aborted (S2).
 //!
-//! Its rules:
-//! - An owner takes its locks one after the other, in canonical order, so owners that ask once never wait for each other in
-//!   a circle. `Granted` is told when it holds them all.
-//! - A request waits when it conflicts with a holder, or with a request that came earlier and waits. So nobody is overtaken
-//!   by somebody who could delay it, none starves, and a reader passes a waiting join (R-21: writes wait, reads go on).
-//! - An owner that asks for more of what it holds goes before all who wait: whoever waits there would wait for it anyway.
-//!   Two that ask so of the same resource wait for each other until one's time is up.
+//! - An owner takes its locks one by one, in canonical order. So owners that ask only once cannot deadlock. `Granted`
+//!   follows when the owner holds all its locks.
+//! - A request waits if it conflicts with a holder or with an earlier waiting request. So no request starves, and a
+//!   reader can pass a waiting join (R-21: writes wait, reads go on).
+//! - A lock upgrade goes before all waiters, because they would wait for its owner anyway. Two upgrades on one resource
+//!   wait for each other until one times out.
 //!
-//! Not here: waiting too long (whoever asks lets go, R-5, R-9), and what a lock protects (the store). Locks are never
-//! written to disk; after a restart they are taken again for the entry in doubt.
+//! Locks are never written to disk. After a restart they are taken again for the entry in doubt.
 //!
-//! Source: Gray, Lorie, Putzolu, Traiger, "Granularity of Locks and Degrees of Consistency in a Shared Data Base", 1976.
+//! Not here: timeouts, which each owner runs itself, and the protected data (the store).
+//!
+//! Source: Gray, Lorie, Putzolu, Traiger, "Granularity of Locks and Degrees of Consistency in a Shared Data Base",
+//! 1976.
 
 use crate::ids::{Millis, Now, RequestId};
 use crate::machine::{Effects, Machine, Note};
@@ -23,10 +24,9 @@ use crate::status::NodeStatus;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What can be locked, in canonical order: the store before its channels.
+/// Declared in canonical order: the store before its channels.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Resource {
-    /// Everything.
     Store,
     /// One channel with its messages and stars.
     Channel(ChannelName),
@@ -46,7 +46,7 @@ pub enum Mode {
 }
 
 impl Mode {
-    /// All of them, weakest first.
+    /// Weakest first.
     pub const ALL: [Self; 4] = [Self::IntentShared, Self::IntentExclusive, Self::Shared, Self::Exclusive];
 
     /// Whether two owners may hold these at the same time.
@@ -70,26 +70,26 @@ impl Mode {
     }
 }
 
-/// Who holds locks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum LockOwner {
     /// The primary's coordinator: the operations on one channel that will go into one batch.
     Ticket(u64),
-    /// A replica: an entry in doubt. Counts its acquisitions: a late grant of one that was given up is none of the next.
+    /// A replica: an entry in doubt. Each acquisition has a new number, so a late grant cannot count for the next
+    /// one.
     Slot(u64),
     /// The primary: a read.
     Read(RequestId),
-    /// The primary: the end of a join. Counts its acquisitions too.
+    /// The primary: the last round of a join. Numbered like `Slot`.
     Join(u64),
 }
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
-    /// Take these, in this order, all or wait. Asked again: what is new is added, and `Granted` told again once all is held.
+    /// Takes the locks in canonical order. A repeated request adds new locks, and gets `Granted` again once all are
+    /// held.
     Acquire { owner: LockOwner, locks: Vec<(Resource, Mode)> },
-    /// Let go of everything, held or waited for.
+    /// Releases the owner's locks, and cancels its waiting request.
     Release { owner: LockOwner },
 }
 
@@ -111,18 +111,18 @@ impl Tally {
         self.0[mode as usize] > 0
     }
 
-    /// Whether `mode` goes with all of these.
+    /// Whether `mode` is compatible with all counted modes.
     fn admits(&self, mode: Mode) -> bool {
         Mode::ALL.into_iter().all(|other| !self.has(other) || mode.is_compatible(other))
     }
 }
 
-/// One resource: who holds it, and who waits in which order. It lives while somebody does either.
+/// The holders and waiters of one resource. An empty queue is removed.
 #[derive(Clone, Debug, Default)]
 struct Queue {
     holders: BTreeMap<LockOwner, Mode>,
     held: Tally,
-    /// By place: later requests have higher ones, those that ask for more than they hold have negative ones.
+    /// Ordered by place. Later requests have higher places, and upgrades have negative ones.
     waiters: BTreeMap<i64, (LockOwner, Mode)>,
     waiting: Tally,
 }
@@ -145,7 +145,7 @@ impl Queue {
         debug_assert!(self.is_consistent(), "two incompatible holders");
     }
 
-    /// Adds a request that must wait, and says where it stands.
+    /// Adds a waiter, and returns its place.
     fn wait(&mut self, owner: LockOwner, mode: Mode) -> i64 {
         let holds = self.holders.contains_key(&owner);
         let first = self.waiters.first_key_value().map_or(0, |(place, _)| *place);
@@ -168,20 +168,20 @@ impl Queue {
         }
     }
 
-    /// Gives the lock to all who may have it now, in order of arrival, and says to whom.
+    /// Grants the lock to all waiters that may have it now, in order, and returns them.
     fn promote(&mut self) -> Vec<(LockOwner, Mode)> {
         let mut ahead = Tally::default();
         let mut unseen = self.waiting;
         let mut granted = Vec::new();
         for (place, (owner, mode)) in &self.waiters {
-            // Whoever holds something here may be admitted where others are not; they stand at negative places.
+            // An upgrade (negative place) may be admitted where other requests are not.
             if *place > 0 && !Mode::ALL.into_iter().any(|m| unseen.has(m) && self.held.admits(m) && ahead.admits(m)) {
                 break;
             }
             unseen.take(*mode);
             if self.admits(*owner, *mode, ahead) {
                 granted.push((*place, *owner, *mode));
-                // Held at once, so that the next in line is measured against it.
+                // Hold it at once, so that the next waiter is checked against it.
                 if let Some(weaker) = self.holders.insert(*owner, *mode) {
                     self.held.take(weaker);
                 }
@@ -210,13 +210,13 @@ impl Queue {
     }
 }
 
-/// What an owner holds, waits for, and will ask for.
+/// The locks of one owner.
 #[derive(Clone, Debug, Default)]
 struct Claim {
     held: BTreeMap<Resource, Mode>,
     /// The one resource that it waits for, the mode, and its place there.
     waits: Option<(Resource, Mode, i64)>,
-    /// What comes after that.
+    /// The locks to request after `waits`.
     wanted: BTreeMap<Resource, Mode>,
 }
 
@@ -225,7 +225,7 @@ impl Claim {
         self.waits.is_none() && self.wanted.is_empty()
     }
 
-    /// Adds to what it wants, unless it holds or waits for as much already.
+    /// Adds a wanted lock, unless the owner already holds or awaits one that is as strong.
     fn want(&mut self, resource: Resource, mode: Mode) {
         let held = self.held.get(&resource).copied();
         let waited = self.waits.as_ref().filter(|(r, _, _)| *r == resource).map(|(_, m, _)| *m);
@@ -238,7 +238,6 @@ impl Claim {
     }
 }
 
-/// The machine.
 #[derive(Clone, Debug, Default)]
 pub struct LockTable {
     queues: BTreeMap<Resource, Queue>,
@@ -246,13 +245,11 @@ pub struct LockTable {
 }
 
 impl LockTable {
-    /// A machine that has heard nothing yet.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         status.locks_held = self.claims.values().map(|claim| claim.held.len() as u64).sum();
         status.locks_waiting = self.claims.values().filter(|claim| claim.waits.is_some()).count() as u64;
@@ -260,7 +257,7 @@ impl LockTable {
 
     fn acquire(&mut self, owner: LockOwner, locks: Vec<(Resource, Mode)>) -> Effects {
         if locks.is_empty() && !self.claims.contains_key(&owner) {
-            return granted(owner); // An abort or a view entry: it holds nothing, and nothing need be remembered of it.
+            return granted(owner); // An abort or a view entry needs no locks and no claim.
         }
         let claim = self.claims.entry(owner).or_default();
         for (resource, mode) in locks {
@@ -275,7 +272,7 @@ impl LockTable {
         while claim.waits.is_none() {
             let Some((resource, mode)) = claim.wanted.pop_first() else { break };
             let queue = self.queues.entry(resource.clone()).or_default();
-            // One that holds a part already stands before all waiters: it is measured against the holders alone.
+            // An upgrade goes before all waiters, so only the holders matter.
             let before = if queue.holders.contains_key(&owner) { Tally::default() } else { queue.waiting };
             if queue.admits(owner, mode, before) {
                 queue.hold(owner, mode);
@@ -288,7 +285,7 @@ impl LockTable {
         claim.is_complete()
     }
 
-    /// Lets go, and lets those go on who waited for it: each resource in order, and in it each waiter in order.
+    /// Releases the owner's locks, and promotes the waiters of each resource in order.
     fn release(&mut self, owner: LockOwner) -> Effects {
         let mut effects = Effects::none();
         let Some(claim) = self.claims.remove(&owner) else { return effects };
@@ -311,7 +308,7 @@ impl LockTable {
         effects
     }
 
-    /// Whoever gets the resource takes the rest of what it wants, which frees nothing: one pass is enough.
+    /// A promoted owner takes its remaining locks. That frees nothing, so one pass is enough.
     fn promote(&mut self, resource: &Resource, effects: &mut Effects) {
         let Some(queue) = self.queues.get_mut(resource) else { return };
         let promoted = queue.promote();
@@ -343,7 +340,7 @@ impl Machine for LockTable {
         }
     }
 
-    /// None: whoever waits too long lets go.
+    /// Each owner runs its own timeout.
     fn deadline(&self) -> Option<Millis> {
         None
     }
@@ -506,7 +503,7 @@ mod tests {
     }
 
     #[test]
-    fn section_6_more_of_the_same_goes_before_those_who_wait() {
+    fn section_6_a_lock_upgrade_goes_before_all_waiters() {
         let mut locks = Table::default();
         let a = channel("a");
         assert_eq!(locks.acquire(1, &[(a.clone(), S)]), [1]);
@@ -530,7 +527,7 @@ mod tests {
         assert_eq!(locks.release(2), [3]);
     }
 
-    /// What must hold after every step: no two incompatible holders, nobody waits who could go, claims and queues agree.
+    /// The invariants: all holders are compatible, no request waits without need, and claims and queues agree.
     fn check(table: &LockTable) {
         for (resource, queue) in &table.queues {
             assert!(!queue.is_empty(), "{resource:?} is remembered for nobody");

@@ -1,9 +1,9 @@
-//! The replicated log: entries, their hash chain, and the record in which one lies on disk (section 4).
+//! The replicated log: entries, their hash chain, and their records on disk (section 4).
 //!
-//! The hash chains over the previous hash, the index and the batch, and nothing else, so equal hashes mean equal history.
-//! What was voted on it, and what the primary knew to be committed then, stand beside the entry in its record.
+//! An entry's hash covers only the previous hash, the index and the batch. So equal hashes mean equal histories. The
+//! record also stores the entry's last vote, and the primary's commit index at that time.
 //!
-//! Not here: which entry may replace which (`replica.rs`), and where records lie (`storage.rs`).
+//! Not here: which entry may replace which (`replica.rs`), and where records are stored (`storage.rs`).
 
 use crate::change::Course;
 use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, Voter};
@@ -16,25 +16,22 @@ use std::collections::BTreeSet;
 /// One distributed transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Batch {
-    /// One or more client operations, in order of arrival.
+    /// One or more client operations, in order of arrival. `keys_at` dates their idempotency keys by the keys' clock
+    /// (section 4). Every replica drops the keys that are older than `expire_keys_before`.
     Operations {
-        /// Never empty.
         operations: Vec<LoggedOperation>,
-        /// When their idempotency keys were given out, by the keys' clock (section 4).
         keys_at: Timestamp,
-        /// Idempotency keys older than this, by that clock, are dropped, on every replica alike.
         expire_keys_before: Timestamp,
     },
-    /// these keys took no effect and never will.
+    /// these keys took no effect and never will. Each keeps the timestamp from its batch. `keys_at` is as in
+    /// `Operations`.
     Abort {
-        /// The keys of the aborted operations, with the instants that the batch had given them.
         keys: Vec<(KeyOwner, Timestamp)>,
-        /// When they were given out, by the keys' clock.
         keys_at: Timestamp,
     },
     /// from here on this view serves.
     View(View),
-    /// Section 12: what the primary of each of these views knows of how it came about, told once it serves. Never empty.
+    /// Section 12: how recent views began, as their primary saw it. Never empty.
     Courses(Vec<Course>),
     /// this member has left for good.
     Remove(Voter),
@@ -42,14 +39,14 @@ pub enum Batch {
     Upgrade(u16),
 }
 
-/// What an operation takes as a rule, encoded, beside its text. Bytes.
+/// The typical encoded size of an operation, without its text.
 const OPERATION_BYTES: usize = 128;
 
-/// What everything else takes as a rule. Bytes.
+/// The typical encoded size of everything else.
 const REST_BYTES: usize = 256;
 
 impl Batch {
-    /// Roughly how long it is, encoded: what grows as it is written is copied again and again. Bytes.
+    /// An estimate of the encoded size in bytes, to avoid growing the buffer.
     fn room(&self) -> usize {
         let operations = if let Self::Operations { operations, .. } = self { operations.as_slice() } else { &[] };
         let bytes = operations.iter().map(|logged| OPERATION_BYTES + logged.operation.action.text_bytes());
@@ -60,11 +57,9 @@ impl Batch {
 /// One slot of the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// Its place.
     pub index: Index,
     /// The hash of the entry before it; zero for the first.
     pub prev_hash: Hash,
-    /// What it does.
     pub batch: Batch,
     /// The chain's hash up to here.
     pub hash: Hash,
@@ -78,20 +73,20 @@ impl Entry {
         Self { index, prev_hash, batch, hash }
     }
 
-    /// Whether the hash is that of the contents. What comes from network or disk is asked before it is used.
+    /// Whether the hash matches the contents. Check this before using an entry from the network or the disk.
     #[must_use]
     pub fn is_intact(&self) -> bool {
         self.index.0 > 0 && self.hash == chain_hash(self.index, self.prev_hash, &self.batch)
     }
 
-    /// Roughly how long it is, encoded. Bytes.
+    /// An estimate of the encoded size in bytes.
     #[must_use]
     pub fn room(&self) -> usize {
         self.batch.room() + REST_BYTES
     }
 
-    /// The locks that it holds while in doubt, in canonical order (section 6). Aborts and views take none. Whatever a primary
-    /// forms while it serves takes IX on the store at least: nothing may be committed during the last round of a join.
+    /// The locks that the entry holds while in doubt, in canonical order (section 6). Aborts and views take none. All
+    /// other entries take at least IX on the store, so none commits during the last round of a join.
     #[must_use]
     pub fn locks(&self) -> Vec<(Resource, Mode)> {
         let operations = match &self.batch {
@@ -106,7 +101,7 @@ impl Entry {
         std::iter::once((Resource::Store, Mode::IntentExclusive)).chain(exclusive).collect()
     }
 
-    /// When its idempotency keys were given out, by the keys' clock; none when it holds none.
+    /// The time of the entry's idempotency keys by the keys' clock, if it has keys.
     #[must_use]
     pub fn keys_at(&self) -> Option<Timestamp> {
         match &self.batch {
@@ -115,7 +110,7 @@ impl Entry {
         }
     }
 
-    /// The latest instant that it gives out; none when it gives none.
+    /// The highest timestamp in the entry, if any.
     #[must_use]
     pub fn last_timestamp(&self) -> Option<Timestamp> {
         match &self.batch {
@@ -137,26 +132,23 @@ fn chain_hash(index: Index, prev_hash: Hash, batch: &Batch) -> Hash {
     Hash(*hasher.finalize().as_bytes())
 }
 
-/// An entry as it lies in the log of one node.
+/// An entry as one node stores it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogRecord {
-    /// The entry.
     pub entry: std::sync::Arc<Entry>,
     /// The view in which it was last voted for; 0 when it came by synchronisation.
     pub view: ViewNumber,
     /// The attempt of that view.
     pub attempt: Attempt,
-    /// What the sender knew to be committed: after a restart too, only the last entries are in doubt.
+    /// The sender's commit index. With it, only the last entries are in doubt after a restart.
     pub commit_index: Index,
 }
 
-/// Why bytes are no record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecordError {
     /// Cut short, or not of this format.
     #[error("malformed")]
     Malformed,
-    /// The checksum over the bytes differs.
     #[error("checksum differs")]
     Checksum,
 }
@@ -164,7 +156,7 @@ pub enum RecordError {
 /// Bytes of checksum before each record or chunk.
 const CHECKSUM_BYTES: usize = 16;
 
-/// What most of what is sealed takes at most. Bytes.
+/// The initial buffer size, enough for most sealed values.
 const SEALED_BYTES: usize = 512;
 
 fn checksum(bytes: &[u8]) -> [u8; CHECKSUM_BYTES] {
@@ -179,7 +171,7 @@ pub fn seal<T: Serialize>(value: &T) -> Vec<u8> {
     seal_in(Vec::with_capacity(SEALED_BYTES), value)
 }
 
-/// The same, of a record of the log.
+/// Like `seal`, with a buffer sized for the record.
 pub(crate) fn seal_record(record: &LogRecord) -> Vec<u8> {
     seal_in(Vec::with_capacity(record.entry.room()), record)
 }
@@ -194,10 +186,7 @@ fn seal_in<T: Serialize>(mut bytes: Vec<u8>, value: &T) -> Vec<u8> {
     bytes
 }
 
-/// Decodes what [`seal`] made.
-///
-/// # Errors
-/// When the bytes are cut short, changed, or of another kind.
+/// Checks and decodes the output of [`seal`].
 pub fn unseal<T: for<'a> Deserialize<'a>>(bytes: &[u8]) -> Result<T, RecordError> {
     let (sum, body) = bytes.split_at_checked(CHECKSUM_BYTES).ok_or(RecordError::Malformed)?;
     if checksum(body) != sum {

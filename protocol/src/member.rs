@@ -1,9 +1,9 @@
-//! Who was ever a voter of this cluster, and who was removed for good: replicated, like everything in the store.
+//! All past and present voters of the cluster, and their removals. The list is replicated as part of the store.
 //!
-//! A voter becomes a member when a view that serves lists it. A removal is about a name and all disks that ever bore it; an
-//! empty disk under that name is a new member, once a view lists it.
+//! A voter becomes a member when a serving view lists it. A removal covers all incarnations that ever had the name. An
+//! empty disk under that name becomes a new member once a view lists it.
 //!
-//! Not here: where they lie (`store/members.rs`), and what follows from a removal (`coordinator/leaving.rs`).
+//! Not here: storing members (`store/members.rs`), and carrying out a removal (`coordinator/leaving.rs`).
 
 use crate::ids::{Address, Peer, Voter};
 use crate::view::View;
@@ -12,21 +12,21 @@ use std::collections::BTreeSet;
 use std::ops::Bound;
 use std::sync::Arc;
 
-/// One disk that voted.
+/// One incarnation of a voter.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Member {
-    /// Whose disk it is, and where it was when a view last listed it.
+    /// The address is from the last view that listed the member.
     pub peer: Peer,
-    /// It left for good: no view is to list it again.
+    /// No view may list a removed member again.
     pub removed: bool,
 }
 
-/// Whose turn it is to be asked, of a set that may be another one each time: nobody who is in all of them is passed over.
+/// Round-robin over a changing set of addresses. An address that stays in the set is never skipped.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Turns(Option<Address>);
 
 impl Turns {
-    /// The one after whom it was last, in the order of addresses; none of none.
+    /// The next address in sort order, wrapping around. `None` for an empty set.
     pub fn next(&mut self, among: &BTreeSet<Address>) -> Option<Address> {
         let after = self.0.take().map_or(Bound::Unbounded, Bound::Excluded);
         let next = among.range((after, Bound::Unbounded)).next().or_else(|| among.first());
@@ -35,12 +35,10 @@ impl Turns {
     }
 }
 
-/// All of them, as the store holds them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Members(Arc<Vec<Member>>);
 
 impl Members {
-    /// From the store.
     #[must_use]
     pub fn new(members: Vec<Member>) -> Self {
         Self(Arc::new(members))
@@ -57,33 +55,33 @@ impl Members {
         self.0.iter()
     }
 
-    /// Whether this very disk was removed.
+    /// Whether this incarnation was removed.
     #[must_use]
     pub fn is_removed(&self, peer: &Peer) -> bool {
         let is_it = |known: &Peer| known.voter == peer.voter && known.incarnation == peer.incarnation;
         self.iter().any(|member| member.removed && is_it(&member.peer))
     }
 
-    /// Where data nodes were that may still be there.
+    /// The last known addresses of the data nodes that were not removed.
     pub fn data_addresses(&self) -> impl Iterator<Item = Address> + '_ {
         let data = self.iter().filter(|member| !member.removed && member.peer.voter.node().is_some());
         data.map(|member| member.peer.address.clone())
     }
 
-    /// Where members were whose names this view does not list, and who were not removed.
+    /// The last known addresses of the members that are neither removed nor named in this view.
     #[must_use]
     pub fn missing_in(&self, view: &View) -> BTreeSet<Address> {
         let missing = self.iter().filter(|member| !member.removed && view.seat(&member.peer.voter).is_none());
         missing.map(|member| member.peer.address.clone()).collect()
     }
 
-    /// Whether any disk bore this name.
+    /// Whether any incarnation had this name.
     #[must_use]
     pub fn knows(&self, voter: &Voter) -> bool {
         self.iter().any(|member| member.peer.voter == *voter)
     }
 
-    /// Whether some disk bore this name, and all that did were removed.
+    /// Whether the name is known, and all its incarnations were removed.
     #[must_use]
     pub fn has_left(&self, voter: &Voter) -> bool {
         self.knows(voter) && self.iter().all(|member| member.removed || member.peer.voter != *voter)
@@ -95,10 +93,10 @@ mod tests {
     use super::*;
     use crate::testing::{node, witness};
 
-    /// By their place in the list, one of three was never asked: the list was one shorter each second time (`lockstep sim --seed
-    /// 396545`).
+    /// Rotating by list position would always skip one node if the list is shorter every second time
+    /// (`lockstep sim --seed 396545`).
     #[test]
-    fn r25_whoever_may_know_the_view_has_its_turn_though_another_is_left_out_now_and_then() {
+    fn r25_every_address_gets_its_turn_although_the_set_changes() {
         let all = |names: &[&str]| names.iter().map(|name| Address::new(name)).collect::<BTreeSet<_>>();
         let (three, two) = (all(&["node-1", "node-3", "node-4"]), all(&["node-1", "node-4"]));
         let mut turns = Turns::default();
@@ -110,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn r25_who_was_removed_and_who_holds_no_data_is_asked_no_more() {
+    fn r25_removed_members_and_witnesses_are_not_asked() {
         let member = |peer: Peer, removed| Member { peer, removed };
         let all = vec![member(node(1), false), member(node(2), true), member(witness(1), false)];
         let members = Members::new(all);

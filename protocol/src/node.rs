@@ -1,6 +1,6 @@
-//! All machines of one node, side by side: made from what was found on disk, stepped by name.
+//! All machines of one node: built from the recovered state, and addressed by name.
 //!
-//! Not here: their queues. Each machine has its own, which the actors and the simulator keep.
+//! Not here: the machines' input queues, which the actors and the simulator keep.
 
 use crate::bootstrap::Bootstrap;
 use crate::campaign::Campaign;
@@ -17,31 +17,21 @@ use crate::status::NodeStatus;
 use crate::storage::Recovered;
 use crate::sync::Sync;
 
-/// The machines of a data node or of a witness; those that a witness has no use for never hear anything that they act on.
+/// The machines of a data node or a witness. On a witness, the unneeded machines stay idle.
 #[derive(Clone, Debug)]
 pub struct Machines {
-    /// What this node has promised.
     pub replica: Replica,
-    /// The primary's side of two-phase commit.
     pub coordinator: Coordinator,
-    /// Who may touch what.
     pub locks: LockTable,
-    /// Reads that wait.
     pub reads: Reads,
-    /// Who is alive.
     pub heartbeat: Heartbeats,
-    /// Who stands.
     pub election: Election,
-    /// Deciding the next view.
     pub campaign: Campaign,
-    /// A new or returning node.
     pub sync: Sync,
-    /// The first view.
     pub bootstrap: Bootstrap,
 }
 
 impl Machines {
-    /// The machines of a node that has just started, from what its disk holds.
     #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         Self {
@@ -57,7 +47,6 @@ impl Machines {
         }
     }
 
-    /// Hands an input to the machine that hears it.
     pub fn step(&mut self, now: Now, delivery: Delivery) -> Effects {
         match delivery {
             Delivery::Replica(input) => self.replica.step(now, input),
@@ -72,7 +61,6 @@ impl Machines {
         }
     }
 
-    /// When a machine wants its tick.
     #[must_use]
     pub fn deadline(&self, machine: MachineName) -> Option<Millis> {
         match machine {
@@ -88,7 +76,6 @@ impl Machines {
         }
     }
 
-    /// Gives a machine its tick.
     pub fn tick(&mut self, now: Now, machine: MachineName) -> Effects {
         match machine {
             MachineName::Replica => self.replica.tick(now),
@@ -103,7 +90,6 @@ impl Machines {
         }
     }
 
-    /// What the node says of itself.
     #[must_use]
     pub fn status(&self) -> NodeStatus {
         let mut status = NodeStatus::default();
@@ -128,7 +114,7 @@ mod tests {
     use crate::testing::{at, node, recovered, setup, view};
 
     #[test]
-    fn a_node_says_of_itself_what_its_machines_know() {
+    fn the_status_of_a_node_combines_its_machines() {
         let me = node(3);
         let setup = Setup { seeds: vec![node(1).address, node(3).address], ..setup(&me) };
         let mut newborn = Machines::new(&setup, &recovered(&me, None));

@@ -1,6 +1,6 @@
 //! Client requests as the nodes carry them: a write with its idempotency key, and every answer.
 //!
-//! What a write does to the store is decided by the crate `lockstep_chat`, whose words are named here again.
+//! The crate `lockstep_chat` defines the effect of a write. Its types are re-exported here.
 
 use crate::ids::{Index, NodeId, Timestamp, ViewNumber};
 use crate::operator::OperatorAnswer;
@@ -32,7 +32,6 @@ pub use lockstep_chat::slack;
 pub use lockstep_chat::unread::mentioned;
 use serde::{Deserialize, Serialize};
 
-/// The longest idempotency key. Bytes.
 pub const KEY_BYTES_MAX: usize = 255;
 
 lockstep_chat::checked_text! {
@@ -41,15 +40,13 @@ lockstep_chat::checked_text! {
 }
 
 impl IdempotencyKey {
-    /// # Errors
-    /// When the text is no idempotency key.
     pub fn new(text: &str) -> Result<Self, Invalid> {
         let reason = "an idempotency key is 1 to 255 visible ASCII characters without spaces";
         let field = "Idempotency-Key";
         is_visible_ascii(text, KEY_BYTES_MAX).then(|| Self(text.into())).ok_or_else(|| Invalid::new(field, reason))
     }
 
-    /// The key between two quotation marks, if it is written so: the standard's form of a header with one text.
+    /// The key without its quotation marks, if it has them. The standard writes the header's value in quotes.
     #[must_use]
     pub fn unquoted(&self) -> Option<Self> {
         let inner = self.0.strip_prefix('"')?.strip_suffix('"')?;
@@ -60,15 +57,11 @@ impl IdempotencyKey {
 /// An idempotency key belongs to its caller.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct KeyOwner {
-    /// Who sent it.
     pub user: UserName,
-    /// The key.
     pub key: IdempotencyKey,
 }
 
 impl KeyOwner {
-    /// # Errors
-    /// When either text is not what it should be.
     pub fn new(user: &str, key: &str) -> Result<Self, Invalid> {
         Ok(Self { user: UserName::new(user)?, key: IdempotencyKey::new(key)? })
     }
@@ -77,11 +70,9 @@ impl KeyOwner {
 /// One write, as a gateway hands it to the primary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation {
-    /// Who, and under which key.
     pub owner: KeyOwner,
-    /// What.
     pub action: Action,
-    /// What proves the name of the caller. Only the primary looks at it, so it is not logged.
+    /// Proves the caller's name. Only the primary checks it, so it is not logged.
     #[serde(skip)]
     pub proof: Proof,
 }
@@ -93,74 +84,64 @@ impl Operation {
         Self { owner, action: action.into(), proof: Proof::Claimed }
     }
 
-    /// The same with a proof.
     #[must_use]
     pub fn with_proof(self, proof: Proof) -> Self {
         Self { proof, ..self }
     }
 }
 
-/// One write, as it stands in the log: validated, with its instant and its channel.
+/// A validated write, as the log stores it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedOperation {
-    /// The write.
     pub operation: Operation,
     /// The channel that it touches.
     pub channel: ChannelName,
-    /// Its instant; of a post, the message's id.
+    /// The timestamp. For a post, this is the message's id.
     pub at: Timestamp,
 }
 
 /// Why an operation or a query was not carried out. Each variant tells the caller what it may do next.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 pub enum OperationError {
-    /// Another node leads. Ask it; without a name there is an election, so ask again soon.
+    /// Ask `primary` instead. If it is `None`, an election is running, so retry soon. `view` is the last one that this
+    /// node knows.
     #[error("not the primary of view {view}")]
     NotPrimary {
-        /// The last view that the answering node knows.
         view: ViewNumber,
-        /// Who leads, as far as it knows.
         primary: Option<NodeId>,
     },
-    /// The view has fewer replicas than `replication.min_replicas`. It never took effect.
+    /// The view has fewer replicas than `replication.min_replicas`. The write never took effect.
     #[error("the view has {replicas} replicas, and writes need {needed}")]
     TooFewReplicas {
-        /// How many there are.
         replicas: u32,
-        /// How many writes need.
         needed: u32,
     },
-    /// Too much waits already. It never took effect.
+    /// Too many requests wait. This one never took effect.
     #[error("overloaded: too many requests wait")]
     Overloaded,
-    /// It never took effect and never will (S4). A new try takes a new key.
+    /// The write never took effect and never will (S4). A retry needs a new key.
     #[error("aborted: it never took effect and never will")]
     Aborted,
-    /// It may have taken effect. Ask again with the same idempotency key to learn which.
+    /// The write may have taken effect. Retry with the same idempotency key to find out.
     #[error("outcome unknown: the primary was lost while committing")]
     OutcomeUnknown,
     /// The key stands for another request already.
     #[error("this idempotency key was used for a different request")]
     KeyReused,
-    /// No such channel.
     #[error("there is no channel {channel}")]
     ChannelNotFound {
-        /// The name asked for.
         channel: ChannelName,
     },
-    /// No such message.
     #[error("there is no message {id}")]
     MessageNotFound {
-        /// The id asked for.
         id: Timestamp,
     },
-    /// So many others have starred the message that there is no room for one more.
+    /// The message already has `STARS_MAX` stars.
     #[error("message {id} was starred by {STARS_MAX} users, and no other can star it")]
     TooManyStars {
-        /// Which message.
         id: Timestamp,
     },
-    /// the operation came with a cluster version that this cluster does not have yet. It never took effect.
+    /// the operation needs a newer cluster version. It never took effect.
     #[error("this call needs a newer cluster version: finish the upgrade with `lockstep upgrade`")]
     UpgradeUnfinished,
     /// The state of the store forbids it. The reasons that the first release knows have variants of their own.
@@ -185,27 +166,24 @@ impl OperationError {
     }
 }
 
-/// Where an answer stands: what a client gets as its receipt.
+/// The position of an answer in the cluster's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Receipt {
     /// The view that answered.
     pub view: ViewNumber,
-    /// Of a write, the entry that holds it, or an entry applied after it; of a read, the last applied entry that it shows.
+    /// For a write, its entry or a later applied one. For a read, the last entry that it includes.
     pub index: Index,
-    /// Of a write, on how many replicas it was durable when it was answered; 0 for a read.
+    /// The number of replicas on which a write was durable at its answer; 0 for a read.
     pub copies: u32,
 }
 
-/// What a client is told.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
     /// The write is done, on every replica of the view.
     Written(Outcome, Receipt),
-    /// What the query found.
     Read(Found, Receipt),
-    /// It was not carried out, or that is not known.
+    /// The request was not carried out, or its outcome is unknown.
     Failed(OperationError),
-    /// Of an operator's call.
     Operator(OperatorAnswer),
 }
 
@@ -229,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn section_10_only_what_may_come_to_another_end_is_tried_again_with_the_same_key() {
+    fn section_10_only_transient_errors_are_retried_with_the_same_key() {
         let errors = [
             (OperationError::NotPrimary { view: ViewNumber(1), primary: None }, true),
             (OperationError::TooFewReplicas { replicas: 1, needed: 2 }, true),

@@ -1,43 +1,39 @@
-//! What an operator asks of the cluster, and what is answered: to remove a node for good, to drain one for a while
-//! and to raise the cluster version. Never asked on the client port: who asks shows the cluster's secret.
+//! An operator's calls and their answers: removal, drain, and raising the cluster version. These
+//! calls need the cluster's secret, and never use the client port.
 //!
-//! Not here: what becomes of it (`coordinator/leaving.rs`).
+//! Not here: carrying them out (`coordinator/leaving.rs`, `coordinator/upgrade.rs`).
 
 use crate::ids::Voter;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// What is asked.
+/// Every call is idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperatorCall {
-    /// R-25, to the primary. Again is no error.
+    /// R-25, to the primary.
     Remove {
-        /// Whom.
         voter: Voter,
     },
-    /// R-26, to the node itself. Again is no error.
+    /// R-26, to the node itself: starts or ends its drain.
     Drain {
-        /// It is to leave and stay out; else it may come back.
         on: bool,
     },
-    /// R-27, to the primary: raise the cluster version. Again is no error.
+    /// R-27, to the primary: raise the cluster version.
     Upgrade,
 }
 
-/// What is answered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperatorAnswer {
-    /// It is decided, on every replica: it leaves the view as soon as that can be, and never comes back.
+    /// The removal is committed on every replica. The voter leaves the view as soon as possible, and never returns.
     Removed,
-    /// It leaves the view as soon as that can be, and stays out.
+    /// The node leaves the view as soon as possible, and stays out.
     Draining,
-    /// It comes back.
+    /// The node may join again.
     DrainEnded,
     /// Nothing was changed.
     Refused(OperatorRefusal),
     /// The cluster has this version, on every replica.
     Upgraded {
-        /// The version.
         version: u16,
     },
 }
@@ -53,43 +49,34 @@ fn listed(processes: &BTreeMap<String, Option<u16>>) -> String {
 /// Why nothing was changed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 pub enum OperatorRefusal {
-    /// No view that served ever listed it.
+    /// No serving view ever listed the voter.
     #[error("{voter} was never a member of this cluster")]
     Unknown {
-        /// Whom.
         voter: Voter,
     },
-    /// Nobody else holds everything.
     #[error("{voter} holds the last copy")]
     LastCopy {
-        /// Whom.
         voter: Voter,
     },
-    /// `replication.min_replicas`.
     #[error("without {voter} there would be {left} copies, and replication.min_replicas is {needed}")]
     TooFew {
-        /// Whom.
         voter: Voter,
-        /// How many copies would be left.
         left: u32,
-        /// How many there must be.
         needed: u32,
     },
-    /// It holds nothing.
+    /// A witness needs no drain.
     #[error("{voter} holds no data: stop it whenever you like")]
     HoldsNothing {
-        /// Whom.
         voter: Voter,
     },
-    /// some processes do not know the next cluster version.
+    /// these processes do not know version `needed`. Each has its own version, or `None` if it was not heard from
+    /// recently.
     #[error(
         "not every process knows cluster version {needed} yet: {}. Restart each with the new program, or `lockstep remove` it",
         listed(processes)
     )]
     Behind {
-        /// The next version.
         needed: u16,
-        /// Their names, each with the version that it knows; none when it was not heard of lately.
         processes: BTreeMap<String, Option<u16>>,
     },
 }

@@ -1,42 +1,41 @@
-//! What would happen next: how many more nodes may fail, and whom a cluster that stands still waits for.
+//! Fault tolerance for operators: how many more nodes may fail, and which nodes a stalled cluster needs.
 //!
-//! Found by trying: every set of nodes that could fail is taken away, and what is left is asked for a quorum (section 3). One
-//! failure at a time is followed by a view change, as the survivors would decide it. For people only: nothing follows from it.
+//! The search removes each possible set of failed nodes, and checks the rest for a quorum (section 3). For failures in
+//! sequence, it simulates the view change after each one. No rule depends on the result.
 //!
-//! Not here: who answers now (the gateway asks), and whether anybody leads.
+//! Not here: finding out which voters answer (the gateway does), and whether a primary serves.
 
 use crate::ids::{NodeId, Voter};
 use crate::view::View;
 use std::collections::BTreeSet;
 
-/// More failures than these are not tried: the sets are many, and the answer is good enough.
+/// The search stops at this number of failures. More would be expensive, and add little.
 pub const FAILURES_MAX: usize = 3;
 
-/// With more voters than these only single failures are tried, and one way out is told of.
+/// With more voters, only single failures are tried, and only one way to recover is reported.
 const VOTERS_MAX: usize = 16;
 
-/// The most ways out that are told of.
+/// The most ways to recover that are reported.
 const WAYS_MAX: usize = 3;
 
-/// What would happen next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outlook {
-    /// Whether those who answer can decide a next view, and hold enough copies for writes.
+    /// Whether the live voters can decide a next view, and hold enough copies for writes.
     pub can_serve: bool,
-    /// So many data nodes may fail at one moment, whichever they are.
+    /// How many arbitrary data nodes may fail at the same moment.
     pub at_once: usize,
-    /// So many data nodes may fail one after the other, whichever they are, with a view change after each.
+    /// How many arbitrary data nodes may fail in sequence, with a view change after each.
     pub one_by_one: usize,
-    /// Voters each of whose failure alone would end service.
+    /// The single points of failure.
     pub needed: BTreeSet<Voter>,
-    /// When there is a quorum, and yet no write is taken: how many copies there are, and `replication.min_replicas`.
+    /// If a quorum exists but writes are refused: the number of copies, and `replication.min_replicas`.
     pub too_few_copies: Option<(usize, usize)>,
-    /// When it cannot serve: the smallest sets of those who do not answer that would be enough.
+    /// If the cluster cannot serve: the smallest sets of missing voters whose return would suffice.
     pub waits_for: Vec<BTreeSet<Voter>>,
 }
 
 impl Outlook {
-    /// By the last view, who of its voters answers, and `replication.min_replicas`.
+    /// `answers` are the live voters of the last view, and `copies_min` is `replication.min_replicas`.
     #[must_use]
     pub fn new(view: &View, answers: &BTreeSet<Voter>, copies_min: u32) -> Self {
         let copies_min = usize::try_from(copies_min).unwrap_or(usize::MAX).max(1);
@@ -95,7 +94,7 @@ impl Outlook {
     }
 }
 
-/// Whether these could decide the next view, and hold enough copies in it.
+/// Whether the live voters could decide the next view, and hold enough copies in it.
 fn serves(view: &View, alive: &BTreeSet<Voter>, copies_min: usize) -> bool {
     view.is_quorum(alive) && copies(alive) >= copies_min
 }
@@ -104,10 +103,11 @@ fn copies(alive: &BTreeSet<Voter>) -> usize {
     alive.iter().filter(|voter| voter.node().is_some()).count()
 }
 
-/// The smallest sets of the dead with which the living could serve; of very many dead, one of these sets.
+/// The smallest sets of dead voters whose return would restore service. Only one set if more than `VOTERS_MAX` are
+/// dead.
 fn ways_out(view: &View, alive: &BTreeSet<Voter>, dead: &[Voter], copies_min: usize) -> Vec<BTreeSet<Voter>> {
     let enough = |back: &[Voter]| serves(view, &alive.iter().chain(back).cloned().collect(), copies_min);
-    // All votes are alike but for a tie, which is the primary's, and only data nodes are copies: who helps most comes first.
+    // Sort the most useful voters first: the primary breaks a tie, and only data nodes are copies.
     let mut best = dead.to_vec();
     best.sort_by_key(|voter| (voter.node() != Some(view.primary), voter.node().is_none()));
     while best.split_last().is_some_and(|(_, fewer)| enough(fewer)) {
@@ -131,7 +131,8 @@ fn one_by_one(view: &View, alive: &BTreeSet<Voter>, copies_min: usize, depth: us
     alive.iter().filter(|voter| voter.node().is_some()).map(|gone| after(gone).unwrap_or(0)).min().unwrap_or(0)
 }
 
-/// As the survivors would decide it: the primary stays, or the highest id leads; section 3 says how many witnesses there are.
+/// The view that the survivors would decide. The primary stays, or the highest id leads. Section 3 limits the
+/// witnesses.
 fn next_view(view: &View, alive: &BTreeSet<Voter>) -> Option<View> {
     let mut next = view.clone();
     next.replicas.retain(|id, _| alive.contains(&Voter::Replica(*id)));
@@ -146,7 +147,7 @@ fn next_view(view: &View, alive: &BTreeSet<Voter>) -> Option<View> {
     Some(next)
 }
 
-/// All sets of so many of them.
+/// All subsets of size `count`.
 fn subsets(of: &[Voter], count: usize) -> Vec<Vec<Voter>> {
     match (count, of) {
         (0, _) => vec![Vec::new()],
@@ -185,7 +186,8 @@ mod tests {
     use super::*;
     use crate::testing::{node, view, witness};
 
-    /// Of view 1 with primary 3: replicas, witnesses, `min_replicas`, who answers, and what is told.
+    /// For view 1 with primary 3: replicas, witnesses, `min_replicas`, live nodes, live witnesses, and the expected
+    /// text.
     type Row = (&'static [u32], u32, u32, &'static [u32], &'static [u32], &'static str);
 
     #[test]
@@ -248,14 +250,14 @@ mod tests {
     }
 
     #[test]
-    fn section_3_no_more_failures_are_tried_than_it_says() {
+    fn section_3_the_search_stops_at_failures_max() {
         let view = view(1, 5, &[1, 2, 3, 4, 5], 4);
         let outlook = Outlook::new(&view, &view.voters().map(|peer| peer.voter).collect(), 1);
         assert_eq!((outlook.at_once, outlook.one_by_one), (FAILURES_MAX, FAILURES_MAX), "four would be survived too");
     }
 
     #[test]
-    fn section_3_of_as_many_missing_as_are_tried_every_set_is() {
+    fn section_3_all_sets_are_tried_up_to_voters_max_missing() {
         let replicas: Vec<u32> = (1..=34).collect();
         let missing = u32::try_from(VOTERS_MAX).expect("few");
         let answers = (missing + 1..=34).map(|n| node(n).voter).collect();
@@ -266,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn section_12_of_very_many_who_are_missing_it_says_how_few_would_be_enough() {
+    fn section_12_one_smallest_set_is_reported_when_very_many_voters_are_missing() {
         let view = view(1, 3, &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], 9);
         let alone = [node(10).voter].into();
         let waits_for = |copies_min| Outlook::new(&view, &alone, copies_min).waits_for;

@@ -1,22 +1,20 @@
 //! Reads: locks, then a confirmation of the view, then the store (section 6).
 //!
-//! A primary that was deposed without knowing it would answer from a store that the world has left behind. So before a read
-//! is answered, a quorum of the view's voters, this node's own replica among them, says that the view is still theirs and
-//! that they accepted no next one. One confirmation serves every read that held its locks before it began; the next one
-//! begins at once when reads wait.
+//! A primary that was deposed without knowing it would answer from a stale store. So a quorum, including this node,
+//! must confirm the view before a read is answered. A voter confirms if the view is still its own and it has accepted
+//! no next view. One round serves every read that held its locks before the round began. If reads wait, the next round
+//! begins at once.
 //!
-//! Its rules:
-//! - What is not found is read too: "no such message" is confirmed before it is answered. So are answers that the
-//!   coordinator read from the store.
-//! - Those are asked who were the quickest quorum when everybody was asked last, and everybody again once one of them is
-//!   late or refuses, and every `heartbeat.interval`: letters to the others would change nothing.
-//! - An answer counts for the view and the round in which it was asked. One that says `accepted` never turns into a yes in
-//!   this view, so the campaign is asked, now and then, to bring the half-decided one to its end.
-//! - Waiting for locks longer than `lock.timeout` ends in `overloaded`, and for a confirmation longer than
-//!   `heartbeat.timeout` in `not_primary`. Another view, or the end of serving, ends every read in `not_primary`, even when
-//!   this node leads again: whoever asked asks again.
+//! - "No such message" needs a confirmation too. So do answers that the coordinator read from the store.
+//! - The primary asks only the quorum that answered fastest in the last full round. It asks all voters if one of that
+//!   quorum is late or refuses, and once every `heartbeat.interval`.
+//! - An answer counts only for the view and round of its request. `accepted` never turns into a yes in this view. So
+//!   the campaign is asked periodically to finish the half-decided view.
+//! - A read fails with `overloaded` after `lock.timeout` without its locks, and with `not_primary` after
+//!   `heartbeat.timeout` without a confirmation.
+//! - A new view or a step-down fails every read with `not_primary`, even if this node leads again. The caller retries.
 //!
-//! Not here: what a query finds (`storage.rs`), and what a voter answers (`replica.rs`).
+//! Not here: running a query (`storage.rs`), and a voter's answer (`replica.rs`).
 
 use crate::change::Reason;
 use crate::ids::{Index, Millis, Now, Peer, RequestId, ViewNumber, Voter};
@@ -30,40 +28,35 @@ use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
-    /// A client's query.
     Read { request: RequestId, query: Query },
-    /// Where the message is that is asked for.
+    /// The channel of the requested message.
     Located { request: RequestId, channel: Option<ChannelName> },
     /// The read's locks are held.
     Granted { owner: LockOwner },
     /// A voter's answer to `Confirm`.
     Confirmed { from: Peer, view: ViewNumber, round: u64, refusal: Option<Refusal> },
-    /// What the store says.
+    /// The store's result.
     Queried { request: RequestId, found: Result<Found, OperationError>, index: Index },
     /// A view is in force; till `Serving` this node answers `not_primary`.
     ViewChanged(Arc<View>),
-    /// This node serves as primary.
     Serving { view: ViewNumber },
-    /// It does not any more.
     NotServing { view: ViewNumber },
     /// Answer this once a confirmation that begins from now on succeeds.
     AnswerWhenConfirmed { request: RequestId, answer: Answer },
 }
 
-/// How far a read has come.
 #[derive(Clone, Debug)]
 enum Stage {
     /// The storage looks for the channel of the message.
     Locating(Query),
-    /// It waits for its locks.
+    /// Waits for its locks.
     Locking(Query),
-    /// It waits for a confirmation, with its locks held.
+    /// Holds its locks, and waits for a confirmation.
     Query(Query),
-    /// It waits for a confirmation; what it will say is known.
+    /// The answer is known, and waits for a confirmation.
     Answer(Answer),
     /// The store is being asked.
     Reading,
@@ -73,7 +66,7 @@ enum Stage {
 #[derive(Clone, Debug)]
 struct Read {
     stage: Stage,
-    /// When it is given up; none while only the storage can end it.
+    /// The timeout. `None` while the store runs the query.
     until: Option<Millis>,
 }
 
@@ -81,7 +74,7 @@ struct Read {
 #[derive(Clone, Debug)]
 struct Round {
     number: u64,
-    /// Who is asked; everybody where it is none.
+    /// `None` means all voters.
     asked: Option<BTreeSet<Voter>>,
     answered: BTreeSet<Voter>,
     yes: BTreeSet<Voter>,
@@ -89,7 +82,6 @@ struct Round {
     resend_at: Millis,
 }
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Reads {
     setup: Setup,
@@ -97,19 +89,18 @@ pub struct Reads {
     serving: Option<ViewNumber>,
     reads: BTreeMap<RequestId, Read>,
     timers: BTreeSet<(Millis, RequestId)>,
-    /// Those that wait for the next round.
+    /// Reads that wait for the next round.
     ready: Vec<RequestId>,
     round: Option<Round>,
-    /// The quorum that was the first to answer when everybody was asked, and when everybody is asked again.
+    /// The quorum that answered fastest in the last full round, and the time of the next full round.
     quickest: Option<(BTreeSet<Voter>, Millis)>,
     /// Counts rounds over the process's lifetime, so that an answer of an older one never counts.
     round_count: u64,
-    /// The view whose half-decided successor the campaign was asked to bring to its end, and when it is asked again.
+    /// The view whose half-decided successor the campaign was asked to finish, and when to ask again.
     asked_to_end: Option<(ViewNumber, Millis)>,
 }
 
 impl Reads {
-    /// A machine that has heard nothing yet.
     #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
@@ -126,7 +117,6 @@ impl Reads {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         status.reads_waiting = self.reads.len() as u64;
     }
@@ -135,7 +125,7 @@ impl Reads {
         self.view.as_ref().filter(|view| self.serving == Some(view.number))
     }
 
-    /// Whom to ask instead. This node itself is nobody to ask: it may be primary of its view and not serve.
+    /// Names the primary to ask instead, but never this node: it may be the view's primary without serving.
     fn not_primary(&self) -> Answer {
         let me = self.setup.me.voter.node();
         let view = self.view.as_ref().map_or(ViewNumber(0), |view| view.number);
@@ -187,7 +177,7 @@ impl Reads {
 
     fn on_located(&mut self, now: Now, request: RequestId, channel: Option<ChannelName>) -> Effects {
         let mut effects = Effects::none();
-        // Request ids are shared with the coordinator: what it asked is not known here.
+        // Request ids are shared with the coordinator, whose requests are unknown here.
         let Some(Read { stage: Stage::Locating(query), .. }) = self.reads.get(&request) else { return effects };
         let query = query.clone();
         self.lock(now, request, query, channel, &mut effects);
@@ -202,7 +192,7 @@ impl Reads {
                 let stage = Stage::Query(query.clone());
                 self.confirm(now, request, stage, &mut effects);
             }
-            Some(_) => {}                                  // Told twice.
+            Some(_) => {} // A repeated grant.
             None => effects.tell(Note::Release { owner }), // It was given up meanwhile.
         }
         effects
@@ -219,7 +209,7 @@ impl Reads {
         effects
     }
 
-    /// From here on it waits for a confirmation that begins now or later.
+    /// Makes the read wait for a confirmation that begins now or later.
     fn confirm(&mut self, now: Now, request: RequestId, stage: Stage, effects: &mut Effects) {
         self.put(request, stage, Some(now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
         self.ready.push(request);
@@ -251,8 +241,8 @@ impl Reads {
         self.quickest.as_ref().filter(|(_, until)| now.elapsed < *until).map(|(quorum, _)| quorum.clone())
     }
 
-    /// Asks those that have not answered this round. This node's own replica is asked by letter too: it alone knows what it
-    /// has accepted.
+    /// Asks the voters that have not answered this round. The local replica gets a message too, because only it knows
+    /// what it has accepted.
     fn ask(&mut self, now: Now, effects: &mut Effects) {
         let (Some(view), Some(round)) = (&self.view, &mut self.round) else { return };
         round.resend_at = now.elapsed.plus(self.setup.timing.resend_ms);
@@ -282,7 +272,7 @@ impl Reads {
                 round.yes.insert(from.voter.clone());
             }
             Some(Refusal::Accepted(_)) => self.on_half_decided(now, view, &from.voter, &mut effects),
-            // The later view itself comes in a letter of its own. The others are no answers to this question.
+            // The later view arrives in a separate message. The other refusals do not apply to `Confirm`.
             Some(
                 Refusal::StaleView
                 | Refusal::StaleAttempt
@@ -423,12 +413,17 @@ impl Reads {
     }
 }
 
-/// What a query locks. A list of all channels locks the store as a whole, since IS would let a channel come into being; a
-/// channel that does not exist is locked by its name, so that it does not come into being meanwhile. What a search finds, and a user's stars,
-/// may be in any channel. One person's page of them must not keep everybody's writes waiting, so the query locks none of the channels: it sees what is
-/// applied here, and that holds all that any client was told of. Queries about accounts do the same, and those for a message that is nowhere:
-/// only the store knows whether the caller may hear that. Likewise those for private conversations, or the time of the answer would tell
-/// strangers when somebody writes there.
+/// The locks of a query.
+///
+/// The list of channels locks the whole store, because IS would allow a new channel. For the same reason, a missing
+/// channel is locked by its name.
+///
+/// These queries lock no channel. They see the applied state, which includes every confirmed write:
+///
+/// - Searches and a user's stars. They span all channels, and one user's page must not block all writes.
+/// - Queries about accounts.
+/// - Queries for a missing message. Only the store knows whether the caller may learn that it is missing.
+/// - Private conversations. Otherwise the response time would show strangers when somebody writes there.
 fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
     let (_, query) = query.split();
     let channel = match query {
@@ -493,7 +488,7 @@ impl Machine for Reads {
         let mut effects = Effects::none();
         self.give_up_late(now, &mut effects);
         if let Some(round) = self.round.as_mut().filter(|round| round.resend_at <= now.elapsed) {
-            round.asked = None; // Some are late: whoever else is a quorum may answer.
+            round.asked = None; // Some voters are late, so ask all.
             self.ask(now, &mut effects);
         }
         effects

@@ -1,14 +1,15 @@
-//! What this node has promised: the log's end, votes (R-4..R-9), ballots; a witness is one without a log.
+//! This node's promises: the end of its log, its votes (R-4..R-9) and its ballots. A witness has no log.
 //!
-//! A vote and a ballot exclude each other, so both live here and reach the disk through one queue. What a letter of
-//! this machine says yes to is durable before the letter is sent.
+//! A vote and a ballot exclude each other, so both live here and reach the disk through one queue. Every yes is
+//! durable before it is sent.
 //!
-//! Here: which view is in force, and letters of a later one, which wait for it. `slots.rs`: what may be voted for.
-//! `voting.rs`: entries. `ballots.rs`: next views. Not here: being primary (`coordinator.rs`), and who suspects whom
-//! (`heartbeat.rs`).
+//! This file tracks the view in force, and holds back messages of a later view. `slots.rs` judges entries, `voting.rs`
+//! votes on them, and `ballots.rs` votes on next views.
 //!
-//! Source: Lamport, "Paxos Made Simple", 2001, for ballots; Gray, Lamport, "Consensus on Transaction Commit", 2006, for a
-//! vote that is durable at the voter.
+//! Not here: the primary's role (`coordinator.rs`), and failure detection (`heartbeat.rs`).
+//!
+//! Source: Lamport, "Paxos Made Simple", 2001, for ballots; Gray, Lamport, "Consensus on Transaction Commit", 2006, for
+//! a vote that is durable at the voter.
 
 mod ballots;
 mod slots;
@@ -31,7 +32,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use voting::Waiting;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
@@ -47,15 +47,13 @@ pub enum Input {
     Promise { from: Peer, view: ViewNumber, ballot: Ballot },
     /// R-14, phase 2.
     Accept { from: Peer, view: ViewNumber, ballot: Ballot, proposal: View },
-    /// Section 11: a sender that is behind, or should be.
+    /// Section 11: the sender asks for the last decided view.
     AskView { from: Peer },
-    /// Section 11: a letter came whose sender knows another view than this node.
+    /// Section 11: the sender of a peer message knows another view than this node.
     Heard { from: Peer, view: ViewNumber },
-    /// A decided view, from wherever.
+    /// A decided view, from any source.
     Learnt { view: View },
-    /// Its write is durable.
     Durable { write: WriteId },
-    /// The entry is applied.
     Applied { index: Index },
     /// The locks of the entry in doubt are held.
     Granted { owner: LockOwner },
@@ -65,16 +63,16 @@ pub enum Input {
     CommitSeen { index: Index, hash: Hash },
     /// R-18, source: has a view after this one been accepted? Answered by `Fenced`.
     Fence { view: ViewNumber, session: SessionId },
-    /// A sync session began: what was above the commit index is dropped.
+    /// A sync session began, and dropped the entries above the commit index.
     SyncBegan { from: SyncFrom },
-    /// The sync session brought the log here.
+    /// The sync session has advanced the log to this entry.
     Synced { index: Index, hash: Hash, last_timestamp: Timestamp },
 }
 
-/// How many letters of a later view wait until it is in force here. What is more is lost, and sent again.
+/// The limit on held messages of a later view. Further messages are dropped, and their senders retry.
 const HELD_LETTERS_MAX: usize = 32;
 
-/// What follows once a write is durable.
+/// The action to take once a write is durable.
 #[derive(Clone, Debug)]
 enum AfterWrite {
     /// The view comes into force.
@@ -85,29 +83,28 @@ enum AfterWrite {
     Vote { to: Address, view: ViewNumber, attempt: Attempt, index: Index },
 }
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Replica {
     me: Peer,
     lock_timeout_ms: u64,
     started: bool,
     view: Option<Arc<View>>,
-    /// In memory ahead of the disk: from the moment of deciding on, refusals follow it.
+    /// May be ahead of the disk. Refusals follow this value at once.
     promised: Option<Ballot>,
     accepted: Option<(Ballot, View)>,
-    /// The number of the decided view that is being made durable.
+    /// The decided view that is being made durable.
     adopting: Option<View>,
     suspects: Option<Sign>,
     diverged: bool,
     slots: Slots,
     /// The entry whose locks this node waits for.
     waiting: Option<Waiting>,
-    /// Committed entries that the store was not asked to apply yet, in order, and when it is.
+    /// Committed entries, in order, that the store will be asked to apply at `apply_at`.
     unapplied: Vec<Arc<Entry>>,
     apply_at: Option<Millis>,
     /// Counts acquisitions of locks.
     last_lock: u64,
-    /// What the disk said of them, until it is told.
+    /// The recovered members, kept until `start` announces them.
     members: Members,
     version: u16,
     writes: BTreeMap<WriteId, AfterWrite>,
@@ -144,7 +141,6 @@ impl Replica {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         status.view.clone_from(&self.view);
         status.log_end = self.slots.end().0;
@@ -203,7 +199,7 @@ impl Replica {
 
     fn adopt(&mut self, now: Now, view: View) -> Effects {
         if self.number() >= view.number {
-            return Effects::none(); // A later one was learnt while this one was being written.
+            return Effects::none(); // A later view was learnt during this write.
         }
         if self.adopting.as_ref().is_some_and(|adopting| adopting.number == view.number) {
             self.adopting = None;
@@ -217,7 +213,7 @@ impl Replica {
         effects.announce(format!("view {}: {}", view.number, describe(&view)));
         if self.diverged && !view.lists(&self.me) {
             self.diverged = false;
-            effects.tell(Note::Diverged); // First, so that it asks once, and for all data.
+            effects.tell(Note::Diverged); // First, so that the joiner asks only once, for all data.
         }
         effects.tell(Note::ViewChanged { view: view.clone() });
         effects.append(self.settle_locks(&view));
@@ -233,7 +229,7 @@ impl Replica {
         effects
     }
 
-    /// Letters that came before the view that they were sent in.
+    /// Handles the messages that arrived before their view.
     fn replay(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         for input in std::mem::take(&mut self.held) {
@@ -242,7 +238,7 @@ impl Replica {
         effects
     }
 
-    /// Whether a letter of that view must wait, and if so, keeps it.
+    /// Holds back a message of a later view. Returns any other message.
     fn hold(&mut self, view: ViewNumber, input: Input) -> Option<Input> {
         if view <= self.number() {
             return Some(input);
@@ -253,7 +249,7 @@ impl Replica {
         None
     }
 
-    /// Section 11: whoever is behind is told, or asks.
+    /// Section 11: sends the view to a peer that is behind, or asks a peer that is ahead.
     fn on_heard(&self, from: &Peer, theirs: ViewNumber) -> Effects {
         let mut effects = Effects::none();
         let adopting = self.adopting.as_ref().map_or(ViewNumber(0), |view| view.number);
@@ -296,7 +292,7 @@ impl Replica {
         Effects::one(Effect::Tell(Note::Fenced { view, session, accepted }))
     }
 
-    /// Section 9: what was recovered comes into force; a primary from before the restart is none any more (section 2).
+    /// Section 9: puts the recovered state into force. The primary's role does not survive a restart (section 2).
     fn start(&mut self) -> Effects {
         let mut effects = Effects::none();
         let members = std::mem::take(&mut self.members);

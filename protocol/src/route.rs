@@ -1,9 +1,9 @@
-//! Who hears what: the only list of it, used by the actors and by the simulator alike.
+//! The only routing table for the machines' inputs. The actors and the simulator both use it.
 //!
-//! A letter, a note of another machine, what the storage says and what the network reports each become the inputs of the
-//! machines that they concern, in a fixed order. Refuses letters of other clusters and versions (section 11).
+//! Peer messages, notes, storage events and network events become inputs of the machines concerned, in a fixed order.
+//! Messages of other clusters and versions are refused (section 11).
 //!
-//! Not here: any decision about the protocol beyond who is concerned.
+//! Not here: any other decision of the protocol.
 
 use crate::change::Decision;
 use crate::ids::{Address, ClusterId, Peer, RequestId, ViewNumber};
@@ -18,54 +18,34 @@ use crate::view::View;
 use crate::{bootstrap, campaign, coordinator, election, heartbeat, lock, read, replica, sync};
 use std::sync::Arc;
 
-/// An input and the machine that hears it.
+/// An input for one machine.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Delivery {
-    /// For `replica.rs`.
     Replica(replica::Input),
-    /// For `coordinator.rs`.
     Coordinator(coordinator::Input),
-    /// For `lock.rs`.
     Locks(lock::Input),
-    /// For `read.rs`.
     Reads(read::Input),
-    /// For `heartbeat.rs`.
     Heartbeat(heartbeat::Input),
-    /// For `election.rs`.
     Election(election::Input),
-    /// For `campaign.rs`.
     Campaign(campaign::Input),
-    /// For `sync.rs`.
     Sync(sync::Input),
-    /// For `bootstrap.rs`.
     Bootstrap(bootstrap::Input),
 }
 
-/// The machines of one node, by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MachineName {
-    /// `replica.rs`
     Replica,
-    /// `coordinator.rs`
     Coordinator,
-    /// `lock.rs`
     Locks,
-    /// `read.rs`
     Reads,
-    /// `heartbeat.rs`
     Heartbeat,
-    /// `election.rs`
     Election,
-    /// `campaign.rs`
     Campaign,
-    /// `sync.rs`
     Sync,
-    /// `bootstrap.rs`
     Bootstrap,
 }
 
 impl MachineName {
-    /// All of them.
     pub const ALL: [Self; 9] = [
         Self::Replica,
         Self::Coordinator,
@@ -79,28 +59,21 @@ impl MachineName {
     ];
 }
 
-/// The actors of a node that host machines: each steps its own, one step after the other, and has all of a step's effects carried out
-/// before the next. What the others do meanwhile comes between two effects.
+/// The actors that host a node's machines. An actor carries out all effects of a step before its next step. Other
+/// actors may run between two effects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ActorName {
-    /// Replica, coordinator and reads.
     TransactionCoordinator,
-    /// The lock table.
     LockManager,
-    /// Election, campaign and bootstrap.
     Election,
-    /// Heartbeats.
     Heartbeat,
-    /// Synchronisation.
     Sync,
 }
 
 impl ActorName {
-    /// All of them.
     pub const ALL: [Self; 5] =
         [Self::TransactionCoordinator, Self::LockManager, Self::Election, Self::Heartbeat, Self::Sync];
 
-    /// Who hosts this machine.
     #[must_use]
     pub fn hosting(machine: MachineName) -> Self {
         match machine {
@@ -114,7 +87,6 @@ impl ActorName {
 }
 
 impl Delivery {
-    /// Who hears it.
     #[must_use]
     pub fn machine(&self) -> MachineName {
         match self {
@@ -131,7 +103,7 @@ impl Delivery {
     }
 }
 
-/// One message an actor, so that what was told together is heard together; order within an actor is kept.
+/// Groups deliveries into one message per actor, so that they arrive together and in order.
 #[must_use]
 pub fn by_actor(deliveries: Vec<Delivery>) -> Vec<(ActorName, Vec<Delivery>)> {
     let mut groups: Vec<(ActorName, Vec<Delivery>)> = Vec::with_capacity(1);
@@ -145,35 +117,29 @@ pub fn by_actor(deliveries: Vec<Delivery>) -> Vec<(ActorName, Vec<Delivery>)> {
     groups
 }
 
-/// Why a letter is refused unread. Nothing changes.
+/// Why a peer message is refused before any machine sees it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LetterRefused {
-    /// Another protocol version.
     #[error("protocol version {theirs}, and this node speaks {PROTOCOL_VERSION}")]
     Version {
-        /// The sender's.
         theirs: u16,
     },
-    /// Another cluster.
     #[error("cluster {theirs}, and this node belongs to {ours}")]
     Cluster {
-        /// The sender's.
         theirs: ClusterId,
-        /// This node's.
         ours: ClusterId,
     },
     /// Only `Hello` may come from, or go to, a node that knows no cluster.
     #[error("the sender or this node knows no cluster yet")]
     NoCluster,
-    /// A view in it cannot be one.
+    /// The message contains an invalid view or decision.
     #[error("malformed")]
     Malformed,
 }
 
-/// What this node knows, for the letters that it sends and gets.
+/// This node's cluster and view, for the envelopes that it sends and receives.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Known {
-    /// Its cluster.
     pub cluster: Option<ClusterId>,
     /// The last decided view in force here; 0 for none.
     pub view: ViewNumber,
@@ -206,7 +172,7 @@ fn refusal(known: &Known, envelope: &Envelope) -> Option<LetterRefused> {
         PeerMessage::Election { view } | PeerMessage::Victory { view, .. } | PeerMessage::ViewIs { view } => Some(view),
         PeerMessage::HelloAnswer { view, .. } => view.as_ref(),
         PeerMessage::Accept { proposal, .. } => Some(proposal),
-        _ => None, // No other letter carries a view that would be acted on.
+        _ => None, // No other message carries a view that would be acted on.
     };
     match (view, known.cluster) {
         (Some(view), _) if !view.is_well_formed() => Some(LetterRefused::Malformed),
@@ -215,21 +181,18 @@ fn refusal(known: &Known, envelope: &Envelope) -> Option<LetterRefused> {
     }
 }
 
-/// What a letter sets off.
-///
-/// # Errors
-/// When it is refused unread; nothing changes then.
+/// Routes a peer message. A refused message changes nothing.
 pub fn letter(known: &Known, envelope: Envelope) -> Result<Vec<Delivery>, LetterRefused> {
     if let Some(refusal) = refusal(known, &envelope) {
         return Err(refusal);
     }
     let Envelope { from, view: sender_view, message, cluster, .. } = envelope;
     let mut deliveries = Vec::with_capacity(2);
-    // What tells the view, or asks for it, shows no more than that.
+    // `Heard` is not needed if the message already brings the missing view, or asks for it.
     let is_about_it = match &message {
         P::Victory { view, .. } | P::ViewIs { view } => view.number > known.view && view.number >= sender_view,
         P::AskView => sender_view < known.view,
-        _ => false, // No other letter does.
+        _ => false, // No other message does.
     };
     if sender_view != known.view && !is_about_it && known.cluster.is_some() && cluster.is_some() {
         deliveries.push(Delivery::Replica(replica::Input::Heard { from: from.clone(), view: sender_view }));
@@ -308,7 +271,7 @@ fn open(from: Peer, message: PeerMessage, to: &mut Vec<Delivery>) {
     to.push(delivery);
 }
 
-/// A decided view; with it, to its primary, how it was decided.
+/// Routes a decided view, and the facts of its decision if they are included.
 fn victory(from: Peer, view: View, decision: Option<Decision>, to: &mut Vec<Delivery>) -> Delivery {
     to.push(Delivery::Replica(replica::Input::Learnt { view: view.clone() }));
     let decided = |decision| coordinator::Input::Decided { view: view.number, decision };
@@ -316,7 +279,7 @@ fn victory(from: Peer, view: View, decision: Option<Decision>, to: &mut Vec<Deli
     Delivery::Election(election::Input::Victory { from, view })
 }
 
-/// What a note sets off.
+/// Routes a note.
 #[must_use]
 pub fn note(note: Note) -> Vec<Delivery> {
     use Delivery::{Campaign, Coordinator, Election, Heartbeat, Locks, Reads, Replica, Sync};
@@ -385,7 +348,8 @@ pub fn note(note: Note) -> Vec<Delivery> {
     }
 }
 
-/// The election hears of it before the heartbeat: what that one suspects in answer must not come to one that does not know yet.
+/// The election must learn this before the heartbeat. Otherwise it would still count as primary, and drop the
+/// heartbeat's suspicion.
 fn not_serving(view: ViewNumber, can_lead: bool) -> Vec<Delivery> {
     vec![
         Delivery::Reads(read::Input::NotServing { view }),
@@ -396,7 +360,8 @@ fn not_serving(view: ViewNumber, can_lead: bool) -> Vec<Delivery> {
     ]
 }
 
-/// A view in force concerns everyone but the lock table: owners let go of their locks themselves. Here, too, the election goes first.
+/// A new view goes to all machines but the lock table, whose owners release their own locks. The election again comes
+/// before the heartbeat.
 fn view_changed(view: &Arc<View>) -> Vec<Delivery> {
     vec![
         Delivery::Coordinator(coordinator::Input::ViewChanged(view.clone())),
@@ -419,7 +384,7 @@ fn granted(owner: lock::LockOwner) -> Delivery {
     }
 }
 
-/// What an answer of the storage sets off.
+/// Routes an answer of the storage.
 #[must_use]
 pub fn storage(event: StorageEvent) -> Vec<Delivery> {
     use Delivery::{Coordinator, Reads, Replica, Sync};
@@ -430,7 +395,7 @@ pub fn storage(event: StorageEvent) -> Vec<Delivery> {
             Replica(replica::Input::Applied { index }),
             Coordinator(coordinator::Input::Applied { index, outcomes }),
         ],
-        // Request ids are unique in a node: whoever did not ask drops it.
+        // Request ids are unique in a node, so a machine can ignore those that it does not know.
         StorageEvent::Located { request, channel } => vec![Reads(read::Input::Located { request, channel })],
         StorageEvent::Examined { round, verdicts, keys_at } => {
             vec![Coordinator(coordinator::Input::Examined { round, verdicts, keys_at })]
@@ -457,7 +422,7 @@ pub fn submit(request: RequestId, operation: Operation) -> Delivery {
     Delivery::Coordinator(coordinator::Input::Submit { request, operation })
 }
 
-/// Who lets nodes in hears first, so that nobody is let in whom the primary knows to be removed.
+/// The machines that admit nodes come first, so they never admit a node that the coordinator knows as removed.
 fn members(members: Members) -> Vec<Delivery> {
     vec![
         Delivery::Sync(sync::Input::Members(members.clone())),
@@ -472,7 +437,6 @@ pub fn upgrade(request: Option<RequestId>, speakers: Speakers) -> Delivery {
     Delivery::Coordinator(coordinator::Input::Upgrade { request, speakers })
 }
 
-/// What an operator asks.
 #[must_use]
 pub fn operator(request: RequestId, call: OperatorCall) -> Delivery {
     Delivery::Coordinator(coordinator::Input::Operator { request, call })
@@ -484,7 +448,7 @@ pub fn query(request: RequestId, query: Query) -> Delivery {
     Delivery::Reads(read::Input::Read { request, query })
 }
 
-/// A connection to this address was refused or reset; a letter that only timed out is simply lost.
+/// A connection to this address was refused or reset. A message that only timed out counts as lost instead.
 #[must_use]
 pub fn unreachable(address: &Address) -> Vec<Delivery> {
     vec![
@@ -509,7 +473,7 @@ mod tests {
     use crate::ids::{Ballot, NodeId};
     use crate::testing::{decision, node, view};
 
-    /// Each actor's inbox is filled in this order, and the heartbeat may answer before the last of them is.
+    /// Inboxes are filled in this order, and the heartbeat may react before the last one is filled.
     #[test]
     fn r11_a_suspicion_does_not_come_to_an_election_that_still_leads() {
         let view = Arc::new(view(2, 3, &[1, 2, 3], 1));
@@ -523,7 +487,7 @@ mod tests {
     }
 
     #[test]
-    fn section_12_what_is_told_together_each_actor_hears_together_and_in_order() {
+    fn section_12_each_actor_gets_its_deliveries_together_and_in_order() {
         let told = note(Note::ViewChanged { view: Arc::new(view(2, 3, &[1, 2, 3], 1)) });
         let groups = by_actor(told.clone());
         let actors: Vec<ActorName> = groups.iter().map(|(actor, _)| *actor).collect();
@@ -549,7 +513,7 @@ mod tests {
     }
 
     #[test]
-    fn section_11_letters_of_another_version_or_cluster_or_of_none_are_refused() {
+    fn section_11_messages_of_another_version_or_cluster_or_of_none_are_refused() {
         let theirs = ClusterId(8);
         let hello = || P::Hello { round: 1, seeds: Vec::new() };
         let refusal = |known: &Known, cluster: Option<ClusterId>, message| {
@@ -571,7 +535,7 @@ mod tests {
     }
 
     #[test]
-    fn section_11_a_view_that_cannot_be_one_or_is_another_clusters_is_refused_unread() {
+    fn section_11_a_malformed_or_foreign_view_is_refused() {
         let good = view(2, 3, &[1, 2, 3], 1);
         let headless = View { primary: NodeId(9), ..good.clone() };
         let foreign = View { cluster: ClusterId(8), ..good.clone() };
@@ -591,7 +555,7 @@ mod tests {
     }
 
     #[test]
-    fn section_12_how_a_view_was_decided_goes_to_its_primary_unless_that_cannot_be_told() {
+    fn section_12_a_decision_goes_to_the_primary_unless_it_is_malformed() {
         let told = |voters: usize| {
             let promised = (1..).take(voters).map(|n| node(n).voter).collect();
             let decision = decision(promised, [node(1).voter].into());
@@ -605,11 +569,11 @@ mod tests {
     }
 
     #[test]
-    fn section_11_that_a_sender_knows_another_view_is_heard_unless_the_letter_is_about_that() {
+    fn section_11_a_differing_view_is_reported_unless_the_message_resolves_it() {
         let asks = || P::ListMe { view: ViewNumber(2) };
         let tells = |number| P::ViewIs { view: view(number, 3, &[1, 2, 3], 1) };
         let victory = |number| P::Victory { view: view(number, 3, &[1, 2, 3], 1), decision: None };
-        // Which view is known here, which to the sender, what it says, and whether that it knows another is heard.
+        // Our view, the sender's view, the message, and whether `Heard` is delivered.
         let table = [
             (2, 2, asks(), false, "both know the same"),
             (3, 2, asks(), true, "the sender is behind"),

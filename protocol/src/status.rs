@@ -1,4 +1,4 @@
-//! What a node says of itself to people: a copy of each machine's state, never read back by a machine.
+//! A node's status for operators: a copy of each machine's state. No machine reads it back.
 
 use crate::ids::{Index, Millis, NodeId, SessionId, ViewNumber, Voter};
 use crate::member::Members;
@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What a node is in its cluster now.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
     /// Knows no view yet.
@@ -20,76 +19,66 @@ pub enum Role {
     Replica,
     /// Not listed: joins, or waits for its turn.
     Syncing,
-    /// Votes, holds nothing.
+    /// Votes, but holds no data.
     Witness,
     /// Not listed, and stays out.
     Drained,
 }
 
-/// What the primary knows of another voter.
+/// The primary's record of another voter's last heartbeat.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerStatus {
-    /// Where its log ended at its last heartbeat.
     pub log_end: Index,
-    /// What it knew to be committed then.
     pub commit_index: Index,
-    /// When it was last heard.
     pub heard_at: Millis,
 }
 
 /// A sync session as its source, or its joiner, sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SyncStatus {
-    /// Which.
     pub session: SessionId,
-    /// Who joins.
+    /// The joiner.
     pub node: NodeId,
-    /// `snapshot`, `entries` or `ending`.
+    /// `beginning` (only at the source), `snapshot`, `entries` or `ending`.
     pub phase: String,
-    /// Bytes of the snapshot that were sent or taken.
+    /// Bytes of the snapshot that were sent or received.
     pub bytes: u64,
-    /// Roughly how many there are; 0 when not known.
+    /// The estimated size of the snapshot; 0 if unknown.
     pub bytes_total: u64,
-    /// The last entry that was sent or taken.
+    /// The last entry that the joiner is known to have.
     pub index: Index,
 }
 
 /// One node, as it sees itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeStatus {
-    /// What it is.
     pub role: Role,
     /// The last decided view that it knows.
     pub view: Option<Arc<View>>,
     /// The view in which it serves as primary.
     pub serving: Option<ViewNumber>,
-    /// Where its log ends.
     pub log_end: Index,
-    /// What it knows to be committed.
     pub commit_index: Index,
-    /// What its store shows.
+    /// The last entry that the store has applied.
     pub applied: Index,
-    /// Of the primary: the others, as last heard. A list of pairs in JSON, whose keys can only be text.
+    /// Only on the primary. Serialized as a list of pairs, because JSON keys must be strings.
     #[serde(with = "as_pairs")]
     pub peers: BTreeMap<Voter, PeerStatus>,
     /// The session under way.
     pub sync: Option<SyncStatus>,
     /// Writes that wait or are in flight.
     pub writes_waiting: u64,
-    /// Reads that wait.
     pub reads_waiting: u64,
-    /// Locks held.
     pub locks_held: u64,
-    /// Lock requests that wait.
     pub locks_waiting: u64,
-    /// What it waits for before it can serve, for people; empty when it does not.
+    /// Why the node cannot serve yet, for operators. Empty if it does not wait.
     pub waiting_for: String,
-    /// What it counted since its process began. It does not travel.
+    /// Counters since the process started. Not sent to other processes.
     #[serde(skip)]
     pub tally: Tally,
-    /// Who was ever a voter, as far as it has applied; none at a witness.
+    /// The members in the applied store; empty on a witness.
     pub members: Members,
-    /// `replication.min_replicas`, as it was told.
+    /// This node's setting `replication.min_replicas`.
     pub replicas_min: u32,
 }
 
@@ -112,7 +101,7 @@ mod tests {
     use crate::testing::{node, view, witness};
 
     #[test]
-    fn what_a_node_says_of_itself_arrives_as_it_was_said() {
+    fn a_status_survives_serialization() {
         let heard = |n| PeerStatus { log_end: Index(n), commit_index: Index(n - 1), heard_at: Millis(1_000 * n) };
         let status = NodeStatus {
             role: Role::Primary,

@@ -1,48 +1,47 @@
-//! What a node counts of its own doing since its process began: plain numbers for people, which no rule ever reads.
+//! The coordinator's counters of batches, votes and attempts since the process started.
 //!
-//! The coordinator counts batches, votes and attempts here as it goes; whoever shows them gets a copy with its status.
+//! They are copied into the node's status for operators. No rule reads them.
 //!
-//! Not here: what actors count (flushes, requests), and how any of it is shown.
+//! Not here: the actors' counters (flushes, requests), and the presentation.
 
 use crate::message::Refusal;
 
-/// The most operations of a batch, by which batches are told apart.
+/// Bucket bounds for the operations in a batch.
 const OPERATIONS_BOUNDS: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000];
-/// The most text of a batch. Bytes.
+/// Bucket bounds for the text in a batch.
 const BYTES_BOUNDS: &[u64] = &[64, 256, 1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20, 4 << 20];
-/// How long an entry took at most. Milliseconds.
+/// Bucket bounds for the duration of an entry.
 const ENTRY_MS_BOUNDS: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000];
 
-/// How many values there were, by size.
+/// A histogram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Distribution {
     bounds: &'static [u64],
-    /// One for each bound, for values up to it and above the one before; one more for what is above all.
+    /// One bucket per inclusive upper bound, and one for larger values. Not cumulative.
     counts: Vec<u64>,
     sum: u64,
 }
 
 impl Distribution {
-    /// Of no values yet. The bounds increase.
+    /// The bounds must increase.
     #[must_use]
     pub fn new(bounds: &'static [u64]) -> Self {
         Self { bounds, counts: vec![0; bounds.len() + 1], sum: 0 }
     }
 
-    /// Of values that were counted elsewhere: one count for each bound, and one for what is above all.
+    /// Wraps existing counts: one per bound, and one for larger values.
     #[must_use]
     pub fn of(bounds: &'static [u64], counts: Vec<u64>, sum: u64) -> Self {
         debug_assert!(counts.len() == bounds.len() + 1, "one count more than bounds");
         Self { bounds, counts, sum }
     }
 
-    /// The place of a value among the counts.
+    /// The index of the value's bucket.
     #[must_use]
     pub fn place(bounds: &[u64], value: u64) -> usize {
         bounds.partition_point(|bound| *bound < value)
     }
 
-    /// One more value.
     pub fn add(&mut self, value: u64) {
         if let Some(count) = self.counts.get_mut(Self::place(self.bounds, value)) {
             *count += 1;
@@ -50,7 +49,7 @@ impl Distribution {
         self.sum = self.sum.saturating_add(value);
     }
 
-    /// Each bound, and how many values are not above it.
+    /// Each bound with its cumulative count.
     pub fn up_to(&self) -> impl Iterator<Item = (u64, u64)> + '_ {
         let mut total = 0;
         self.bounds.iter().zip(&self.counts).map(move |(bound, count)| {
@@ -59,20 +58,18 @@ impl Distribution {
         })
     }
 
-    /// How many values.
     #[must_use]
     pub fn count(&self) -> u64 {
         self.counts.iter().sum()
     }
 
-    /// All of them together.
     #[must_use]
     pub fn sum(&self) -> u64 {
         self.sum
     }
 }
 
-/// What a vote says, in the order of [`Tally::votes`].
+/// The names of the votes, in the order of [`Tally::votes`].
 pub const VOTES: [&str; 8] =
     ["yes", "stale_view", "accepted", "stale_attempt", "gap", "lock_timeout", "storage", "malformed"];
 
@@ -89,22 +86,22 @@ fn place(refusal: Option<&Refusal>) -> usize {
     }
 }
 
-/// What the coordinator of a node counted while it was primary.
+/// The counters of this node's time as primary.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tally {
-    /// Batches of clients' operations that were committed, and whose clients were told.
+    /// Client batches that were committed and answered.
     pub committed: u64,
-    /// The same, aborted.
+    /// Client batches that were aborted and answered.
     pub aborted: u64,
     /// Operations of each committed batch.
     pub operations: Distribution,
-    /// Text of each committed batch. Bytes.
+    /// The size of each committed batch's text.
     pub bytes: Distribution,
-    /// From an entry's first sending until every replica had acknowledged its commit. Milliseconds.
+    /// From an entry's first vote request until every replica acknowledged its commit.
     pub entry_ms: Distribution,
-    /// Times that an entry was sent for votes under a new attempt; a letter that is sent again counts not.
+    /// Voting attempts. A repeated message is not a new attempt.
     pub attempts: u64,
-    /// Votes that counted, by what they say: of the view, attempt and slot that was asked for. See [`VOTES`].
+    /// Votes for the requested view, attempt and slot, by kind. See [`VOTES`].
     pub votes: [u64; VOTES.len()],
 }
 
@@ -123,12 +120,11 @@ impl Default for Tally {
 }
 
 impl Tally {
-    /// A vote that counts.
     pub fn vote(&mut self, refusal: Option<&Refusal>) {
         self.votes[place(refusal)] += 1;
     }
 
-    /// The clients of a batch are told: of so many operations, with so much text.
+    /// Counts a batch whose clients are answered.
     pub fn finished(&mut self, aborted: bool, operations: usize, bytes: usize) {
         if aborted {
             self.aborted += 1;

@@ -1,4 +1,4 @@
-//! What the machines' own tests share: nodes, views, entries, and ways to look at effects. Only in tests.
+//! Fixtures for the machines' tests: nodes, views, entries, and filters for effects.
 
 use crate::change::{Cause, Decision, Sign, Suspicion};
 use crate::ids::{
@@ -31,7 +31,7 @@ pub fn witness(n: u32) -> Peer {
     Peer { voter, incarnation: Incarnation(1_000 + u64::from(n)), address: Address::new(&name) }
 }
 
-/// View `number` with this primary, these replicas, and so many witnesses.
+/// `witnesses` is the number of witnesses, named from `w1` on.
 pub fn view(number: u64, primary: u32, replicas: &[u32], witnesses: u32) -> View {
     let seat = |peer: Peer| Seat { incarnation: peer.incarnation, address: peer.address };
     View {
@@ -44,7 +44,7 @@ pub fn view(number: u64, primary: u32, replicas: &[u32], witnesses: u32) -> View
     }
 }
 
-/// How `me` is set.
+/// Default settings for `me`.
 pub fn setup(me: &Peer) -> Setup {
     Setup { me: me.clone(), seeds: Vec::new(), timing: Timing::default(), limits: Limits::default(), seed: 1 }
 }
@@ -63,7 +63,7 @@ pub fn recovered(me: &Peer, view: Option<View>) -> Recovered {
     }
 }
 
-/// So many milliseconds after the start.
+/// The time `ms` after the start.
 pub fn at(ms: u64) -> Now {
     Now { elapsed: Millis(ms), wall: Timestamp(1_700_000_000_000_000 + ms * 1_000) }
 }
@@ -84,7 +84,7 @@ pub fn entry(index: u64, prev_hash: Hash, text: &str) -> Arc<Entry> {
     Arc::new(Entry::new(Index(index), prev_hash, batch))
 }
 
-/// The letters to one address, in order.
+/// The peer messages to one address, in order.
 pub fn letters(effects: &Effects, to: &Peer) -> Vec<PeerMessage> {
     let letter = |effect: &Effect| match effect {
         Effect::Send { to: address, message } if *address == to.address => Some(message.clone()),
@@ -93,7 +93,7 @@ pub fn letters(effects: &Effects, to: &Peer) -> Vec<PeerMessage> {
     effects.as_slice().iter().filter_map(letter).collect()
 }
 
-/// All letters, with their addresses.
+/// All peer messages, with their addresses.
 pub fn all_letters(effects: &Effects) -> Vec<(String, PeerMessage)> {
     let letter = |effect: &Effect| match effect {
         Effect::Send { to, message } => Some((to.to_string(), message.clone())),
@@ -102,7 +102,6 @@ pub fn all_letters(effects: &Effects) -> Vec<(String, PeerMessage)> {
     effects.as_slice().iter().filter_map(letter).collect()
 }
 
-/// The notes, in order.
 pub fn notes(effects: &Effects) -> Vec<Note> {
     let note = |effect: &Effect| match effect {
         Effect::Tell(note) => Some(note.clone()),
@@ -111,7 +110,6 @@ pub fn notes(effects: &Effects) -> Vec<Note> {
     effects.as_slice().iter().filter_map(note).collect()
 }
 
-/// What the storage is asked, in order.
 pub fn requests(effects: &Effects) -> Vec<StorageRequest> {
     let request = |effect: &Effect| match effect {
         Effect::Storage(request) => Some(request.clone()),
@@ -120,19 +118,19 @@ pub fn requests(effects: &Effects) -> Vec<StorageRequest> {
     effects.as_slice().iter().filter_map(request).collect()
 }
 
-/// A primary whose connection was reset at instant 1.
+/// The connection to the primary was reset at 1 ms.
 pub fn suspicion() -> Suspicion {
     Suspicion { sign: Sign::Reset, served_at: Millis(1), noticed_at: Millis(1) }
 }
 
-/// What a machine says of itself.
+/// The status that one machine reports.
 pub fn observed(observe: impl FnOnce(&mut NodeStatus)) -> NodeStatus {
     let mut status = NodeStatus::default();
     observe(&mut status);
     status
 }
 
-/// How a view was decided, in no time, by who promised and who accepted.
+/// A decision whose durations are all 0.
 pub fn decision(promised: BTreeSet<Voter>, accepted: BTreeSet<Voter>) -> Decision {
     Decision {
         ballot: Ballot { round: 1, node: NodeId(3) },

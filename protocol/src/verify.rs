@@ -1,74 +1,71 @@
-//! Whether replicas hold the same: what an operator's `verify` asks of each, and what follows from the answers (S5).
+//! The logic of `lockstep verify`, which checks that all replicas hold the same data (S5).
 //!
-//! - All are compared at one index: each keeps what it holds as it is once it has applied that entry ([`Target`]), and is then
-//!   read whole ([`Scan`]). Under load the index lies ahead, by as much as was applied meanwhile; at rest it is the last.
-//! - Equal chains mean equal history, so a difference is of one of two kinds: another history, or the same history and
-//!   another store. Whoever differs from most is the one that differs; between halves the primary's is taken for the measure,
-//!   since it is the one that clients see.
-//! - Of another history the first entry that differs is looked for among the indexes that both logs hold ([`Bisect`]).
+//! - All replicas are compared at one index ([`Target`]). Each takes a snapshot after that entry, and reads it
+//!   completely ([`Scan`]). An idle cluster uses its last index. Under load the index lies ahead, in proportion to the
+//!   recent writes.
+//! - Equal hashes mean equal histories. So a replica differs either in its history, or only in its store.
+//! - The most common contents are the reference. In a tie the primary's win, because clients see them.
+//! - If histories differ, a binary search over both logs finds the first differing entry ([`Bisect`]).
 //!
-//! Not here: reading (`storage/scan.rs`), and repair: nothing is changed.
+//! Not here: reading (`storage/scan.rs`), and repair. The comparison changes nothing.
 
 use crate::ids::{Hash, Index, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Whether a node keeps what it holds as it is, at the index that it was asked for.
+/// A node's answer to the request for a snapshot at an index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FreezeAnswer {
-    /// It does, until it is scanned or a minute is over. Entries that were not there in time are not waited for.
+    /// The snapshot is kept until it is scanned, replaced by another freeze, or one minute old. `index` is its last
+    /// entry, which is lower than requested if entries did not arrive in time.
     Frozen {
-        /// Names what was frozen; another freeze replaces it.
         ticket: u64,
-        /// The last entry that was applied.
         index: Index,
     },
-    /// It had applied more already.
+    /// The node had already applied more entries, up to `index`.
     Passed {
-        /// The last entry that was applied.
         index: Index,
     },
-    /// It has no store that is whole: it joins, or votes only.
+    /// The node has no complete store: it is a joiner or a witness.
     NoStore,
 }
 
-/// What one node holds, read whole.
+/// The result of reading all data of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Scan {
     /// The last entry that was applied.
     pub index: Index,
-    /// The chain there.
+    /// The log's hash at `index`.
     pub hash: Hash,
     /// Over every pair of the store.
     pub digest: Hash,
     /// Pairs in the store.
     pub pairs: u64,
-    /// Their size. Bytes.
+    /// The size of the pairs.
     pub bytes: u64,
     /// The log begins here; every record from here on is intact and follows the one before it.
     pub log_first: Index,
     /// The log ends here; right before `log_first` when it is empty.
     pub log_end: Index,
-    /// The digest over what users stored ([`crate::storage::scan::Content`]). The first release does not know it, so it is sent beside the rest.
+    /// The digest of the users' data ([`crate::storage::scan::Content`]). The first release does not know it, so it is
+    /// sent separately.
     #[serde(skip)]
     pub content: Option<Hash>,
 }
 
-/// What came of a scan.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ScanAnswer {
-    /// It was read to its end.
     Whole(Scan),
-    /// It could not be: what was read back is not what was written, or the engine failed. Why, for people.
+    /// The data is corrupt, or the engine failed. The text is for operators.
     Unreadable(String),
     /// Nothing is frozen under that ticket (any more).
     Gone,
-    /// The same as `Whole`, with the digest over what users stored.
+    /// Like `Whole`, with the digest of the users' data.
     WithContent(Scan, Hash),
 }
 
 impl ScanAnswer {
-    /// The same for those who can read the digest over what users stored.
+    /// The answer for a caller that understands `WithContent`.
     #[must_use]
     pub fn with_content(self) -> Self {
         match self {
@@ -81,38 +78,34 @@ impl ScanAnswer {
     }
 }
 
-/// What is known of one replica.
+/// The result of asking one replica. The texts give reasons for operators.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Held {
-    /// All of it.
     Scanned(Scan),
-    /// It cannot read what it holds. Why, for people.
+    /// The replica cannot read its data.
     Unreadable(String),
-    /// Nothing. Why, for people.
+    /// No scan is available.
     NotAsked(String),
 }
 
-/// How a replica stands.
+/// The result of comparing one replica with the reference. The texts give reasons for operators.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// It holds what the others hold.
     Equal,
-    /// Its chain is another one: it applied other entries.
+    /// The replica applied other entries.
     OtherHistory,
-    /// Its chain is the others', and its store is not what they made of it.
+    /// The replica applied the same entries, but its store differs.
     OtherStore,
-    /// It cannot read what it holds. Why, for people.
+    /// The replica cannot read its data.
     Unreadable(String),
-    /// Nothing is known of it. Why, for people.
+    /// No comparable scan is available.
     NotCompared(String),
 }
 
-/// What follows for all.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    /// The replica whose contents are the measure; none when nobody was scanned.
+    /// The reference replica. `None` if no replica was scanned.
     pub measure: Option<NodeId>,
-    /// How each stands.
     pub standings: BTreeMap<NodeId, Standing>,
 }
 
@@ -124,7 +117,6 @@ impl Verdict {
     }
 }
 
-/// Compares what all hold.
 #[must_use]
 pub fn judge(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Verdict {
     let measure = measure(held, primary);
@@ -140,7 +132,7 @@ fn scan_of(held: &BTreeMap<NodeId, Held>, id: NodeId) -> Option<&Scan> {
     }
 }
 
-/// One of those whose contents most have; of equally many the primary, or else the highest id, which is the next primary.
+/// A replica with the most common contents. Ties go to the primary, then to the highest id, which is the next primary.
 fn measure(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Option<NodeId> {
     let contents = |scan: &Scan| (scan.index, scan.hash, scan.digest);
     let scans: Vec<_> = held.keys().filter_map(|id| Some((*id, contents(scan_of(held, *id)?)))).collect();
@@ -164,19 +156,19 @@ fn standing(held: &Held, against: Option<&Scan>) -> Standing {
     }
 }
 
-/// Where all are to be compared.
+/// The index at which the replicas are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// All are frozen at this index.
+    /// All replicas are frozen at this index.
     Reached(Index),
-    /// Ask them all again, for this one.
+    /// Ask all replicas again, for this index.
     Again(Index),
 }
 
-/// What is added to the entries that were applied since the last question: a cluster that begins to be busy.
+/// A margin on the next target, in case the load is rising.
 const LEAD_ENTRIES: u64 = 8;
 
-/// What follows when all were asked for `asked`. Without any answer, there is nothing to wait for.
+/// The next step after all replicas were asked for `asked`. Without any answer, the target counts as reached.
 #[must_use]
 pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
     let frozen = |answer: &FreezeAnswer| match answer {
@@ -189,7 +181,7 @@ pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
     if told.iter().all(|told| *told == (latest, true)) {
         return Target::Reached(latest);
     }
-    // One that did not come so far in time has what follows coming; the next question travels as long as this one did.
+    // A replica that is behind will catch up. Aim ahead, because the next request travels as long as this one.
     let meanwhile = latest.0.saturating_sub(asked.0);
     Target::Again(Index(latest.0.saturating_add(2 * meanwhile).saturating_add(LEAD_ENTRIES)))
 }
@@ -199,18 +191,18 @@ pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
 pub enum Since {
     /// This is the first entry that differs.
     Entry(Index),
-    /// They differ at this entry already, and one of the logs reaches no further back.
+    /// The logs already differ at this entry, and one of them reaches no further back.
     NoLater(Index),
 }
 
-/// Looks for the first entry that differs, question by question.
+/// A binary search for the first differing entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bisect {
     /// The last entry at which the chains are known to be equal.
     equal: Option<Index>,
-    /// Nothing before this one can be asked of both.
+    /// The earliest index at which both logs know their hash.
     floor: Index,
-    /// They differ here.
+    /// The earliest known difference.
     differs: Index,
 }
 
@@ -224,7 +216,7 @@ impl Bisect {
         Self { equal, floor, differs }
     }
 
-    /// For which index to ask both; none when no answer can tell more.
+    /// The index to ask both nodes for. `None` when the search is done.
     #[must_use]
     pub fn next(&self) -> Option<Index> {
         let Some(equal) = self.equal else { return (self.floor < self.differs).then_some(self.floor) };
@@ -232,20 +224,20 @@ impl Bisect {
         (middle > equal).then_some(middle)
     }
 
-    /// What both answered: their chains at `index`, none where the log does not reach back to it any more.
+    /// Records both hashes at `index`. `None` means that a log no longer reaches back to it.
     pub fn hear(&mut self, index: Index, one: Option<Hash>, other: Option<Hash>) {
         match (one, other) {
             (Some(one), Some(other)) if one == other => self.equal = self.equal.max(Some(index)),
             (Some(_), Some(_)) => self.differs = self.differs.min(index),
             (_, _) => {
-                // It was dropped meanwhile, with all before it.
+                // A log was trimmed past this index meanwhile.
                 self.floor = self.floor.max(index.next()).min(self.differs);
                 self.equal = self.equal.filter(|equal| *equal > index);
             }
         }
     }
 
-    /// What is known.
+    /// The result so far.
     #[must_use]
     pub fn since(&self) -> Since {
         match self.equal {
@@ -283,19 +275,19 @@ mod tests {
     }
 
     #[test]
-    fn s5_whoever_differs_from_most_is_the_one_that_differs() {
+    fn s5_the_majority_is_the_reference() {
         use Standing::{Equal, OtherHistory, OtherStore};
         let (a, b, c) = (scan(9, 1, 1), scan(9, 1, 2), scan(9, 2, 1));
         assert_eq!(judged(&[a.clone(), a.clone(), a.clone()], 3), (Some(3), vec![Equal, Equal, Equal]));
         assert_eq!(judged(&[a.clone(), a.clone(), b.clone()], 3), (Some(2), vec![Equal, Equal, OtherStore]));
         assert_eq!(judged(&[c.clone(), a.clone(), a.clone()], 1), (Some(3), vec![OtherHistory, Equal, Equal]));
-        // Of two, or of three that are all different, the primary's is what clients see.
+        // Without a majority the primary is the reference, because clients see its data.
         assert_eq!(judged(&[a.clone(), b.clone()], 1), (Some(1), vec![Equal, OtherStore]));
         assert_eq!(judged(&[a, b, c], 2), (Some(2), vec![OtherStore, Equal, OtherHistory]));
     }
 
     #[test]
-    fn s5_what_was_not_read_is_never_called_equal() {
+    fn s5_a_replica_that_was_not_read_is_never_called_equal() {
         use Standing::{Equal, NotCompared, Unreadable};
         let (a, rotten, away) = (scan(9, 1, 1), Held::Unreadable("rot".into()), Held::NotAsked("away".into()));
         let (_, standings) = judged(&[a.clone(), rotten.clone(), away.clone()], 2);
@@ -317,14 +309,14 @@ mod tests {
         let passed = |index| FreezeAnswer::Passed { index: Index(index) };
         let next = |asked, answers: &[FreezeAnswer]| next_target(Index(asked), answers);
         assert_eq!(next(5, &[frozen(5), frozen(5), FreezeAnswer::NoStore]), Target::Reached(Index(5)));
-        // The load ended before it was reached: wherever all stand is as good.
+        // The load ended before the target was reached. Any common index will do.
         assert_eq!(next(90, &[frozen(50), frozen(50)]), Target::Reached(Index(50)));
         assert_eq!(next(5, &[frozen(5), passed(15)]), Target::Again(Index(15 + 20 + LEAD_ENTRIES)));
         assert_eq!(next(5, &[frozen(5), frozen(4)]), Target::Again(Index(5 + LEAD_ENTRIES)));
         assert_eq!(next(5, &[passed(5), passed(5)]), Target::Again(Index(5 + LEAD_ENTRIES)));
     }
 
-    /// Two chains that are equal before `differ`, in logs that begin at `first`; asked until nothing more can be told.
+    /// Bisects two logs that begin at `first` and are equal before `differ`. Also returns the number of requests.
     fn found(differ: u64, end: u64, first: (u64, u64), mut lost: impl FnMut(u64) -> bool) -> (Since, u32) {
         let mut bisect = Bisect::new(Index(end), Index(first.0), Index(first.1));
         let mut questions = 0;
@@ -357,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn s5_a_log_that_shrinks_meanwhile_is_told_as_what_it_is() {
+    fn s5_a_log_that_is_trimmed_during_the_search_gives_no_wrong_result() {
         for cut in 1..30 {
             let (since, _) = found(20, 30, (1, 1), |index| index < cut);
             match since {
@@ -368,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn s5_what_nobody_was_asked_is_not_told_and_what_is_dropped_before_is_no_loss() {
+    fn s5_the_search_claims_only_known_facts_and_ignores_earlier_trimming() {
         let mut bisect = Bisect::new(Index(10), Index(1), Index(1));
         assert_eq!(bisect.since(), Since::NoLater(Index(10)), "nobody was asked yet");
         bisect.hear(Index(5), Some(hash(0)), Some(hash(0)));

@@ -1,6 +1,6 @@
-//! A view: the cluster's agreed configuration (section 2), and what is a quorum of it (section 3).
+//! Views, the cluster's agreed configurations (section 2), and their quorums (section 3).
 //!
-//! Not here: how the next one is decided (`campaign.rs`), and who remembers the last one (`replica.rs`).
+//! Not here: deciding the next view (`campaign.rs`), and keeping the last one (`replica.rs`).
 //!
 //! Source: Lamport, Malkhi, Zhou, "Vertical Paxos and Primary-Backup Replication", 2009: each configuration's voters
 //! decide the next.
@@ -11,34 +11,32 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// A voter's place in a view: which life of its data directory, and where.
+/// A voter's entry in a view.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Seat {
-    /// The data directory that votes.
     pub incarnation: Incarnation,
-    /// The peer port.
     pub address: Address,
 }
 
-/// The cluster's agreed configuration. Two views of one number are one view; a node that meets two stops.
+/// The cluster's agreed configuration. A node stops if it meets two different views with the same number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct View {
-    /// The cluster that it belongs to, so that a view alone tells a newcomer where it is.
+    /// Tells a new node which cluster the view belongs to.
     pub cluster: ClusterId,
     /// Counts decided views, from 1.
     pub number: ViewNumber,
     /// Orders all writes in this view; one of `replicas`.
     pub primary: NodeId,
-    /// All who hold every committed entry.
+    /// Each replica holds every committed entry.
     pub replicas: BTreeMap<NodeId, Seat>,
     /// Voters without data; at most `replicas.len() - 1`.
     pub witnesses: BTreeMap<WitnessName, Seat>,
-    /// Why it was proposed, for people: nothing follows from it.
+    /// For operators only. No rule depends on it.
     pub cause: Arc<Cause>,
 }
 
 impl View {
-    /// Whether what came from the network can be a view at all.
+    /// Validates a view from the network.
     #[must_use]
     pub fn is_well_formed(&self) -> bool {
         self.number.0 > 0
@@ -65,7 +63,6 @@ impl View {
         self.voters().filter(|peer| peer.voter.node().is_some())
     }
 
-    /// The seat of a voter, if it has one.
     #[must_use]
     pub fn seat(&self, voter: &Voter) -> Option<&Seat> {
         match voter {
@@ -74,37 +71,36 @@ impl View {
         }
     }
 
-    /// Whether this very peer votes here: a wiped disk under an old name does not.
+    /// Whether this incarnation votes in the view. A wiped disk under an old name does not.
     #[must_use]
     pub fn lists(&self, peer: &Peer) -> bool {
         self.seat(&peer.voter).is_some_and(|seat| seat.incarnation == peer.incarnation)
     }
 
-    /// Whether this very peer is a replica here.
+    /// Whether this incarnation is a replica of the view.
     #[must_use]
     pub fn lists_replica(&self, peer: &Peer) -> bool {
         peer.voter.node().is_some() && self.lists(peer)
     }
 
-    /// Whether this very peer is the primary of this view.
+    /// Whether this incarnation is the primary of the view.
     #[must_use]
     pub fn is_primary(&self, peer: &Peer) -> bool {
         peer.voter == Voter::Replica(self.primary) && self.lists(peer)
     }
 
-    /// Where the primary is. A view that names a primary without a seat is never adopted (`is_well_formed`).
+    /// `None` only for a view that fails `is_well_formed`, which is never adopted.
     #[must_use]
     pub fn primary_peer(&self) -> Option<Peer> {
         self.replica_peers().find(|peer| peer.voter == Voter::Replica(self.primary))
     }
 
-    /// Who has this address.
     #[must_use]
     pub fn voter_at(&self, address: &Address) -> Option<Voter> {
         self.voters().find(|peer| peer.address == *address).map(|peer| peer.voter)
     }
 
-    /// Section 3: more than half of the votes, or exactly half with the primary among them. Any two such sets meet.
+    /// Section 3: more than half of the votes, or exactly half with the primary among them. Any two quorums intersect.
     #[must_use]
     pub fn is_quorum(&self, votes: &BTreeSet<Voter>) -> bool {
         let all = self.replicas.len() + self.witnesses.len();
@@ -172,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn section_11_what_cannot_be_a_view_is_not_taken_for_one() {
+    fn section_11_malformed_views_are_recognized() {
         let good = view(2, 1, 1);
         assert!(good.is_well_formed());
         let unborn = View { number: ViewNumber(0), ..good.clone() };

@@ -1,8 +1,8 @@
-//! What a campaign can tell of itself: who saw what, who voted, how long each stage took. For the record of the view.
+//! Facts about a campaign for the view's record: the voters' observations, the votes, and the duration of each stage.
 //!
-//! Nothing follows from any of it.
+//! No rule depends on them.
 //!
-//! Not here: the record (`change.rs`), and what the new primary adds to it (`coordinator/course.rs`).
+//! Not here: the record (`change.rs`), and the new primary's additions (`coordinator/course.rs`).
 
 use super::Stage;
 use super::goals::Goals;
@@ -11,10 +11,10 @@ use crate::ids::{Ballot, Millis, Peer, ViewNumber, Voter};
 use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Of a campaign that is under way.
+/// The facts of a running campaign.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Account {
-    /// What each voter noticed of the primary, as far as it has said.
+    /// The sign of the primary's failure that each voter reported.
     pub seen: BTreeMap<Voter, Sign>,
     promised: BTreeSet<Voter>,
     trial_won_at: Option<Millis>,
@@ -29,12 +29,10 @@ impl Account {
         }
     }
 
-    /// Who promised in the end.
     pub fn gathered(&mut self, promised: &BTreeSet<Voter>) {
         self.promised = promised.iter().take(LIST_MAX).cloned().collect();
     }
 
-    /// A stage begins.
     pub fn entered(&mut self, now: Millis, stage: Stage) {
         match stage {
             Stage::PromiseSelf => self.trial_won_at = Some(now),
@@ -43,7 +41,7 @@ impl Account {
         }
     }
 
-    /// The view is decided, under this ballot and by those who accepted.
+    /// Completes the facts once the view is decided.
     pub fn close(
         self,
         now: Millis,
@@ -55,7 +53,7 @@ impl Account {
         let trial_won_at = self.trial_won_at.unwrap_or(gathered_at);
         let noticed_at = goals.since().map_or(trial_won_at, |since| since.noticed.elapsed);
         let served_at = goals.since().map_or(noticed_at, |since| since.served_at);
-        // From the own acceptance on the old view commits nothing.
+        // The old view commits nothing after this node's own acceptance.
         let stalled = goals.since().and_then(|since| since.stalled).map_or(gathered_at, |at| at.min(gathered_at));
         let decision = Decision {
             ballot,
@@ -72,7 +70,7 @@ impl Account {
     }
 }
 
-/// Of a campaign whose view is decided, and not in force here yet.
+/// The facts of a campaign whose view is decided, but not in force here yet.
 #[derive(Clone, Debug)]
 pub(super) struct Closed {
     /// The decided view.
@@ -83,12 +81,11 @@ pub(super) struct Closed {
 }
 
 impl Closed {
-    /// As it is known now.
     pub fn decision(&self) -> Decision {
         self.decision.clone()
     }
 
-    /// One more voter accepted: it was not waited for, and is counted all the same.
+    /// Counts an acceptance that arrived after the decision.
     pub fn accepted_late(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot) {
         let counts = view.next() == self.view && ballot == self.decision.ballot && self.voters.lists(from);
         if counts && self.decision.accepted.len() < LIST_MAX {
@@ -96,7 +93,7 @@ impl Closed {
         }
     }
 
-    /// As it is told when the view is in force.
+    /// The decision, with the outage extended until the view came into force.
     pub fn when_in_force(self, now: Millis) -> Decision {
         let stalled_ms = self.decision.stalled_ms + now.since(self.at);
         Decision { stalled_ms, ..self.decision }

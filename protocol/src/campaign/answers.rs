@@ -1,8 +1,8 @@
-//! What comes back to a candidate: answers to its trial, its ballot and its proposal, or nobody.
+//! Handles the answers to a candidate's trial, ballot and proposal, and unreachable voters.
 //!
-//! An answer counts only at the stage that asked for it; what it says of the lost primary is written down a little longer.
+//! An answer counts only in the stage that asked for it. A late report about the lost primary is still recorded.
 //!
-//! Not here: what follows when a stage has heard enough (`campaign.rs`).
+//! Not here: moving to the next stage (`campaign.rs`).
 
 use super::{Campaign, Run, Stage};
 use crate::change::Sign;
@@ -11,7 +11,7 @@ use crate::machine::Effects;
 use crate::message::BallotAnswer;
 
 impl Campaign {
-    /// The run, if the answer is to what it asks now, by one of the voters of the view in force.
+    /// The run, if it is in one of these stages and the sender is a voter of the view in force.
     fn current(&mut self, from: &Peer, view: ViewNumber, stages: [Stage; 2]) -> Option<&mut Run> {
         let known = self.electorate(view)?;
         let run = self.run.as_mut()?;
@@ -35,7 +35,8 @@ impl Campaign {
             return Effects::none();
         };
         run.answered.insert(from.voter.clone());
-        // One that stands for a lower node, and suspects nobody yet, will soon support itself.
+        // A lower node's election may start this trial before this node suspects the primary. That does not make it
+        // unfit.
         run.is_unfit |= is_own && !willing && sign.is_some();
         if willing {
             run.yes.insert(from.voter.clone());
@@ -94,7 +95,7 @@ impl Campaign {
         self.advance(now)
     }
 
-    /// Nobody is there: no answer will come, except to what was sent before.
+    /// Counts an unreachable voter as a no. Its answer to an earlier request may still arrive.
     pub(super) fn on_unreachable(&mut self, now: Now, address: &Address) -> Effects {
         let (Some(view), Some(run)) = (&self.view, &mut self.run) else { return Effects::none() };
         match view.voter_at(address) {

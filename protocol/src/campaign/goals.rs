@@ -1,14 +1,14 @@
-//! What a campaign wants of the next view, and the proposal that follows.
+//! A campaign's goals for the next view, and the resulting proposal.
 
 use crate::change::{Cause, LIST_MAX, Leave, Reason, Sign, Suspicion};
 use crate::ids::{Millis, NodeId, Now, Peer, Timestamp, Voter, WitnessName};
 use crate::view::{Seat, View};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Wishes for the next view. Those of a primary add up while it campaigns.
+/// A primary's goals accumulate while it campaigns.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Goals {
-    /// They are a primary's: nobody's leave is needed to campaign.
+    /// The goals are a primary's, which needs no permission to campaign.
     pub as_primary: bool,
     /// Left out even if they promise.
     pub offline: BTreeSet<Voter>,
@@ -18,7 +18,7 @@ pub(super) struct Goals {
     /// This node leaves the view with its last act as primary.
     leaves: bool,
     reasons: Vec<Reason>,
-    /// What this node noticed of the lost primary itself.
+    /// This node's own observation of the lost primary.
     sign: Option<Sign>,
     since: Option<Since>,
 }
@@ -28,9 +28,9 @@ pub(super) struct Goals {
 pub(super) struct Since {
     /// When that was noticed, by both clocks.
     pub noticed: Now,
-    /// When the lost primary was last known to serve; when nobody is lost, as `noticed`.
+    /// When the lost primary was last known to serve. Equals `noticed` if no primary was lost.
     pub served_at: Millis,
-    /// Since when writes stand still for it, if they do already.
+    /// When writes stopped, if they have.
     pub stalled: Option<Millis>,
 }
 
@@ -49,11 +49,11 @@ impl Goals {
             let noticed = Now { elapsed: suspicion.noticed_at, wall };
             Since { noticed, served_at: suspicion.served_at, stalled: Some(suspicion.served_at) }
         });
-        // What an operator made was never served; the first view that is tells of it (section 9).
+        // A view made by an operator never serves, so the first view that serves reports its reason (section 9).
         let made = |reason: &&Reason| matches!(reason, Reason::Recovered { made, .. } | Reason::Restored { made, .. } if *made == view.number);
         let recovered = view.cause.reasons.iter().find(made).cloned();
         let reason = recovered.unwrap_or(Reason::PrimaryLost { primary: view.primary });
-        // A primary that stands led before it restarted, or stepped down.
+        // A view's primary stands only after it restarted or stepped down.
         let sign = if view.is_primary(me) { Some(Sign::Restarted) } else { suspicion.map(|suspicion| suspicion.sign) };
         *self = Self { reasons: vec![reason], sign, since: Some(since), ..Self::default() };
     }
@@ -69,7 +69,6 @@ impl Goals {
         self.since.get_or_insert(Since::at(now))
     }
 
-    /// Since when the next view is wanted.
     pub fn since(&self) -> Option<Since> {
         self.since
     }
@@ -79,7 +78,7 @@ impl Goals {
         for reason in reasons {
             let voter = match &reason {
                 Reason::SetOffline { voter, .. } | Reason::Left { voter, .. } => Some(voter.clone()),
-                _ => None, // Nobody is left out; what is unfinished is brought to its end.
+                _ => None, // No voter is left out. The campaign only finishes a half-decided view.
             };
             let _ = self.as_primary(now, reason);
             self.offline.extend(voter);
@@ -99,7 +98,7 @@ impl Goals {
         self.replica
     }
 
-    /// only where there is room; whether it is wanted now and was not before.
+    /// returns true if the witness is a new goal and the view has room for it.
     pub fn add_witness(&mut self, now: Now, view: &View, peer: Peer) -> bool {
         let Voter::Witness(name) = &peer.voter else { return false };
         let room = view.witnesses.len() + self.witnesses.len() + 1 < view.replicas.len();
@@ -111,12 +110,12 @@ impl Goals {
         true
     }
 
-    /// Nothing is wanted but witnesses: that hurries nobody, and whoever is slow to promise is not to be lost for it.
+    /// Whether the only goal is to add witnesses. That is not urgent, so no slow voter may be left out for it.
     pub fn can_wait(&self) -> bool {
         self.reasons.iter().all(|reason| matches!(reason, Reason::WitnessJoined { .. }))
     }
 
-    /// The last one counts, and it alone is told.
+    /// Only the latest hand-over counts and is recorded.
     pub fn hand_over(&mut self, now: Now, (from, to): (NodeId, NodeId), leaves: Option<Leave>, stopped_at: Millis) {
         self.reasons.retain(|known| !matches!(known, Reason::HandedOver { .. }));
         let since = self.as_primary(now, Reason::HandedOver { from, to, leaves });
@@ -125,12 +124,12 @@ impl Goals {
         self.leaves = leaves.is_some();
     }
 
-    /// Who is to hear of the view besides its voters.
+    /// The nodes that asked to be added. They get the decided view too.
     pub fn newcomers(&self) -> impl Iterator<Item = Peer> + '_ {
         self.replica.iter().chain(self.witnesses.values()).cloned()
     }
 
-    /// The next view by these wishes: who promised, and is wanted. None when the node that was to lead did not promise.
+    /// The next view, with the voters that promised and should stay. `None` if the intended primary did not promise.
     pub fn proposal(&self, view: &View, me: &Peer, promised: &BTreeSet<Voter>, cause: Cause) -> Option<View> {
         let stays = |voter: &Voter| promised.contains(voter) && !self.offline.contains(voter);
         let seat = |peer: &Peer| Seat { incarnation: peer.incarnation, address: peer.address.clone() };
@@ -161,7 +160,7 @@ impl Goals {
         Some(View { cluster: view.cluster, number, primary, replicas, witnesses, cause: cause.into() })
     }
 
-    /// Why, as it will be decided with the view: with what the voters saw of a lost primary.
+    /// The cause that is decided with the view. It includes the voters' observations of a lost primary.
     pub fn cause(&self, view: &View, me: &Peer, promised: &BTreeSet<Voter>, seen: &BTreeMap<Voter, Sign>) -> Cause {
         let at = self.since.map_or(Timestamp(0), |since| since.noticed.wall);
         let asked_by = me.voter.node().unwrap_or(view.primary);
@@ -181,8 +180,8 @@ impl Goals {
         cause
     }
 
-    /// A view was decided: whether something is left to do in it. A join counts only in the view of its lock, a
-    /// hand-over is the coordinator's to repeat, and only a primary's wishes go on.
+    /// Keeps the goals that continue in a new view, and returns whether any remain. Only a primary's goals continue. A
+    /// join counts only in the view of its lock, and the coordinator repeats a hand-over itself.
     pub fn carry_over(&mut self, now: Now, view: &View, me: &Peer) -> bool {
         if !self.as_primary || !view.is_primary(me) {
             *self = Self::default();
@@ -200,14 +199,14 @@ impl Goals {
         let offline = &self.offline;
         self.reasons.retain(|reason| match reason {
             Reason::SetOffline { voter, .. } | Reason::Left { voter, .. } => offline.contains(voter),
-            _ => false, // What was reached, or is somebody else's to repeat.
+            _ => false, // Achieved, or repeated by another machine.
         });
         self.since = Some(Since::at(now));
         true
     }
 }
 
-/// Whether two reasons tell the same: a voter is set offline for one fault, the first.
+/// Whether two reasons are duplicates. Only a voter's first fault is recorded.
 fn is_about_same(known: &Reason, reason: &Reason) -> bool {
     match (known, reason) {
         (Reason::SetOffline { voter: known, .. }, Reason::SetOffline { voter, .. }) => known == voter,

@@ -57,7 +57,7 @@ fn proposal(effects: &Effects) -> View {
     all_letters(effects).into_iter().find_map(letter).expect("a proposal")
 }
 
-/// A primary's campaign until its own promise is durable: the promises of the others are asked for.
+/// Runs a primary's campaign until it asks the other voters for promises.
 fn primary_gathers(campaign: &mut Campaign, who: u32) -> Effects {
     assert_eq!(addressed(&set_offline(campaign, who)), ["3"], "a primary asks only itself for leave");
     let own = trial_answer(campaign, &node(3), true);
@@ -78,7 +78,7 @@ fn r13_a_trial_that_nobody_supports_changes_nothing() {
 }
 
 #[test]
-fn r12_who_stands_for_a_lower_node_and_suspects_nobody_yet_can_lead_all_the_same() {
+fn r12_a_candidate_whose_trial_came_too_early_can_still_lead() {
     let fails = |own: Option<Sign>| {
         let mut campaign = machine();
         let _ = stand(&mut campaign);
@@ -112,7 +112,7 @@ fn r13_the_own_answer_to_the_trial_is_awaited_so_that_no_ballot_is_used_twice() 
 }
 
 #[test]
-fn r13_who_is_alive_is_not_left_out() {
+fn r13_a_live_voter_is_not_left_out() {
     let mut campaign = machine();
     let effects = primary_gathers(&mut campaign, 1);
     assert_eq!(addressed(&effects), ["1", "2", "w1", "w2"]);
@@ -136,7 +136,7 @@ fn r13_after_gather_timeout_a_quorum_is_enough() {
     assert!(next.cause.to_string().ends_with("no answer from node 2"), "{}", next.cause);
 }
 
-/// It gave up then, and a primary that was cut off was never replaced.
+/// If the candidate gave up here, a primary that is cut off would never be replaced.
 #[test]
 fn r14_a_quorum_is_enough_when_votes_are_waited_for_no_longer_than_promises() {
     let mut setup = setup(&node(3));
@@ -159,9 +159,9 @@ fn r13_an_unreachable_voter_is_not_waited_for() {
     let _ = proposal(&campaign.step(at(1), Input::Unreachable { address: witness(2).address }));
 }
 
-/// It would step down at once, be elected again, find the same, and so on for ever (`lockstep sim --seed 8285`).
+/// Otherwise the primary would step down and be elected again, in an endless loop (`lockstep sim --seed 8285`).
 #[test]
-fn r13_who_is_to_be_set_offline_may_still_be_needed_for_the_quorum() {
+fn r13_a_voter_to_be_set_offline_may_still_be_needed_for_the_quorum() {
     let mut campaign = machine();
     let reason = |voter| Reason::SetOffline { voter, fault: Fault::Storage };
     let others = [node(1), node(2), witness(1), witness(2)];
@@ -237,7 +237,7 @@ fn r14_outbid_a_candidate_gives_up_and_a_primary_tries_higher() {
 }
 
 #[test]
-fn r15_who_is_set_offline_is_left_out_even_if_it_promises() {
+fn r15_a_voter_that_is_set_offline_is_left_out_even_if_it_promises() {
     let mut campaign = machine();
     let _ = primary_gathers(&mut campaign, 1);
     for from in [node(1), witness(1), witness(2)] {
@@ -264,7 +264,7 @@ fn r17_a_hand_over_names_the_other_or_fails() {
 }
 
 #[test]
-fn r17_who_stops_leaves_the_view_so_that_nobody_waits_for_it() {
+fn r17_a_stopping_primary_leaves_the_view() {
     let mut campaign = machine();
     let _ = campaign
         .step(at(0), Input::HandOverNow { view: V1, to: NodeId(2), leaves: Some(Leave::Stops), since: Millis(0) });
@@ -275,9 +275,9 @@ fn r17_who_stops_leaves_the_view_so_that_nobody_waits_for_it() {
     assert_eq!((next.primary, next.witnesses.len()), (NodeId(2), 1));
 }
 
-/// The view said that it was handed to both (`lockstep sim --seed 210870`).
+/// Otherwise the view's cause would name both successors (`lockstep sim --seed 210870`).
 #[test]
-fn r17_of_two_hand_overs_the_view_tells_the_one_that_was() {
+fn r17_the_view_records_only_the_last_of_two_hand_overs() {
     let mut campaign = machine();
     for to in [NodeId(1), NodeId(2)] {
         let _ = campaign.step(at(0), Input::HandOverNow { view: V1, to, leaves: None, since: Millis(0) });
@@ -335,7 +335,7 @@ fn r24_a_witness_is_listed_when_there_is_room() {
     assert!(campaign.run.is_some());
 }
 
-/// A slow replica that had just joined was left out for it, and with it the room for the witness; both joined again, and so on
+/// Leaving out a slow replica would also remove the witness's place. Both would join again, in an endless loop
 /// (`lockstep sim --liveness --seed 66497`).
 #[test]
 fn r24_nobody_is_left_out_for_a_witness() {
@@ -357,7 +357,7 @@ fn r24_nobody_is_left_out_for_a_witness() {
 }
 
 #[test]
-fn r13_who_is_no_replica_of_the_view_never_stands() {
+fn r13_only_a_replica_of_the_view_stands() {
     let mut campaign = Campaign::new(&setup(&node(4)));
     let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 2))));
     assert!(stand(&mut campaign).as_slice().is_empty());
@@ -447,7 +447,7 @@ fn section_12_the_cause_lists_what_each_voter_saw_and_the_decision_who_voted() {
 }
 
 #[test]
-fn section_12_what_an_operator_made_is_told_by_the_first_view_that_serves() {
+fn section_12_a_recovery_is_recorded_by_the_first_view_that_serves() {
     let mut campaign = Campaign::new(&setup(&node(3)));
     let mut made = view(1_007, 3, &[3], 0);
     let reason = Reason::Recovered { from: ViewNumber(7), made: ViewNumber(1_007) };
@@ -469,7 +469,7 @@ fn section_12_what_an_operator_made_is_told_by_the_first_view_that_serves() {
 }
 
 #[test]
-fn r12_who_stands_already_begins_no_second_campaign_nor_one_by_itself() {
+fn r12_a_campaign_begins_only_on_request_and_only_once() {
     let mut campaign = machine();
     assert!(campaign.tick(at(100_000)).as_slice().is_empty());
     let _ = stand(&mut campaign);
@@ -478,7 +478,7 @@ fn r12_who_stands_already_begins_no_second_campaign_nor_one_by_itself() {
 }
 
 #[test]
-fn section_11_what_a_campaign_asks_is_asked_again_of_those_who_have_not_answered() {
+fn section_11_a_campaign_repeats_requests_to_voters_that_have_not_answered() {
     let mut campaign = machine();
     let _ = stand(&mut campaign);
     let _ = trial_answer(&mut campaign, &node(1), true);
@@ -506,7 +506,7 @@ fn r24_where_there_is_room_for_one_witness_the_one_that_is_listed_stays() {
 }
 
 #[test]
-fn r15_who_is_still_listed_is_set_offline_in_the_next_view_for_the_first_fault_told() {
+fn r15_a_voter_that_is_still_listed_is_set_offline_in_the_next_view_for_its_first_fault() {
     let mut campaign = machine();
     let _ = set_offline(&mut campaign, 1);
     let voter = node(1).voter;
@@ -519,7 +519,7 @@ fn r15_who_is_still_listed_is_set_offline_in_the_next_view_for_the_first_fault_t
 }
 
 #[test]
-fn r15_what_a_primary_wanted_ends_with_its_lead() {
+fn r15_the_goals_of_a_primary_end_with_its_lead() {
     let mut campaign = machine();
     let _ = set_offline(&mut campaign, 1);
     let effects = campaign.step(at(1), Input::ViewChanged(Arc::new(view(2, 2, &[1, 2, 3], 2))));

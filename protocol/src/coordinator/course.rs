@@ -1,10 +1,10 @@
-//! What the primary tells of its view's beginning, as an entry of its own: a [`Course`] for the record (section 12).
+//! Logs how a view began, as a [`Course`] in an entry of its own (section 12).
 //!
-//! - It is told once the primary serves and nothing waits; under a load that never ends, a little later all the same.
-//! - It takes IX on the store like any write: nothing may be committed during the last round of a join.
-//! - No client waits for it. When this node ceases to be primary first, the record says that it is not known.
+//! - The primary writes the entry when it serves and is idle. Under constant load it writes the entry a little later.
+//! - The entry takes IX on the store like any write: nothing may be committed during the last round of a join.
+//! - No client waits for the entry. If this node stops being primary first, the record says that the course is unknown.
 //!
-//! Not here: how it was decided (`campaign/account.rs`), and what is kept of it (`store/views.rs`).
+//! Not here: measuring the decision (`campaign/account.rs`), and storing the record (`store/views.rs`).
 
 use super::{Coordinator, Flight, Phase, Stage};
 use crate::change::{Course, Decision, LIST_MAX};
@@ -13,10 +13,10 @@ use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Note};
 
-/// So many times as long a course waits for a moment in which nothing else is to be done.
+/// Under load, a course waits for an idle moment for this multiple of its usual delay.
 const BUSY_WAITS: u64 = 10;
 
-/// The view that this node leads, as far as it has come.
+/// The progress of the view that this node leads.
 #[derive(Clone, Debug)]
 struct Beginning {
     view: ViewNumber,
@@ -28,18 +28,18 @@ struct Beginning {
 /// Views whose courses are not committed yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Courses {
-    /// Of the last view that was decided, and since when writes stand still by that account.
+    /// The last decided view, its decision, and the start of the outage according to that decision.
     decision: Option<(ViewNumber, Decision, Millis)>,
-    /// Since when the batch was in flight that the last view change of this primary interrupted.
+    /// The send time of the batch that this primary's last view change interrupted.
     interrupted: Option<(ViewNumber, Millis)>,
     beginning: Option<Beginning>,
     waiting: Vec<Course>,
-    /// When they may be told, and when they must.
+    /// When the courses may be logged, and when they must be.
     due_at: Option<(Millis, Millis)>,
 }
 
 impl Courses {
-    /// How a view was decided; it may be in force here already.
+    /// Records how a view was decided. The view may be in force already.
     pub fn decided(&mut self, now: Millis, view: ViewNumber, decision: Decision) {
         if self.decision.as_ref().is_none_or(|(known, ..)| *known < view) {
             let stalled_since = Millis(now.0.saturating_sub(decision.stalled_ms));
@@ -47,25 +47,24 @@ impl Courses {
         }
     }
 
-    /// A view is in force, which ends the one before; a batch of this primary may have been in flight since then.
+    /// Ends the previous view. `sent_at` is the send time of the interrupted batch, if any.
     pub fn view_changed(&mut self, view: ViewNumber, sent_at: Option<Millis>, now: Millis) {
         self.close();
         self.interrupted = sent_at.map(|at| (view, at.min(now)));
     }
 
-    /// This node is to lead it.
     pub fn leads(&mut self, now: Millis, view: ViewNumber) {
         self.beginning = Some(Beginning { view, led_at: now, finished_at: None, served_at: None });
     }
 
-    /// what was found in the log is committed; the view entry follows.
+    /// the inherited entries are committed. The view entry follows.
     pub fn log_finished(&mut self, now: Millis) {
         if let Some(beginning) = &mut self.beginning {
             beginning.finished_at = Some(now);
         }
     }
 
-    /// It serves; how long that took since the view was in force. Milliseconds.
+    /// Records the start of service. Returns the milliseconds since the view came into force.
     pub fn serves(&mut self, now: Millis, wait_ms: u64) -> u64 {
         let Some(beginning) = &mut self.beginning else { return 0 };
         beginning.served_at = Some(now);
@@ -74,12 +73,11 @@ impl Courses {
         now.since(led_at)
     }
 
-    /// To be told after a while.
     fn put_off(&mut self, now: Millis, wait_ms: u64) {
         self.due_at = Some((now.plus(wait_ms), now.plus(wait_ms.saturating_mul(BUSY_WAITS))));
     }
 
-    /// Writes down what is known of the view that was led till now, if it served.
+    /// Queues the course of the view that this node has led, if that view served.
     fn close(&mut self) {
         let Some(beginning) = self.beginning.take() else { return };
         let (Some(finished_at), Some(served_at)) = (beginning.finished_at, beginning.served_at) else { return };
@@ -102,30 +100,29 @@ impl Courses {
         }
     }
 
-    /// An entry is committed: what it tells needs no telling any more.
+    /// Drops the waiting courses that a committed entry contains.
     pub fn told(&mut self, batch: &Batch) {
         if let Batch::Courses(told) = batch {
             self.waiting.retain(|course| told.iter().all(|known| known.view != course.view));
         }
     }
 
-    /// This node is primary no more: nobody will tell.
+    /// Drops all courses, because this node is no longer primary.
     pub fn forget(&mut self) {
-        let decision = self.decision.take(); // It may be of the view that begins.
+        let decision = self.decision.take(); // It may belong to the next view.
         *self = Self { decision, ..Self::default() };
     }
 
-    /// When something is to be told, if anything is.
     pub fn deadline(&self) -> Option<Millis> {
         self.due_at.map(|(idle, _)| idle)
     }
 }
 
 impl Coordinator {
-    /// The next batch; or, when none is ready or this has waited for long, what is to be told.
+    /// Sends the next batch. Sends the courses instead if no batch is ready, or if they are overdue.
     pub(super) fn form_or_tell(&mut self, now: Now) -> Effects {
         if self.leaving.is_waiting() {
-            // One that is decided and not yet answered would be sent again.
+            // Without this check, a decided but unanswered removal would be sent again.
             return if self.may_send() { self.form_removal(now) } else { Effects::none() };
         }
         if self.upgrade.is_wanted() {
@@ -155,7 +152,7 @@ impl Coordinator {
         self.lock_then_tell(now, Batch::Courses(self.courses.waiting.clone()))
     }
 
-    /// An entry that no client's batch is in: sent once its lock is held, as an inherited one is.
+    /// Requests the lock for an entry without client operations. The entry is sent once the lock is held.
     pub(super) fn lock_then_tell(&mut self, now: Now, batch: Batch) -> Effects {
         let mut flight = Flight::new(Entry::new(self.end.0.next(), self.end.1, batch).into(), None);
         let owner = LockOwner::Ticket(self.queue.new_ticket());
@@ -167,8 +164,8 @@ impl Coordinator {
         effects
     }
 
-    /// When such an entry has waited for its lock for a while, a batch that is ready goes first: the lock may be queued behind a reader of the whole
-    /// store, who waits for what that batch holds.
+    /// Lets a ready batch overtake an entry that has waited a while for its lock. That lock may be queued behind a
+    /// reader of the whole store, which waits for the batch's locks.
     pub(super) fn give_way(&mut self, now: Now) -> Effects {
         let waits = |flight: &Flight| flight.stage == Stage::Locking && flight.resend_at <= now.elapsed;
         let Some(flight) = self.flight.as_ref().filter(|flight| waits(flight)) else { return Effects::none() };
@@ -183,8 +180,8 @@ impl Coordinator {
         effects
     }
 
-    /// What no client's batch is in and was not sent for votes is dropped. At a hand-over too, which a join that holds the
-    /// store would hold up.
+    /// Drops an unsent entry without client operations. A hand-over does this too, so that a join that locks the
+    /// store cannot delay it.
     pub(super) fn untell(&mut self) -> Effects {
         let unsent = |flight: &mut Flight| {
             flight.stage == Stage::Locking

@@ -12,66 +12,59 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// How far it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     /// An inherited entry waits for its locks.
     Locking,
-    /// Out for votes.
     Voting,
     /// Decided; acknowledgements of the commit come in.
     Committing,
 }
 
-/// A batch that this primary formed itself, with no other primary since: the clients that wait for it.
+/// A batch that this primary formed itself, with no other primary since, and its waiting clients.
 #[derive(Clone, Debug)]
 pub(super) struct Own {
-    /// The operations, and the tickets that hold their locks.
     pub picked: Picked,
-    /// The instant that each operation was given, in the same order.
+    /// The timestamp of each operation, in the same order.
     pub instants: Vec<Timestamp>,
     /// Voting attempts so far.
     pub attempts: u32,
-    /// What each operation did, once it is applied.
+    /// Set once the batch is applied.
     pub outcomes: Option<Vec<Outcome>>,
-    /// Its entry is an abort by now.
+    /// An abort entry has replaced the batch.
     pub aborted: bool,
 }
 
-/// The entry in flight.
 #[derive(Clone, Debug)]
 pub(super) struct Flight {
-    /// The entry.
     pub entry: Arc<Entry>,
     /// The attempt under which it was last sent.
     pub attempt: Attempt,
-    /// How far it is.
     pub stage: Stage,
-    /// Who voted yes on this attempt; then, who acknowledged the commit.
+    /// The replicas that voted yes on this attempt or, while committing, acknowledged the commit.
     pub heard: BTreeSet<NodeId>,
-    /// The store here was asked to apply it: whatever asks the store from now on sees it.
+    /// The local store was asked to apply the entry, so all later requests to the store see it.
     pub ordered: bool,
-    /// It is applied here.
+    /// The local store has applied the entry.
     pub applied: bool,
     /// Every replica of some view voted yes: it can never be aborted any more.
     pub decided: bool,
     /// Locks that the coordinator took for an inherited entry.
     pub inherited_lock: Option<LockOwner>,
-    /// Those are held.
+    /// Whether `inherited_lock` is granted.
     pub lock_held: bool,
-    /// Whose it is.
     pub own: Option<Own>,
-    /// When the latest of those came, or this stage began.
+    /// When the latest yes vote arrived, or this stage began.
     pub heard_at: Millis,
     /// When it was first sent for votes.
     pub sent_at: Option<Millis>,
-    /// When letters are sent again; before any was, when it gives way to a batch that is ready.
+    /// When the requests are repeated. Before the first send: when the entry gives way to a ready batch.
     pub resend_at: Millis,
-    /// How long they were waited for the last time. Milliseconds.
+    /// The current retry interval.
     pub resend_ms: u64,
-    /// When whoever has not answered is set offline.
+    /// When replicas that have not answered are set offline.
     pub deadline: Millis,
-    /// This node noticed that so late that it stood still itself, and waits once more.
+    /// This node noticed the deadline late, so it was frozen itself. It waits once more.
     pub waits_again: bool,
 }
 
@@ -98,7 +91,7 @@ impl Flight {
         }
     }
 
-    /// Letters are sent again after so long. Milliseconds.
+    /// Schedules the next retry.
     pub fn wait(&mut self, now: Now, resend_ms: u64) {
         (self.resend_ms, self.resend_at) = (resend_ms, now.elapsed.plus(resend_ms));
     }
@@ -108,12 +101,11 @@ impl Flight {
         view.replicas.keys().all(|id| self.heard.contains(id))
     }
 
-    /// Who has not.
     pub fn missing<'a>(&'a self, view: &'a View) -> impl Iterator<Item = NodeId> + 'a {
         view.replicas.keys().copied().filter(|id| !self.heard.contains(id))
     }
 
-    /// The letter of this stage; none while it waits for locks.
+    /// The peer message of this stage. `None` while the entry waits for locks.
     pub fn letter(&self, view: ViewNumber, commit_index: Index) -> Option<PeerMessage> {
         let (attempt, index) = (self.attempt, self.entry.index);
         match self.stage {
@@ -128,13 +120,13 @@ impl Flight {
         !self.decided && self.own.as_ref().is_some_and(|own| !own.aborted)
     }
 
-    /// Decided: what it locked here may go, once the store was asked to apply it.
+    /// Returns the lock owners of a decided entry. Release them only after the store was asked to apply it.
     pub fn locks_to_release(&mut self) -> Vec<LockOwner> {
         let tickets = self.own.as_mut().map(|own| std::mem::take(&mut own.picked.tickets));
         tickets.into_iter().flatten().chain(self.inherited_lock.take()).collect()
     }
 
-    /// A view has ended: nothing is sent until the next one is led.
+    /// Stops sending until this node leads the next view.
     pub fn pause(&mut self) {
         self.stage = Stage::Locking;
         (self.resend_at, self.deadline) = (Millis(u64::MAX), Millis(u64::MAX));

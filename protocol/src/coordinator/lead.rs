@@ -1,4 +1,4 @@
-//! Becoming primary, staying it across a view change, and ceasing to be it (R-10, R-16, section 2).
+//! Becoming primary, staying primary across a view change, and stepping down (R-10, R-16, section 2).
 
 use super::{Coordinator, Flight, Phase, Stage, fail_or};
 use crate::ids::{Attempt, Hash, Index, Millis, Now, Timestamp, ViewNumber};
@@ -10,7 +10,7 @@ use crate::view::View;
 use std::sync::Arc;
 
 impl Coordinator {
-    /// A view is in force. If it names this node, `Lead` follows; else nothing is led any more.
+    /// If the new view names this node as primary, `Lead` follows. Otherwise this node stops leading.
     pub(super) fn on_view_changed(&mut self, now: Now, view: Arc<View>) -> Effects {
         let was = self.number();
         let names_me = view.is_primary(&self.me);
@@ -24,7 +24,7 @@ impl Coordinator {
         self.upgrade.founding &= number == ViewNumber(1);
         let interrupted = self.committing.iter().chain(&self.flight).find_map(|flight| flight.sent_at);
         self.courses.view_changed(number, interrupted, now.elapsed);
-        // Till `Lead` comes nothing is sent: the attempts in flight are those of the view that has ended.
+        // Send nothing until `Lead` arrives: the attempts in flight belong to the old view.
         self.committing.iter_mut().chain(&mut self.flight).for_each(Flight::pause);
         self.leaving.view_changed();
         self.queue.hold();
@@ -34,7 +34,7 @@ impl Coordinator {
         effects
     }
 
-    /// An entry of this node's own that no other primary came after stays its own.
+    /// This node's entries stay its own if no other node was primary in between.
     pub(super) fn on_lead(
         &mut self,
         now: Now,
@@ -61,9 +61,10 @@ impl Coordinator {
         effects
     }
 
-    /// What is to be committed again, in order; a flight of this node's own takes its slot, or is settled already.
-    /// The locks of all that was found are asked for at once, and those of clients only once this primary serves: it would wait for
-    /// what they hold, and they for it.
+    /// Queues the entries to commit again, in order. A flight of this node keeps its slot, or is settled already.
+    ///
+    /// The locks of all inherited entries are requested at once. Clients get locks only when this primary serves, or
+    /// they could deadlock with these entries.
     fn inherit(&mut self, tail: Vec<Arc<Entry>>, committed: (Index, Hash)) -> Effects {
         let mut effects = Effects::none();
         let in_flight = self.committing.drain(..).chain(self.flight.take());
@@ -105,7 +106,8 @@ impl Coordinator {
         effects
     }
 
-    /// the next entry of the log, then the view entry, then service. A new cluster's version comes before service, too.
+    /// sends the inherited entries, then the view entry, and then serves. A new cluster also raises its version
+    /// before it serves.
     pub(super) fn recover(&mut self, now: Now) -> Effects {
         if let Some(flight) = self.inherited.pop_front() {
             return self.lock_then_send(now, flight);
@@ -145,7 +147,7 @@ impl Coordinator {
         Effects::none()
     }
 
-    /// clients of decided batches hear once this primary's next view entry is committed.
+    /// answers the clients of decided batches once this primary's next view entry is committed.
     pub(super) fn tell_settled_if_serving(&mut self) -> Effects {
         let mut effects = Effects::none();
         if !matches!(self.phase, Phase::Serving | Phase::HandingOver { .. }) {
@@ -162,7 +164,7 @@ impl Coordinator {
         effects
     }
 
-    /// what was not sent never took effect; what was sent may have.
+    /// unsent operations never took effect. Sent ones may have.
     fn stop_leading(&mut self) -> Effects {
         let mut effects = self.turn_away(&Answer::Failed(self.not_primary()));
         let flights = self.committing.drain(..).chain(self.flight.take()).chain(self.inherited.drain(..));
@@ -187,7 +189,7 @@ impl Coordinator {
         effects
     }
 
-    /// What waits and was not sent gets this answer: it never took effect.
+    /// Gives this answer to all unsent operations. They never took effect.
     pub(super) fn turn_away(&mut self, answer: &Answer) -> Effects {
         let (mut effects, waiting) = self.queue.clear();
         let requests = waiting.into_iter().flat_map(|pending| pending.requests);
@@ -202,7 +204,7 @@ impl Coordinator {
         }
         let mut effects = Effects::none();
         effects.announce(format!("is primary of view {} no more: {reason}", self.number()));
-        // Told before any lock goes: what waits for one, a join above all, must not take this node for a primary still.
+        // Tell this before any lock is released. A waiter, above all a join, must not treat this node as primary.
         effects.tell(Note::NotServing { view: self.number(), can_lead: false });
         effects.append(self.stop_leading());
         self.phase = Phase::Idle;
@@ -217,7 +219,7 @@ impl Coordinator {
         if no_quorum {
             return self.step_down(reason);
         }
-        // One for a witness fails without harm to a hand-over that was not asked for yet.
+        // A failed campaign for a witness does not cancel a hand-over whose campaign has not begun.
         if is_own && matches!(self.phase, Phase::HandingOver { .. }) {
             self.phase = Phase::Serving;
         }

@@ -1,14 +1,14 @@
-//! Who leaves by somebody's wish: removed for good, or drained for a while.
+//! Planned departures: permanent removal and temporary drain.
 //!
-//! - A removal is an entry of the log first, and a view change afterwards. The entry is what cannot be taken back; every
-//!   later primary finds it in its store, and has the view changed if that was not done yet.
-//! - Who is to leave is left out like one that has failed; a primary that is to leave hands over.
-//! - Nobody leaves so that fewer than `replication.min_replicas` would hold everything, or none: then it stays a replica
-//!   like any other until somebody else has joined.
-//! - An entry that removes takes IX on the store like any write: none is committed in the last round of a join.
+//! - A removal is first a log entry, and then a view change. The entry is final. Every later primary finds it in its
+//!   store, and changes the view if that is still needed.
+//! - A leaving voter is left out like a failed one. A leaving primary hands over.
+//! - At least `replication.min_replicas` replicas remain, and at least one. If necessary, a leaving node stays an
+//!   ordinary replica until another node has joined.
+//! - A removal entry takes IX on the store like any write, so it cannot commit in the last round of a join.
 //!
-//! Not here: who is not let in any more (`sync/source.rs`, `heartbeat.rs`), and how a removed or drained node behaves itself
-//! (`heartbeat.rs`, `sync/joiner.rs`).
+//! Not here: keeping removed nodes out (`sync/source.rs`, `heartbeat.rs`), and the behaviour of a removed or drained
+//! node (`heartbeat.rs`, `sync/joiner.rs`).
 
 use super::{Coordinator, Phase};
 use crate::change::{Leave, Reason};
@@ -23,31 +23,30 @@ use crate::version::Speakers;
 use crate::view::View;
 use std::collections::{BTreeSet, VecDeque};
 
-/// So many removals may wait at once.
+/// The limit on waiting removals.
 const WAITING_MAX: usize = 16;
 
-/// Who is to leave, as far as this node knows.
+/// The planned departures that this node knows of.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Leaving {
     pub members: Members,
-    /// Removals that somebody waits for; the first may be in flight.
+    /// Unanswered removals. The first may be in flight.
     waiting: VecDeque<(RequestId, Voter)>,
     /// Replicas of the view in force that asked to be let go.
     drained: BTreeSet<NodeId>,
-    /// This node is to leave the view itself.
+    /// This node itself is drained.
     draining: bool,
-    /// When who has not left yet is seen off again.
+    /// When to retry the view change for voters that have not left yet.
     again_at: Option<Millis>,
 }
 
 impl Leaving {
-    /// Another view: who still wants to be let go of it says so again.
+    /// Drained replicas must ask again in each view.
     pub fn view_changed(&mut self) {
         self.drained.clear();
         self.again_at = None;
     }
 
-    /// When something is to be done again.
     pub fn deadline(&self) -> Option<Millis> {
         self.again_at
     }
@@ -57,7 +56,7 @@ impl Leaving {
         !self.waiting.is_empty()
     }
 
-    /// Nobody knows here what becomes of them; whoever asked asks the next primary.
+    /// Answers waiting removals with an unknown outcome. Their callers ask the next primary.
     pub fn give_up(&mut self) -> Effects {
         let requests = std::mem::take(&mut self.waiting).into_iter().map(|(request, _)| request);
         super::fail_or(requests, &Answer::Failed(OperationError::OutcomeUnknown))
@@ -73,12 +72,11 @@ impl Leaving {
 }
 
 impl Coordinator {
-    /// How many replicas the cluster goes on with at least.
     fn copies_min(&self) -> usize {
         usize::try_from(self.limits.replicas_min).unwrap_or(usize::MAX).max(1)
     }
 
-    /// Who of this view is to leave, and why.
+    /// The reason why this peer should leave, if any.
     fn leaver(&self, peer: &Peer) -> Option<Leave> {
         let is_me = peer.voter == self.me.voter;
         let has_asked = peer.voter.node().is_some_and(|id| self.leaving.drained.contains(&id));
@@ -88,7 +86,7 @@ impl Coordinator {
         }
     }
 
-    /// Why a replica of the view may not leave, if it may not: too few would stay.
+    /// Returns a refusal if too few replicas would remain without this voter.
     fn spares(&self, view: &View, voter: &Voter) -> Option<OperatorRefusal> {
         let goes = |peer: &Peer| {
             let is_asked_for = self.leaving.waiting.iter().any(|(_, whom)| *whom == peer.voter);
@@ -105,7 +103,7 @@ impl Coordinator {
         }
     }
 
-    /// Why a voter may not be removed, if it may not.
+    /// The reason to refuse a removal, if any.
     fn objection(&self, view: &View, voter: &Voter) -> Option<OperatorRefusal> {
         let is_known = self.leaving.members.knows(voter) || view.seat(voter).is_some();
         if is_known { self.spares(view, voter) } else { Some(OperatorRefusal::Unknown { voter: voter.clone() }) }
@@ -119,7 +117,8 @@ impl Coordinator {
         }
     }
 
-    /// of what is refused or known, the answer rests on what this primary knows, so it is confirmed first, like a read.
+    /// A refusal or a repeated answer depends on this primary's state, so the view is confirmed first, as for a
+    /// read.
     fn on_remove(&mut self, now: Now, request: RequestId, voter: Voter) -> Effects {
         let mut effects = Effects::none();
         let leads = matches!(self.phase, Phase::Serving | Phase::Recovering);
@@ -146,7 +145,7 @@ impl Coordinator {
         effects
     }
 
-    /// The next removal, sent once its lock is held, as an inherited entry is.
+    /// Starts the next removal. Its entry is sent once its lock is held.
     pub(super) fn form_removal(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         while let Some((_, voter)) = self.leaving.waiting.front().cloned() {
@@ -154,7 +153,7 @@ impl Coordinator {
             let answer = match refusal {
                 // Committed by an earlier view's primary, and so by every replica of the view that serves now.
                 _ if self.leaving.members.has_left(&voter) => OperatorAnswer::Removed,
-                // Since it was asked for, the view has shrunk, or has lost a voter that no view entry ever listed.
+                // Since the request, the view has shrunk, or has lost a voter that no view entry ever listed.
                 Some(refusal) => OperatorAnswer::Refused(refusal),
                 None => {
                     effects.append(self.lock_then_tell(now, Batch::Remove(voter)));
@@ -167,7 +166,7 @@ impl Coordinator {
         effects
     }
 
-    /// An entry is committed on every replica.
+    /// Answers the callers of a removal or an upgrade that every replica has committed.
     pub(super) fn removed(&mut self, batch: &Batch) -> Effects {
         match batch {
             Batch::Remove(voter) => self.leaving.done(voter, &OperatorAnswer::Removed),
@@ -181,7 +180,7 @@ impl Coordinator {
         self.see_off(now)
     }
 
-    /// R-26, of this node itself.
+    /// drains this node, or ends its drain.
     fn on_drain(&mut self, now: Now, request: RequestId, on: bool) -> Effects {
         let mut effects = Effects::none();
         let me = self.me.clone();
@@ -204,7 +203,7 @@ impl Coordinator {
         effects
     }
 
-    /// R-26, of another replica.
+    /// another replica is drained.
     pub(super) fn on_let_me_go(&mut self, now: Now, from: &Peer, view: ViewNumber) -> Effects {
         if self.phase == Phase::Serving && self.view.as_ref().is_some_and(|known| !known.lists(from)) {
             return self.tell_if_removed(from);
@@ -212,11 +211,11 @@ impl Coordinator {
         let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
         match from.voter.node().filter(|_| known.is_some() && self.is_leading()) {
             Some(id) if self.leaving.drained.insert(id) => self.see_off(now),
-            Some(_) | None => Effects::none(), // It is seen off already, or waits until it can be spared.
+            Some(_) | None => Effects::none(), // Already leaving, or waiting until it can be spared.
         }
     }
 
-    /// R-25, of one that is drained and out of the view: it does not ask to join, and would never hear it.
+    /// a drained node outside the view does not ask to join, so it learns of its removal only here.
     fn tell_if_removed(&self, from: &Peer) -> Effects {
         let mut effects = Effects::none();
         if self.leaving.members.is_removed(from) {
@@ -225,7 +224,7 @@ impl Coordinator {
         effects
     }
 
-    /// Has the next view decided without those who are to leave, as far as they can be spared; this node itself goes last.
+    /// Requests a view without the leaving voters, as far as they can be spared. This node leaves last.
     pub(super) fn see_off(&mut self, now: Now) -> Effects {
         let hands_over = matches!(self.phase, Phase::HandingOver { .. });
         self.leaving.again_at = Some(now.elapsed.plus(self.timing.election_retry_ms)).filter(|_| hands_over);
@@ -249,7 +248,7 @@ impl Coordinator {
         }
     }
 
-    /// Once the campaign is over, or has come to nothing.
+    /// Retries after the campaign has ended or failed.
     pub(super) fn see_off_again(&mut self, now: Now) -> Effects {
         if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) { self.see_off(now) } else { Effects::none() }
     }

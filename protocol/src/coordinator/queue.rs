@@ -1,12 +1,14 @@
-//! Writes that wait at the primary: for the store's look at them, for locks, and for their batch.
+//! Writes that wait at the primary for validation, for locks, and for their batch.
 //!
-//! - All that came since the last time is looked at together, while other entries are out for votes: a batch is formed without asking
-//!   the store. What it said stays true until then, but for a message's last places for stars.
-//! - A ticket is the lock owner of all operations on one channel that will go into one batch. It takes IX on the store and X
-//!   on its channel, in that order, and no other, so tickets cannot deadlock; operations that come while a ticket waits
-//!   join it, and those that come while its batch is in flight share the next one, which queues behind it.
+//! - The store validates new operations together, while other entries are out for votes. So forming a batch needs no
+//!   request to the store. A verdict stays true until then, with the exceptions of R-2, such as a message's limit on
+//!   stars.
+//! - A ticket is the lock owner for all operations on one channel in one batch. It takes only IX on the store and then
+//!   X on its channel, so tickets cannot deadlock.
+//! - New operations join a waiting ticket. While its batch is in flight, they share the next ticket, which queues
+//!   behind it.
 //!
-//! Not here: sending anything (`coordinator.rs`), and the locks themselves (`lock.rs`).
+//! Not here: sending (`coordinator.rs`), and the lock table (`lock.rs`).
 
 use crate::ids::{Millis, RequestId};
 use crate::lock::{LockOwner, Mode, Resource};
@@ -16,22 +18,20 @@ use crate::storage::Verdict;
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::xxh3_64;
 
-/// Which waiting operation: counts arrivals.
+/// The sequence number of a waiting operation.
 type Arrival = u64;
 
-/// An operation and who waits for it.
 #[derive(Clone, Debug)]
 pub(super) struct Pending {
-    /// All requests that asked for it with the same key.
+    /// All requests for this operation with the same key.
     pub requests: Vec<RequestId>,
-    /// The operation.
     pub operation: Operation,
     /// The key as the client wrote it, if that was in quotes.
     pub quoted: Option<IdempotencyKey>,
 }
 
 impl Pending {
-    /// What the store is asked about.
+    /// The operation as the store validates it: with the key as the client wrote it.
     fn asked(&self) -> Operation {
         let mut operation = self.operation.clone();
         operation.owner.key = self.quoted.clone().unwrap_or(operation.owner.key);
@@ -69,7 +69,7 @@ pub(super) struct Picked {
     pub operations: Vec<(ChannelName, Pending)>,
     /// Held until the batch is committed or aborted.
     pub tickets: Vec<LockOwner>,
-    /// Hashes of the operations' keys, sorted: who looks for a key need not look through most batches.
+    /// Sorted hashes of the operations' keys. A key lookup skips most batches with them.
     keys: Vec<u64>,
 }
 
@@ -78,25 +78,23 @@ fn key_hash(key: &KeyOwner) -> u64 {
 }
 
 impl Picked {
-    /// The text of its operations. Bytes.
+    /// The total size of the operations' texts.
     pub fn bytes(&self) -> usize {
         self.operations.iter().map(|(_, pending)| pending.operation.action.text_bytes()).sum()
     }
 
-    /// The operation under this key.
     pub fn with_key(&mut self, key: &KeyOwner) -> Option<&mut Pending> {
         self.keys.binary_search(&key_hash(key)).ok()?;
         self.operations.iter_mut().map(|(_, pending)| pending).find(|pending| pending.operation.owner == *key)
     }
 }
 
-/// What waits.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Queue {
     arrivals: Arrival,
     last_ticket: u64,
     waiting: BTreeMap<Arrival, Pending>,
-    /// What the store is still to be asked about, and what it is being asked about under which number; in order.
+    /// Operations that still need validation, in order. `asked` holds those that the store validates in `round`.
     unseen: Vec<Arrival>,
     asked: Vec<Arrival>,
     round: u64,
@@ -104,12 +102,11 @@ pub(super) struct Queue {
     /// The ticket of a channel that new operations may join.
     open: BTreeMap<ChannelName, u64>,
     keys: BTreeMap<KeyOwner, Arrival>,
-    /// Whether the store and locks are asked for now: only while this primary serves.
+    /// Whether validation and locks may be requested. True only while this primary serves.
     asks: bool,
 }
 
 impl Queue {
-    /// How many operations wait.
     pub fn len(&self) -> usize {
         self.waiting.len()
     }
@@ -126,7 +123,6 @@ impl Queue {
         self.waiting.get_mut(arrival)
     }
 
-    /// Takes an operation in.
     pub fn push(&mut self, request: RequestId, operation: Operation, quoted: Option<IdempotencyKey>) {
         self.arrivals += 1;
         self.keys.insert(operation.owner.clone(), self.arrivals);
@@ -134,8 +130,8 @@ impl Queue {
         self.unseen.push(self.arrivals);
     }
 
-    /// What the store is to be asked about now, as much as goes into a batch at most, and under which number. One question at a time: the more load, the
-    /// more of them are in one.
+    /// The next validation round and its operations, at most one batch. Only one round runs at a time, so rounds grow
+    /// with the load.
     pub fn ask(&mut self, ops_max: usize, bytes_max: usize) -> Option<(u64, Vec<Operation>)> {
         if !self.asks || !self.asked.is_empty() || self.unseen.is_empty() {
             return None;
@@ -152,8 +148,8 @@ impl Queue {
         Some((self.round, operations.map(Pending::asked).collect()))
     }
 
-    /// What the store said: what is valid asks for its locks, the rest is given back with its verdict. Nothing comes of an answer to
-    /// an earlier question.
+    /// Valid operations request their locks. The others are returned with their verdicts. An answer to an earlier round
+    /// is ignored.
     pub fn seen(&mut self, round: u64, verdicts: Vec<Verdict>, until: Millis) -> (Effects, Vec<(Pending, Verdict)>) {
         let (mut effects, mut refused) = (Effects::none(), Vec::new());
         if round != self.round {
@@ -197,7 +193,7 @@ impl Queue {
         Some(pending)
     }
 
-    /// A ticket's locks are held.
+    /// Marks a ticket as granted. Returns false if it is unknown.
     pub fn granted(&mut self, number: u64) -> bool {
         self.tickets.get_mut(&number).map(|ticket| ticket.granted = true).is_some()
     }
@@ -207,7 +203,7 @@ impl Queue {
         self.tickets.values().any(|ticket| ticket.granted && !ticket.arrivals.is_empty())
     }
 
-    /// Picks the next batch: what is granted, in order of arrival, up to the limits, and one at least.
+    /// Picks the next batch: granted operations in order of arrival, up to the limits, but at least one.
     pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis) -> (Picked, Effects) {
         let granted = self.tickets.iter().filter(|(_, ticket)| ticket.granted);
         let granted = granted.flat_map(|(number, ticket)| {
@@ -234,7 +230,7 @@ impl Queue {
         (picked, effects)
     }
 
-    /// The tickets of a batch take nothing in any more; what they do not cover queues again behind them.
+    /// Closes the tickets of a batch. Their remaining operations queue again under new tickets.
     fn close(&mut self, used: &BTreeSet<u64>, done: &BTreeSet<Arrival>, until: Millis) -> Effects {
         let mut effects = Effects::none();
         for number in used {
@@ -249,8 +245,8 @@ impl Queue {
         effects
     }
 
-    /// Neither the store nor locks are asked for till [`Self::serve`]: what would be granted meanwhile is held until this primary
-    /// serves, and an inherited entry may need it first, or be what the store is asked about.
+    /// Suspends validation and lock requests until [`Self::serve`]. A lock granted meanwhile could block an inherited
+    /// entry, and a verdict could depend on such an entry.
     pub fn hold(&mut self) {
         self.asks = false;
         self.round += 1;
@@ -258,7 +254,7 @@ impl Queue {
         self.unseen.splice(..0, asked);
     }
 
-    /// Locks are asked for, also for all that came meanwhile; their waits begin now.
+    /// Resumes lock requests, also for waiting tickets. Their timeouts start now.
     pub fn serve(&mut self, until: Millis) -> Effects {
         self.asks = true;
         self.restart_waits(until);
@@ -269,19 +265,19 @@ impl Queue {
         effects
     }
 
-    /// Waits for locks begin anew: what a batch in flight held up is not held against anyone.
+    /// Restarts the lock timeouts, so that time spent behind a batch in flight does not count.
     pub fn restart_waits(&mut self, until: Millis) {
         for ticket in self.tickets.values_mut().filter(|ticket| !ticket.granted) {
             ticket.until = until;
         }
     }
 
-    /// When the first wait for locks fails.
+    /// The earliest lock timeout.
     pub fn deadline(&self) -> Option<Millis> {
         self.tickets.values().filter(|ticket| !ticket.granted).map(|ticket| ticket.until).min()
     }
 
-    /// Gives up the tickets whose wait has failed, and returns what waited for them.
+    /// Releases the tickets that timed out, and returns their operations.
     pub fn expire(&mut self, now: Millis) -> (Effects, Vec<Pending>) {
         let late: Vec<u64> =
             self.tickets.iter().filter(|(_, t)| !t.granted && t.until <= now).map(|(number, _)| *number).collect();
@@ -296,7 +292,7 @@ impl Queue {
         (effects, failed)
     }
 
-    /// Gives everything up, and returns what waited.
+    /// Releases all tickets, and returns all waiting operations.
     pub fn clear(&mut self) -> (Effects, Vec<Pending>) {
         let mut effects = Effects::none();
         for number in std::mem::take(&mut self.tickets).into_keys() {

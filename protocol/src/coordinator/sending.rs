@@ -11,9 +11,9 @@ use crate::view::View;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// So often letters are sent again at least before who does not answer is set offline.
+/// A request is repeated at least this often before a silent replica is set offline.
 const RESENDS_MIN: u64 = 4;
-/// Who is late by such a part of `vote_timeout` has stood still.
+/// A node was frozen if it notices a deadline late by `vote_timeout_ms / LATE_PART`.
 const LATE_PART: u64 = 20;
 
 impl Coordinator {
@@ -35,7 +35,7 @@ impl Coordinator {
         effects
     }
 
-    /// Sends the letters of this stage.
+    /// Enters a stage and sends its peer messages.
     fn enter(&self, now: Now, flight: &mut Flight, stage: Stage) -> Effects {
         flight.stage = stage;
         flight.sent_at.get_or_insert(now.elapsed);
@@ -46,7 +46,7 @@ impl Coordinator {
         self.send_stage(flight)
     }
 
-    /// The stage's letter to every replica that has not answered it, this node's own included.
+    /// Sends the stage's message to every replica that has not answered, including this node.
     fn send_stage(&self, flight: &Flight) -> Effects {
         let mut effects = Effects::none();
         let Some(view) = &self.view else { return effects };
@@ -59,7 +59,7 @@ impl Coordinator {
         effects
     }
 
-    /// Who answers, if that one is a replica of the view that this node leads.
+    /// The sender's id, if it is a replica of the view that this node leads.
     pub(super) fn answers(&self, from: &Peer, view: ViewNumber) -> Option<NodeId> {
         let leads = |known: &&Arc<View>| self.is_leading() && known.number == view && known.lists_replica(from);
         let known = self.view.as_ref().filter(leads)?;
@@ -70,7 +70,8 @@ impl Coordinator {
         let Some(refusal) = refusal else { return self.on_yes(now, from) };
         self.tally.vote(Some(&refusal));
         match refusal {
-            // The view itself comes in a letter of its own; a stale attempt is a late copy's answer, or meets the deadline.
+            // The later view arrives in a separate message. A stale attempt answers a late copy, or else the vote times
+            // out.
             Refusal::StaleView | Refusal::StaleAttempt => Effects::none(),
             Refusal::Accepted(_) => self.finish_next_view(now, Voter::Replica(from)),
             Refusal::Gap(end) => self.fill_gap(now, from, end),
@@ -97,7 +98,7 @@ impl Coordinator {
         effects
     }
 
-    /// that is the decision. It needs no record of its own.
+    /// the entry is decided. The decision needs no record of its own.
     fn decide(&mut self, now: Now, mut flight: Flight) -> Effects {
         flight.decided = true;
         self.end = (flight.entry.index, flight.entry.hash);
@@ -116,7 +117,7 @@ impl Coordinator {
         self.flight.as_ref().is_some_and(Flight::may_abort)
     }
 
-    /// only what this primary formed itself is aborted; anything else may be committed already, and is asked again.
+    /// a primary aborts only its own batches. Any other entry may be committed already, so it is sent again.
     fn on_lock_timeout(&mut self, now: Now) -> Effects {
         if self.may_abort() {
             return self.abort(now);
@@ -136,7 +137,7 @@ impl Coordinator {
         effects
     }
 
-    /// the missing entries first, under the attempts that they had in this view; then the one in flight again.
+    /// sends the missing entries under their attempts of this view, and then the entry in flight again.
     fn fill_gap(&mut self, now: Now, from: NodeId, end: Index) -> Effects {
         let Some(view) = self.view.clone() else { return Effects::none() };
         let Some(seat) = view.replicas.get(&from) else { return Effects::none() };
@@ -164,7 +165,7 @@ impl Coordinator {
         self.finish_complete(now)
     }
 
-    /// Locks go as soon as nobody can come before what they protect: whoever gets them asks the store after this.
+    /// releases the locks early. The store serves requests in order, so the next lock owner sees the change.
     pub(super) fn on_applying(&mut self, now: Now, index: Index) -> Effects {
         let mut effects = Effects::none();
         let decided = self.committing.iter_mut().filter(|flight| flight.stage == Stage::Committing);
@@ -193,7 +194,7 @@ impl Coordinator {
         effects
     }
 
-    /// the clients hear only after every replica of the view has acknowledged the commit.
+    /// clients are answered only after every replica of the view has acknowledged the commit.
     fn finish_complete(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         let Some(view) = self.view.clone() else { return effects };
@@ -228,13 +229,13 @@ impl Coordinator {
         }
         match owner {
             LockOwner::Ticket(number) if self.queue.granted(number) => self.form(now),
-            // Of a ticket that was given up meanwhile; its release is on its way.
+            // The ticket was given up meanwhile, and its release is on its way.
             LockOwner::Ticket(_) | LockOwner::Slot(_) | LockOwner::Read(_) | LockOwner::Join(_) => Effects::none(),
         }
     }
 
-    /// Letters that may be lost are sent again, each time after a longer wait: on a slow link they may be on their way, and what is sent
-    /// again makes it slower. Who stays silent is set offline.
+    /// Repeats unanswered requests, and sets silent replicas offline. Retries back off, because copies make a
+    /// slow link slower.
     pub(super) fn on_flight_deadlines(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         let Some(view) = self.view.clone() else { return effects };
@@ -243,7 +244,7 @@ impl Coordinator {
         let (mut silent, mut due) = (BTreeSet::new(), Vec::new());
         for flight in self.committing.iter_mut().chain(&mut self.flight) {
             if flight.deadline <= now.elapsed {
-                // Who notices it so late has stood still itself: votes may lie unread.
+                // If this node notices the deadline late, it was frozen itself. Votes may be waiting unread.
                 let is_late = now.elapsed >= flight.deadline.plus((ms / LATE_PART).max(1)) && !flight.waits_again;
                 (flight.deadline, flight.waits_again) = (now.elapsed.plus(ms), is_late);
                 if is_late {
@@ -268,7 +269,7 @@ impl Coordinator {
         effects
     }
 
-    /// A primary that cannot vote itself stops being one.
+    /// A primary whose own vote fails steps down.
     pub(super) fn set_offline(&mut self, now: Now, who: &[NodeId], fault: Fault) -> Effects {
         if who.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
             return self.step_down("this node cannot commit itself");
@@ -277,7 +278,7 @@ impl Coordinator {
         self.ask_next_view(now, who.iter().map(reason).collect())
     }
 
-    /// Asks the campaign for the next view; the same wish again only after a while.
+    /// Asks the campaign for the next view, and notes when the request may be repeated.
     pub(super) fn ask_next_view(&mut self, now: Now, reasons: Vec<Reason>) -> Effects {
         let mut effects = Effects::none();
         if !self.is_leading() {
@@ -288,7 +289,8 @@ impl Coordinator {
         effects
     }
 
-    /// R-5 `accepted`: nobody is left out; once is enough for a while.
+    /// R-5 `accepted`: completes the decision of the next view, and leaves no voter out. Does nothing after a recent
+    /// request.
     fn finish_next_view(&mut self, now: Now, voter: Voter) -> Effects {
         match self.campaign_until {
             Some(_) => Effects::none(),
@@ -315,7 +317,7 @@ impl Coordinator {
         crashed.map_or_else(Effects::none, |id| self.set_offline(now, &[id], Fault::Reset))
     }
 
-    /// finishes what is in flight, then has the next view decided. Named nobody, this node is about to stop.
+    /// finishes the entries in flight, then requests the next view. `to` is `None` if this node is about to stop.
     pub(super) fn on_hand_over(&mut self, now: Now, to: Option<NodeId>) -> Effects {
         match to {
             Some(to) => self.hand_over(now, Some(to), None),
@@ -323,7 +325,7 @@ impl Coordinator {
         }
     }
 
-    /// To the highest other replica; the view goes on without this node.
+    /// Hands over to the other replica with the highest id, and leaves the view.
     pub(super) fn leave(&mut self, now: Now, why: Leave) -> Effects {
         self.hand_over(now, None, Some(why))
     }

@@ -1,10 +1,12 @@
-//! A replica that holds every write up: whose vote comes last, and long after all others', for a while on end.
+//! Detects a replica that slows down all writes: for a whole window, it votes long after all others.
 //!
-//! - It is compared with the others of the same batch: when all are slow, nobody is to blame.
-//! - One vote in time clears it, so that a disk that stalls now and then is borne with.
-//! - Not the primary itself, and never so that fewer than two copies are left, or than `replication.min_replicas`.
+//! - Votes on the same batch are compared. If all replicas are slow, none is blamed.
+//! - One vote in time clears the replica, so a disk may stall now and then.
+//! - The rule never applies to the primary. It never leaves fewer than two copies, or fewer than
+//!   `replication.min_replicas`.
 //!
-//! Not here: one that does not vote at all (`sending.rs`), and its coming back, which waits longer each time (`sync.rs`).
+//! Not here: a replica that does not vote at all (`sending.rs`), and the back-off before it joins again
+//! (`sync/joiner.rs`).
 
 use super::Coordinator;
 use crate::change::Fault;
@@ -12,12 +14,12 @@ use crate::ids::{Millis, NodeId, Now, Voter};
 use crate::machine::{Effects, Timing};
 use crate::view::View;
 
-/// So few late votes prove nothing, however long they took together.
+/// Fewer late votes prove nothing, however long they took.
 const VOTES_MIN: u32 = 3;
-/// What is kept however slow a replica is.
+/// This many copies remain, however slow a replica is.
 const COPIES_MIN: usize = 2;
 
-/// Who was last to vote, and late, in the latest batches.
+/// The replica that voted last, and late, on the latest batches.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Laggard {
     latest: Option<Late>,
@@ -32,13 +34,14 @@ struct Late {
 }
 
 impl Laggard {
-    /// All have voted, this one last, so long after the one before it. Whether it has held writes up for long enough.
+    /// Records that `who` voted last, `behind_ms` after the previous vote. Returns true if it was late for a whole
+    /// window.
     fn is_too_slow(&mut self, now: Millis, who: NodeId, behind_ms: u64, timing: &Timing) -> bool {
         if behind_ms <= timing.slow_replica_limit_ms {
             self.latest = None;
             return false;
         }
-        // What was late long ago, with nothing written since, says nothing about now.
+        // Late votes from before a long pause in writes do not count.
         let goes_on = |late: &Late| late.who == who && now.since(late.last) <= timing.slow_replica_window_ms;
         let late = self.latest.take().filter(goes_on);
         let mut late = late.unwrap_or(Late { who, since: Millis(now.0 - behind_ms.min(now.0)), last: now, votes: 0 });
@@ -51,7 +54,7 @@ impl Laggard {
 }
 
 impl Coordinator {
-    /// The votes of an entry are complete; sets the last one's sender offline if it was too slow for too long.
+    /// Called when all votes are in. Sets the last voter offline if it was too slow for too long.
     pub(super) fn judge_slowness(&mut self, now: Now, view: &View, last: NodeId, before: Millis) -> Effects {
         let behind_ms = now.elapsed.since(before);
         let copies_min = COPIES_MIN.max(usize::try_from(self.limits.replicas_min).unwrap_or(usize::MAX));
@@ -68,7 +71,7 @@ impl Coordinator {
 mod tests {
     use super::*;
 
-    /// What is said of each vote: who was last, when, and how far behind.
+    /// Judges each vote, given as (last voter, time, delay).
     fn judged(votes: &[(u32, u64, u64)]) -> Vec<bool> {
         let (mut laggard, timing) = (Laggard::default(), Timing::default());
         let mut judge =

@@ -15,13 +15,12 @@ use crate::operation::{Action, ChannelName, CreateChannel, KeyOwner, Message, Po
 use crate::status::{NodeStatus, Role};
 use crate::testing::{all_letters, at, entry, letters, node, notes, observed, post, requests, setup, view};
 
-/// Node 3, primary of view `number` of these replicas, serving.
+/// Node 3 as the primary of `view`.
 struct Primary {
     machine: Coordinator,
     view: View,
 }
 
-/// What came of a step, sorted by kind.
 fn answers(effects: &Effects) -> Vec<(RequestId, Answer)> {
     let answer = |effect: &Effect| match effect {
         Effect::Answer { request, answer } => Some((*request, answer.clone())),
@@ -60,7 +59,7 @@ impl Primary {
         Self { machine, view }
     }
 
-    /// Lets everything in flight commit, until nothing is.
+    /// Commits entries until none is in flight.
     fn serving(mut self) -> Self {
         while self.machine.flight.is_some() || !self.machine.committing.is_empty() {
             let _ = self.complete();
@@ -69,13 +68,13 @@ impl Primary {
         self
     }
 
-    /// What is out for votes, else what was decided last.
+    /// The entry that is out for votes, or else the last decided one.
     fn flight(&self) -> (Attempt, Arc<Entry>) {
         let flight = self.machine.flight.as_ref().or(self.machine.committing.back()).expect("something is in flight");
         (flight.attempt, flight.entry.clone())
     }
 
-    /// What is not acknowledged yet, the earliest; else what is out for votes.
+    /// The earliest unacknowledged entry, or else the one that is out for votes.
     fn committing(&self) -> (Attempt, Arc<Entry>) {
         let flight = self.machine.committing.front().or(self.machine.flight.as_ref()).expect("something is in flight");
         (flight.attempt, flight.entry.clone())
@@ -108,7 +107,7 @@ impl Primary {
         effects
     }
 
-    /// Votes, application and acknowledgements of what is in flight.
+    /// Votes on, applies and acknowledges the entry in flight.
     fn complete(&mut self) -> Effects {
         let mut effects = self.vote_all();
         effects.append(self.apply());
@@ -118,7 +117,7 @@ impl Primary {
         effects
     }
 
-    /// The store is asked to apply it; locks go.
+    /// Reports that the store was asked to apply the entry, which releases its locks.
     fn order(&mut self) -> Effects {
         let index = self.committing().1.index;
         self.machine.step(at(10), Input::Applying { index })
@@ -148,20 +147,20 @@ impl Primary {
         self.machine.step(at(20), Input::Applied { index: entry.index, outcomes })
     }
 
-    /// A write, through its locks and the look at the store, until it is in flight or waits.
+    /// Submits a write, validates it and grants its locks.
     fn submit(&mut self, request: u64, operation: Operation) -> Effects {
         let effects = self.machine.step(at(10), Input::Submit { request: RequestId(request), operation });
         self.settle(effects)
     }
 
-    /// A write, until the store is asked to look at it. Under which number.
+    /// Submits a write, and returns the round of its validation.
     fn look(&mut self, operation: Operation) -> u64 {
         let asked = self.machine.step(at(10), Input::Submit { request: RequestId(1), operation });
         let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         round
     }
 
-    /// A write, until its locks are asked for.
+    /// Submits and validates a write, and returns the owner that requests its locks.
     fn wait_for_locks(&mut self, ms: u64, request: u64, operation: Operation) -> LockOwner {
         let asked = self.machine.step(at(ms), Input::Submit { request: RequestId(request), operation });
         let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
@@ -207,12 +206,10 @@ impl Primary {
     }
 }
 
-/// What the storage says.
 fn examined(round: u64, verdicts: Vec<Verdict>) -> Input {
     Input::Examined { round, verdicts, keys_at: Timestamp(0) }
 }
 
-/// Of a post.
 fn valid(operation: &Operation) -> Verdict {
     match &operation.action {
         Action::Post(Post { channel, .. }) | Action::CreateChannel(CreateChannel { channel }) => {
@@ -222,7 +219,6 @@ fn valid(operation: &Operation) -> Verdict {
     }
 }
 
-/// What the store is asked about.
 fn asked_about(effects: &Effects) -> Vec<Operation> {
     let asked = requests(effects).into_iter().filter_map(|request| match request {
         StorageRequest::Examine { operations, .. } => Some(operations),
@@ -278,7 +274,7 @@ fn r4_r6_r7_the_client_hears_after_every_replica_acknowledged_the_commit() {
 }
 
 #[test]
-fn r1_what_arrives_while_a_batch_is_in_flight_is_the_next_batch() {
+fn r1_writes_that_arrive_while_a_batch_is_in_flight_form_the_next_batch() {
     let mut primary = Primary::new(&[3]);
     let sent = primary.submit(1, post("a"));
     assert_eq!(prepares(&sent).len(), 1, "an idle system sends a lone operation at once");
@@ -340,7 +336,7 @@ fn r2_the_store_is_asked_about_the_next_batch_while_the_last_one_is_out_for_vote
 }
 
 #[test]
-fn r2_what_comes_while_the_store_is_asked_is_asked_about_together() {
+fn r2_writes_that_arrive_during_a_validation_are_validated_together() {
     let mut primary = Primary::new(&[1, 3]);
     let round = primary.look(post("a"));
     for (request, text) in [(2, "b"), (3, "c")] {
@@ -363,7 +359,7 @@ fn r3_timestamps_rise_through_clock_jumps() {
     assert!(primary.flight().1.last_timestamp() > first);
 }
 
-/// A clock of release 1 that said 2296 gave a message the last id of digits, and every later write was aborted.
+/// In release 1, a clock set to 2296 used up the ids of digits, and every later write was aborted.
 #[test]
 fn r3_ids_go_on_after_the_last_one_of_digits() {
     for (version, next) in [(RichPost::SINCE - 1, DIGITS_MAX), (RichPost::SINCE, Timestamp(DIGITS_MAX.0 + 1))] {
@@ -376,7 +372,7 @@ fn r3_ids_go_on_after_the_last_one_of_digits() {
 }
 
 #[test]
-fn r8_who_does_not_vote_is_set_offline_and_the_batch_goes_on_in_the_next_view() {
+fn r8_a_silent_replica_is_set_offline_and_the_batch_continues_in_the_next_view() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let (_, e) = primary.flight();
@@ -462,7 +458,7 @@ fn r9_votes_count_only_for_the_last_attempt_sent() {
 }
 
 #[test]
-fn r9_d5_what_a_new_primary_found_in_its_log_is_never_aborted() {
+fn r9_d5_an_inherited_entry_is_never_aborted() {
     let e = entry(1, Hash::default(), "found");
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary = Primary::leading(machine, view(4, 3, &[1, 3], 0), vec![e.clone()], (Index(0), Hash::default()));
@@ -475,7 +471,7 @@ fn r9_d5_what_a_new_primary_found_in_its_log_is_never_aborted() {
 }
 
 #[test]
-fn r9_d5_what_another_primary_came_after_is_not_its_own_any_more() {
+fn r9_d5_a_batch_cannot_be_aborted_after_another_node_was_primary() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
     let (_, e) = primary.flight();
@@ -566,7 +562,7 @@ fn r17_a_hand_over_finishes_what_is_in_flight_first() {
 }
 
 #[test]
-fn r17_what_the_store_still_looks_at_is_the_next_primarys() {
+fn r17_a_hand_over_refuses_writes_that_are_being_validated() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let round = primary.look(post("a"));
     let effects = primary.machine.step(at(11), Input::HandOver { to: None });
@@ -618,7 +614,7 @@ fn r4_the_next_batch_goes_out_as_soon_as_the_store_was_asked_to_apply_the_decide
 }
 
 #[test]
-fn r16_what_was_decided_and_what_was_out_for_votes_both_go_on_in_the_next_view() {
+fn r16_decided_and_undecided_entries_both_continue_in_the_next_view() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let first = primary.flight().1;
@@ -644,7 +640,7 @@ fn r16_what_was_decided_and_what_was_out_for_votes_both_go_on_in_the_next_view()
 }
 
 #[test]
-fn r8_who_does_not_acknowledge_is_set_offline_though_it_votes_on() {
+fn r8_a_replica_that_votes_but_does_not_acknowledge_is_set_offline() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.vote_all();
@@ -656,7 +652,7 @@ fn r8_who_does_not_acknowledge_is_set_offline_though_it_votes_on() {
 }
 
 #[test]
-fn r5_r8_a_gap_is_filled_from_what_this_view_sent() {
+fn r5_r8_a_gap_is_filled_from_the_entries_of_this_view() {
     let mut primary = Primary::new(&[1, 3]);
     let view_entry = primary.machine.sent.back().cloned().expect("the view entry").1;
     let _ = primary.submit(1, post("a"));
@@ -678,7 +674,7 @@ fn r5_an_accepted_next_view_is_brought_to_its_end() {
 }
 
 #[test]
-fn a_lost_prepare_is_sent_again_to_who_has_not_voted() {
+fn a_lost_prepare_is_sent_again_to_replicas_that_have_not_voted() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.vote(1, None);
@@ -687,7 +683,8 @@ fn a_lost_prepare_is_sent_again_to_who_has_not_voted() {
     assert_eq!(prepares(&effects).len(), 2);
 }
 
-/// On a link that needs longer for a large batch than the first wait, each copy held up the next until both replicas were late.
+/// A large batch may take longer than the first retry interval. Without back-off, each copy delays the next until the
+/// replicas time out.
 #[test]
 fn r4_a_prepare_that_may_be_on_its_way_is_not_sent_again_and_again() {
     let mut primary = Primary::new(&[1, 3]);
@@ -699,7 +696,7 @@ fn r4_a_prepare_that_may_be_on_its_way_is_not_sent_again_and_again() {
 }
 
 #[test]
-fn r8_who_has_stood_still_itself_reads_first_what_lies_there() {
+fn r8_a_primary_that_was_frozen_waits_once_more_for_votes() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.vote(3, None);
@@ -721,8 +718,8 @@ fn r2_a_gateway_that_creates_no_channels_repeats_the_same_request() {
     assert_eq!(answers(&primary.complete()).len(), 2);
 }
 
-/// While the inherited entry waits for one channel behind a reader, a client's ticket would take the other, and keep it till this
-/// primary serves, which is never (`lockstep sim --seed 17538`).
+/// An inherited entry may wait for one channel behind a reader. A client's ticket could take its other channel, and
+/// keep it until this primary serves. That is a deadlock (`lockstep sim --seed 17538`).
 #[test]
 fn r16_no_client_holds_locks_before_the_primary_serves() {
     let e = entry(1, Hash::default(), "found");
@@ -796,7 +793,7 @@ fn section_4_keys_grow_old_by_the_time_that_primaries_lead_and_by_no_wall_clock(
 }
 
 #[test]
-fn min_replicas_refuses_what_waited_for_the_view_too() {
+fn min_replicas_also_refuses_writes_that_waited_for_the_view() {
     let mut setup = setup(&node(3));
     setup.limits.replicas_min = 2;
     let machine = Coordinator::new(&setup);
@@ -818,7 +815,7 @@ fn min_replicas_refuses_writes() {
     assert_eq!(answers(&primary.submit(1, post("a"))), [(RequestId(1), Answer::Failed(error))]);
 }
 
-/// Writes for four seconds, node 1 voting 60 ms after the others each time; who is set offline for it.
+/// Writes for 4 s, while node `late` votes 60 ms after the others. Returns the reasons to set nodes offline.
 fn set_offline_while_late(mut primary: Primary, others: &[u32], late: u32) -> Vec<Reason> {
     let mut offline = Vec::new();
     for n in 0..40 {
@@ -853,7 +850,7 @@ fn r8_a_replica_that_holds_every_write_up_is_set_offline_unless_too_few_are_left
 }
 
 #[test]
-fn api_a_star_of_a_message_that_there_is_not_is_answered_once_that_is_confirmed() {
+fn api_a_star_on_a_missing_message_is_refused_after_a_confirmation() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let star = Operation::new(KeyOwner::new("ada", "star").expect("a key"), Star { id: Timestamp(9) });
     let round = primary.look(star);
@@ -863,10 +860,9 @@ fn api_a_star_of_a_message_that_there_is_not_is_answered_once_that_is_confirmed(
     assert_eq!(notes(&effects), [Note::AnswerWhenConfirmed { request: RequestId(1), answer }]);
 }
 
-/// A look at the store that is asked for anew has a number of its own: the answer to the last one says nothing of the store as
-/// it is now.
+/// The answer to an earlier round says nothing about the current state of the store.
 #[test]
-fn r2_each_look_at_the_store_has_its_own_number() {
+fn r2_each_validation_has_its_own_round() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let mut rounds = Vec::new();
     for n in 1..=3 {
@@ -912,7 +908,7 @@ fn r2_another_request_under_a_key_that_still_waits_is_not_judged() {
 }
 
 #[test]
-fn r4_only_so_many_decided_entries_wait_for_acknowledgements() {
+fn r4_the_number_of_unacknowledged_entries_is_limited() {
     let mut primary = Primary::new(&[1, 3]);
     primary.leave_unacknowledged();
     assert!(prepares(&primary.submit(99, post("late"))).is_empty());
@@ -924,7 +920,7 @@ fn r4_only_so_many_decided_entries_wait_for_acknowledgements() {
 }
 
 #[test]
-fn r2_an_answer_of_another_look_at_the_store_is_not_this_ones() {
+fn r2_the_answer_to_another_validation_round_is_ignored() {
     let mut primary = Primary::new(&[1, 3]);
     let round = primary.look(post("a"));
     let answer = |round| examined(round, vec![valid(&post("a"))]);
@@ -1013,7 +1009,7 @@ fn r11_only_another_voter_of_its_view_is_set_offline_for_silence() {
 }
 
 #[test]
-fn section_6_what_a_batch_in_flight_held_up_is_not_held_against_who_waits_for_its_locks() {
+fn section_6_time_behind_a_batch_in_flight_does_not_count_for_the_lock_timeout() {
     let mut primary = Primary::new(&[1, 3]);
     let lock_timeout_ms = setup(&node(3)).timing.lock_timeout_ms;
     let _ = primary.submit(1, post("a"));
@@ -1026,7 +1022,7 @@ fn section_6_what_a_batch_in_flight_held_up_is_not_held_against_who_waits_for_it
 }
 
 #[test]
-fn section_6_only_who_waits_for_locks_for_too_long_is_turned_away() {
+fn section_6_only_writes_whose_locks_time_out_are_refused() {
     let mut primary = Primary::new(&[1, 3]);
     primary.leave_unacknowledged();
     let _ = primary.submit(97, post_to("granted"));

@@ -14,10 +14,9 @@ use crate::operator::{OperatorAnswer, OperatorRefusal};
 use crate::version::{FIRST, NEWEST, Speakers};
 use std::collections::BTreeMap;
 
-/// The cluster version, and the wish to raise it.
 #[derive(Clone, Debug)]
 pub(super) struct Upgrade {
-    /// That of the store.
+    /// The cluster version in the store.
     pub version: u16,
     /// The next version is to be logged, or is in flight.
     wanted: bool,
@@ -54,7 +53,8 @@ impl Upgrade {
 }
 
 impl Coordinator {
-    /// The processes that do not know the next version, each with the version that it knows; none when it was not heard of lately.
+    /// The processes that do not know the next version, each with its own version. `None` means not heard from
+    /// recently.
     fn behind(&self, speakers: &Speakers) -> BTreeMap<String, Option<u16>> {
         let members =
             self.leaving.members.iter().filter(|member| !member.removed).map(|member| member.peer.voter.clone());
@@ -94,7 +94,7 @@ impl Coordinator {
         effects
     }
 
-    /// The first entry of a new cluster after the view's. No client was served yet, so none meets the older version.
+    /// Logs the newest version right after a new cluster's view entry, so no client ever sees the older version.
     pub(super) fn begin_newest(&mut self, now: Now) -> Effects {
         self.upgrade.founding = false;
         self.upgrade.wanted = true;

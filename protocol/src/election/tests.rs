@@ -90,7 +90,7 @@ fn stands_back_ms() -> u64 {
 }
 
 #[test]
-fn r12_4_d12_who_reached_no_quorum_cannot_lead_for_a_while() {
+fn r12_4_d12_a_node_that_reached_no_quorum_cannot_lead_for_a_while() {
     let mut election = machine(3);
     let _ = suspect(&mut election);
     let failed = Input::CampaignFailed { view: V1, no_quorum: true, reason: String::new() };
@@ -129,10 +129,10 @@ fn r12_5_d13_a_higher_one_takes_over_only_when_it_reaches_everyone_and_once_per_
     assert_eq!(election.deadline(), Some(Millis(due + timing.takeover_backoff_ms)));
 }
 
-/// One that came and went led whenever it was there, had others listed that the healthy ones could not talk to, and left those without a
-/// quorum (`lockstep sim --liveness --seed 39417`).
+/// Otherwise a flapping node would lead at each return. It could list voters that the healthy nodes cannot reach, and
+/// leave them without a quorum (`lockstep sim --liveness --seed 39417`).
 #[test]
-fn r12_5_who_has_just_joined_takes_over_only_after_the_backoff() {
+fn r12_5_a_node_that_just_joined_takes_over_only_after_the_backoff() {
     let mut election = Election::new(&setup(&node(3)));
     let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 2, &[1, 2], 0))));
     let _ = election.step(at(100), Input::ViewChanged(Arc::new(view(2, 2, &[1, 2, 3], 0))));
@@ -172,7 +172,7 @@ fn r12_4_a_primary_that_still_finishes_its_log_does_not_campaign_against_itself(
 }
 
 #[test]
-fn r12_4_who_had_to_step_down_lets_others_stand_first() {
+fn r12_4_a_node_that_stepped_down_lets_others_stand_first() {
     let mut election = Election::new(&setup(&node(3)));
     let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 0))));
     let _ = election.step(at(10), Input::NotServing { view: V1, can_lead: false });
@@ -235,7 +235,7 @@ fn section_12_a_replica_without_a_primary_says_what_it_waits_for() {
 }
 
 #[test]
-fn r12_whoever_campaigns_waits_for_an_end_and_begins_again() {
+fn r12_an_election_restarts_if_its_campaign_never_reports() {
     let mut election = Election::new(&setup(&node(4)));
     let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3, 4], 0))));
     let effects = suspect(&mut election);

@@ -82,7 +82,7 @@ fn r10_d12_not_primary_is_a_suspicion() {
 }
 
 #[test]
-fn r10_who_leads_no_more_answers_not_primary_and_suspects_itself() {
+fn r10_a_former_primary_answers_not_primary_and_suspects_itself() {
     let (mut heartbeats, _) = machine(&node(3));
     let beat = || Input::Heartbeat {
         from: node(1),
@@ -110,7 +110,7 @@ fn r11_the_answer_tells_what_is_committed() {
 }
 
 #[test]
-fn r11_the_primary_reports_who_is_silent() {
+fn r11_the_primary_reports_silent_voters() {
     let (mut heartbeats, _) = machine(&node(3));
     let timeout = setup(&node(3)).timing.heartbeat_timeout_ms;
     for from in [node(1), witness(1)] {
@@ -123,9 +123,9 @@ fn r11_the_primary_reports_who_is_silent() {
     assert!(matches!(&notes(&effects)[..], [Note::Silent { voter, .. }] if *voter == node(2).voter), "{effects:?}");
 }
 
-/// All nodes of a cluster were frozen for a while, and the first one to wake had all others set offline.
+/// Otherwise, after a freeze of all nodes, the first one to wake would set all others offline.
 #[test]
-fn r11_who_has_stood_still_itself_suspects_nobody_for_what_was_said_meanwhile() {
+fn r11_a_node_that_was_frozen_gives_the_others_more_time() {
     let Timing { heartbeat_interval_ms: interval, heartbeat_timeout_ms: timeout, .. } = setup(&node(3)).timing;
     let (mut primary, _) = machine(&node(3));
     let silent = |primary: &mut Heartbeats, ms| notes(&primary.tick(at(ms))).len();
@@ -140,7 +140,7 @@ fn r11_who_has_stood_still_itself_suspects_nobody_for_what_was_said_meanwhile() 
 }
 
 #[test]
-fn r11_one_that_hears_no_answer_is_set_offline_however_often_it_speaks() {
+fn r11_a_voter_that_gets_no_answers_is_set_offline_despite_its_heartbeats() {
     let (mut deaf, _) = machine(&witness(1));
     let (mut primary, _) = machine(&node(3));
     let Timing { heartbeat_interval_ms: interval, heartbeat_timeout_ms: timeout, .. } = setup(&node(3)).timing;
@@ -177,8 +177,8 @@ fn r24_a_witness_that_is_not_listed_asks_to_be_and_the_primary_passes_it_on() {
     assert!(notes(&primary.step(at(1), behind)).is_empty(), "it does not keep up with views");
 }
 
-/// It hears of views from others. Two such witnesses were listed and set offline in turn, for ever (`lockstep sim --liveness
-/// --seed 5626`).
+/// Such a witness learns views from other nodes. Two of them would be listed and set offline in turn, for ever
+/// (`lockstep sim --liveness --seed 5626`).
 #[test]
 fn r24_a_witness_that_the_primary_never_answers_does_not_ask_to_be_listed() {
     let (mut heartbeats, _) = machine(&witness(2));
@@ -195,7 +195,7 @@ fn r24_a_witness_that_the_primary_never_answers_does_not_ask_to_be_listed() {
 }
 
 #[test]
-fn who_has_lost_its_primary_asks_around_for_the_view() {
+fn a_node_that_lost_its_primary_asks_others_for_the_view() {
     let (mut heartbeats, _) = machine(&node(1));
     let effects = heartbeats.step(at(5), Input::WatchEnded { address: node(3).address });
     assert!(all_letters(&effects).iter().any(|(_, message)| *message == PeerMessage::AskView), "{effects:?}");
@@ -247,7 +247,7 @@ fn r25_a_removed_witness_is_told_by_a_primary_that_serves_and_never_listed() {
 }
 
 #[test]
-fn r25_who_is_told_ends_unless_the_view_lists_it_or_another_disk_was_meant() {
+fn r25_removed_ends_the_process_unless_it_is_listed_or_another_incarnation() {
     let retires = |effects: &Effects| effects.as_slice().iter().any(|effect| matches!(effect, Effect::Retire(_)));
     for me in [node(4), witness(2)] {
         let (mut heartbeats, _) = machine(&me);
@@ -320,9 +320,9 @@ fn r26_the_end_of_a_drain_waits_for_the_next_beat() {
     assert!(matches!(letters(&next, &node(3))[..], [PeerMessage::Heartbeat { .. }]), "and asks for nothing: {next:?}");
 }
 
-/// Two of four were away while a third joined, and the only one that they knew was removed (`lockstep sim --seed 819375`).
+/// While a node is away, all nodes that it knows may be replaced (`lockstep sim --seed 819375`).
 #[test]
-fn r18_a_primary_tells_those_whom_its_view_leaves_out_where_it_is() {
+fn r18_a_primary_sends_its_view_to_unlisted_members() {
     let member = |peer: Peer, removed| crate::member::Member { peer, removed };
     let members = [(node(1), false), (node(2), false), (node(3), false), (node(4), true), (witness(2), false)];
     let members = Members::new(members.map(|(peer, removed)| member(peer, removed)).into());

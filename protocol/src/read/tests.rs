@@ -1,4 +1,4 @@
-//! Reads, told as stories: what the machine hears, and what it does.
+//! Reads, tested as sequences of inputs and effects.
 
 use super::*;
 use crate::change::Cause;
@@ -93,7 +93,7 @@ fn lines(effects: Effects) -> Vec<String> {
 struct Story(Reads);
 
 impl Story {
-    /// Node 3 serves in view 5 with these others.
+    /// Node 3 serves in `view`.
     fn serving(view: &Arc<View>) -> Self {
         let mut story = Self(Reads::new(&setup(3)));
         assert!(story.hears(0, Input::ViewChanged(view.clone())).is_empty());
@@ -198,7 +198,7 @@ fn section_11_an_answer_counts_for_its_view_round_and_voter_only() {
 }
 
 #[test]
-fn section_6_letters_are_repeated_to_those_who_have_not_answered() {
+fn section_6_confirm_is_repeated_to_voters_that_have_not_answered() {
     let mut story = Story::serving(&view(5, 3, &[1, 2, 3], &[]));
     story.read(0, 1, history("a"));
     story.granted(0, 1);
@@ -209,7 +209,7 @@ fn section_6_letters_are_repeated_to_those_who_have_not_answered() {
     assert_eq!(lines(story.0.tick(at(601))), NONE, "too early");
 }
 
-/// Whom a read asks, in a view of three replicas and two witnesses, when these are the first to say yes.
+/// Runs a read that the voters in `yes` confirm first. Returns the `Confirm` messages that it sent.
 fn asked(story: &mut Story, ms: u64, request: u64, yes: &[Peer]) -> Vec<String> {
     story.read(ms, request, history("a"));
     let asked = story.granted(ms, request);
@@ -270,7 +270,7 @@ fn section_6_accepted_by_a_minority_does_not_hinder_the_others() {
 }
 
 #[test]
-fn section_6_who_does_not_serve_says_who_does() {
+fn section_6_a_node_that_does_not_serve_names_the_primary() {
     let mut story = Story(Reads::new(&setup(3)));
     assert_eq!(story.read(0, 1, history("a")), ["answer 1: not primary of 0, ask nobody"]);
     story.hears(0, Input::ViewChanged(view(5, 2, &[2, 3], &[])));
@@ -368,7 +368,7 @@ fn r2_an_answer_from_the_store_waits_for_a_confirmation_that_begins_later() {
 }
 
 #[test]
-fn section_6_who_is_a_quorum_by_itself_asks_nobody_else() {
+fn section_6_a_primary_that_is_a_quorum_by_itself_asks_no_other_voter() {
     let mut story = Story::serving(&view(5, 3, &[2, 3], &[]));
     story.read(0, 1, history("a"));
     assert_eq!(story.granted(1, 1), ["confirm n3 view 5 round 1"]);

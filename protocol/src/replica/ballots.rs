@@ -10,8 +10,8 @@ use crate::view::View;
 use std::sync::Arc;
 
 impl Replica {
-    /// The view in force, if that is the one whose voters are asked, no later one is known, this node votes in it and the
-    /// sender may stand in it (R-13: voters refuse anyone else). Who is behind is told by `on_heard`.
+    /// The view in force, if this node may answer a ballot for `view`. No later view may be known, this node must be a
+    /// voter, and the sender must be a replica. `on_heard` informs a sender that is behind.
     fn electorate(&self, from: &Peer, view: ViewNumber) -> Option<Arc<View>> {
         let known = self.view.as_ref()?;
         let fits = known.number == view && self.adopting.is_none() && known.lists(&self.me);
@@ -22,7 +22,7 @@ impl Replica {
     pub(super) fn on_trial(&self, from: &Peer, view: ViewNumber, campaign: u64) -> Effects {
         let mut effects = Effects::none();
         if let Some(known) = self.electorate(from, view) {
-            // Who knows that its own history is wrong does not want to lead.
+            // A node that knows that its history has diverged must not lead.
             let unfit = *from == self.me && self.diverged;
             let willing = !unfit && (self.suspects.is_some() || known.is_primary(from));
             let answer =
@@ -32,7 +32,7 @@ impl Replica {
         effects
     }
 
-    /// R-13, phase 1: durable before it is said.
+    /// R-13, phase 1. The promise is durable before it is sent.
     pub(super) fn on_promise(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot) -> Effects {
         let Some(known) = self.electorate(from, view).filter(|_| stands_for_itself(from, ballot)) else {
             return Effects::none();
@@ -60,7 +60,7 @@ impl Replica {
         self.say_when_durable(&known, from, answer(BallotAnswer::Yes(None)))
     }
 
-    /// A no rests on a promise as a yes does: one that a hung disk never keeps must not stop those whose disks are well.
+    /// A refusal waits for the flush too. A promise that a hung disk never stores must not block healthy nodes.
     fn say_when_durable(&mut self, view: &View, to: &Peer, message: PeerMessage) -> Effects {
         let after = AfterWrite::Say { to: to.address.clone(), view: view.number, message };
         self.write_vote(self.vote_record(view), after)

@@ -1,6 +1,6 @@
-//! The log's end as a replica knows it: what is committed, the slots in doubt, and what may be voted into them.
+//! The end of a replica's log: the commit index, the slots in doubt, and the entries that may fill them.
 //!
-//! Not here: locks, the disk and letters (`voting.rs`).
+//! Not here: locks, the disk and peer messages (`voting.rs`).
 
 use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber};
 use crate::log::Entry;
@@ -9,16 +9,15 @@ use crate::storage::Recovered;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many committed hashes are remembered, to tell a repeated letter from a wrong one. Late copies of older ones are
-/// dropped unanswered, which costs nothing: their senders have gone on.
+/// How many committed hashes are kept, to tell a repeated message from a wrong one. Late copies of older entries need
+/// no answer, because their senders have moved on.
 const RECENT_MAX: usize = 64;
 
 /// A slot in doubt.
 #[derive(Clone, Debug)]
 pub(super) struct Slot {
-    /// What it holds.
     pub entry: Arc<Entry>,
-    /// Under which view and attempt it was last voted for.
+    /// The view and attempt of the last vote.
     pub stamp: (ViewNumber, Attempt),
     /// Entry and stamp are flushed.
     pub durable: bool,
@@ -26,36 +25,34 @@ pub(super) struct Slot {
     pub lock: Option<u64>,
 }
 
-/// What R-5 says of an entry that is sent for votes.
+/// The verdict of R-5 on an entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Judgement {
     /// Vote no.
     Refuse(Refusal),
     /// It is committed already: vote yes at once.
     Committed,
-    /// It is there under this very attempt: vote as soon as it is durable.
+    /// The slot holds the entry under this attempt: vote as soon as it is durable.
     Repeated,
-    /// It is there under an earlier attempt: write the new one, then vote.
+    /// The slot holds the entry under an earlier attempt: write the new attempt, then vote.
     Restamp,
-    /// Put it into its slot, and drop what differs there and behind.
+    /// Put the entry into its slot, and drop the old entries from there on.
     Put,
 }
 
-/// The log's end.
 #[derive(Clone, Debug)]
 pub(super) struct Slots {
-    /// The last committed entry, and the chain there.
+    /// The last committed entry.
     pub committed: (Index, Hash),
-    /// What the store shows.
+    /// The last entry that the store has applied.
     pub applied: Index,
-    /// The highest instant in the log.
+    /// The highest timestamp in the log.
     pub last_timestamp: Timestamp,
     recent: VecDeque<(Index, Hash)>,
     tail: VecDeque<Slot>,
 }
 
 impl Slots {
-    /// From what was found on disk.
     pub fn new(recovered: &Recovered) -> Self {
         let slot = |record: &crate::log::LogRecord| Slot {
             entry: record.entry.clone(),
@@ -72,7 +69,6 @@ impl Slots {
         }
     }
 
-    /// Where the log ends.
     pub fn end(&self) -> (Index, Hash) {
         self.tail.back().map_or(self.committed, |slot| (slot.entry.index, slot.entry.hash))
     }
@@ -82,7 +78,6 @@ impl Slots {
         self.tail.iter()
     }
 
-    /// The same, to change.
     pub fn tail_mut(&mut self) -> impl Iterator<Item = &mut Slot> {
         self.tail.iter_mut()
     }
@@ -92,7 +87,7 @@ impl Slots {
         self.tail.iter_mut().find(|slot| slot.entry.index == index)
     }
 
-    /// The chain at an index, if it is remembered.
+    /// The hash at an index, if it is still known.
     pub fn hash_at(&self, index: Index) -> Option<Hash> {
         if index == self.committed.0 {
             return Some(self.committed.1);
@@ -127,7 +122,7 @@ impl Slots {
         }
     }
 
-    /// Puts an entry into its slot; what was there and behind is dropped, and returned.
+    /// Puts an entry into its slot. Removes and returns the old slots from there on.
     pub fn put(&mut self, slot: Slot) -> Vec<Slot> {
         let keep = self.tail.iter().take_while(|known| known.entry.index < slot.entry.index).count();
         let dropped = self.tail.drain(keep..).collect();
@@ -168,7 +163,7 @@ impl Slots {
         self.recent.clear();
         self.committed = committed;
         self.applied = committed.0;
-        // Whoever synchronised knows the instants of what came so, and not of what was applied here before it began.
+        // The joiner knows only the timestamps that it received, not those applied before the sync.
         self.last_timestamp = self.last_timestamp.max(last_timestamp);
     }
 }

@@ -19,7 +19,7 @@ fn prepare(view: u64, attempt: u64, entry: &Arc<Entry>) -> Input {
     Input::Prepare { from: node(3), view, attempt, entry: entry.clone(), commit_index: Index(0) }
 }
 
-/// Carries out what a replica asks of locks and disk, at once, and returns all letters that it sends.
+/// Grants the replica's lock and disk requests at once, and returns the peer messages that it sends.
 fn run(replica: &mut Replica, input: Input) -> Vec<(String, PeerMessage)> {
     let mut inputs = vec![input];
     let mut sent = Vec::new();
@@ -73,7 +73,7 @@ fn r5_d1_d2_a_late_copy_of_an_earlier_attempt_replaces_nothing() {
     let refused = vote(1, 1, 1, Some(Refusal::StaleAttempt));
     assert_eq!(run(&mut replica, prepare(1, 1, &e)), [("3".to_owned(), refused.clone())]);
     assert_eq!(replica.slots.end(), (Index(1), f.hash));
-    // Committed, and forgotten by nobody: the late copy does not come back behind the commit either.
+    // The late copy is refused after the commit, too.
     let commit =
         Input::Commit { from: node(3), view: ViewNumber(1), attempt: Attempt(2), index: Index(1), hash: f.hash };
     assert_eq!(run(&mut replica, commit).len(), 1);
@@ -183,7 +183,7 @@ fn r6_the_next_entry_is_written_before_the_last_one_is_applied() {
 }
 
 #[test]
-fn r6_what_is_committed_is_applied_at_once_when_nothing_came_with_it_and_before_the_next_view() {
+fn r6_a_committed_entry_is_applied_at_once_when_idle_and_before_the_next_view() {
     let e = entry(1, Hash::default(), "e");
     let applies = [StorageRequest::Apply { entry: e.clone() }];
     let mut replica = committed(&e);
@@ -216,7 +216,7 @@ fn section_4_a_prepare_carries_what_is_committed_before_it() {
 }
 
 #[test]
-fn r14_who_accepted_a_next_view_votes_on_nothing_and_confirms_nothing() {
+fn r14_a_voter_that_accepted_a_next_view_neither_votes_nor_confirms() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     let effects = replica.step(at(1), prepare(1, 1, &e));
@@ -228,7 +228,7 @@ fn r14_who_accepted_a_next_view_votes_on_nothing_and_confirms_nothing() {
     let accepting = requests(&replica.step(at(2), accept));
     assert!(matches!(accepting[..], [StorageRequest::WriteVote { .. }]));
     let accepted = Some(Refusal::Accepted(ballot(1, 2)));
-    // Even what was being written before, and even before the acceptance is on disk.
+    // This holds for an entry that was already being written, and before the acceptance is durable.
     assert_eq!(
         letters(&replica.step(at(3), Input::Durable { write: logged }), &node(3)),
         [vote(1, 1, 1, accepted.clone())]
@@ -279,7 +279,7 @@ fn r13_a_promise_tells_what_was_accepted() {
 }
 
 #[test]
-fn r13_voters_refuse_who_is_no_replica_of_the_view() {
+fn r13_voters_refuse_a_candidate_that_is_no_replica_of_the_view() {
     let mut replica = replica();
     for from in [node(4), witness(1), Peer { incarnation: crate::ids::Incarnation(99), ..node(2) }] {
         let ballot = ballot(5, from.voter.node().map_or(2, |id| id.0));
@@ -301,7 +301,7 @@ fn r13_only_voters_of_the_last_view_that_they_know_answer_a_ballot() {
 }
 
 #[test]
-fn r13_d14_a_trial_is_refused_by_who_trusts_the_primary_unless_the_primary_asks() {
+fn r13_d14_a_voter_that_trusts_the_primary_refuses_trials_of_other_nodes() {
     let mut replica = replica();
     let trial = |from: u32| Input::Trial { from: node(from), view: ViewNumber(1), campaign: 1 };
     let willing = |sent: Vec<PeerMessage>| matches!(sent[..], [PeerMessage::TrialAnswer { willing: true, .. }]);
@@ -319,7 +319,7 @@ fn section_2_a_decided_view_is_durable_before_it_is_acted_on() {
     assert!(notes(&effects).is_empty());
     let [StorageRequest::WriteVote { write, vote: record }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(record.view, next);
-    // Till then nothing is voted for any more.
+    // The replica casts no vote while it writes the view.
     assert_eq!(
         run(&mut replica, prepare(1, 1, &entry(1, Hash::default(), "e")))[0].1,
         vote(1, 1, 1, Some(Refusal::StaleView))
@@ -330,7 +330,7 @@ fn section_2_a_decided_view_is_durable_before_it_is_acted_on() {
 }
 
 #[test]
-fn section_2_what_was_being_written_for_a_vote_is_not_voted_for_once_a_later_view_is_known() {
+fn section_2_a_pending_vote_is_dropped_once_a_later_view_is_known() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     let _ = run(&mut replica, prepare(1, 1, &e));
@@ -365,7 +365,7 @@ fn section_2_a_view_of_another_cluster_is_never_its_own() {
 }
 
 #[test]
-fn section_11_a_letter_of_a_later_view_waits_for_it() {
+fn section_11_a_message_of_a_later_view_waits_for_that_view() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     assert!(run(&mut replica, prepare(2, 1, &e)).is_empty());
@@ -374,7 +374,7 @@ fn section_11_a_letter_of_a_later_view_waits_for_it() {
 }
 
 #[test]
-fn section_11_who_is_behind_is_told_and_asks() {
+fn section_11_a_node_that_is_behind_gets_the_view_or_asks_for_it() {
     let mut replica = replica();
     let known = view(1, 3, &[1, 2, 3], 2);
     let effects = replica.step(at(1), Input::Heard { from: node(4), view: ViewNumber(0) });
@@ -400,7 +400,7 @@ fn r11_another_history_under_the_same_index_refuses_to_serve() {
 }
 
 #[test]
-fn r17_who_is_left_out_votes_no_more() {
+fn r17_a_node_that_is_left_out_no_longer_votes() {
     let mut replica = replica();
     let _ = run(&mut replica, Input::Learnt { view: view(2, 3, &[2, 3], 1) });
     assert!(run(&mut replica, prepare(2, 1, &entry(1, Hash::default(), "e"))).is_empty());
@@ -409,7 +409,7 @@ fn r17_who_is_left_out_votes_no_more() {
 }
 
 #[test]
-fn r21_a_late_word_of_the_joins_end_changes_nothing_in_a_replica_that_has_voted_since() {
+fn r21_a_late_synced_changes_nothing_in_a_replica_that_has_voted_since() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     let _ = run(&mut replica, prepare(1, 1, &e));
@@ -434,7 +434,7 @@ fn a_witness_has_a_vote_and_no_log() {
 fn r3_a_session_never_takes_instants_back() {
     let mut replica = Replica::new(&setup(&node(1)), &recovered(&node(1), Some(view(1, 3, &[2, 3], 1))));
     let _ = replica.tick(at(0));
-    let e = entry(9, Hash::default(), "a"); // Its instant is 9; a session of no new posts knows of none.
+    let e = entry(9, Hash::default(), "a"); // Its timestamp is 9. A session without new posts reports 0.
     let synced = |at| Input::Synced { index: Index(9), hash: e.hash, last_timestamp: Timestamp(at) };
     let _ = replica.step(at(1), synced(9));
     let _ = replica.step(at(2), Input::SyncBegan { from: SyncFrom::Log(Index(9)) });
@@ -454,9 +454,9 @@ fn r6_the_commit_index_of_an_entry_that_does_not_follow_commits_nothing() {
     assert_eq!(replica.slots.committed, (Index(0), Hash::default()), "another entry is decided at that index");
 }
 
-/// What a letter says is committed below its entry, and no more: under the same index there may be another entry yet.
+/// The entry's own slot may still hold another entry, which must not be committed.
 #[test]
-fn r6_a_prepare_commits_what_lies_before_its_entry_and_nothing_else() {
+fn r6_a_prepare_commits_only_entries_before_its_own() {
     let mut replica = replica();
     let (e, f) = (entry(1, Hash::default(), "e"), entry(1, Hash::default(), "f"));
     let _ = run(&mut replica, prepare(1, 1, &e));
@@ -479,7 +479,7 @@ fn r14_only_the_very_next_view_of_its_own_cluster_is_accepted() {
 }
 
 #[test]
-fn r13_who_knows_that_its_history_is_wrong_does_not_want_to_lead_but_may_follow() {
+fn r13_a_diverged_node_does_not_lead_but_may_follow() {
     let willing = |diverged: bool, from: &Peer| {
         let mut replica = replica();
         let e = entry(1, Hash::default(), "e");
@@ -499,7 +499,7 @@ fn r13_who_knows_that_its_history_is_wrong_does_not_want_to_lead_but_may_follow(
 }
 
 #[test]
-fn section_12_a_node_says_what_it_is() {
+fn section_12_a_node_reports_its_role() {
     let role = |replica: &Replica| {
         let status = observed(|status| replica.observe(status));
         (status.role, status.view.map(|view| view.number.0))
@@ -515,7 +515,7 @@ fn section_12_a_node_says_what_it_is() {
 }
 
 #[test]
-fn section_11_a_letter_of_a_later_view_is_kept_once_however_often_it_comes() {
+fn section_11_a_repeated_message_of_a_later_view_is_held_once() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     (0..3).for_each(|_| assert!(run(&mut replica, prepare(2, 1, &e)).is_empty()));
@@ -535,7 +535,7 @@ fn section_11_a_view_that_is_being_written_is_not_asked_for() {
 }
 
 #[test]
-fn r6_a_late_commit_of_what_is_committed_long_since_is_acknowledged_again() {
+fn r6_a_late_commit_of_an_old_entry_is_acknowledged_again() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     let f = entry(2, e.hash, "f");
@@ -553,7 +553,7 @@ fn r6_a_late_commit_of_what_is_committed_long_since_is_acknowledged_again() {
 }
 
 #[test]
-fn r11_what_is_in_doubt_may_differ_from_what_the_primary_committed() {
+fn r11_an_entry_in_doubt_may_differ_from_the_committed_one() {
     let mut replica = replica();
     let _ = run(&mut replica, prepare(1, 1, &entry(1, Hash::default(), "e")));
     let seen = Input::CommitSeen { index: Index(1), hash: entry(1, Hash::default(), "f").hash };
@@ -591,7 +591,7 @@ fn r18_a_session_begins_where_the_log_is_committed_and_nothing_in_doubt_stays() 
 }
 
 #[test]
-fn section_6_what_is_in_doubt_is_locked_by_who_follows_and_by_nobody_who_is_left_out() {
+fn section_6_only_a_listed_replica_locks_its_entries_in_doubt() {
     let locks = |replicas: &[u32]| {
         let mut replica = replica();
         let e = entry(1, Hash::default(), "e");
@@ -616,7 +616,7 @@ fn taken(note: &Note) -> Option<LockOwner> {
 }
 
 #[test]
-fn r25_whom_the_disk_knows_as_members_is_told_at_the_start() {
+fn r25_the_recovered_members_are_announced_at_the_start() {
     let told = |members: Members| {
         let on_disk = Recovered { members, ..recovered(&node(1), Some(view(1, 3, &[1, 2, 3], 2))) };
         let started = notes(&Replica::new(&setup(&node(1)), &on_disk).tick(at(0)));

@@ -1,8 +1,9 @@
-//! Votes on entries, and their commits (R-4..R-6, R-9), as a replica.
+//! A replica's votes on entries, and their commits (R-4..R-6, R-9).
 //!
-//! Locks first, then the disk, then the vote. The primary's own votes go the same way; its locks are its coordinator's.
+//! A replica takes the locks, writes the entry, and then votes. The primary votes in the same way, but its coordinator
+//! holds the locks.
 //!
-//! Not here: what may go into a slot (`slots.rs`).
+//! Not here: which entry may fill a slot (`slots.rs`).
 
 use super::slots::{Judgement, Slot};
 use super::{AfterWrite, Input, Replica};
@@ -15,10 +16,10 @@ use crate::storage::StorageRequest;
 use crate::view::View;
 use std::sync::Arc;
 
-/// How long what is committed waits at most for the next entry, which came with it and waits for its locks. Milliseconds.
+/// How long applying a committed entry may be delayed while the next entry waits for its locks.
 const APPLY_WITHIN_MS: u64 = 10;
 
-/// One sending of an entry for votes.
+/// A vote request.
 #[derive(Clone, Debug)]
 pub(super) struct Ask {
     from: Peer,
@@ -39,7 +40,7 @@ pub(super) struct Waiting {
 }
 
 impl Replica {
-    /// A letter of the primary, of this view or an earlier one.
+    /// Handles a message from the primary of this view or an earlier one.
     pub(super) fn on_primary(&mut self, now: Now, input: Input) -> Effects {
         match input {
             Input::Prepare { from, view, attempt, entry, commit_index } => {
@@ -53,7 +54,7 @@ impl Replica {
         }
     }
 
-    /// every reason to say no that does not depend on the log; the outer none drops the letter.
+    /// the reasons to vote no that do not depend on the log. The outer `None` drops the message.
     fn refusal(&self, ask: &Ask) -> Option<Option<Refusal>> {
         let known = self.view.as_ref()?;
         if ask.view < known.number || self.adopting.is_some() {
@@ -80,7 +81,7 @@ impl Replica {
         let judgement = self.slots.judge(ask.view, ask.attempt, &ask.entry);
         let mut effects = Effects::none();
         if !matches!(judgement, Judgement::Refuse(_)) && ask.commit_index < ask.entry.index {
-            effects.append(self.commit_below(now, ask.commit_index)); // `prev_hash` agrees, so what is before it agrees.
+            effects.append(self.commit_below(now, ask.commit_index)); // `prev_hash` matches, so earlier entries do.
         }
         effects.append(match judgement {
             Judgement::Refuse(refusal) => vote(&ask, Some(refusal)),
@@ -99,8 +100,8 @@ impl Replica {
         }
     }
 
-    /// A repeated yes takes over the new attempt, durably: else a late copy of an earlier attempt could replace what was
-    /// voted for.
+    /// Makes the new attempt durable before the repeated yes. Otherwise a late copy of an earlier attempt could replace
+    /// the entry.
     fn restamp(&mut self, ask: &Ask) -> Effects {
         if let Some(slot) = self.slots.slot_mut(ask.entry.index) {
             slot.stamp = (ask.view, ask.attempt);
@@ -113,7 +114,7 @@ impl Replica {
         if let Some(waiting) = &self.waiting {
             let (known, this) = (&waiting.ask, &ask);
             if known.view == this.view && known.attempt >= this.attempt {
-                return Effects::none(); // A late copy, or a repeated one, of what already waits or was given up.
+                return Effects::none(); // A copy of a request that already waits or was given up.
             }
         }
         let index = ask.entry.index;
@@ -161,7 +162,8 @@ impl Replica {
         effects
     }
 
-    /// The entry and its attempt are durable: the vote, unless the slot, the view or the next view has moved on.
+    /// Votes now that the entry and its attempt are durable, unless the slot or the view has changed. Votes no if a
+    /// next view was accepted.
     pub(super) fn on_logged(&mut self, to: &Address, view: ViewNumber, attempt: Attempt, index: Index) -> Effects {
         let mut effects = Effects::none();
         if view != self.number() || self.adopting.is_some() {
@@ -177,7 +179,7 @@ impl Replica {
 
     pub(super) fn on_granted(&mut self, owner: LockOwner) -> Effects {
         let waited = self.waiting.take_if(|waiting| LockOwner::Slot(waiting.lock) == owner);
-        let Some(Waiting { ask, lock, .. }) = waited else { return Effects::none() }; // Locks of an entry already in the log.
+        let Some(Waiting { ask, lock, .. }) = waited else { return Effects::none() }; // Already in the log.
         if let Some(Some(refusal)) = self.refusal(&ask) {
             let mut effects = Effects::none();
             effects.tell(Note::Release { owner });
@@ -194,7 +196,7 @@ impl Replica {
         }
     }
 
-    /// What came with the commit was heard by now.
+    /// Applies committed entries. A `Prepare` that came with the commit has arrived by now.
     pub(super) fn on_apply_deadline(&mut self, now: Now) -> Effects {
         if self.apply_at.is_none_or(|at| at > now.elapsed) {
             return Effects::none();
@@ -208,7 +210,7 @@ impl Replica {
         }
     }
 
-    /// a wait that is too long fails, and leaves the log as it was.
+    /// a lock timeout leaves the log unchanged.
     pub(super) fn on_lock_deadline(&mut self, now: Now) -> Effects {
         let Some(waiting) = self.waiting.take_if(|waiting| waiting.until <= now.elapsed) else {
             return Effects::none();
@@ -227,7 +229,7 @@ impl Replica {
         effects
     }
 
-    /// what is about to be replaced lets go of its locks first.
+    /// releases the locks of the entries that are about to be replaced.
     fn unlock_from(&mut self, index: Index) -> Effects {
         let mut effects = Effects::none();
         let behind = self.slots.tail_mut().filter(|slot| slot.entry.index >= index);
@@ -237,8 +239,8 @@ impl Replica {
         effects
     }
 
-    /// A new view: of a primary, the coordinator takes the locks of what is in doubt; of any other replica, this machine
-    /// does (section 6); who is left out lets go of them.
+    /// Resets the locks of the entries in doubt for a new view (section 6). An ordinary replica takes them again here,
+    /// and the primary in its coordinator. A node that is left out only releases them.
     pub(super) fn settle_locks(&mut self, view: &View) -> Effects {
         let mut effects = self.stop_waiting();
         effects.append(self.unlock_from(Index(0)));
@@ -263,7 +265,8 @@ impl Replica {
         self.last_lock
     }
 
-    /// true for ever, applied only where the hash agrees; of an unknown entry, not even acknowledged.
+    /// a commit is final, but applies only if the hash matches. The commit of an unknown entry is not
+    /// acknowledged.
     fn on_commit(&mut self, now: Now, to: &Address, asked: (ViewNumber, Attempt, Index), hash: Hash) -> Effects {
         let (view, attempt, index) = asked;
         if self.slots.hash_at(index) != Some(hash) {
@@ -291,7 +294,7 @@ impl Replica {
         effects
     }
 
-    /// Commits, in order, what is in the log up to this index.
+    /// Commits the entries up to and including this index, in order.
     fn commit_below(&mut self, now: Now, index: Index) -> Effects {
         let mut effects = Effects::none();
         let committed = self.slots.commit_to(index);
@@ -302,7 +305,7 @@ impl Replica {
         if leads {
             effects.append(self.apply_committed());
         }
-        // Strict: the locks go when nobody can ask the store before it is asked to apply what they protect.
+        // Strict locking: no reader can reach the store before the request to apply these entries.
         for lock in committed.iter().filter_map(|slot| slot.lock) {
             effects.tell(Note::Release { owner: LockOwner::Slot(lock) });
         }
@@ -313,8 +316,10 @@ impl Replica {
         effects
     }
 
-    /// Has the store apply what is committed. Only a primary's clients wait for that: any other replica does it behind the write of the
-    /// next entry, when that came with the commit, for a vote waits for it; and before it hears of another view, or takes part in a join.
+    /// Asks the store to apply the committed entries.
+    ///
+    /// The primary does this at once, because its clients wait. Another replica first writes the next entry if it came
+    /// with the commit, because its vote is awaited. It always applies before a view change or a join.
     pub(super) fn apply_committed(&mut self) -> Effects {
         let mut effects = Effects::none();
         self.apply_at = None;
@@ -340,7 +345,7 @@ impl Replica {
         effects
     }
 
-    /// the log ends here now. A node that a view lists has voted since, perhaps: what it is told late changes nothing.
+    /// moves the end of the log. A listed node ignores this, because it may have voted since.
     pub(super) fn on_synced(&mut self, committed: (Index, Hash), last_timestamp: Timestamp) -> Effects {
         let views = [self.view.as_deref(), self.adopting.as_ref()];
         if views.into_iter().flatten().any(|view| view.lists(&self.me)) {

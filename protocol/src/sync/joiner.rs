@@ -1,16 +1,17 @@
-//! The taking side of a join: a data node that the view does not list becomes one that it does.
+//! The joiner's side of a join: a data node outside the view catches up and becomes a replica.
 //!
-//! What keeps a join safe:
-//! - Nothing is dropped before a `SyncOk` that answers this very `BeginSync`, in the view that this node knows, from that
-//!   view's primary. Any other may be late, and this node may be in a next view by now that counts on what it holds.
-//! - After that, only committed entries and a verified snapshot are written, and `Synced` is told before `EndSync` is sent:
-//!   from then on this node may find itself listed at any time.
-//! - A store that is being installed is not one: until it is whole, only a snapshot will do (`is_scratch`). A view that
-//!   listed it then could not be; the node stops.
+//! Safety:
+//! - The joiner drops data only after a `SyncOk` for its latest `BeginSync`, from the primary of the view that it
+//!   knows. Any other `SyncOk` may be late, and a next view may already rely on this node's data.
+//! - After that, it writes only committed entries and a verified snapshot. It tells `Synced` before it sends `EndSync`,
+//!   because a view may list it at any time from then on.
+//! - A partly installed store is unusable, and needs a new snapshot (`is_scratch`). If a view lists the node in this
+//!   state, the node stops.
 //!
-//! What keeps it going: each letter is repeated until it is answered; a long write is bridged by repeating `BeginSync`; when
-//! the source is silent the others are asked for the view, and after `sync.timeout` it begins again. A node that is set
-//! offline soon after it joined waits longer each time.
+//! Liveness:
+//! - Each request is repeated until it is answered. During a long write, a repeated `BeginSync` is the keep-alive.
+//! - If the source is silent, the joiner asks other nodes for the view. It starts over after `sync.timeout`.
+//! - A node that is set offline soon after it joined waits longer each time.
 
 use super::{SCRATCH_HASH, bytes_of, chunk_checksum};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
@@ -24,21 +25,20 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// A node that is set offline so soon after it joined flaps. Milliseconds.
+/// A node is flapping if it is set offline within this time after it joined.
 const FLAP_MS: u64 = 60_000;
-/// The longest wait of a node that flaps. Milliseconds.
+/// The longest back-off of a flapping node.
 const BACKOFF_MAX_MS: u64 = 30_000;
 /// Chunks that may be on their way to the disk while the next one is asked for.
 const CHUNKS_IN_FLIGHT_MAX: usize = 2;
-/// While it writes, it says so so many times in `sync.timeout`.
+/// Keep-alives per `sync.timeout` while the joiner writes.
 const SIGNS_OF_LIFE: u64 = 4;
-/// After so many `seek_interval`s of the source's silence the others are asked for the view.
+/// The joiner asks other nodes for the view after the source was silent for this number of `seek_interval`s.
 const SILENT_SEEKS: u64 = 2;
 
-/// What a drained node waits for, for people.
+/// The status text of a drained node.
 const DRAINED: &str = "the end of its drain, or a restart";
 
-/// What a `Chunk` brings.
 #[derive(Clone, Debug)]
 pub(super) struct Chunk {
     pub cursor: Option<Vec<u8>>,
@@ -47,7 +47,6 @@ pub(super) struct Chunk {
     pub last: bool,
 }
 
-/// What `Entries` bring.
 #[derive(Clone, Debug)]
 pub(super) struct Entries {
     pub after: Index,
@@ -55,16 +54,13 @@ pub(super) struct Entries {
     pub last: bool,
 }
 
-/// How far a session has come.
 #[derive(Clone, Debug)]
 enum Phase {
-    /// the snapshot comes in chunks.
+    /// receives the snapshot that ends at `target`. `cursor` is the last key received. `is_asking` is false while
+    /// two chunks are being written.
     Snapshot {
-        /// Where it ends.
         target: (Index, Hash),
-        /// The last key that was taken.
         cursor: Option<Vec<u8>>,
-        /// The next chunk was asked for; else two are being written.
         is_asking: bool,
         in_flight: BTreeSet<WriteId>,
     },
@@ -72,7 +68,7 @@ enum Phase {
     Installing { write: WriteId, target: (Index, Hash) },
     /// the next entries were asked for.
     Asking,
-    /// They are being made durable.
+    /// The entries are being made durable.
     Writing { write: WriteId, end: (Index, Hash), last: bool },
     /// `EndSync` was sent.
     Ending,
@@ -82,12 +78,12 @@ enum Phase {
 struct Session {
     id: SessionId,
     source: Peer,
-    /// That of the `BeginSync`, which is repeated as a sign of life.
+    /// The nonce of `BeginSync`, which is repeated as a keep-alive.
     nonce: u64,
     phase: Phase,
     began_at: Millis,
     heard_at: Millis,
-    /// When the letter that was sent last is sent again.
+    /// When the last request is repeated.
     repeat_at: Millis,
     /// When the others are asked for the view, if the source is silent till then.
     seek_at: Millis,
@@ -101,7 +97,6 @@ enum State {
     Idle,
     /// Asks for a session.
     Seeking { nonce: u64, ask_at: Millis, tries: u64 },
-    /// Is in one.
     Taking(Box<Session>),
 }
 
@@ -111,23 +106,23 @@ pub(super) struct Joiner {
     rng: fastrand::Rng,
     view: Option<Arc<View>>,
     state: State,
-    /// What is applied here, and the chain there.
+    /// The last applied entry.
     position: (Index, Hash),
-    /// The highest instant that this machine knows of.
+    /// The highest timestamp that this machine knows.
     last_timestamp: Timestamp,
-    /// Since `SyncOk` this machine moves the position, and the replica only hears of it at the end.
+    /// From `SyncOk` on, this machine advances `position`. The replica machine learns it only at the end.
     is_driving: bool,
-    /// What is here is of no use: another history, or half a snapshot.
+    /// The local data is unusable: a diverged history, or a partial snapshot.
     is_scratch: bool,
     writes: u64,
-    /// Whom of the others it asked last for the view.
+    /// Rotates the requests for the view among the other nodes.
     asked: Turns,
     joined_at: Option<Millis>,
     flaps: u32,
-    /// It is to stay out.
+    /// This node is drained, and stays out of the view.
     draining: bool,
     members: Members,
-    /// Why it waits, for people.
+    /// The status text that says why this node waits.
     obstacle: String,
 }
 
@@ -196,12 +191,12 @@ impl Joiner {
         Effects::none()
     }
 
-    /// Its log and its vote still count while the view lists it: nothing happens before the view leaves it out.
+    /// Nothing happens until a view leaves this node out, because its log and its vote still count.
     pub(super) fn on_diverged(&mut self, now: Now) -> Effects {
         let mut effects = Effects::none();
         if matches!(&self.state, State::Taking(session) if matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. }))
         {
-            return effects; // It does so already.
+            return effects; // Already joining from scratch.
         }
         self.is_scratch = true;
         if !matches!(self.state, State::Idle) {
@@ -248,7 +243,7 @@ impl Joiner {
         self.state = State::Idle;
     }
 
-    /// longer each time that it was set offline soon after it had joined.
+    /// the back-off doubles each time that the node is set offline soon after it joined.
     fn backoff_ms(&mut self, now: Now) -> u64 {
         let Some(joined_at) = self.joined_at.take() else { return 0 };
         if now.elapsed.since(joined_at) >= FLAP_MS {
@@ -275,7 +270,7 @@ impl Joiner {
         effects
     }
 
-    /// A session that is under way is left: its source finds it silent.
+    /// Abandons a running session. The source notices the silence.
     fn stay_out(&mut self, effects: &mut Effects) {
         self.state = State::Idle;
         self.say("drained: stays out of the view".to_owned(), effects);
@@ -283,7 +278,7 @@ impl Joiner {
 
     // asking for a session.
 
-    /// From now on an answer to anything asked before does not count.
+    /// Starts over with a new nonce, so answers to earlier requests no longer count.
     fn seek(&mut self, now: Now, delay_ms: u64, why: &str, effects: &mut Effects) {
         self.state = State::Seeking { nonce: self.rng.u64(..), ask_at: now.elapsed.plus(delay_ms), tries: 0 };
         let wait = if delay_ms > 0 { format!(", in {delay_ms} ms") } else { String::new() };
@@ -293,7 +288,7 @@ impl Joiner {
         }
     }
 
-    /// One line to people whenever it changes.
+    /// Logs the reason for waiting, if it has changed.
     fn say(&mut self, obstacle: String, effects: &mut Effects) {
         if self.obstacle != obstacle {
             effects.announce(obstacle.clone());
@@ -301,13 +296,13 @@ impl Joiner {
         }
     }
 
-    /// What it can build on; a hash that no chain has when there is nothing.
+    /// The position to continue from. Its hash is `SCRATCH_HASH` if the local data is unusable.
     fn base(&self) -> (Index, Hash) {
         if self.is_scratch { (Index(0), SCRATCH_HASH) } else { self.position }
     }
 
-    /// The primary is asked first. When it does not answer, the others are asked, one after the other, whether there is a
-    /// later view: only the primary of the view that this node knows can let it in.
+    /// Asks the primary of the known view, which alone can admit this node. Each retry also asks another node, in turn,
+    /// for a later view.
     fn ask_to_join(&mut self, now: Now, effects: &mut Effects) {
         let (commit_index, hash) = self.base();
         let State::Seeking { nonce, ask_at, tries } = &mut self.state else { return };
@@ -327,8 +322,8 @@ impl Joiner {
         self.members = members;
     }
 
-    /// The next of all replicas of the last view, all seeds and all data nodes that were ever listed and not removed, less one that
-    /// has just refused: asked again at once, it would be asked without end.
+    /// Asks the next node among the last view's replicas, the seeds, and all data members that were not removed.
+    /// `except` has just refused a connection, and asking it again at once would loop.
     fn ask_for_view(&mut self, except: Option<&Address>, effects: &mut Effects) {
         let replicas =
             self.view.iter().flat_map(|view| view.replica_peers().map(|peer| peer.address).collect::<Vec<_>>());
@@ -386,7 +381,7 @@ impl Joiner {
         effects
     }
 
-    /// Here, and nowhere else, something is dropped.
+    /// The only place where local data is dropped.
     fn begin(&mut self, now: Now, source: Peer, nonce: u64, (id, start): (SessionId, SyncFrom), effects: &mut Effects) {
         effects.tell(Note::SyncBegan { from: start });
         self.is_driving = true;
@@ -437,7 +432,7 @@ impl Joiner {
         Some(session)
     }
 
-    /// Sends what the phase asks for; a sign of life while it writes.
+    /// Sends the request of the current phase, or a keep-alive during a write.
     fn send_again(&mut self, now: Now, effects: &mut Effects) {
         let (position, base) = (self.position, self.base());
         let (resend_ms, sign_ms) = (self.setup.timing.resend_ms, self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE);
@@ -458,7 +453,7 @@ impl Joiner {
         effects.send(&session.source.address, letter);
     }
 
-    /// It writes now: the next sign of life comes in a while.
+    /// Changes the phase. A phase that writes schedules the next keep-alive.
     fn set_phase(&mut self, now: Now, phase: Phase) {
         let sign_ms = self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE;
         if let Some(session) = self.session() {
@@ -539,13 +534,13 @@ impl Joiner {
                     self.send_again(now, &mut effects);
                 }
             }
-            // A chunk's, or an earlier session's.
+            // The write of a chunk, or of an earlier session.
             Phase::Installing { .. } | Phase::Asking | Phase::Writing { .. } | Phase::Ending => {}
         }
         effects
     }
 
-    /// What was written does not fit: the snapshot is not what it should be, or the entries do not follow what is applied.
+    /// The storage rejected a write: the snapshot is wrong, or the entries do not follow the applied ones.
     pub(super) fn on_mismatch(&mut self, now: Now, failed: WriteId) -> Effects {
         let mut effects = Effects::none();
         let delay_ms = self.setup.timing.seek_interval_ms;
@@ -569,7 +564,7 @@ impl Joiner {
         effects
     }
 
-    /// In `Ending` too: the lock was let go, or the view has changed, and R-20 is repeated.
+    /// Entries may also arrive in `Ending`: R-20 is repeated after the lock was released or the view has changed.
     pub(super) fn on_entries(&mut self, now: Now, from: &Peer, id: SessionId, given: Entries) -> Effects {
         let mut effects = Effects::none();
         let position = self.position;
@@ -577,7 +572,7 @@ impl Joiner {
         let is_ending = matches!(session.phase, Phase::Ending);
         let is_expected = (is_ending || matches!(session.phase, Phase::Asking)) && given.after == position.0;
         if !is_expected || !given.entries.iter().all(|entry| entry.is_intact()) {
-            return effects; // Repeated, overtaken, or broken: what is missing is asked for again.
+            return effects; // Repeated, reordered or corrupt. The retry fetches the missing entries.
         }
         let Some(end) = end_of_chain(position, &given.entries) else {
             self.is_scratch = true;
@@ -587,7 +582,7 @@ impl Joiner {
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {
-                (true, true) => self.send_again(now, &mut effects), // Under another lock perhaps; nothing new to tell here.
+                (true, true) => self.send_again(now, &mut effects), // Perhaps under a new lock. `Synced` was told.
                 (true, false) => self.end(now, &mut effects),
                 (false, _) => {}
             }
@@ -602,7 +597,7 @@ impl Joiner {
         effects
     }
 
-    /// The replica hears first: as soon as `EndSync` is out, a view may list this node, and it must be ready to vote.
+    /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
     fn end(&mut self, now: Now, effects: &mut Effects) {
         assert!(!self.is_scratch, "a node that holds nothing is no replica");
         let (index, hash) = self.position;
@@ -618,7 +613,7 @@ impl Joiner {
 
     // Time.
 
-    /// Whoever refuses a connection may be dead, and another one lead.
+    /// A primary that refuses a connection may be dead, and another node may lead.
     pub(super) fn on_unreachable(&mut self, address: &Address) -> Effects {
         let mut effects = Effects::none();
         let asked = match &self.state {
@@ -683,14 +678,14 @@ impl Joiner {
     }
 }
 
-/// Whether a chunk is what was sent, and brings the copy nearer: keys go up, from its cursor.
+/// Whether the checksum matches and the chunk makes progress: its keys ascend from the cursor.
 fn is_sound(chunk: &Chunk) -> bool {
     let keys: Vec<_> = chunk.cursor.iter().chain(chunk.pairs.iter().map(|(key, _)| key)).collect();
     let is_ascending = keys.windows(2).all(|pair| pair[0] < pair[1]);
     chunk.checksum == chunk_checksum(&chunk.pairs) && is_ascending && (chunk.last || !chunk.pairs.is_empty())
 }
 
-/// Where the chain ends with these entries; none when they do not follow.
+/// The position after these entries, or `None` if they do not follow `start`.
 fn end_of_chain(start: (Index, Hash), entries: &[Arc<Entry>]) -> Option<(Index, Hash)> {
     entries.iter().try_fold(start, |(index, hash), entry| {
         (entry.index == index.next() && entry.prev_hash == hash).then_some((entry.index, entry.hash))

@@ -35,7 +35,6 @@ use joiner::Joiner;
 use source::Source;
 use std::sync::Arc;
 
-/// What it hears.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
@@ -57,31 +56,27 @@ pub enum Input {
     EndSync { from: Peer, session: SessionId, index: Index, hash: Hash },
     /// Source: the snapshot is pinned.
     Pinned { session: SessionId, index: Index, hash: Hash, bytes: u64, last_timestamp: Timestamp },
-    /// Source: a chunk of it.
+    /// Source: a chunk of the snapshot.
     ChunkRead { session: SessionId, cursor: Option<Vec<u8>>, chunk: Option<(Vec<Pair>, bool)> },
     /// Source: entries.
     LogRead { session: SessionId, after: Index, hash: Option<Hash>, entries: Vec<Arc<Entry>>, applied: Index },
     /// Joiner: its write is durable.
     Durable { write: WriteId },
-    /// Joiner: the snapshot is not what it should be.
+    /// Joiner: the storage rejected the snapshot or the entries.
     Mismatch { write: WriteId },
     /// Source: the store is locked.
     Granted { owner: LockOwner },
-    /// Source: the view with the joiner was not decided, and will not be because of it.
+    /// Source: the campaign to add the joiner failed, and has given it up.
     AddFailed { view: ViewNumber, peer: Peer },
     /// Source: whether this node has accepted a next view.
     Fenced { view: ViewNumber, session: SessionId, accepted: bool },
-    /// A view is in force.
     ViewChanged(Arc<View>),
-    /// This node serves as primary.
     Serving { view: ViewNumber },
-    /// It does not any more.
     NotServing { view: ViewNumber },
-    /// Where this node's log stands.
     LogPosition { log_end: Index, committed: (Index, Hash) },
     /// This node's history is not the primary's: once left out, join from scratch.
     Diverged,
-    /// R-25, who is a member.
+    ///
     Members(Members),
     ///
     Draining { on: bool },
@@ -89,13 +84,13 @@ pub enum Input {
     Unreachable { address: Address },
 }
 
-/// The hash that no chain has: with index 0, it asks for a snapshot, whatever the log could give.
+/// A hash that no log has. With index 0 it requests a snapshot, even if the source's log would suffice.
 pub const SCRATCH_HASH: Hash = Hash([0xff; 32]);
 
-/// What sets this machine's randomness apart from that of the others, which begin with the same seed.
+/// Separates this machine's random numbers from those of other machines with the same seed.
 const SEED_SALT: u64 = 0x7379_6e63_0000;
 
-/// what a chunk's checksum covers, keys and values with their lengths.
+/// the checksum covers keys and values with their lengths.
 #[must_use]
 pub fn chunk_checksum(pairs: &[Pair]) -> Hash {
     let mut hasher = blake3::Hasher::new();
@@ -110,11 +105,10 @@ fn bytes_of(pairs: &[Pair]) -> u64 {
     pairs.iter().map(|(key, value)| (key.len() + value.len()) as u64).sum()
 }
 
-/// The machine.
 #[derive(Clone, Debug)]
 pub struct Sync {
     is_data_node: bool,
-    /// The view of the disk, until the first tick.
+    /// The view found on disk, kept until the first tick.
     recovered: Option<Arc<View>>,
     has_begun: bool,
     source: Source,
@@ -122,7 +116,7 @@ pub struct Sync {
 }
 
 impl Sync {
-    /// A machine that has heard nothing yet; its first `tick` begins.
+    /// The machine starts with its first `tick`.
     #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         let mut rng = fastrand::Rng::with_seed(setup.seed ^ SEED_SALT);
@@ -135,7 +129,6 @@ impl Sync {
         }
     }
 
-    /// Writes its part of what the node says of itself.
     pub fn observe(&self, status: &mut NodeStatus) {
         self.source.observe(status);
         self.joiner.observe(status);
@@ -147,7 +140,7 @@ impl Sync {
         effects
     }
 
-    /// A witness is asked only by mistake: it never serves, so the source's own answer is the right one.
+    /// Passes an input to the source. A witness needs no special case: it never serves, so the source refuses.
     fn give(&mut self, now: Now, input: Input) -> Effects {
         let source = &mut self.source;
         match input {

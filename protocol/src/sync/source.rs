@@ -1,18 +1,21 @@
-//! The giving side of a join: a primary that serves lets one node at a time come up to it.
+//! The source's side of a join: a serving primary lets one node at a time catch up.
 //!
-//! What keeps a join safe:
-//! - The store's S lock is held from before the last entries are read until the view has changed or the campaign has
-//!   forgotten the joiner. Neither a silent joiner nor the end of serving lets it go while that is open (`Adding`): a write
-//!   that slipped in would be missing in a replica of the next view.
-//! - `EndSync` counts under the lock of the view in force, and only when the storage says that nothing follows.
-//! - `SyncOk` makes its receiver drop things, so it is sent only when no view that counts on them can come: earlier sessions
-//!   of that node are forgotten, no `AddReplica` is open, and the replica says that it has accepted no next view.
+//! Safety:
+//! - The source locks the store (S) before it reads the last entries. During `Adding` it keeps the lock until the view
+//!   changes or the campaign gives the joiner up. This holds even if the joiner falls silent or this node stops
+//!   serving. Otherwise a replica of the next view could miss a write.
+//! - `EndSync` counts only under a lock of the view in force, and only if the storage says that no entry follows.
+//! - `SyncOk` makes the joiner drop data, so no possible next view may rely on that data. The joiner's earlier sessions
+//!   must have ended, no `AddReplica` may be open, and this node must have accepted no next view.
 //!
-//! What keeps it short: the lock is asked for when less than one round is left and the joiner made the last one durable
-//! promptly, waits no longer than `lock.timeout`, and is let go when `EndSync` does not come soon; both are tried again later. When rounds bring the joiner no nearer, batches
-//! are paced.
+//! Keeping the pause in writes short:
+//! - The source requests the lock only if less than one round is left, and the joiner made the last round durable
+//!   promptly.
+//! - It waits at most `lock.timeout` for the lock, and releases it if `EndSync` is late. In both cases it retries
+//!   later.
+//! - If rounds bring the joiner no nearer, the primary paces its batches.
 //!
-//! Any answer of the storage counts only when it is to the last question: it answers in order.
+//! The storage answers in order. Only its answer to the latest request counts.
 
 use super::{SCRATCH_HASH, bytes_of, chunk_checksum};
 use crate::change::{Fault, Reason};
@@ -28,26 +31,28 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The first pause between batches. Milliseconds.
+/// The first pause between batches.
 const PACE_FIRST_MS: u64 = 5;
-/// The longest pause between batches: writers feel it as a stall, and a batch is bounded in bytes. Milliseconds.
+/// The longest pause between batches. Writers see a pause as a stall, and a batch is limited in bytes.
 const PACE_MAX_MS: u64 = 50;
-/// How often progress is announced at least. Milliseconds.
+/// The longest interval between progress reports.
 const ANNOUNCE_MS: u64 = 5_000;
-/// A joiner that needs longer for a round than so many times `slow_replica_limit` is still busy with what it got before, or
-/// would be too slow a replica: the store is not locked for it.
+/// The store is locked only for a joiner that finishes a round within this multiple of `slow_replica_limit`. A slower
+/// joiner is still busy with earlier data, or would be too slow as a replica.
 const PROMPT_LIMITS: u64 = 2;
-/// With fewer copies than these a slow one more is better than none: after `sync_rounds_max` slow rounds the store is locked.
+/// Below this number of copies, a slow replica is better than none. The store is then locked after `sync_rounds_max`
+/// slow rounds.
 const COPIES_MIN: usize = 2;
-/// So many repeated questions, for a chunk or a round, are not answered while what was sent may be on its way: on a slow link,
-/// what is sent again makes it slower. Then each that doubles their number is.
+/// A chunk or round is sent again only at this repetition of its request, and then at each doubling. The answer may be
+/// on its way, and copies make a slow link slower.
 const REPEATS_MIN: u32 = 4;
-/// A joiner may write for so many `sync_timeout`s what it was given once. One whose disk hangs must not keep others out, and what is pinned for it.
+/// A joiner may spend this number of `sync_timeout`s on one write. A joiner with a hung disk must not keep others out,
+/// or keep its snapshot pinned.
 const WRITE_TIMEOUTS: u64 = 6;
-/// The lock is held for so many `vote_timeout`s at most until `EndSync` comes.
+/// The lock is released if `EndSync` does not come within this number of `vote_timeout`s.
 const LOCK_VOTE_TIMEOUTS: u64 = 2;
 
-/// What the storage says of the log.
+/// The storage's answer to `ReadLog`.
 #[derive(Clone, Debug)]
 pub(super) struct Read {
     pub after: Index,
@@ -56,7 +61,6 @@ pub(super) struct Read {
     pub applied: Index,
 }
 
-/// Where a session stands before the joiner hears of it, and after.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     /// Does the joiner's history agree, and does the log reach back to it?
@@ -69,12 +73,12 @@ enum Phase {
     Open(SyncFrom),
 }
 
-/// What the storage was asked last.
+/// The latest request to the storage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Asked {
     Chunk(Option<Vec<u8>>),
     Entries(Index),
-    /// Does anything follow what the joiner ends with?
+    /// Does any entry follow the joiner's last one?
     End(Index, Hash),
 }
 
@@ -90,41 +94,41 @@ enum Lock {
 struct Session {
     id: SessionId,
     peer: Peer,
-    /// That of its `BeginSync`.
+    /// The nonce of the joiner's `BeginSync`.
     nonce: u64,
     phase: Phase,
-    /// It has sent a letter of this session, so it had the `SyncOk`.
+    /// The joiner has sent a message of this session, so it got the `SyncOk`.
     is_answered: bool,
     heard_at: Millis,
-    /// When it last asked for something: it says that it still writes for so long at most.
+    /// The time of the joiner's last request. Keep-alives count only for `WRITE_TIMEOUTS` after it.
     asked_at: Millis,
     asked: Option<Asked>,
-    /// Questions to the storage that are not answered.
+    /// Open requests to the storage.
     unanswered: u32,
     lock: Lock,
-    /// Which of the source's acquisitions its lock is, or was.
+    /// The number of the session's latest lock acquisition.
     acquisition: u64,
-    /// What the joiner has, as far as it said.
+    /// The last entry that the joiner reported.
     after: Index,
-    /// It asked for entries, so it needs no chunk any more: the storage has let the snapshot go.
+    /// The joiner asked for entries, so it needs no more chunks. The storage has released the snapshot.
     takes_entries: bool,
-    /// Where the oldest round ends that the joiner may not have taken yet, and when it went out.
+    /// The end and the send time of the oldest round that the joiner may still lack.
     sent: Option<(Index, Millis)>,
-    /// Which chunk went out last.
+    /// The chunk that was sent last.
     given: Option<Asked>,
-    /// How often what went out last was asked for again.
+    /// How often the last chunk or round was requested again.
     repeats: u32,
-    /// How many rounds in a row it was not prompt.
+    /// Consecutive rounds in which the joiner was slow.
     slow_rounds: u32,
-    /// the fewest entries that a round left over, and how many rounds since then left no fewer.
+    /// the smallest backlog after a round. `rounds_in_vain` counts the rounds since then.
     fewest_left: Option<u64>,
     rounds_in_vain: u32,
-    /// After which entry the latest round that was counted began: asked for again, it is no other one.
+    /// The start of the last counted round, so that a repeated round counts only once.
     counted: Option<Index>,
     progress: Progress,
 }
 
-/// What was sent, for people.
+/// Counters for the log and the status.
 #[derive(Clone, Debug)]
 struct Progress {
     began_at: Millis,
@@ -135,7 +139,7 @@ struct Progress {
     entries: u64,
 }
 
-/// The campaign was asked to list a joiner, and has not come to its end.
+/// A running campaign to list a joiner.
 #[derive(Clone, Debug)]
 struct Adding {
     view: ViewNumber,
@@ -154,7 +158,7 @@ pub(super) struct Source {
     session: Option<Session>,
     acquisitions: u64,
     adding: Option<Adding>,
-    /// Who was left out for being too slow: its first round shows whether it still is.
+    /// Nodes that were left out as too slow. Their first round shows whether they still are.
     slow: BTreeSet<Voter>,
     members: Members,
     pace_ms: u64,
@@ -185,7 +189,7 @@ impl Session {
         matches!(self.lock, Lock::Waiting { .. })
     }
 
-    /// Whether the store is locked for it, in this view.
+    /// Whether this session holds the store's lock in this view.
     fn holds(&self, view: Option<ViewNumber>) -> bool {
         matches!(self.lock, Lock::Held { view: locked, .. } if Some(locked) == view)
     }
@@ -210,7 +214,7 @@ impl Session {
         self.unanswered += 1;
     }
 
-    /// The question that this answer is to; none for an earlier one.
+    /// Counts an answer of the storage. Returns its request if that is the latest one.
     fn answered(&mut self) -> Option<Asked> {
         self.unanswered = self.unanswered.saturating_sub(1);
         if self.unanswered == 0 { self.asked.take() } else { None }
@@ -222,12 +226,13 @@ impl Session {
         self.slow_rounds = if now.elapsed.since(sent_at) > prompt_ms { self.slow_rounds + 1 } else { 0 };
     }
 
-    /// What is asked for was sent already, and it is too early to send it again. Writes that wait for it wait no longer than need be.
+    /// Whether the requested round was sent already, and it is too early to repeat it. Never true while writes wait for
+    /// the join.
     fn is_on_its_way(&mut self) -> bool {
         self.is_too_early(self.sent.is_some() && matches!(self.lock, Lock::Free { .. }))
     }
 
-    /// The same of a chunk.
+    /// Like `is_on_its_way`, for a chunk.
     fn is_given(&mut self, asked: &Asked) -> bool {
         self.is_too_early(self.given.as_ref() == Some(asked))
     }
@@ -248,7 +253,7 @@ impl Progress {
         Self { began_at: at, announced_at: at, announced_tenths: 0, bytes: 0, bytes_total: 0, entries: 0 }
     }
 
-    /// About every tenth of the snapshot, or when it takes long.
+    /// Reports progress after each tenth of the snapshot, or after `ANNOUNCE_MS`.
     fn announce(&mut self, now: Now, node: &Peer, effects: &mut Effects) {
         let tenths = (self.bytes * 10).checked_div(self.bytes_total).unwrap_or(0).min(10);
         if tenths <= self.announced_tenths && now.elapsed.since(self.announced_at) < ANNOUNCE_MS {
@@ -375,7 +380,7 @@ impl Source {
         effects
     }
 
-    /// A repeated `BeginSync`: the `SyncOk` was lost, or it is on its way, or the joiner says that it still writes.
+    /// Handles a repeated `BeginSync`: the `SyncOk` is lost or delayed, or the message is a keep-alive.
     fn on_begin_again(&mut self, now: Now, from: &Peer, nonce: u64, effects: &mut Effects) -> bool {
         let serving = self.serving;
         let Some(session) = self.session.as_mut().filter(|s| s.peer == *from && s.nonce == nonce) else { return false };
@@ -441,10 +446,10 @@ impl Source {
         effects
     }
 
-    // what it is given.
+    // the transfer.
 
-    /// The session that a letter is about, with its silence ended. None when there is nothing to do: another session is
-    /// refused, and while this node does not serve (yet, in a new view) the joiner repeats its letter.
+    /// Finds the session of a message, and resets its timeout. Returns `None` for an unknown session, which is refused.
+    /// Also returns `None` while this node does not serve: the joiner will retry.
     fn heard(&mut self, now: Now, from: &Peer, id: SessionId, effects: &mut Effects) -> Option<&mut Session> {
         let is_serving = self.serving.is_some();
         let Some(session) = self.session.as_mut().filter(|session| session.is(from, id) && session.is_open()) else {
@@ -506,7 +511,7 @@ impl Source {
             return effects;
         }
         let asked = Asked::Entries(after);
-        // While the lock is waited for, the answer is what will be there when it is held.
+        // If the lock is pending, answer once it is granted.
         if !session.is_waiting() && session.asked.as_ref() != Some(&asked) {
             session.ask(asked, bytes_max, &mut effects);
         }
@@ -530,7 +535,7 @@ impl Source {
         effects
     }
 
-    /// sends a round; the last one only under the lock, which is asked for when no more than this is left.
+    /// sends a round. Requests the lock if only this round is left, and sends the last round under it.
     fn on_round(&mut self, now: Now, read: Read, effects: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
         if read.hash.is_none() {
@@ -551,13 +556,13 @@ impl Source {
             return effects.tell(Note::Acquire { owner: session.owner(), locks });
         }
         if is_slow && !is_needed {
-            // A round is short whatever is left: writes that wait for this one would not bring it nearer.
+            // The joiner itself is slow, so pausing writes would not help it.
             Self::end_pace(&mut self.pace_ms, effects);
         } else if left > 0 && session.counted.replace(read.after) != Some(read.after) {
             Self::pace(session, &mut self.pace_ms, left, rounds_max, effects);
         }
         if left == 0 && read.entries.is_empty() && !is_held {
-            return; // It has all there is, and asks again until the lock may be tried again.
+            return; // The joiner has all entries. It retries until the lock may be requested again.
         }
         session.progress.entries += read.entries.len() as u64;
         session.sent.get_or_insert((end, now.elapsed));
@@ -567,7 +572,7 @@ impl Source {
         session.progress.announce(now, &session.peer, effects);
     }
 
-    /// after `sync_rounds_max` rounds that brought it no nearer, each further one makes the pause longer.
+    /// after `sync_rounds_max` rounds without progress, each further such round lengthens the pause.
     fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, effects: &mut Effects) {
         if session.fewest_left.is_none_or(|fewest| left < fewest) {
             session.fewest_left = Some(left);
@@ -588,8 +593,8 @@ impl Source {
         }
     }
 
-    /// who was removed is not let in any more. One whom the campaign was asked to list already may be in the next view;
-    /// that one's primary has it left out again.
+    /// a removed node may not join. If the campaign to list it has begun, the next view may still include it. The
+    /// primary of that view leaves it out again.
     pub(super) fn on_members(&mut self, members: Members) -> Effects {
         let mut effects = Effects::none();
         self.members = members;
@@ -601,12 +606,12 @@ impl Source {
         effects
     }
 
-    // how it ends.
+    // the end of a join.
 
     pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner) -> Effects {
         let mut effects = Effects::none();
         if self.adding.as_ref().is_some_and(|adding| adding.owner == owner) {
-            return effects; // Told twice.
+            return effects; // A repeated grant.
         }
         let session = self.session.as_mut().filter(|session| session.owner() == owner);
         match (session, self.serving) {
@@ -615,13 +620,13 @@ impl Source {
                 session.lock = Lock::Held { view, since: now.elapsed, until };
                 session.ask(Asked::Entries(session.after), self.setup.limits.chunk_bytes, &mut effects);
             }
-            (Some(session), _) if session.holds(self.serving) => {} // Told twice.
+            (Some(session), _) if session.holds(self.serving) => {} // A repeated grant.
             (Some(_) | None, _) => effects.tell(Note::Release { owner }), // It was given up meanwhile.
         }
         effects
     }
 
-    /// An `EndSync` that does not count, since the lock was let go or the view has changed, asks for what follows.
+    /// After the lock was released or the view has changed, `EndSync` counts only as a request for further entries.
     pub(super) fn on_end(&mut self, now: Now, from: &Peer, id: SessionId, (index, hash): (Index, Hash)) -> Effects {
         let mut effects = Effects::none();
         let (serving, is_adding) = (self.serving, self.adding.is_some());
@@ -638,7 +643,7 @@ impl Source {
         effects
     }
 
-    /// the storage, asked under the lock, knows best what is committed.
+    /// checks the joiner's last entry against the log, which was read under the lock.
     fn on_end_read(&mut self, now: Now, hash: Hash, read: Read, effects: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         if read.hash.is_some_and(|ours| ours != hash) {
@@ -668,7 +673,7 @@ impl Source {
         effects
     }
 
-    // Views, and ends before the end.
+    // View changes and aborted sessions.
 
     pub(super) fn on_view(&mut self, now: Now, view: &Arc<View>) -> Effects {
         let mut effects = Effects::none();
@@ -723,7 +728,7 @@ impl Source {
         }
         self.serving = Some(view);
         if let Some(session) = &mut self.session {
-            session.heard_at = now.elapsed; // It was not answered meanwhile: its silence begins to count now.
+            session.heard_at = now.elapsed; // The joiner got no answers meanwhile, so its timeout starts now.
             if self.pace_ms > 0 {
                 effects.tell(Note::Pace { delay_ms: self.pace_ms });
             }
@@ -749,7 +754,7 @@ impl Source {
         effects
     }
 
-    /// Lets the lock go for now, unless the campaign counts on it.
+    /// Releases the lock for now, unless the campaign relies on it.
     fn unlock(&mut self, now: Now, effects: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.adding.is_none()) else { return };
         if !matches!(session.lock, Lock::Free { .. }) {
@@ -758,7 +763,7 @@ impl Source {
         }
     }
 
-    /// Ends a session that did not come to its end, and says why.
+    /// Aborts the session, and logs the reason.
     fn end(&mut self, why: &str, refusal: Option<SyncRefusal>, effects: &mut Effects) {
         let Some(session) = &self.session else { return };
         if let Some(reason) = refusal {
@@ -820,7 +825,7 @@ impl Source {
         effects
     }
 
-    /// Writes have waited long enough. What there is goes out as a plain round, and the lock is tried again later.
+    /// Writes have waited long enough. Sends an ordinary round, and retries the lock later.
     fn on_lock_late(&mut self, now: Now, effects: &mut Effects) {
         self.unlock(now, effects);
         let bytes_max = self.setup.limits.chunk_bytes;

@@ -1,4 +1,4 @@
-//! Joins, told as stories: each side alone, then both over a network that loses, repeats and overtakes.
+//! Tests of joins: each side alone, then both over a network that loses, repeats and reorders messages.
 
 use super::*;
 use crate::change::{Cause, Reason};
@@ -73,7 +73,7 @@ fn at(ms: u64) -> Now {
     Now { elapsed: Millis(ms), wall: Timestamp(0) }
 }
 
-/// The entries 1 to `count`, the same every time; each gives out the instant of its index.
+/// The entries 1 to `count`, the same every time. Each entry's timestamp is its index.
 fn history(count: u64) -> Vec<Arc<Entry>> {
     let mut log: Vec<Arc<Entry>> = Vec::new();
     for _ in 0..count {
@@ -173,7 +173,7 @@ fn request(request: &StorageRequest) -> String {
     }
 }
 
-/// One line for each effect; what is announced is left out.
+/// One line for each effect, except announcements.
 fn lines(effects: Effects) -> Vec<String> {
     let line = |effect: Effect| match effect {
         Effect::Send { to, message } => Some(format!("{to}: {}", letter(&message))),
@@ -186,7 +186,7 @@ fn lines(effects: Effects) -> Vec<String> {
     effects.into_iter().filter_map(line).collect()
 }
 
-/// What is announced, which `lines` leaves out.
+/// The announcements.
 fn said(effects: &Effects) -> Vec<String> {
     let line = |effect: &Effect| match effect {
         Effect::Announce(line) => Some(line.clone()),
@@ -197,7 +197,7 @@ fn said(effects: &Effects) -> Vec<String> {
 
 const NONE: [&str; 0] = [];
 
-/// A machine, and whose locks it asked for last.
+/// A machine, and the owner of its latest lock request.
 struct Machine1(Sync, Option<LockOwner>);
 
 impl Machine1 {
@@ -217,12 +217,12 @@ impl Machine1 {
         lines(self.0.tick(at(ms)))
     }
 
-    /// What it announces when it hears this.
+    /// The announcements for this input.
     fn says(&mut self, ms: u64, input: Input) -> Vec<String> {
         said(&self.0.step(at(ms), input))
     }
 
-    /// It wakes at each of its deadlines up to this instant: what it does, and when.
+    /// Ticks at each deadline up to `ms`. Returns the effects with their times.
     fn run_to(&mut self, ms: u64) -> Vec<String> {
         let (mut done, mut woke_at) = (Vec::new(), None);
         while let Some(now) = self.0.deadline().filter(|deadline| deadline.0 <= ms) {

@@ -2,7 +2,7 @@
 
 use super::*;
 
-/// How many operations the batches have into which three posts of three bytes each go, which waited together.
+/// The batch sizes for three waiting posts of three bytes each.
 fn sizes(ops_max: usize, bytes_max: usize) -> Vec<usize> {
     sizes_of(["bbb", "ccc", "ddd"].map(post), ops_max, bytes_max)
 }
@@ -28,14 +28,14 @@ fn sizes_of(waiting: [Operation; 3], ops_max: usize, bytes_max: usize) -> Vec<us
 }
 
 #[test]
-fn r1_a_batch_has_at_most_so_many_operations_and_bytes() {
+fn r1_a_batch_is_limited_in_operations_and_bytes() {
     assert_eq!(sizes(10, 9), [3]);
     assert_eq!(sizes(2, 9), [2, 1], "batch.max_ops");
     assert_eq!(sizes(10, 8), [2, 1], "batch.max_bytes");
     assert_eq!(sizes(10, 2), [1, 1, 1], "one that is larger alone goes alone");
 }
 
-/// A thousand of them may be answered with a hundred megabytes of names and texts, on every replica at once.
+/// The answers to 1,000 stars may hold 100 MB of names and texts, on every replica at once.
 #[test]
 fn r1_a_star_counts_for_the_message_that_it_is_answered_with() {
     let star = |key: &str| Operation { action: Action::Star(Star { id: Timestamp(1) }), ..post(key) };

@@ -1,4 +1,4 @@
-//! Section 12, at the primary: what it tells of its view's beginning, and that nobody waits for it.
+//! Section 12: the primary logs how its view began, without delaying clients.
 
 use super::*;
 use crate::change::{Course, Decision};
@@ -9,7 +9,7 @@ fn decision(stalled_ms: u64) -> Decision {
     Decision { suspect_ms: 5, trial_ms: 1, promise_ms: 2, accept_ms: 3, stalled_ms, ..at_once }
 }
 
-/// When the courses of a view that serves since instant 10 may be told.
+/// When the courses are due, for a view that began to serve at 10 ms.
 fn due() -> u64 {
     10 + setup(&node(3)).timing.resend_ms
 }
@@ -22,7 +22,7 @@ fn told(primary: &Primary) -> Option<Vec<Course>> {
 }
 
 #[test]
-fn section_12_the_course_is_told_when_nothing_else_is_to_be_done() {
+fn section_12_the_course_is_logged_when_the_primary_is_idle() {
     let mut machine = Coordinator::new(&setup(&node(3)));
     let _ = machine.step(at(0), Input::Decided { view: ViewNumber(2), decision: decision(40) });
     let mut primary = Primary::leading(machine, view(2, 3, &[1, 3], 0), Vec::new(), (Index(0), Hash::default()));
@@ -39,7 +39,7 @@ fn section_12_the_course_is_told_when_nothing_else_is_to_be_done() {
 }
 
 #[test]
-fn section_12_a_write_goes_before_what_is_told() {
+fn section_12_a_write_goes_before_the_course() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.machine.tick(at(due()));
@@ -52,7 +52,7 @@ fn section_12_a_write_goes_before_what_is_told() {
 }
 
 #[test]
-fn section_12_what_is_told_is_no_entry_more_than_may_wait_for_acknowledgements() {
+fn section_12_the_course_obeys_the_limit_on_unacknowledged_entries() {
     let mut primary = Primary::new(&[1, 3]);
     primary.leave_unacknowledged();
     let _ = primary.machine.tick(at(due()));
@@ -67,7 +67,7 @@ fn section_12_what_is_told_is_no_entry_more_than_may_wait_for_acknowledgements()
 }
 
 #[test]
-fn section_12_under_a_load_that_never_ends_it_is_told_all_the_same() {
+fn section_12_the_course_is_logged_even_under_constant_load() {
     let mut primary = Primary::new(&[1, 3]);
     let timing = setup(&node(3)).timing;
     let late = at(10 + 10 * timing.resend_ms);
@@ -85,7 +85,7 @@ fn section_12_under_a_load_that_never_ends_it_is_told_all_the_same() {
 }
 
 #[test]
-fn section_12_what_a_view_change_interrupts_is_told_in_the_next_view() {
+fn section_12_an_interrupted_course_is_logged_in_the_next_view() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.machine.tick(at(due()));
     assert!(told(&primary).is_some());
@@ -142,7 +142,7 @@ fn section_12_the_time_without_service_begins_with_the_batch_that_the_view_chang
     let next = view(2, 3, &[1, 3], 0);
     let _ = primary.machine.step(at(19), Input::Decided { view: ViewNumber(2), decision: decision(2) });
     let _ = primary.next_view(next, vec![sent], committed);
-    // The helper's answers come at instant 10: the clocks of this test stand still while it serves.
+    // `complete` always answers at 10 ms, so the view entry gets its answers below, at later times.
     let _ = primary.complete();
     let attempt = primary.flight().0;
     assert!(attempt > Attempt(0));

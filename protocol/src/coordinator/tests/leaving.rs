@@ -1,4 +1,4 @@
-//! at the primary: who leaves by somebody's wish, and who may not.
+//! removal and drain, at the primary.
 
 use super::*;
 use crate::lock::{Mode, Resource};
@@ -10,7 +10,7 @@ fn voter(n: u32) -> Voter {
     node(n).voter
 }
 
-/// Nodes 1 to 4 and witness 1 are members; these were removed.
+/// Nodes 1 to 4 and witness 1 are members.
 fn members(removed: &[Voter]) -> Input {
     let all = (1..=4).map(node).chain([witness(1)]);
     let member = |peer: Peer| Member { removed: removed.contains(&peer.voter), peer };
@@ -37,7 +37,7 @@ fn drain(primary: &mut Primary, on: bool) -> Effects {
     primary.machine.step(at(10), Input::Operator { request: RequestId(9), call })
 }
 
-/// What is answered at once, or once it is confirmed.
+/// The answer, whether it is immediate or waits for a confirmation.
 fn answer(effects: &Effects) -> Option<Answer> {
     let confirmed = |note: &Note| match note {
         Note::AnswerWhenConfirmed { answer, .. } => Some(answer.clone()),
@@ -51,7 +51,7 @@ fn refused(refusal: OperatorRefusal) -> Option<Answer> {
     Some(Answer::Operator(OperatorAnswer::Refused(refusal)))
 }
 
-/// Whom the campaign is asked to leave out, and why.
+/// The voters that the campaign is asked to leave out, with the reasons.
 fn left_out(effects: &Effects) -> Vec<(Voter, Leave)> {
     let reasons = notes(effects).into_iter().filter_map(|note| match note {
         Note::SetOffline { reasons, .. } => Some(reasons),
@@ -64,7 +64,7 @@ fn left_out(effects: &Effects) -> Vec<(Voter, Leave)> {
     reasons.flatten().filter_map(left).collect()
 }
 
-/// The next view, until it serves.
+/// Starts the next view, and runs until it serves.
 fn serve_next(primary: &mut Primary, next: View) -> Effects {
     let mut effects = primary.next_view(next, Vec::new(), primary.machine.end);
     while primary.machine.flight.is_some() {
@@ -130,8 +130,7 @@ fn r25_strangers_the_last_copy_and_too_few_are_refused_by_name() {
     assert_eq!(answers(&alone.complete()), [(RequestId(2), Answer::Operator(OperatorAnswer::Removed))]);
 }
 
-/// A view that lists a witness came into force, and the next one without it before its entry was ever sent: the entry of the
-/// removal would mark nothing.
+/// A view listed the witness, but ended before its view entry was sent. So a removal entry would mark nothing.
 #[test]
 fn r25_a_witness_that_left_before_any_view_entry_listed_it_is_not_said_to_be_removed() {
     let machine = Coordinator::new(&setup(&node(3)));
@@ -171,13 +170,13 @@ fn r25_a_removed_primary_stays_while_too_few_would_be_left() {
 }
 
 #[test]
-fn r25_who_holds_nothing_of_the_view_may_be_removed_however_few_hold_it() {
+fn r25_an_offline_node_or_a_witness_may_be_removed_below_min_replicas() {
     assert_eq!(answer(&remove(&mut primary_of(&[3], 2), 1, voter(1))), None, "one that is offline already");
     assert_eq!(answer(&remove(&mut primary_of(&[2, 3], 3), 1, witness(1).voter)), None, "a witness");
 }
 
 #[test]
-fn r25_the_next_primary_finishes_what_the_last_one_began() {
+fn r25_the_next_primary_finishes_a_removal() {
     let mut machine = Coordinator::new(&setup(&node(3)));
     let _ = machine.step(at(0), members(&[voter(2)]));
     let mut primary = Primary::leading(machine, view(2, 3, &[2, 3], 0), Vec::new(), (Index(0), Hash::default()));
@@ -246,7 +245,7 @@ fn r26_a_drained_primary_hands_over_and_a_drained_replica_is_let_go() {
 }
 
 #[test]
-fn r26_who_stopped_leading_while_it_handed_over_asks_for_no_tick() {
+fn r26_a_primary_that_steps_down_during_a_hand_over_keeps_no_timer() {
     let mut primary = primary_of(&[1, 2, 3], 1);
     let _ = drain(&mut primary, true);
     let failed = Input::CampaignFailed { view: ViewNumber(1), no_quorum: true, reason: "no quorum".into() };
@@ -265,7 +264,7 @@ fn r26_a_witness_needs_no_drain() {
 }
 
 #[test]
-fn r25_what_an_earlier_primary_removed_meanwhile_is_answered_without_an_entry() {
+fn r25_a_removal_by_an_earlier_primary_is_answered_without_an_entry() {
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary = Primary::leading(machine, view(1, 3, &[2, 3], 0), Vec::new(), (Index(0), Hash::default()));
     let _ = primary.machine.step(at(1), members(&[]));

@@ -28,7 +28,7 @@ fn upgrade(primary: &mut Primary, request: u64, speakers: Speakers) -> Effects {
     primary.machine.step(at(10), Input::Upgrade { request: Some(RequestId(request)), speakers })
 }
 
-/// What is answered once it is confirmed.
+/// The answer that waits for a confirmation.
 fn confirmed(effects: &Effects) -> Option<OperatorAnswer> {
     notes(effects).into_iter().find_map(|note| match note {
         Note::AnswerWhenConfirmed { answer: Answer::Operator(answer), .. } => Some(answer),
@@ -89,7 +89,7 @@ fn r27_a_new_cluster_has_the_newest_version_before_it_serves() {
 }
 
 #[test]
-fn r27_a_primary_that_loses_its_view_does_not_say_what_became_of_it() {
+fn r27_a_deposed_primary_reports_an_unknown_outcome() {
     let mut primary = primary();
     let _ = upgrade(&mut primary, 1, all());
     let next = Arc::new(view(2, 1, &[1, 2, 3], 0));
@@ -116,7 +116,7 @@ fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
     }
 }
 
-/// One post while the clock was an hour fast dated every later one an hour ahead.
+/// Otherwise one post under a clock that is an hour fast would date all later posts an hour ahead.
 #[test]
 fn r3_a_message_keeps_its_true_time_while_ids_are_ahead_of_the_clock() {
     let hour = 3_600 * 1_000_000;

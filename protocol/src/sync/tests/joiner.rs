@@ -15,7 +15,7 @@ fn node(commit: u64) -> Machine1 {
 }
 
 impl Machine1 {
-    /// Hears of the view, and says which nonce it asks with.
+    /// Delivers the view. Returns the nonce of the `BeginSync`, and the effects.
     fn left_out(&mut self, ms: u64, view: Arc<View>) -> (u64, Vec<String>) {
         let effects = self.0.step(at(ms), Input::ViewChanged(view));
         (nonce(&effects), lines(effects))
@@ -97,7 +97,7 @@ fn again(start: SyncFrom) -> Machine1 {
     joiner
 }
 
-/// What it makes of this role, and what it says that it waits for.
+/// The role and the `waiting_for` that the joiner reports for a node with this role.
 fn seen(joiner: &Machine1, role: Role) -> (Role, String) {
     let mut status = NodeStatus { role, ..NodeStatus::default() };
     joiner.0.observe(&mut status);
@@ -219,7 +219,7 @@ fn r22_entries_after_end_sync_repeat_r20() {
 }
 
 #[test]
-fn r23_when_the_primary_is_another_it_begins_again_with_that_one() {
+fn r23_a_join_starts_over_with_a_new_primary() {
     let mut joiner = taking();
     assert_eq!(joiner.given(2, 40, 45, false), ["write 1: entries 41..45"]);
     assert_eq!(joiner.left_out(3, view(6, 2, &[2])).1, ["n2: begin 40"]);
@@ -327,7 +327,7 @@ fn r18_entries_that_do_not_follow_mean_another_history() {
 }
 
 #[test]
-fn r18_what_the_storage_cannot_append_means_another_history() {
+fn r18_entries_that_the_storage_rejects_mean_another_history() {
     let mut joiner = taking();
     joiner.given(2, 40, 45, false);
     assert_eq!(joiner.hears(3, Input::Mismatch { write: WriteId(9) }), NONE, "another write's");
@@ -354,7 +354,7 @@ fn r17_a_node_that_flaps_waits_longer_each_time() {
 }
 
 #[test]
-fn r18_people_hear_once_why_a_node_is_not_listed_and_when_it_asks() {
+fn r18_the_reason_for_waiting_is_logged_once() {
     let mut joiner = node(40);
     assert_eq!(joiner.says(0, Input::ViewChanged(five())), ["not listed in view 5: asks to join"], "at once");
     let busy = Input::SyncRefused { from: peer(3), session: None, reason: SyncRefusal::Busy };
@@ -368,7 +368,7 @@ fn r18_people_hear_once_why_a_node_is_not_listed_and_when_it_asks() {
 }
 
 #[test]
-fn r20_only_what_the_source_sends_in_this_session_is_written() {
+fn r20_only_entries_of_this_source_and_session_are_written() {
     let mut joiner = taking();
     let given = |from, session| {
         let after = Index(40);
@@ -420,7 +420,7 @@ fn r19_of_two_chunks_on_their_way_the_first_makes_room_for_one_more() {
 }
 
 #[test]
-fn r23_what_became_of_an_earlier_sessions_write_is_not_taken_for_this_ones() {
+fn r23_the_result_of_a_write_from_an_earlier_session_is_ignored() {
     let (durable, mismatch) = (Input::Durable { write: WriteId(1) }, Input::Mismatch { write: WriteId(1) });
     let mut joiner = again(SyncFrom::Log(Index(40)));
     assert_eq!(joiner.given(505, 40, 45, false), ["write 2: entries 41..45"]);
@@ -439,7 +439,7 @@ fn r23_what_became_of_an_earlier_sessions_write_is_not_taken_for_this_ones() {
 }
 
 #[test]
-fn r21_people_hear_what_came_and_how_long_it_took() {
+fn r21_the_size_and_duration_of_the_transfer_are_logged() {
     let mut joiner = taking();
     joiner.given(2, 40, 45, false);
     joiner.durable(3, 1);

@@ -28,7 +28,7 @@ impl Machine1 {
         self.hears(ms, Input::LogRead { session, after, hash, entries: entries(after.0, to), applied })
     }
 
-    /// The same, and what it announces then.
+    /// Like `log_read`, but returns the announcements.
     fn log_read_says(&mut self, ms: u64, after: u64, to: u64) -> Vec<String> {
         let hash = Some(position(after).1);
         let (session, after, applied) = (self.id(), Index(after), Index(to));
@@ -125,7 +125,7 @@ fn d17_an_id_that_the_view_lists_is_refused_under_any_disk() {
 }
 
 #[test]
-fn r18_only_a_primary_that_serves_gives() {
+fn r18_only_a_serving_primary_is_a_source() {
     let me = peer(3);
     let mut source = Machine1(Sync::new(&setup(me.clone()), &recovered(&me, position(50), None)), None);
     let refused = ["n1: refused begin: NotPrimary"];
@@ -141,7 +141,7 @@ fn r18_only_a_primary_that_serves_gives() {
 }
 
 #[test]
-fn d9_sync_ok_comes_only_from_who_has_accepted_no_next_view() {
+fn d9_sync_ok_comes_only_from_a_source_that_accepted_no_next_view() {
     let mut source = serving();
     source.begin(0, peer(1), 7, position(40));
     source.log_read(0, 40, 41, 50);
@@ -212,7 +212,7 @@ fn r19_chunks_carry_their_checksum_and_are_read_once_at_a_time() {
     assert_eq!(told, ["n1: refused session: NoSession", "unpin"], "the snapshot is gone");
 }
 
-/// It was answered with the news that the snapshot is gone, which ended a session that was nearly through.
+/// A late request would find the snapshot gone, and end a session that is nearly complete.
 #[test]
 fn r19_a_chunk_is_not_asked_for_again_once_the_joiner_takes_entries() {
     let mut source = open_with_a_snapshot();
@@ -295,7 +295,7 @@ fn r21_a_joiner_that_asks_again_is_no_quicker_for_it() {
     let mut source = open(20);
     source.give(0, 20);
     assert_eq!(source.log_read(0, 20, 40, 41), ["n1: entries 20 21..40 false"]);
-    // They are on their way for 400 ms, and it asks again meanwhile.
+    // The entries travel for 400 ms, and the joiner retries meanwhile.
     for ms in [90, 180, 270] {
         assert_eq!(source.give(ms, 20), NONE, "sent again, they would be later still");
     }
@@ -328,7 +328,7 @@ fn r21_writes_wait_for_the_lock_no_longer_than_lock_timeout() {
     assert_eq!(source.log_read(2_001, 50, 50, 50), ["n1: entries 50 none true"]);
 }
 
-/// A write was committed while the campaign listed a joiner without it (`lockstep sim --seed 291487`).
+/// Otherwise a write could commit while the campaign lists a joiner that lacks it (`lockstep sim --seed 291487`).
 #[test]
 fn r21_a_late_grant_of_a_lock_that_was_given_up_is_no_grant_of_the_next() {
     let mut source = open(40);
@@ -421,7 +421,7 @@ fn r22_a_view_changed_while_adding_without_the_joiner_ends_only_the_adding() {
 }
 
 #[test]
-fn r22_what_does_not_agree_is_not_added() {
+fn r22_a_joiner_whose_log_differs_is_not_added() {
     let mut source = open(40);
     locked(&mut source, 1);
     source.end(2, 48);
@@ -445,7 +445,7 @@ fn r23_silence_ends_the_session_and_its_lock_and_its_snapshot() {
     assert_eq!((source.sync_status(), source.0.deadline()), (None, None));
 }
 
-/// It kept all others out, and what was pinned for it, for as long as its disk hung.
+/// Otherwise a joiner with a hung disk would keep all others out, and keep its snapshot pinned.
 #[test]
 fn r23_a_joiner_that_writes_for_ever_is_silent() {
     let mut source = open_with_a_snapshot();
@@ -553,7 +553,7 @@ fn r21_a_node_that_was_left_out_as_too_slow_shows_first_that_it_is_not() {
 }
 
 #[test]
-fn r18_only_letters_of_the_open_session_are_answered() {
+fn r18_only_messages_of_the_open_session_are_answered() {
     let mut source = serving();
     source.begin(0, peer(1), 7, position(40));
     source.log_read(0, 40, 41, 50);
@@ -612,7 +612,7 @@ fn d9_a_primary_serves_only_in_the_view_in_force_and_only_if_it_leads_that() {
 }
 
 #[test]
-fn r19_people_hear_of_each_tenth_of_a_snapshot_and_at_least_every_five_seconds() {
+fn r19_progress_is_logged_each_tenth_of_a_snapshot_and_at_least_every_five_seconds() {
     let mut source = serving();
     source.begin(0, peer(1), 7, (Index(0), SCRATCH_HASH));
     let (session, (index, hash)) = (source.id(), position(50));
@@ -634,7 +634,7 @@ fn r19_people_hear_of_each_tenth_of_a_snapshot_and_at_least_every_five_seconds()
 }
 
 #[test]
-fn r23_people_hear_what_was_sent_to_a_joiner_that_came_to_nothing() {
+fn r23_a_failed_join_logs_the_amount_sent() {
     let mut source = open(0);
     source.give(1, 0);
     assert_eq!(source.log_read(1, 0, 10, 60), ["n1: entries 0 1..10 false"]);
@@ -646,7 +646,7 @@ fn r23_people_hear_what_was_sent_to_a_joiner_that_came_to_nothing() {
 }
 
 #[test]
-fn r22_the_campaign_and_people_hear_since_when_writes_wait() {
+fn r22_the_pause_in_writes_is_measured_from_the_grant_of_the_lock() {
     let mut source = open(40);
     source.give(1, 40);
     assert_eq!(source.log_read(1, 40, 50, 50), ["acquire"]);

@@ -1,15 +1,15 @@
-//! Both sides over a network that loses, repeats and overtakes letters, while writes go on: a join always comes to its end,
-//! and the node that is listed holds what the primary holds.
+//! Both sides over a network that loses, repeats and reorders messages, while writes go on. Every join must finish, and
+//! the new replica must hold the same data as the primary.
 
 use super::*;
 use std::collections::BTreeSet;
 
 type Store = BTreeMap<Vec<u8>, Vec<u8>>;
 
-/// A disk in memory: a log that was cut at its beginning, and the store that it makes.
+/// A disk in memory: a trimmed log, and the store built from it.
 #[derive(Debug, Default)]
 struct Disk {
-    /// The chain at the place before the log's first entry.
+    /// The position before the log's first entry.
     base: (Index, Hash),
     log: Vec<Arc<Entry>>,
     store: Store,
@@ -95,21 +95,20 @@ struct Node {
     me: Peer,
     sync: Sync,
     disk: Disk,
-    /// The view in which it serves, if it does.
     serving: bool,
-    /// Who waits for the store's lock, and who holds it.
+    /// The owner that waits for the store's lock. `lock` is the holder.
     asks: Option<LockOwner>,
     lock: Option<LockOwner>,
-    /// Committed, but Synced not told yet, is no end.
+    /// The position from `Synced`. A join is not complete without it.
     synced: Option<(Index, Hash)>,
 }
 
-/// What is on its way, and when it comes.
+/// A scheduled event.
 enum Coming {
     Input(usize, Input),
     /// The writes that held the lock are done.
     Granted(LockOwner),
-    /// The campaign ends, well or not.
+    /// The campaign succeeds or fails.
     Added(ViewNumber, Peer, bool),
 }
 
@@ -302,7 +301,7 @@ impl World {
         }
     }
 
-    /// The joiner's process ends and comes back with its disk; half a snapshot is nothing.
+    /// Restarts the joiner with its disk. A partial snapshot is discarded.
     fn restart_joiner(&mut self) {
         self.coming.retain(|(_, coming)| !matches!(coming, Coming::Input(JOINER, _)));
         let seed = self.rng.u64(..);
