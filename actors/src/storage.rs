@@ -62,11 +62,20 @@ enum Call {
 
 /// A read for operators, in contrast to a request of a machine.
 enum Look {
-    ViewChanges { limit: usize, reply: oneshot::Sender<Vec<Change>> },
+    ViewChanges {
+        limit: usize,
+        reply: oneshot::Sender<Vec<Change>>,
+    },
     /// The hash of the entry at an index.
-    Chain { at: Index, reply: oneshot::Sender<Option<Hash>> },
+    Chain {
+        at: Index,
+        reply: oneshot::Sender<Option<Hash>>,
+    },
     /// A snapshot at an index, or of the current state.
-    Freeze { at: Option<Index>, reply: oneshot::Sender<Freeze> },
+    Freeze {
+        at: Option<Index>,
+        reply: oneshot::Sender<Freeze>,
+    },
 }
 
 #[derive(Debug)]

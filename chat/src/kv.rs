@@ -17,10 +17,7 @@ pub enum TableError {
     Engine(String),
     /// The data is corrupt, so the directory is unusable ([`TableError::remedy`]).
     #[error("{place} is damaged: {reason}")]
-    Damaged {
-        place: String,
-        reason: String,
-    },
+    Damaged { place: String, reason: String },
 }
 
 impl TableError {

@@ -49,10 +49,7 @@ pub enum Outcome {
     /// The message after the write.
     Message(Message),
     /// `created` is false if the channel existed already.
-    Channel {
-        channel: Channel,
-        created: bool,
-    },
+    Channel { channel: Channel, created: bool },
     /// The write had no effect, and never will.
     Aborted,
     /// A post that created its channel. Before cluster version 9, such a post returns `Message`.

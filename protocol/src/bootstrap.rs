@@ -32,7 +32,6 @@ const SEED_SALT: u64 = 0x6269_7274_6800;
 const ROUND_SALT: u64 = 0x0050_4c1d;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     Hello { from: Peer, round: u64, seeds: Vec<Address> },
     HelloAnswer { from: Peer, round: u64, seeds: Vec<Address>, view: Option<View> },

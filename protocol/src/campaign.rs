@@ -31,18 +31,35 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     /// From the election: stand as a candidate.
-    Campaign { view: ViewNumber, suspicion: Option<Suspicion> },
+    Campaign {
+        view: ViewNumber,
+        suspicion: Option<Suspicion>,
+    },
     /// From the coordinator: leave voters out, or only finish a half-decided view.
-    SetOffline { view: ViewNumber, reasons: Vec<Reason> },
+    SetOffline {
+        view: ViewNumber,
+        reasons: Vec<Reason>,
+    },
     /// From the sync machine.
-    AddReplica { view: ViewNumber, peer: Peer, locked_at: Millis },
+    AddReplica {
+        view: ViewNumber,
+        peer: Peer,
+        locked_at: Millis,
+    },
     /// From the heartbeat machine.
-    AddWitness { view: ViewNumber, peer: Peer },
+    AddWitness {
+        view: ViewNumber,
+        peer: Peer,
+    },
     /// From the coordinator: name another primary.
-    HandOverNow { view: ViewNumber, to: NodeId, leaves: Option<Leave>, since: Millis },
+    HandOverNow {
+        view: ViewNumber,
+        to: NodeId,
+        leaves: Option<Leave>,
+        since: Millis,
+    },
     ///
     TrialAnswer {
         from: Peer,
@@ -53,13 +70,28 @@ pub enum Input {
         sign: Option<Sign>,
     },
     ///
-    Promised { from: Peer, view: ViewNumber, ballot: Ballot, answer: BallotAnswer },
+    Promised {
+        from: Peer,
+        view: ViewNumber,
+        ballot: Ballot,
+        answer: BallotAnswer,
+    },
     ///
-    Accepted { from: Peer, view: ViewNumber, ballot: Ballot, answer: BallotAnswer },
+    Accepted {
+        from: Peer,
+        view: ViewNumber,
+        ballot: Ballot,
+        answer: BallotAnswer,
+    },
     /// A connection was refused or reset.
-    Unreachable { address: Address },
+    Unreachable {
+        address: Address,
+    },
     /// This node no longer serves. `can_lead` is false if it stepped down.
-    NotServing { view: ViewNumber, can_lead: bool },
+    NotServing {
+        view: ViewNumber,
+        can_lead: bool,
+    },
     ViewChanged(Arc<View>),
 }
 

@@ -22,9 +22,7 @@ pub enum Sign {
     /// Its connection was refused or reset: its process, or the link to it, ended.
     Reset,
     /// The primary answered no heartbeat for `ms`.
-    Silent {
-        ms: u64,
-    },
+    Silent { ms: u64 },
     /// The primary answered that it no longer leads.
     SteppedDown,
     /// The primary is this node, which has restarted (section 2) or stepped down.
@@ -37,18 +35,11 @@ pub enum Fault {
     /// Its connection was refused or reset while its answer was awaited.
     Reset,
     /// No heartbeat came for `ms`.
-    Silent {
-        ms: u64,
-    },
+    Silent { ms: u64 },
     /// The voter neither voted nor acknowledged for `ms`, though it may be alive.
-    Slow {
-        ms: u64,
-    },
+    Slow { ms: u64 },
     /// For a period of `ms`, its votes came more than `limit_ms` after all others.
-    Late {
-        limit_ms: u64,
-        ms: u64,
-    },
+    Late { limit_ms: u64, ms: u64 },
     /// The voter voted `storage`: its disk fails, or its history has diverged.
     Storage,
     /// The voter rejected an entry as malformed, but the entry may be committed.
@@ -95,48 +86,24 @@ pub enum Reason {
     /// Section 9: the first view.
     Founded,
     /// Section 9: `lockstep recover` created view `made`. `from` is the last view that the node knew.
-    Recovered {
-        from: ViewNumber,
-        made: ViewNumber,
-    },
+    Recovered { from: ViewNumber, made: ViewNumber },
     /// the primary is suspected. `Cause::seen` has the observations.
-    PrimaryLost {
-        primary: NodeId,
-    },
+    PrimaryLost { primary: NodeId },
     /// left out.
-    SetOffline {
-        voter: Voter,
-        fault: Fault,
-    },
+    SetOffline { voter: Voter, fault: Fault },
     ///
-    NodeJoined {
-        node: NodeId,
-    },
+    NodeJoined { node: NodeId },
     ///
-    WitnessJoined {
-        name: WitnessName,
-    },
+    WitnessJoined { name: WitnessName },
     /// `leaves` says why `from` leaves the view. If it is `None`, `to` asked to take over with its higher id
     ///
-    HandedOver {
-        from: NodeId,
-        to: NodeId,
-        leaves: Option<Leave>,
-    },
+    HandedOver { from: NodeId, to: NodeId, leaves: Option<Leave> },
     /// a voter had accepted a next view whose campaign never finished.
-    Unfinished {
-        voter: Voter,
-    },
+    Unfinished { voter: Voter },
     /// a planned departure.
-    Left {
-        voter: Voter,
-        why: Leave,
-    },
+    Left { voter: Voter, why: Leave },
     /// Section 9: `lockstep restore` created view `made` from the backup taken at `backup`.
-    Restored {
-        backup: Timestamp,
-        made: ViewNumber,
-    },
+    Restored { backup: Timestamp, made: ViewNumber },
 }
 
 /// The kinds of causes. The first reason gives the kind. A cause without reasons is an `election`.

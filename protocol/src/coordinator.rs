@@ -60,49 +60,107 @@ use std::sync::Arc;
 use upgrade::Upgrade;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     /// A client's write.
-    Submit { request: RequestId, operation: Operation },
+    Submit {
+        request: RequestId,
+        operation: Operation,
+    },
     /// A ticket's or an inherited entry's locks are held.
-    Granted { owner: LockOwner },
+    Granted {
+        owner: LockOwner,
+    },
     /// The store's verdicts on waiting operations.
-    Examined { round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp },
+    Examined {
+        round: u64,
+        verdicts: Vec<Verdict>,
+        keys_at: Timestamp,
+    },
     ///
-    Vote { from: Peer, view: ViewNumber, attempt: Attempt, index: Index, refusal: Option<Refusal> },
+    Vote {
+        from: Peer,
+        view: ViewNumber,
+        attempt: Attempt,
+        index: Index,
+        refusal: Option<Refusal>,
+    },
     ///
-    Committed { from: Peer, view: ViewNumber, attempt: Attempt, index: Index },
+    Committed {
+        from: Peer,
+        view: ViewNumber,
+        attempt: Attempt,
+        index: Index,
+    },
     /// The local store was asked to apply the committed entries up to this index.
-    Applying { index: Index },
+    Applying {
+        index: Index,
+    },
     /// The entry is applied here.
-    Applied { index: Index, outcomes: Vec<Outcome> },
+    Applied {
+        index: Index,
+        outcomes: Vec<Outcome>,
+    },
     ViewChanged(Arc<View>),
     /// The view names this node as primary.
-    Lead { view: Arc<View>, tail: Vec<Arc<Entry>>, committed: (Index, Hash), last_timestamp: Timestamp },
+    Lead {
+        view: Arc<View>,
+        tail: Vec<Arc<Entry>>,
+        committed: (Index, Hash),
+        last_timestamp: Timestamp,
+    },
     /// A voter was silent too long.
-    Silent { view: ViewNumber, voter: Voter, ms: u64 },
+    Silent {
+        view: ViewNumber,
+        voter: Voter,
+        ms: u64,
+    },
     /// A connection was refused or reset, so the process at this address has crashed.
-    Unreachable { address: Address },
+    Unreachable {
+        address: Address,
+    },
     /// The requested view was not decided.
-    CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
+    CampaignFailed {
+        view: ViewNumber,
+        no_quorum: bool,
+        reason: String,
+    },
     /// How a view was decided, by this node's campaign or another's.
-    Decided { view: ViewNumber, decision: Decision },
+    Decided {
+        view: ViewNumber,
+        decision: Decision,
+    },
     ///
-    HandOver { to: Option<NodeId> },
+    HandOver {
+        to: Option<NodeId>,
+    },
     ///
-    TakeOver { from: Peer, view: ViewNumber },
+    TakeOver {
+        from: Peer,
+        view: ViewNumber,
+    },
     ///
-    Pace { delay_ms: u64 },
+    Pace {
+        delay_ms: u64,
+    },
     /// an operator's call.
-    Operator { request: RequestId, call: OperatorCall },
+    Operator {
+        request: RequestId,
+        call: OperatorCall,
+    },
     ///
-    LetMeGo { from: Peer, view: ViewNumber },
+    LetMeGo {
+        from: Peer,
+        view: ViewNumber,
+    },
     ///
     Members(Members),
     /// the cluster version.
     Version(u16),
     /// raise the cluster version. `speakers` are the processes that this node heard from recently.
-    Upgrade { request: Option<RequestId>, speakers: Speakers },
+    Upgrade {
+        request: Option<RequestId>,
+        speakers: Speakers,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

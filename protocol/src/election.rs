@@ -21,41 +21,78 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     /// The primary is suspected.
-    Suspected { view: ViewNumber, suspicion: Suspicion },
+    Suspected {
+        view: ViewNumber,
+        suspicion: Suspicion,
+    },
     /// The primary is no longer suspected.
-    Trusted { view: ViewNumber },
+    Trusted {
+        view: ViewNumber,
+    },
     /// A lower replica stands.
-    Election { from: Peer, view: View },
+    Election {
+        from: Peer,
+        view: View,
+    },
     /// A higher replica lives.
-    Alive { from: Peer, view: ViewNumber, can_lead: bool },
+    Alive {
+        from: Peer,
+        view: ViewNumber,
+        can_lead: bool,
+    },
     /// The sender announces a decided view.
-    Victory { from: Peer, view: View },
+    Victory {
+        from: Peer,
+        view: View,
+    },
     /// A node answered `AskView`: it can be reached, and knows this view.
-    Reached { from: Peer, view: ViewNumber },
+    Reached {
+        from: Peer,
+        view: ViewNumber,
+    },
     /// A connection was refused or reset.
-    Unreachable { address: Address },
+    Unreachable {
+        address: Address,
+    },
     ViewChanged(Arc<View>),
-    Serving { view: ViewNumber },
+    Serving {
+        view: ViewNumber,
+    },
     /// This node no longer serves. `can_lead` says whether it may stand again at once.
-    NotServing { view: ViewNumber, can_lead: bool },
+    NotServing {
+        view: ViewNumber,
+        can_lead: bool,
+    },
     /// A campaign of this node's own ended without its view.
-    CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
+    CampaignFailed {
+        view: ViewNumber,
+        no_quorum: bool,
+        reason: String,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
     Idle,
     /// higher replicas were asked. Those in `waiting` have not answered.
-    Asking { waiting: BTreeSet<NodeId>, until: Millis },
+    Asking {
+        waiting: BTreeSet<NodeId>,
+        until: Millis,
+    },
     /// a higher replica is alive and can lead.
-    AwaitingVictory { until: Millis },
+    AwaitingVictory {
+        until: Millis,
+    },
     /// This node stands. The timeout only guards against a campaign that never reports.
-    Campaigning { until: Millis },
+    Campaigning {
+        until: Millis,
+    },
     /// a random wait after a campaign that failed.
-    Resting { until: Millis },
+    Resting {
+        until: Millis,
+    },
 }
 
 /// a higher replica checks that it reaches all voters, then asks the primary to hand over.

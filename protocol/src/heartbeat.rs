@@ -23,7 +23,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     Heartbeat {
         from: Peer,
@@ -35,23 +34,46 @@ pub enum Input {
         is_answered: bool,
     },
     /// The primary's answer.
-    HeartbeatAnswer { from: Peer, view: ViewNumber, beat: u64, serving: Option<(Index, Hash)> },
+    HeartbeatAnswer {
+        from: Peer,
+        view: ViewNumber,
+        beat: u64,
+        serving: Option<(Index, Hash)>,
+    },
     /// The request kept open at the primary ended.
-    WatchEnded { address: Address },
+    WatchEnded {
+        address: Address,
+    },
     /// A connection was refused or reset.
-    Unreachable { address: Address },
+    Unreachable {
+        address: Address,
+    },
     ViewChanged(Arc<View>),
-    LogPosition { log_end: Index, committed: (Index, Hash) },
-    Serving { view: ViewNumber },
-    NotServing { view: ViewNumber },
+    LogPosition {
+        log_end: Index,
+        committed: (Index, Hash),
+    },
+    Serving {
+        view: ViewNumber,
+    },
+    NotServing {
+        view: ViewNumber,
+    },
     /// R-24, a witness asks to be listed.
-    ListMe { from: Peer, view: ViewNumber },
+    ListMe {
+        from: Peer,
+        view: ViewNumber,
+    },
     /// R-25, a primary says that this disk was removed.
-    Removed { incarnation: Incarnation },
+    Removed {
+        incarnation: Incarnation,
+    },
     ///
     Members(Members),
     ///
-    Draining { on: bool },
+    Draining {
+        on: bool,
+    },
 }
 
 /// A node was frozen if it notices a silence late by `heartbeat_interval_ms / LATE_PART`.

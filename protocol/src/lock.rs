@@ -84,7 +84,6 @@ pub enum LockOwner {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     /// Takes the locks in canonical order. A repeated request adds new locks, and gets `Granted` again once all are
     /// held.

@@ -18,17 +18,10 @@ use std::collections::BTreeSet;
 pub enum Batch {
     /// One or more client operations, in order of arrival. `keys_at` dates their idempotency keys by the keys' clock
     /// (section 4). Every replica drops the keys that are older than `expire_keys_before`.
-    Operations {
-        operations: Vec<LoggedOperation>,
-        keys_at: Timestamp,
-        expire_keys_before: Timestamp,
-    },
+    Operations { operations: Vec<LoggedOperation>, keys_at: Timestamp, expire_keys_before: Timestamp },
     /// these keys took no effect and never will. Each keeps the timestamp from its batch. `keys_at` is as in
     /// `Operations`.
-    Abort {
-        keys: Vec<(KeyOwner, Timestamp)>,
-        keys_at: Timestamp,
-    },
+    Abort { keys: Vec<(KeyOwner, Timestamp)>, keys_at: Timestamp },
     /// from here on this view serves.
     View(View),
     /// Section 12: how recent views began, as their primary saw it. Never empty.

@@ -33,19 +33,13 @@ pub trait Machine {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
     /// Send a peer message, which may be lost. A message to this node's own address is delivered locally.
-    Send {
-        to: Address,
-        message: PeerMessage,
-    },
+    Send { to: Address, message: PeerMessage },
     /// Tell the machines of this node that [`crate::route`] names.
     Tell(Note),
     /// Ask the storage, which serves in order.
     Storage(StorageRequest),
     /// Answer a client's request, once.
-    Answer {
-        request: RequestId,
-        answer: Answer,
-    },
+    Answer { request: RequestId, answer: Answer },
     /// Keep one request open at this address, replacing any other. `None` closes it. `WatchEnded` reports its end.
     Watch(Option<Address>),
     /// Log one line for operators.
@@ -61,178 +55,86 @@ pub enum Effect {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Note {
     /// Replica to all: this decided view is durable here and in force.
-    ViewChanged {
-        view: Arc<View>,
-    },
+    ViewChanged { view: Arc<View> },
     /// Replica to coordinator, right after `ViewChanged`: the view names this node as primary, and was learnt since
     /// this process started (section 2). `tail` holds the entries above `committed`, in order. `last_timestamp` is the
     /// highest in the log.
-    Lead {
-        view: Arc<View>,
-        tail: Vec<Arc<Entry>>,
-        committed: (Index, Hash),
-        last_timestamp: Timestamp,
-    },
+    Lead { view: Arc<View>, tail: Vec<Arc<Entry>>, committed: (Index, Hash), last_timestamp: Timestamp },
     /// Coordinator to others: the view entry is committed, this primary serves.
-    Serving {
-        view: ViewNumber,
-    },
+    Serving { view: ViewNumber },
     /// Coordinator to others: this node is no longer the primary of `view`, or stops. `can_lead` says
     /// whether it may stand again at once: true after a restart, false after a step-down.
-    NotServing {
-        view: ViewNumber,
-        can_lead: bool,
-    },
+    NotServing { view: ViewNumber, can_lead: bool },
     /// Heartbeat to election and replica: the primary of this view is suspected.
-    Suspected {
-        view: ViewNumber,
-        suspicion: Suspicion,
-    },
+    Suspected { view: ViewNumber, suspicion: Suspicion },
     /// Heartbeat to election and replica: the primary answers and serves, so it is not suspected.
-    Trusted {
-        view: ViewNumber,
-    },
+    Trusted { view: ViewNumber },
     /// Heartbeat to coordinator: nothing came from this voter for `heartbeat.timeout`.
-    Silent {
-        view: ViewNumber,
-        voter: Voter,
-        ms: u64,
-    },
+    Silent { view: ViewNumber, voter: Voter, ms: u64 },
     /// Election to campaign: stand for primary of the next view. `suspicion` is `None` if only a lower node's
     /// election caused this.
-    Campaign {
-        view: ViewNumber,
-        suspicion: Option<Suspicion>,
-    },
+    Campaign { view: ViewNumber, suspicion: Option<Suspicion> },
     /// Coordinator to campaign: decide a next view without the voters in `reasons`, even if they promise.
     /// `Reason::Unfinished` only finishes a half-decided view (R-5 `accepted`).
-    SetOffline {
-        view: ViewNumber,
-        reasons: Vec<Reason>,
-    },
+    SetOffline { view: ViewNumber, reasons: Vec<Reason> },
     /// Sync to campaign: add this replica to the next view. The store was locked in `view`, and stays locked
     /// until either `ViewChanged` or `AddFailed`.
-    AddReplica {
-        view: ViewNumber,
-        peer: Peer,
-        locked_at: Millis,
-    },
+    AddReplica { view: ViewNumber, peer: Peer, locked_at: Millis },
     /// Campaign to sync: this `AddReplica` failed, and no later proposal acts on it. `CampaignFailed` does not promise
     /// that, because it may be about an earlier campaign.
-    AddFailed {
-        view: ViewNumber,
-        peer: Peer,
-    },
+    AddFailed { view: ViewNumber, peer: Peer },
     /// Heartbeat to campaign: add this witness to the next view, if there is room.
-    AddWitness {
-        view: ViewNumber,
-        peer: Peer,
-    },
+    AddWitness { view: ViewNumber, peer: Peer },
     /// The shell (SIGTERM) or a higher replica, to coordinator: hand over. `None` means the highest
     /// other replica.
-    HandOver {
-        to: Option<NodeId>,
-    },
+    HandOver { to: Option<NodeId> },
     /// Coordinator to campaign, when nothing is in flight: make `to` the next primary. With `leaves`, the view
     /// omits this node, so that no vote of it is awaited. Writes are stopped from `since` on.
-    HandOverNow {
-        view: ViewNumber,
-        to: NodeId,
-        leaves: Option<Leave>,
-        since: Millis,
-    },
+    HandOverNow { view: ViewNumber, to: NodeId, leaves: Option<Leave>, since: Millis },
     /// Campaign to coordinator, when its decided view comes into force: the facts for the view's record.
-    Decided {
-        view: ViewNumber,
-        decision: Decision,
-    },
+    Decided { view: ViewNumber, decision: Decision },
     /// Campaign to election and coordinator: no view was decided. Unless `no_quorum` is set, the campaign was outbid or
     /// refused. `reason` is for operators.
-    CampaignFailed {
-        view: ViewNumber,
-        no_quorum: bool,
-        reason: String,
-    },
+    CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
     /// Campaign, election, bootstrap or a peer message, to replica: this view is decided.
-    Learnt {
-        view: View,
-    },
+    Learnt { view: View },
     /// Owner to lock table: take these locks, and wait if necessary. The owner keeps the locks that it holds.
-    Acquire {
-        owner: LockOwner,
-        locks: Vec<(Resource, Mode)>,
-    },
+    Acquire { owner: LockOwner, locks: Vec<(Resource, Mode)> },
     /// Owner to lock table: release all locks, held or awaited. An unknown owner is ignored.
-    Release {
-        owner: LockOwner,
-    },
+    Release { owner: LockOwner },
     /// Lock table to owner: all requested locks are held.
-    Granted {
-        owner: LockOwner,
-    },
+    Granted { owner: LockOwner },
     /// Heartbeat to replica: the primary says that this is committed; applied only where the hash agrees.
-    CommitSeen {
-        index: Index,
-        hash: Hash,
-    },
+    CommitSeen { index: Index, hash: Hash },
     /// The primary's replica to coordinator: the store was asked to apply the entries up to `index`. It serves in
     /// order, so all later requests see them.
-    Applying {
-        index: Index,
-    },
+    Applying { index: Index },
     /// Replica to heartbeat and sync.
-    LogPosition {
-        log_end: Index,
-        committed: (Index, Hash),
-    },
+    LogPosition { log_end: Index, committed: (Index, Hash) },
     /// Sync to replica: has this node accepted a view after this one? `SyncOk` waits for the answer.
-    Fence {
-        view: ViewNumber,
-        session: SessionId,
-    },
+    Fence { view: ViewNumber, session: SessionId },
     /// Replica to sync, the answer to `Fence`. `accepted` is true if a later view is known or accepted, even if that is
     /// not durable yet.
-    Fenced {
-        view: ViewNumber,
-        session: SessionId,
-        accepted: bool,
-    },
+    Fenced { view: ViewNumber, session: SessionId, accepted: bool },
     /// Sync to replica: `SyncOk` came. The entries above the commit index are dropped, or all entries for a
     /// snapshot.
-    SyncBegan {
-        from: SyncFrom,
-    },
+    SyncBegan { from: SyncFrom },
     /// Sync to replica: the log ends here now, committed and durable. Told before `EndSync` goes out.
-    Synced {
-        index: Index,
-        hash: Hash,
-        last_timestamp: Timestamp,
-    },
+    Synced { index: Index, hash: Hash, last_timestamp: Timestamp },
     /// Sync to coordinator: pause between batches, so that a joiner catches up. 0 ends the pacing.
-    Pace {
-        delay_ms: u64,
-    },
+    Pace { delay_ms: u64 },
     /// Coordinator to read: send this answer after a confirmation that begins now or later. The answer was read from
     /// the store, so a deposed primary must not send it.
-    AnswerWhenConfirmed {
-        request: RequestId,
-        answer: Answer,
-    },
+    AnswerWhenConfirmed { request: RequestId, answer: Answer },
     /// Replica to sync: this node's history is not the primary's; join from scratch once the view leaves it out.
     Diverged,
     /// Replica to coordinator, heartbeat and sync, at the start: the members on disk. The storage reports later
     /// changes.
-    Members {
-        members: Members,
-    },
+    Members { members: Members },
     /// Replica to coordinator, at the start: the cluster version on disk. The storage reports later changes.
-    Version {
-        version: u16,
-    },
+    Version { version: u16 },
     /// Coordinator to heartbeat and sync: this node is to leave the view and stay out, or may come back.
-    Draining {
-        on: bool,
-    },
+    Draining { on: bool },
 }
 
 impl Note {

@@ -62,11 +62,7 @@ pub enum SyncFrom {
     Log(Index),
     /// A snapshot of the store at entry `index`, then the entries after it. `last_timestamp` is the highest in the
     /// snapshot.
-    Snapshot {
-        index: Index,
-        hash: Hash,
-        last_timestamp: Timestamp,
-    },
+    Snapshot { index: Index, hash: Hash, last_timestamp: Timestamp },
 }
 
 /// Why no session begins.
@@ -89,207 +85,88 @@ pub type Pair = (Vec<u8>, Vec<u8>);
 pub enum PeerMessage {
     /// R-4, primary to replica: vote on this entry. Repeated until a vote comes. A higher attempt or view supersedes a
     /// late copy.
-    Prepare {
-        view: ViewNumber,
-        attempt: Attempt,
-        entry: Arc<Entry>,
-        commit_index: Index,
-    },
+    Prepare { view: ViewNumber, attempt: Attempt, entry: Arc<Entry>, commit_index: Index },
     /// R-5, replica to primary. No refusal means yes: the entry is durable and its locks are held. Counts only for the
     /// last attempt sent.
-    Vote {
-        view: ViewNumber,
-        attempt: Attempt,
-        index: Index,
-        refusal: Option<Refusal>,
-    },
+    Vote { view: ViewNumber, attempt: Attempt, index: Index, refusal: Option<Refusal> },
     /// R-6, primary to replica. Final, but applied only if the hash matches. Repeated until acknowledged.
-    Commit {
-        view: ViewNumber,
-        attempt: Attempt,
-        index: Index,
-        hash: Hash,
-    },
+    Commit { view: ViewNumber, attempt: Attempt, index: Index, hash: Hash },
     /// R-6, replica to primary: committed, locks released.
-    Committed {
-        view: ViewNumber,
-        attempt: Attempt,
-        index: Index,
-    },
+    Committed { view: ViewNumber, attempt: Attempt, index: Index },
     /// Section 6, primary to voters: is this still your view, and have you accepted no next one?
-    Confirm {
-        view: ViewNumber,
-        round: u64,
-    },
+    Confirm { view: ViewNumber, round: u64 },
     /// Section 6, voter to primary. `refusal` is `None` for yes, or else `StaleView` or `Accepted`.
-    Confirmed {
-        view: ViewNumber,
-        round: u64,
-        refusal: Option<Refusal>,
-    },
+    Confirmed { view: ViewNumber, round: u64, refusal: Option<Refusal> },
     /// R-11, replica or witness to primary, each `heartbeat.interval`. `beat` counts the sender's heartbeats. `hash`
     /// belongs to `commit_index`. A witness sends 0 for both indexes.
     ///
     /// `is_answered` says whether an answer came within `heartbeat.timeout`. If not, the sender counts as silent.
-    Heartbeat {
-        view: ViewNumber,
-        beat: u64,
-        log_end: Index,
-        commit_index: Index,
-        hash: Hash,
-        is_answered: bool,
-    },
+    Heartbeat { view: ViewNumber, beat: u64, log_end: Index, commit_index: Index, hash: Hash, is_answered: bool },
     /// R-11, the answer, with the answering node's view. `serving` is the primary's commit index and hash. `None` means
     /// `not_primary`.
-    HeartbeatAnswer {
-        view: ViewNumber,
-        beat: u64,
-        serving: Option<(Index, Hash)>,
-    },
+    HeartbeatAnswer { view: ViewNumber, beat: u64, serving: Option<(Index, Hash)> },
     /// R-12, to replicas with a higher id: are you alive? The receiver adopts the sender's view if it is later.
-    Election {
-        view: View,
-    },
+    Election { view: View },
     /// R-12, the answer, with the answering node's view. `can_lead` says whether it may become primary now.
-    Alive {
-        view: ViewNumber,
-        can_lead: bool,
-    },
+    Alive { view: ViewNumber, can_lead: bool },
     /// a decided view, from its decider or as a primary's answer to `Election`. Only the decider sends
     /// `decision`, for the new primary's record.
-    Victory {
-        view: View,
-        decision: Option<Decision>,
-    },
+    Victory { view: View, decision: Option<Decision> },
     /// a higher replica that reaches every voter asks the primary to hand over.
-    TakeOver {
-        view: ViewNumber,
-    },
+    TakeOver { view: ViewNumber },
     /// R-13, candidate to voters: would you promise? Changes nothing. `campaign` counts the candidate's campaigns.
-    Trial {
-        view: ViewNumber,
-        campaign: u64,
-    },
+    Trial { view: ViewNumber, campaign: u64 },
     /// R-13, the answer. A voter is `willing` if it suspects the primary, or if the primary asks. The candidate starts
     /// above `promised`, the voter's highest ballot. `sign` is only for the view's record.
-    TrialAnswer {
-        view: ViewNumber,
-        campaign: u64,
-        willing: bool,
-        promised: Option<Ballot>,
-        sign: Option<Sign>,
-    },
+    TrialAnswer { view: ViewNumber, campaign: u64, willing: bool, promised: Option<Ballot>, sign: Option<Sign> },
     /// R-13, phase 1 for the view after `view`.
-    Promise {
-        view: ViewNumber,
-        ballot: Ballot,
-    },
+    Promise { view: ViewNumber, ballot: Ballot },
     /// R-13, the answer, durable.
-    Promised {
-        view: ViewNumber,
-        ballot: Ballot,
-        answer: BallotAnswer,
-    },
+    Promised { view: ViewNumber, ballot: Ballot, answer: BallotAnswer },
     /// R-14, phase 2 for the view after `view`.
-    Accept {
-        view: ViewNumber,
-        ballot: Ballot,
-        proposal: View,
-    },
+    Accept { view: ViewNumber, ballot: Ballot, proposal: View },
     /// R-14, the answer, durable.
-    Accepted {
-        view: ViewNumber,
-        ballot: Ballot,
-        answer: BallotAnswer,
-    },
+    Accepted { view: ViewNumber, ballot: Ballot, answer: BallotAnswer },
     /// Section 11: the receiver seems to know a later view; please tell it.
     AskView,
     /// Section 11: the last decided view that the sender knows. A late one is older than the receiver's and changes nothing.
-    ViewIs {
-        view: View,
-    },
+    ViewIs { view: View },
     /// R-18, joiner to primary. Repeated until answered. `nonce` is drawn at random for each requested session.
     /// `commit_index` is 0 if the joiner has no usable data. The hash `sync::SCRATCH_HASH` requests a snapshot.
-    BeginSync {
-        nonce: u64,
-        commit_index: Index,
-        hash: Hash,
-    },
+    BeginSync { nonce: u64, commit_index: Index, hash: Hash },
     /// R-18, the answer, which ends the joiner's earlier sessions. It counts only for the same `nonce`, and only if the
     /// source's `view` is the joiner's. A late copy could make the joiner drop data that a next view relies on.
-    SyncOk {
-        nonce: u64,
-        view: ViewNumber,
-        session: SessionId,
-        from: SyncFrom,
-    },
+    SyncOk { nonce: u64, view: ViewNumber, session: SessionId, from: SyncFrom },
     /// refuses a new session, or ends `session`.
-    SyncRefused {
-        session: Option<SessionId>,
-        reason: SyncRefusal,
-    },
+    SyncRefused { session: Option<SessionId>, reason: SyncRefusal },
     /// R-19, joiner to primary: send the chunk after the key `cursor`, or the first one. Repeated after a loss.
-    GiveMeAllData {
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-    },
+    GiveMeAllData { session: SessionId, cursor: Option<Vec<u8>> },
     /// pairs in key order, with their BLAKE3 checksum. The joiner drops a chunk for another `cursor` than it
     /// requested.
-    Chunk {
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-        pairs: Vec<Pair>,
-        checksum: Hash,
-        last: bool,
-    },
+    Chunk { session: SessionId, cursor: Option<Vec<u8>>, pairs: Vec<Pair>, checksum: Hash, last: bool },
     /// R-20, joiner to primary: send the committed entries that follow `after`, the last durable one. Repeated after a
     /// loss.
-    GiveEntries {
-        session: SessionId,
-        after: Index,
-    },
+    GiveEntries { session: SessionId, after: Index },
     /// the committed entries that follow `after`, possibly none. Copies are ignored. With `last`, the store
     /// is locked, and the joiner sends `EndSync` once the entries are durable.
-    Entries {
-        session: SessionId,
-        after: Index,
-        entries: Vec<Arc<Entry>>,
-        last: bool,
-    },
+    Entries { session: SessionId, after: Index, entries: Vec<Arc<Entry>>, last: bool },
     /// R-21, joiner to primary: all entries up to `index` are durable. Counts only in the view in which the lock was
     /// taken.
-    EndSync {
-        session: SessionId,
-        index: Index,
-        hash: Hash,
-    },
+    EndSync { session: SessionId, index: Index, hash: Hash },
     /// R-24, unlisted witness to primary: list me if there is room. Repeated until listed. `view` proves that the
     /// witness keeps up with views.
-    ListMe {
-        view: ViewNumber,
-    },
+    ListMe { view: ViewNumber },
     /// R-25, primary to a node that asks to join or to be listed: this incarnation was removed for good. A late copy is
     /// still true, and does not affect a new disk at the same address.
-    Removed {
-        incarnation: Incarnation,
-    },
+    Removed { incarnation: Incarnation },
     /// R-26, drained replica to primary: decide the next view without me. Repeated during the whole drain, so that the
     /// sender learns of later views.
-    LetMeGo {
-        view: ViewNumber,
-    },
+    LetMeGo { view: ViewNumber },
     /// Section 9: asks for the receiver's identity and view. No earlier process at the sender's address used this
     /// `round`. `seeds` are sorted.
-    Hello {
-        round: u64,
-        seeds: Vec<Address>,
-    },
+    Hello { round: u64, seeds: Vec<Address> },
     /// Section 9, the answer, with the answering node's sorted seeds and last decided view.
-    HelloAnswer {
-        round: u64,
-        seeds: Vec<Address>,
-        view: Option<View>,
-    },
+    HelloAnswer { round: u64, seeds: Vec<Address>, view: Option<View> },
 }
 
 impl Envelope {

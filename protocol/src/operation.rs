@@ -106,16 +106,10 @@ pub enum OperationError {
     /// Ask `primary` instead. If it is `None`, an election is running, so retry soon. `view` is the last one that this
     /// node knows.
     #[error("not the primary of view {view}")]
-    NotPrimary {
-        view: ViewNumber,
-        primary: Option<NodeId>,
-    },
+    NotPrimary { view: ViewNumber, primary: Option<NodeId> },
     /// The view has fewer replicas than `replication.min_replicas`. The write never took effect.
     #[error("the view has {replicas} replicas, and writes need {needed}")]
-    TooFewReplicas {
-        replicas: u32,
-        needed: u32,
-    },
+    TooFewReplicas { replicas: u32, needed: u32 },
     /// Too many requests wait. This one never took effect.
     #[error("overloaded: too many requests wait")]
     Overloaded,
@@ -129,18 +123,12 @@ pub enum OperationError {
     #[error("this idempotency key was used for a different request")]
     KeyReused,
     #[error("there is no channel {channel}")]
-    ChannelNotFound {
-        channel: ChannelName,
-    },
+    ChannelNotFound { channel: ChannelName },
     #[error("there is no message {id}")]
-    MessageNotFound {
-        id: Timestamp,
-    },
+    MessageNotFound { id: Timestamp },
     /// The message already has `STARS_MAX` stars.
     #[error("message {id} was starred by {STARS_MAX} users, and no other can star it")]
-    TooManyStars {
-        id: Timestamp,
-    },
+    TooManyStars { id: Timestamp },
     /// the operation needs a newer cluster version. It never took effect.
     #[error("this call needs a newer cluster version: finish the upgrade with `lockstep upgrade`")]
     UpgradeUnfinished,

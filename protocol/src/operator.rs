@@ -11,13 +11,9 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperatorCall {
     /// R-25, to the primary.
-    Remove {
-        voter: Voter,
-    },
+    Remove { voter: Voter },
     /// R-26, to the node itself: starts or ends its drain.
-    Drain {
-        on: bool,
-    },
+    Drain { on: bool },
     /// R-27, to the primary: raise the cluster version.
     Upgrade,
 }
@@ -33,9 +29,7 @@ pub enum OperatorAnswer {
     /// Nothing was changed.
     Refused(OperatorRefusal),
     /// The cluster has this version, on every replica.
-    Upgraded {
-        version: u16,
-    },
+    Upgraded { version: u16 },
 }
 
 fn listed(processes: &BTreeMap<String, Option<u16>>) -> String {
@@ -51,32 +45,19 @@ fn listed(processes: &BTreeMap<String, Option<u16>>) -> String {
 pub enum OperatorRefusal {
     /// No serving view ever listed the voter.
     #[error("{voter} was never a member of this cluster")]
-    Unknown {
-        voter: Voter,
-    },
+    Unknown { voter: Voter },
     #[error("{voter} holds the last copy")]
-    LastCopy {
-        voter: Voter,
-    },
+    LastCopy { voter: Voter },
     #[error("without {voter} there would be {left} copies, and replication.min_replicas is {needed}")]
-    TooFew {
-        voter: Voter,
-        left: u32,
-        needed: u32,
-    },
+    TooFew { voter: Voter, left: u32, needed: u32 },
     /// A witness needs no drain.
     #[error("{voter} holds no data: stop it whenever you like")]
-    HoldsNothing {
-        voter: Voter,
-    },
+    HoldsNothing { voter: Voter },
     /// these processes do not know version `needed`. Each has its own version, or `None` if it was not heard from
     /// recently.
     #[error(
         "not every process knows cluster version {needed} yet: {}. Restart each with the new program, or `lockstep remove` it",
         listed(processes)
     )]
-    Behind {
-        needed: u16,
-        processes: BTreeMap<String, Option<u16>>,
-    },
+    Behind { needed: u16, processes: BTreeMap<String, Option<u16>> },
 }

@@ -29,23 +29,46 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
-    Read { request: RequestId, query: Query },
+    Read {
+        request: RequestId,
+        query: Query,
+    },
     /// The channel of the requested message.
-    Located { request: RequestId, channel: Option<ChannelName> },
+    Located {
+        request: RequestId,
+        channel: Option<ChannelName>,
+    },
     /// The read's locks are held.
-    Granted { owner: LockOwner },
+    Granted {
+        owner: LockOwner,
+    },
     /// A voter's answer to `Confirm`.
-    Confirmed { from: Peer, view: ViewNumber, round: u64, refusal: Option<Refusal> },
+    Confirmed {
+        from: Peer,
+        view: ViewNumber,
+        round: u64,
+        refusal: Option<Refusal>,
+    },
     /// The store's result.
-    Queried { request: RequestId, found: Result<Found, OperationError>, index: Index },
+    Queried {
+        request: RequestId,
+        found: Result<Found, OperationError>,
+        index: Index,
+    },
     /// A view is in force; till `Serving` this node answers `not_primary`.
     ViewChanged(Arc<View>),
-    Serving { view: ViewNumber },
-    NotServing { view: ViewNumber },
+    Serving {
+        view: ViewNumber,
+    },
+    NotServing {
+        view: ViewNumber,
+    },
     /// Answer this once a confirmation that begins from now on succeeds.
-    AnswerWhenConfirmed { request: RequestId, answer: Answer },
+    AnswerWhenConfirmed {
+        request: RequestId,
+        answer: Answer,
+    },
 }
 
 #[derive(Clone, Debug)]
@@ -192,7 +215,7 @@ impl Reads {
                 let stage = Stage::Query(query.clone());
                 self.confirm(now, request, stage, &mut effects);
             }
-            Some(_) => {} // A repeated grant.
+            Some(_) => {}                                  // A repeated grant.
             None => effects.tell(Note::Release { owner }), // It was given up meanwhile.
         }
         effects

@@ -33,40 +33,96 @@ use std::sync::Arc;
 use voting::Waiting;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     /// R-4, from the primary, this node's own coordinator included.
-    Prepare { from: Peer, view: ViewNumber, attempt: Attempt, entry: Arc<Entry>, commit_index: Index },
+    Prepare {
+        from: Peer,
+        view: ViewNumber,
+        attempt: Attempt,
+        entry: Arc<Entry>,
+        commit_index: Index,
+    },
     /// R-6, from the primary.
-    Commit { from: Peer, view: ViewNumber, attempt: Attempt, index: Index, hash: Hash },
+    Commit {
+        from: Peer,
+        view: ViewNumber,
+        attempt: Attempt,
+        index: Index,
+        hash: Hash,
+    },
     /// Section 6, from the primary.
-    Confirm { from: Peer, view: ViewNumber, round: u64 },
+    Confirm {
+        from: Peer,
+        view: ViewNumber,
+        round: u64,
+    },
     /// R-13, from a candidate.
-    Trial { from: Peer, view: ViewNumber, campaign: u64 },
+    Trial {
+        from: Peer,
+        view: ViewNumber,
+        campaign: u64,
+    },
     /// R-13, phase 1.
-    Promise { from: Peer, view: ViewNumber, ballot: Ballot },
+    Promise {
+        from: Peer,
+        view: ViewNumber,
+        ballot: Ballot,
+    },
     /// R-14, phase 2.
-    Accept { from: Peer, view: ViewNumber, ballot: Ballot, proposal: View },
+    Accept {
+        from: Peer,
+        view: ViewNumber,
+        ballot: Ballot,
+        proposal: View,
+    },
     /// Section 11: the sender asks for the last decided view.
-    AskView { from: Peer },
+    AskView {
+        from: Peer,
+    },
     /// Section 11: the sender of a peer message knows another view than this node.
-    Heard { from: Peer, view: ViewNumber },
+    Heard {
+        from: Peer,
+        view: ViewNumber,
+    },
     /// A decided view, from any source.
-    Learnt { view: View },
-    Durable { write: WriteId },
-    Applied { index: Index },
+    Learnt {
+        view: View,
+    },
+    Durable {
+        write: WriteId,
+    },
+    Applied {
+        index: Index,
+    },
     /// The locks of the entry in doubt are held.
-    Granted { owner: LockOwner },
+    Granted {
+        owner: LockOwner,
+    },
     /// Whether this node suspects the primary of that view, and why.
-    Suspects { view: ViewNumber, sign: Option<Sign> },
+    Suspects {
+        view: ViewNumber,
+        sign: Option<Sign>,
+    },
     /// The primary says that this is committed.
-    CommitSeen { index: Index, hash: Hash },
+    CommitSeen {
+        index: Index,
+        hash: Hash,
+    },
     /// R-18, source: has a view after this one been accepted? Answered by `Fenced`.
-    Fence { view: ViewNumber, session: SessionId },
+    Fence {
+        view: ViewNumber,
+        session: SessionId,
+    },
     /// A sync session began, and dropped the entries above the commit index.
-    SyncBegan { from: SyncFrom },
+    SyncBegan {
+        from: SyncFrom,
+    },
     /// The sync session has advanced the log to this entry.
-    Synced { index: Index, hash: Hash, last_timestamp: Timestamp },
+    Synced {
+        index: Index,
+        hash: Hash,
+        last_timestamp: Timestamp,
+    },
 }
 
 /// The limit on held messages of a later view. Further messages are dropped, and their senders retry.

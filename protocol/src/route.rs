@@ -121,14 +121,9 @@ pub fn by_actor(deliveries: Vec<Delivery>) -> Vec<(ActorName, Vec<Delivery>)> {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LetterRefused {
     #[error("protocol version {theirs}, and this node speaks {PROTOCOL_VERSION}")]
-    Version {
-        theirs: u16,
-    },
+    Version { theirs: u16 },
     #[error("cluster {theirs}, and this node belongs to {ours}")]
-    Cluster {
-        theirs: ClusterId,
-        ours: ClusterId,
-    },
+    Cluster { theirs: ClusterId, ours: ClusterId },
     /// Only `Hello` may come from, or go to, a node that knows no cluster.
     #[error("the sender or this node knows no cluster yet")]
     NoCluster,

@@ -88,80 +88,41 @@ pub enum Verdict {
 #[derive(Clone, Debug, PartialEq)]
 pub enum StorageRequest {
     /// Replaces the vote. Answered by `Durable`.
-    WriteVote {
-        write: WriteId,
-        vote: VoteRecord,
-    },
+    WriteVote { write: WriteId, vote: VoteRecord },
     /// Writes the record into its slot. Drops all later records, unless the slot holds the same entry already. Answered
     /// by `Durable`.
-    WriteLog {
-        write: WriteId,
-        record: LogRecord,
-    },
+    WriteLog { write: WriteId, record: LogRecord },
     /// Applies the next committed entry. Not flushed; answered by `Applied`.
-    Apply {
-        entry: Arc<Entry>,
-    },
+    Apply { entry: Arc<Entry> },
     /// Finds the channel of a message. Answered by `Located`.
-    Locate {
-        request: RequestId,
-        id: Timestamp,
-    },
+    Locate { request: RequestId, id: Timestamp },
     /// Validates each operation on its own. The operations are in order of arrival. Answered by `Examined`.
-    Examine {
-        round: u64,
-        operations: Vec<Operation>,
-    },
+    Examine { round: u64, operations: Vec<Operation> },
     /// Answered by `Queried`.
-    Query {
-        request: RequestId,
-        query: Query,
-    },
+    Query { request: RequestId, query: Query },
     /// Pins a snapshot of the store, and the log after it. Replaces any earlier snapshot. Answered by `Pinned`.
-    Pin {
-        session: SessionId,
-    },
+    Pin { session: SessionId },
     /// Reads the pinned snapshot after the key `cursor`. Only a single pair may exceed `bytes_max`. Answered by
     /// `ChunkRead`.
-    ReadChunk {
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-        bytes_max: usize,
-    },
+    ReadChunk { session: SessionId, cursor: Option<Vec<u8>>, bytes_max: usize },
     /// Releases the snapshot and the log, if this session pinned them.
-    Unpin {
-        session: SessionId,
-    },
+    Unpin { session: SessionId },
     /// Reads committed entries. Only a single entry may exceed `bytes_max`. Answered by `LogRead`.
     ///
     /// Also releases the session's snapshot, which the joiner has received by then. The log stays pinned.
-    ReadLog {
-        session: SessionId,
-        after: Index,
-        bytes_max: usize,
-    },
+    ReadLog { session: SessionId, after: Index, bytes_max: usize },
     /// drops the log above the last applied entry. Durable before the next request is answered.
     DropTail,
     /// drops the store and the log, to install a snapshot. A restart before `InstallEnd` finds both empty.
     InstallBegin,
     /// puts a chunk's pairs. Answered by `Durable`.
-    InstallChunk {
-        write: WriteId,
-        pairs: Vec<Pair>,
-    },
+    InstallChunk { write: WriteId, pairs: Vec<Pair> },
     /// completes the snapshot. Answered by `Durable`, or by `Mismatch` if the snapshot does not end at this
     /// entry.
-    InstallEnd {
-        write: WriteId,
-        index: Index,
-        hash: Hash,
-    },
+    InstallEnd { write: WriteId, index: Index, hash: Hash },
     /// logs and applies committed entries, and skips those that are applied already. The rest must follow the
     /// last applied entry without a gap. Answered by `Durable`.
-    WriteCommitted {
-        write: WriteId,
-        entries: Vec<Arc<Entry>>,
-    },
+    WriteCommitted { write: WriteId, entries: Vec<Arc<Entry>> },
 }
 
 impl StorageRequest {
@@ -192,70 +153,31 @@ impl StorageRequest {
 #[derive(Clone, Debug, PartialEq)]
 pub enum StorageEvent {
     /// This write and all earlier ones are flushed.
-    Durable {
-        write: WriteId,
-        by: Writer,
-    },
+    Durable { write: WriteId, by: Writer },
     /// `outcomes` has one result per operation, in order. It is empty for other kinds of batches.
-    Applied {
-        index: Index,
-        outcomes: Vec<Outcome>,
-    },
+    Applied { index: Index, outcomes: Vec<Outcome> },
     /// `channel` is `None` if the message does not exist.
-    Located {
-        request: RequestId,
-        channel: Option<ChannelName>,
-    },
+    Located { request: RequestId, channel: Option<ChannelName> },
     /// One verdict per operation, in order, and the clock of idempotency keys (section 4). Both are as of the last
     /// applied entry.
-    Examined {
-        round: u64,
-        verdicts: Vec<Verdict>,
-        keys_at: Timestamp,
-    },
+    Examined { round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp },
     /// The result of a query, in the state after entry `index`.
-    Queried {
-        request: RequestId,
-        found: Result<Found, OperationError>,
-        index: Index,
-    },
+    Queried { request: RequestId, found: Result<Found, OperationError>, index: Index },
     /// The snapshot ends at entry `index`, and its highest timestamp is `last_timestamp`. `bytes` is its approximate
     /// size, or 0 if unknown.
-    Pinned {
-        session: SessionId,
-        index: Index,
-        hash: Hash,
-        bytes: u64,
-        last_timestamp: Timestamp,
-    },
+    Pinned { session: SessionId, index: Index, hash: Hash, bytes: u64, last_timestamp: Timestamp },
     /// `chunk` holds the pairs after `cursor` in key order, and whether they are the last. It is `None` if the snapshot
     /// is not pinned.
-    ChunkRead {
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-        chunk: Option<(Vec<Pair>, bool)>,
-    },
+    ChunkRead { session: SessionId, cursor: Option<Vec<u8>>, chunk: Option<(Vec<Pair>, bool)> },
     /// Committed entries in order, and the last applied index. `hash` is the hash of entry `after`, or `None` if the
     /// log does not reach it.
-    LogRead {
-        session: SessionId,
-        after: Index,
-        hash: Option<Hash>,
-        entries: Vec<Arc<Entry>>,
-        applied: Index,
-    },
+    LogRead { session: SessionId, after: Index, hash: Option<Hash>, entries: Vec<Arc<Entry>>, applied: Index },
     /// the full list of members, after a change. Sent before the event that reports the change as applied.
-    Members {
-        members: Members,
-    },
+    Members { members: Members },
     /// the cluster version has changed.
-    Version {
-        version: u16,
-    },
+    Version { version: u16 },
     /// the snapshot did not end where it should; begin again from scratch.
-    Mismatch {
-        write: WriteId,
-    },
+    Mismatch { write: WriteId },
 }
 
 /// The state machine that waits for a write.
@@ -274,18 +196,13 @@ pub enum StorageError {
     #[error(transparent)]
     Table(#[from] TableError),
     #[error("this data directory belongs to {theirs}, and the settings say {ours}")]
-    Owner {
-        theirs: Voter,
-        ours: Voter,
-    },
+    Owner { theirs: Voter, ours: Voter },
     /// This program cannot read the layout of the directory.
     #[error(
         "this data directory has layout {theirs}, and this program reads the layouts {} to {}; start the version that wrote it",
         LAYOUTS.start(), LAYOUTS.end()
     )]
-    Format {
-        theirs: u16,
-    },
+    Format { theirs: u16 },
 }
 
 impl StorageError {

@@ -9,7 +9,6 @@ use percent_encoding::percent_decode_str;
 use std::borrow::Cow;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each is a row of the table below")]
 pub enum Call {
     History,
     Stars,

@@ -92,17 +92,12 @@ pub enum PeerRefused {
     #[error("{SECRET_HEADER} is missing or wrong: peers of one cluster share one secret")]
     Secret,
     #[error("{VERSION_HEADER} is {theirs:?}, and this node speaks {PROTOCOL_VERSION}")]
-    Version {
-        theirs: String,
-    },
+    Version { theirs: String },
     /// The sender does not know the current cluster version.
     #[error(
         "this cluster has version {cluster}, and the program of this process knows versions up to {theirs}: install a newer release"
     )]
-    Older {
-        cluster: u16,
-        theirs: u16,
-    },
+    Older { cluster: u16, theirs: u16 },
     #[error("malformed body: {0}")]
     Malformed(postcard::Error),
     #[error(transparent)]

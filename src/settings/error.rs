@@ -4,36 +4,17 @@
 pub enum SettingsError {
     /// The file cannot be read, or is not TOML.
     #[error("{path}: {reason}.")]
-    File {
-        path: String,
-        reason: String,
-    },
+    File { path: String, reason: String },
     /// A misspelt key or table. `hint` is the nearest key, in the syntax of the file or variable `origin`.
     #[error("{origin}: there is no setting `{key}`. Did you mean `{hint}`? All settings are in config/default.toml.")]
-    UnknownKey {
-        key: String,
-        origin: String,
-        hint: String,
-    },
+    UnknownKey { key: String, origin: String, hint: String },
     /// A variable that looks like a setting, and would be ignored.
     #[error("variable {name}: a setting's variable begins with LOCKSTEP__ in capitals. Write {hint}, or unset it.")]
-    MisspeltVariable {
-        name: String,
-        hint: String,
-    },
+    MisspeltVariable { name: String, hint: String },
     /// A required key is not set.
     #[error("{origin}: `{key}` is missing. Set it to {allowed}.")]
-    Missing {
-        key: String,
-        origin: String,
-        allowed: String,
-    },
+    Missing { key: String, origin: String, allowed: String },
     /// A value has the wrong type or form, or is out of range. `allowed` includes the unit.
     #[error("{origin}: `{key}` is {found}. Set it to {allowed}.")]
-    Invalid {
-        key: String,
-        origin: String,
-        allowed: String,
-        found: String,
-    },
+    Invalid { key: String, origin: String, allowed: String, found: String },
 }

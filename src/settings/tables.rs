@@ -228,7 +228,6 @@ pub struct LoggerSettings {
 /// All settings, checked. One field for each table of `config/default.toml`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[allow(missing_docs, reason = "each field is a table, documented at its type")]
 pub struct Settings {
     pub node: NodeSettings,
     pub cluster: ClusterSettings,

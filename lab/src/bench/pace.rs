@@ -7,16 +7,11 @@ use std::time::{Duration, Instant};
 /// How the clients of one stage are paced.
 pub enum Pace {
     /// Closed loop: each client sends again as soon as it has an answer.
-    Closed {
-        until: Instant,
-    },
+    Closed { until: Instant },
     /// Open loop: each idle client takes the next operation that is due.
     Open(Turns),
     /// Preload: runs until `left` more operations have succeeded, or `errors_left` more have failed.
-    Count {
-        left: Cell<u64>,
-        errors_left: Cell<u32>,
-    },
+    Count { left: Cell<u64>, errors_left: Cell<u32> },
 }
 
 impl Pace {

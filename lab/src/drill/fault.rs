@@ -90,7 +90,9 @@ impl Kind {
 pub enum Who {
     Primary,
     /// The node with the lowest or the highest id, apart from the primary.
-    Replica { highest: bool },
+    Replica {
+        highest: bool,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -37,18 +37,37 @@ pub struct Page {
 /// An operation that a client requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wish {
-    Post { channel: Channel, post: Post },
+    Post {
+        channel: Channel,
+        post: Post,
+    },
     /// The caller's star on a message is given (`on`) or taken back.
-    Star { message: Id, on: bool },
+    Star {
+        message: Id,
+        on: bool,
+    },
     /// The author gives a message its second text (`on`), or the first one again.
-    Edit { message: Id, post: Post, on: bool },
+    Edit {
+        message: Id,
+        post: Post,
+        on: bool,
+    },
     /// The caller's reaction to a message is given (`on`) or taken back.
-    React { message: Id, on: bool },
+    React {
+        message: Id,
+        on: bool,
+    },
     /// A page of a channel's history.
     History(Page),
     /// The newest starred messages of a channel, of one user's stars or of anyone's.
-    Stars { channel: Channel, of: Option<Client>, limit: usize },
-    Message { message: Id },
+    Stars {
+        channel: Channel,
+        of: Option<Client>,
+        limit: usize,
+    },
+    Message {
+        message: Id,
+    },
 }
 
 impl Wish {
@@ -137,11 +156,19 @@ pub struct Receipt {
 /// How a call ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum End {
-    Answered { at: Moment, answer: Answer, receipt: Option<Receipt> },
+    Answered {
+        at: Moment,
+        answer: Answer,
+        receipt: Option<Receipt>,
+    },
     /// The call had no effect, and never will.
-    Refused { at: Moment },
+    Refused {
+        at: Moment,
+    },
     /// The call may have taken effect, or may still do so.
-    Unknown { at: Moment },
+    Unknown {
+        at: Moment,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

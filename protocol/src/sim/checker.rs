@@ -47,14 +47,8 @@ struct Write {
 /// One copy of a request at one node. `floor` is the highest index that clients knew when the copy arrived.
 #[derive(Clone, Debug)]
 pub enum Asked {
-    Write {
-        operation: Operation,
-        floor: Index,
-    },
-    Read {
-        query: Query,
-        floor: Index,
-    },
+    Write { operation: Operation, floor: Index },
+    Read { query: Query, floor: Index },
     Operator(OperatorCall),
 }
 

@@ -10,7 +10,6 @@ macro_rules! met {
     ($($met:ident => $name:literal,)*) => {
         /// A kind of fault that took effect, or a corner case that was reached.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        #[allow(missing_docs, reason = "each has its name for people below")]
         pub enum Met {
             $($met,)*
         }

@@ -85,132 +85,52 @@ impl Weather {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// The process dies after `effects` more effects. With `torn`, the crash interrupts storage requests.
-    Crash {
-        node: usize,
-        effects: u32,
-        away_us: u64,
-        torn: bool,
-    },
+    Crash { node: usize, effects: u32, away_us: u64, torn: bool },
     /// Like `Crash`, for the current primary.
-    CrashPrimary {
-        effects: u32,
-        away_us: u64,
-        torn: bool,
-    },
+    CrashPrimary { effects: u32, away_us: u64, torn: bool },
     /// The nodes in the bit mask `side` are cut off from the others.
-    Partition {
-        side: u32,
-        lasts_us: u64,
-    },
+    Partition { side: u32, lasts_us: u64 },
     /// The current primary is cut off in both directions.
-    IsolatePrimary {
-        lasts_us: u64,
-    },
+    IsolatePrimary { lasts_us: u64 },
     /// One link is cut in one direction.
-    Cut {
-        from: usize,
-        to: usize,
-        lasts_us: u64,
-    },
+    Cut { from: usize, to: usize, lasts_us: u64 },
     /// One link is cut in both directions.
-    CutPair {
-        one: usize,
-        other: usize,
-        lasts_us: u64,
-    },
+    CutPair { one: usize, other: usize, lasts_us: u64 },
     /// All messages to the node are lost.
-    Deaf {
-        node: usize,
-        lasts_us: u64,
-    },
+    Deaf { node: usize, lasts_us: u64 },
     /// All messages from the node are lost.
-    Mute {
-        node: usize,
-        lasts_us: u64,
-    },
+    Mute { node: usize, lasts_us: u64 },
     /// The process crashes `times` times, and runs for `up_us` in between.
-    Flap {
-        node: usize,
-        up_us: u64,
-        away_us: u64,
-        times: u32,
-    },
+    Flap { node: usize, up_us: u64, away_us: u64, times: u32 },
     /// At the next message of the kind `at`, its receiver or its sender dies after `effects` more effects.
-    Ambush {
-        at: Moment,
-        receiver: bool,
-        effects: u32,
-        away_us: u64,
-    },
+    Ambush { at: Moment, receiver: bool, effects: u32, away_us: u64 },
     /// The wall clock jumps.
-    ClockStep {
-        node: usize,
-        by_us: i64,
-    },
+    ClockStep { node: usize, by_us: i64 },
     /// Each disk operation takes up to `disk_us`.
-    SlowDisk {
-        node: usize,
-        disk_us: u64,
-        lasts_us: u64,
-    },
+    SlowDisk { node: usize, disk_us: u64, lasts_us: u64 },
     /// Each turn of a machine is delayed by up to `turn_us`.
-    SlowNode {
-        node: usize,
-        turn_us: u64,
-        lasts_us: u64,
-    },
+    SlowNode { node: usize, turn_us: u64, lasts_us: u64 },
     /// The node's steps, messages and disk take 100 times as long.
-    Hundredfold {
-        node: usize,
-        lasts_us: u64,
-    },
+    Hundredfold { node: usize, lasts_us: u64 },
     /// Every write fails, even during a start.
-    DiskFull {
-        node: usize,
-        lasts_us: u64,
-    },
+    DiskFull { node: usize, lasts_us: u64 },
     /// A bit flips on the disk while the process is down. `dice` picks the bit. The damage must be detected, and the
     /// node then gets an empty disk. Skipped if the node must not lose its disk.
-    FlipBit {
-        node: usize,
-        dice: u64,
-        away_us: u64,
-    },
+    FlipBit { node: usize, dice: u64, away_us: u64 },
     /// The disk's next write or flush fails; the process ends.
-    DiskFails {
-        node: usize,
-        write: bool,
-        away_us: u64,
-    },
+    DiskFails { node: usize, write: bool, away_us: u64 },
     /// A channel's lock is held from outside, so that the node votes no.
-    HoldLock {
-        node: usize,
-        channel: u32,
-        lasts_us: u64,
-    },
+    HoldLock { node: usize, channel: u32, lasts_us: u64 },
     /// The primary's next vote request is corrupted, so that the vote is no and the batch is aborted.
     Garble,
     /// The node loses its disk, if S1 allows it, and returns as a new voter.
-    Wipe {
-        node: usize,
-        away_us: u64,
-    },
+    Wipe { node: usize, away_us: u64 },
     /// The operator stops a node. A primary hands over first. The process ends after `grace_us`.
-    Stop {
-        node: usize,
-        grace_us: u64,
-        away_us: u64,
-    },
+    Stop { node: usize, grace_us: u64, away_us: u64 },
     /// The operator asks `times` times to remove a node for good.
-    Remove {
-        node: usize,
-        times: u8,
-    },
+    Remove { node: usize, times: u8 },
     /// The operator drains a node. A restart ends the drain early.
-    Drain {
-        node: usize,
-        lasts_us: u64,
-    },
+    Drain { node: usize, lasts_us: u64 },
 }
 
 impl Fault {

@@ -58,12 +58,7 @@ pub(super) struct Entries {
 enum Phase {
     /// receives the snapshot that ends at `target`. `cursor` is the last key received. `is_asking` is false while
     /// two chunks are being written.
-    Snapshot {
-        target: (Index, Hash),
-        cursor: Option<Vec<u8>>,
-        is_asking: bool,
-        in_flight: BTreeSet<WriteId>,
-    },
+    Snapshot { target: (Index, Hash), cursor: Option<Vec<u8>>, is_asking: bool, in_flight: BTreeSet<WriteId> },
     /// The snapshot is whole, and is being made durable.
     Installing { write: WriteId, target: (Index, Hash) },
     /// the next entries were asked for.
@@ -96,7 +91,11 @@ enum State {
     /// Listed by the view, or knows none, or is a witness.
     Idle,
     /// Asks for a session.
-    Seeking { nonce: u64, ask_at: Millis, tries: u64 },
+    Seeking {
+        nonce: u64,
+        ask_at: Millis,
+        tries: u64,
+    },
     Taking(Box<Session>),
 }
 

@@ -36,52 +36,132 @@ use source::Source;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq)]
-#[allow(missing_docs, reason = "the fields are those of the letters and notes that they come from")]
 pub enum Input {
     /// R-18, source.
-    BeginSync { from: Peer, nonce: u64, commit_index: Index, hash: Hash },
+    BeginSync {
+        from: Peer,
+        nonce: u64,
+        commit_index: Index,
+        hash: Hash,
+    },
     /// R-18, joiner.
-    SyncOk { from: Peer, nonce: u64, view: ViewNumber, session: SessionId, start: SyncFrom },
+    SyncOk {
+        from: Peer,
+        nonce: u64,
+        view: ViewNumber,
+        session: SessionId,
+        start: SyncFrom,
+    },
     /// R-18, joiner.
-    SyncRefused { from: Peer, session: Option<SessionId>, reason: SyncRefusal },
+    SyncRefused {
+        from: Peer,
+        session: Option<SessionId>,
+        reason: SyncRefusal,
+    },
     /// R-19, source.
-    GiveMeAllData { from: Peer, session: SessionId, cursor: Option<Vec<u8>> },
+    GiveMeAllData {
+        from: Peer,
+        session: SessionId,
+        cursor: Option<Vec<u8>>,
+    },
     /// R-19, joiner.
-    Chunk { from: Peer, session: SessionId, cursor: Option<Vec<u8>>, pairs: Vec<Pair>, checksum: Hash, last: bool },
+    Chunk {
+        from: Peer,
+        session: SessionId,
+        cursor: Option<Vec<u8>>,
+        pairs: Vec<Pair>,
+        checksum: Hash,
+        last: bool,
+    },
     /// R-20, source.
-    GiveEntries { from: Peer, session: SessionId, after: Index },
+    GiveEntries {
+        from: Peer,
+        session: SessionId,
+        after: Index,
+    },
     /// R-20, joiner.
-    Entries { from: Peer, session: SessionId, after: Index, entries: Vec<Arc<Entry>>, last: bool },
+    Entries {
+        from: Peer,
+        session: SessionId,
+        after: Index,
+        entries: Vec<Arc<Entry>>,
+        last: bool,
+    },
     /// R-21, source.
-    EndSync { from: Peer, session: SessionId, index: Index, hash: Hash },
+    EndSync {
+        from: Peer,
+        session: SessionId,
+        index: Index,
+        hash: Hash,
+    },
     /// Source: the snapshot is pinned.
-    Pinned { session: SessionId, index: Index, hash: Hash, bytes: u64, last_timestamp: Timestamp },
+    Pinned {
+        session: SessionId,
+        index: Index,
+        hash: Hash,
+        bytes: u64,
+        last_timestamp: Timestamp,
+    },
     /// Source: a chunk of the snapshot.
-    ChunkRead { session: SessionId, cursor: Option<Vec<u8>>, chunk: Option<(Vec<Pair>, bool)> },
+    ChunkRead {
+        session: SessionId,
+        cursor: Option<Vec<u8>>,
+        chunk: Option<(Vec<Pair>, bool)>,
+    },
     /// Source: entries.
-    LogRead { session: SessionId, after: Index, hash: Option<Hash>, entries: Vec<Arc<Entry>>, applied: Index },
+    LogRead {
+        session: SessionId,
+        after: Index,
+        hash: Option<Hash>,
+        entries: Vec<Arc<Entry>>,
+        applied: Index,
+    },
     /// Joiner: its write is durable.
-    Durable { write: WriteId },
+    Durable {
+        write: WriteId,
+    },
     /// Joiner: the storage rejected the snapshot or the entries.
-    Mismatch { write: WriteId },
+    Mismatch {
+        write: WriteId,
+    },
     /// Source: the store is locked.
-    Granted { owner: LockOwner },
+    Granted {
+        owner: LockOwner,
+    },
     /// Source: the campaign to add the joiner failed, and has given it up.
-    AddFailed { view: ViewNumber, peer: Peer },
+    AddFailed {
+        view: ViewNumber,
+        peer: Peer,
+    },
     /// Source: whether this node has accepted a next view.
-    Fenced { view: ViewNumber, session: SessionId, accepted: bool },
+    Fenced {
+        view: ViewNumber,
+        session: SessionId,
+        accepted: bool,
+    },
     ViewChanged(Arc<View>),
-    Serving { view: ViewNumber },
-    NotServing { view: ViewNumber },
-    LogPosition { log_end: Index, committed: (Index, Hash) },
+    Serving {
+        view: ViewNumber,
+    },
+    NotServing {
+        view: ViewNumber,
+    },
+    LogPosition {
+        log_end: Index,
+        committed: (Index, Hash),
+    },
     /// This node's history is not the primary's: once left out, join from scratch.
     Diverged,
     ///
     Members(Members),
     ///
-    Draining { on: bool },
+    Draining {
+        on: bool,
+    },
     /// A connection was refused or reset.
-    Unreachable { address: Address },
+    Unreachable {
+        address: Address,
+    },
 }
 
 /// A hash that no log has. With index 0 it requests a snapshot, even if the source's log would suffice.
