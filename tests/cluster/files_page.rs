@@ -75,4 +75,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
     let plan = r#"return [...document.querySelectorAll("[data-testid=file] a.file")].filter((one) => one.innerText.startsWith("plan.txt")).length === 1"#;
     ada.until("the plan", plan);
     bob.until("the plan, once", plan);
+    let is_left_to_the_browser = r#"let is; addEventListener("click", (event) => { is = !event.defaultPrevented; event.preventDefault(); });
+        document.querySelector("a.file").click(); return is"#;
+    assert_eq!(bob.run(is_left_to_the_browser), true, "a click downloads the file");
 }

@@ -5,7 +5,7 @@ use super::harness::{Cluster, DEMO, Plan};
 use super::http::Client;
 use super::page::{LIVE, enter, pictures, wait_for};
 use super::people_page::click;
-use serde_json::{Value, json};
+use serde_json::json;
 
 const ENTER: char = '\u{e007}';
 const ESCAPE: char = '\u{e00c}';
@@ -76,7 +76,12 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     let id = reply.and_then(|reply| reply["id"].as_str()).expect("an id").to_owned();
     bob.open(&format!("http://{}/c/general/{id}", cluster.client_ports[1]));
     bob.until("its thread", &texts("[data-testid=thread]", &all));
-    assert_ne!(bob.run("return location.search"), Value::Null);
+    assert_eq!(bob.run("return location.search.startsWith('?thread=')"), true);
+    bob.open(&format!("http://{}/c/general", cluster.client_ports[1]));
+    let of_reply =
+        r#"document.querySelectorAll("main [data-testid=message]")[2]?.querySelectorAll(".toolbar button")[1]"#;
+    click(&mut bob, "the thread of a reply", of_reply);
+    bob.until("the same thread", &texts("[data-testid=thread]", &all));
     let mut phone = Browser::start(Look { width: 390, height: 800, is_dark: true });
     enter(&mut phone, cluster.client_ports[0], "grace", "general");
     click(&mut phone, "the thread", r#"document.querySelector("main [data-testid=replies]")"#);

@@ -75,6 +75,9 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     bob.type_keys(&format!("at noon{ENTER}"));
     notices(&mut phone, &["bob in #general: perhaps @Ada, perhaps @adam", "bob in #general: at noon"]);
     assert_eq!(phone.run("return document.title.startsWith('(')"), json!(false), "no mention");
+
+    bob.run(r#"fetch("/v1/channels/general/messages", { method: "POST", body: JSON.stringify({ text: "<@UADAZ9Z9Z9>" }) })"#);
+    phone.until("a mention in Slack's form", "return window.notices.length === 3");
 }
 
 /// The button beside the message that begins the thread.

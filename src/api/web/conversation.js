@@ -113,7 +113,10 @@ export class Conversation {
       const itself = await this.app.server.read(`/v1/messages/${this.target}`);
       if (!before || !after || itself.status !== 200) return this.isClosed ? null : this.app.missing(false);
       const { thread } = itself.body.message;
-      if (!this.shows(itself.body.message)) return this.app.replace(`${location.pathname.replace(this.target, thread)}?thread=${thread}`);
+      // A reply is shown in the channel if retention has removed the first message of its thread.
+      const isInThread = !this.shows(itself.body.message) && (await this.app.server.read(`/v1/messages/${thread}`)).status === 200;
+      if (this.isClosed) return;
+      if (isInThread) return this.app.replace(`${location.pathname.replace(this.target, thread)}?thread=${thread}`);
       this.take([...before.messages, itself.body.message, ...after.messages]);
       this.reach(!before.has_more, !after.has_more);
     } else {
@@ -141,7 +144,7 @@ export class Conversation {
   // Where a conversation opens: at the wanted message, at the first unread one, or at the end if all unread ones fit.
   place() {
     const first = this.list.querySelector("[data-testid=unread-line]");
-    const wanted = this.list.querySelector(".target") ?? first;
+    const wanted = this.rows.get(this.target)?.element ?? first;
     if (!wanted) return;
     const room = this.scroller.clientHeight;
     const below = this.list.getBoundingClientRect().bottom - wanted.getBoundingClientRect().top;
@@ -476,7 +479,7 @@ export class Conversation {
     }
     if (event.key === "t" && !this.thread) {
       event.preventDefault();
-      this.app.openThread(message.id);
+      this.app.openThread(message.thread ?? message.id);
     }
     if (event.key === "u" && !this.thread) this.markUnread(message);
   }

@@ -75,7 +75,10 @@ export class Editor {
     const text = this.isTyped ? escape(this.input.value) : this.input.value;
     this.input.readOnly = true;
     const [path, key] = [`/v1/messages/${this.message.id}`, newKey()];
-    const answer = await this.app.insist(() => this.app.server.ask("PATCH", path, { key, body: { text, edited_at: this.known } }));
+    // The extras of a message from a Slack client hold its old text, too.
+    const old = this.message.extras;
+    const extras = old && { ...old, text: undefined, blocks: undefined, attachments: undefined };
+    const answer = await this.app.insist(() => this.app.server.ask("PATCH", path, { key, body: { text, extras, edited_at: this.known } }));
     this.input.readOnly = false;
     if (answer?.status < 300) {
       this.app.changed(answer.body.message, ["text", "edited_at"]);

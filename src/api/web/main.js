@@ -138,7 +138,7 @@ class App {
   }
 
   click(event) {
-    const link = event.target.closest?.("a[href^='/']");
+    const link = event.target.closest?.("a[href^='/']:not([download], [target])");
     if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();
     this.go(link.getAttribute("href"));
@@ -279,6 +279,7 @@ class App {
     const { type, message, channel } = news;
     // The cluster was closed after the page was opened. Drafts and messages on their way stay in the browser.
     if (isPrivate(message?.channel ?? channel?.name) && !this.channels.isShared) return location.reload();
+    if (type === "message_deleted") this.unheard = this.unheard?.filter(({ id }) => id !== message.id);
     if (type === "message_posted") {
       this.people.add(message.user);
       this.channels.add(message.channel);
@@ -286,8 +287,8 @@ class App {
       // Replies in threads are not news in the sidebar.
       if (!message.thread || message.broadcast) this.unread.hearOfNewest(message.channel, message.id);
       if (message.thread) this.reread(message.thread);
-      if (message.user === this.user) this.unread.set(message.channel, message.id);
-      else this.unread.hear(message);
+      if (message.user !== this.user) this.unread.hear(message);
+      else if (!message.thread) this.unread.set(message.channel, message.id);
       this.notices.hear(message);
       if (this.view?.channel === message.channel) {
         this.view.add(message, isOwn);
@@ -333,7 +334,7 @@ class App {
     this.unheard = [...(this.unheard ?? []), message];
     this.announcing ??= setTimeout(() => {
       const [first, ...others] = this.unheard;
-      this.announcer.textContent = others.length ? `${others.length + 1} new messages` : `${this.people.text(first.user)}: ${first.text.slice(0, 300)}`;
+      if (first) this.announcer.textContent = others.length ? `${others.length + 1} new messages` : `${this.people.text(first.user)}: ${first.text.slice(0, 300)}`;
       [this.unheard, this.announcing] = [[], null];
       setTimeout(() => (this.announcer.textContent = ""), ANNOUNCE_MS);
     }, ANNOUNCE_MS);
@@ -467,10 +468,12 @@ class App {
 
   async remove(message) {
     if (!(await confirmed("Delete this message? Nobody can read it any more.", "Delete"))) return;
-    const key = newKey();
+    const [key, before, fields] = [newKey(), { ...message }, ["text", "deleted_at"]];
+    this.changed({ id: message.id, text: "", deleted_at: new Date().toISOString() }, fields);
     const answer = await this.insist(() => this.server.ask("DELETE", `/v1/messages/${message.id}`, { key }));
-    if (answer?.status < 300) this.changed(answer.body.message, ["text", "deleted_at"]);
-    else this.notice(sentence(answer?.body?.detail ?? "The message was not deleted: the gateway does not answer."));
+    if (answer?.status < 300) return this.changed(answer.body.message, fields);
+    this.changed(before, fields);
+    this.notice(sentence(answer?.body?.detail ?? "The message was not deleted: the gateway does not answer."));
   }
 
   async copyLink(message) {

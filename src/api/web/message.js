@@ -16,7 +16,7 @@ function button(label, onclick, attributes = {}) {
 }
 
 // The name under which a program posts, if it chose one.
-export const alias = ({ extras }) => (typeof extras?.username === "string" ? extras.username.trim().slice(0, 80) : "");
+export const alias = ({ extras, user }) => (typeof extras?.username === "string" && extras.username !== user ? extras.username.trim().slice(0, 80) : "");
 
 // A program can choose any name, so its user stands beside it.
 function header(app, message, at) {
@@ -105,7 +105,7 @@ export function stored(app, message, row) {
       "div",
       { class: "toolbar" },
       button("React", () => pick(app, message), { title: "React (r)" }),
-      !row.isInThread && app.hasThreads && button("Reply in thread", () => app.openThread(message.id), { title: "Reply in thread (t)" }),
+      !row.isInThread && app.hasThreads && button("Reply in thread", () => app.openThread(message.thread ?? message.id), { title: "Reply in thread (t)" }),
       button("Star", () => app.star(message, !isStarred), { "aria-pressed": String(isStarred), title: "Star (s)" }),
       button("Copy link", () => app.copyLink(message), { title: "Copy link (c)" }),
       app.canEdit(message) && button("Edit", row.edit, { title: "Edit (e)" }),

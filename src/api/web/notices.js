@@ -29,7 +29,7 @@ export class Notices {
 
   isSeen({ channel, id, thread, broadcast }) {
     const { unread, view } = this.app;
-    const isShown = view?.channel === channel && (!thread || broadcast || view.side?.thread === thread);
+    const isShown = view?.channel === channel && (((!thread || broadcast) && view.isEnd) || (thread && view.side?.thread === thread));
     return unread.upTo(channel) >= id || (isShown && document.hasFocus());
   }
 

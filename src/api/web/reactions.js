@@ -15,18 +15,31 @@ const picture = (reaction) => EMOJI[reaction] ?? EMOJI[reaction.split("::")[0]] 
 
 const countOf = (message, reaction) => (message.reactions ?? []).find((one) => one.name === reaction)?.count ?? 0;
 
+// The reactions of a message after the user's change.
+function expected({ reactions = [] }, reaction, user, isOn) {
+  const old = reactions.find((one) => one.name === reaction) ?? { name: reaction, count: 0, users: [] };
+  if (old.users.includes(user) === isOn) return reactions;
+  const next = { ...old, count: old.count + (isOn ? 1 : -1), users: isOn ? [...old.users, user] : old.users.filter((one) => one !== user) };
+  return (old.count ? reactions.map((one) => (one === old ? next : one)) : [...reactions, next]).filter((one) => one.count);
+}
+
 // `toggles`: a reaction that the user had given already is taken back. Of many users, the page does not know all.
 export async function react(app, message, reaction, isOn, toggles = false) {
   const before = countOf(message, reaction);
   const path = `/v1/messages/${message.id}/reactions?name=${encodeURIComponent(reaction)}`;
   const key = newKey();
+  const show = (is) => app.changed({ id: message.id, reactions: expected(message, reaction, app.user, is) }, ["reactions"]);
+  show(isOn);
   const answer = await app.insist(() => app.server.ask(isOn ? "PUT" : "DELETE", path, { key }));
   if (answer?.status < 300) {
     const given = answer.body.message.reactions?.find((one) => one.name === reaction);
     const isUnknown = given && !given.users.includes(app.user) && given.count === before;
     if (isOn && toggles && isUnknown) return react(app, message, reaction, false);
     app.changed({ reactions: [], ...answer.body.message }, ["reactions"]);
-  } else app.notice(sentence(answer?.body?.detail ?? "The reaction was not stored: the gateway does not answer."));
+  } else {
+    show(!isOn);
+    app.notice(sentence(answer?.body?.detail ?? "The reaction was not stored: the gateway does not answer."));
+  }
 }
 
 export function reactions(app, message) {

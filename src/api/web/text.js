@@ -31,7 +31,7 @@ function link(href, label) {
 }
 
 // `CGENERALZ9` is `general`: names in Slack's ids are upper case, with `Z` before what is not. `Z9` ends the name.
-function slackName(id) {
+export function slackName(id) {
   let name = "";
   for (const [found, hex, sign, plain] of id.slice(1).matchAll(/Z9|ZX([0-9A-F]{2})|Z([Z01])|([A-Z0-9])/g)) {
     if (found === "Z9") break;

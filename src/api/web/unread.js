@@ -4,6 +4,7 @@
 
 import { path } from "./channels.js";
 import { read, write } from "./keep.js";
+import { slackName } from "./text.js";
 
 const TELL_AFTER_MS = 1_000;
 // For so long, the cluster may still tell an earlier position than that of this browser.
@@ -12,7 +13,8 @@ const DELAY_MS = 20_000;
 // Whether a text has the sign @ and the user's handle, and not within a word.
 export function mentions(text, user) {
   const name = user.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
-  return new RegExp(`(?<![\\p{L}\\p{N}])@${name}(?![.-]*[a-z0-9_])`, "iu").test(text);
+  const plain = text.replace(/<@(U[A-Z0-9]+)(?:\|[^>]*)?>/g, (_, id) => ` @${slackName(id)} `);
+  return new RegExp(`(?<![\\p{L}\\p{N}])@${name}(?![.-]*[a-z0-9_])`, "iu").test(plain);
 }
 
 export class Unread {
