@@ -21,7 +21,7 @@ use crate::api::caller::Caller;
 use crate::api::error::ApiError;
 use crate::api::names;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
-use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Feed, Follower, Heard, Position, Private};
+use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Position, Private};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
 use lockstep_protocol::operation::{Answer, ChannelName, Found, OperationError, Proof, Query};
 use std::collections::{BTreeSet, HashMap};
@@ -34,8 +34,8 @@ use tokio::time::{sleep, timeout_at};
 const FEED_WAIT: Duration = Duration::from_secs(1);
 /// The pause before the next data node is asked.
 const RETRY: Duration = Duration::from_millis(50);
-/// How often subscriptions are woken without an event, so that they can send keep-alives.
-const BEAT: Duration = Duration::from_secs(1);
+/// How often all clients are woken while events come. An idle client must move on before the buffer drops its position.
+const BEAT: Duration = Duration::from_millis(250);
 /// The pause between two deliveries of events.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
@@ -63,6 +63,8 @@ struct State {
     newest: HashMap<ChannelName, Position>,
     /// Whether the cluster has events. None while no data node has said so.
     has_events: Option<bool>,
+    /// The clients that follow some channels only, by these channels. Events elsewhere do not wake them.
+    groups: HashMap<BTreeSet<ChannelName>, watch::Sender<News>>,
     is_followed: bool,
     streams: usize,
     /// When the last client left.
@@ -82,7 +84,15 @@ impl Events {
         let begun = Instant::now();
         let buffer = Buffer::new(BufferLimits::default());
         let newest = HashMap::new();
-        let state = State { buffer, newest, has_events: None, is_followed: false, streams: 0, idle_since: begun };
+        let state = State {
+            buffer,
+            newest,
+            groups: HashMap::new(),
+            has_events: None,
+            is_followed: false,
+            streams: 0,
+            idle_since: begun,
+        };
         let shared = Shared { gateway, state: Mutex::new(state), news: watch::Sender::default(), begun, streams_max };
         Self(Arc::new(shared))
     }
@@ -118,6 +128,7 @@ impl Events {
             if let Some(through) = through {
                 let private = self.0.private_of(&caller, through.index).await?;
                 let follower = Follower::after(after.unwrap_or(through));
+                let news = if channels.is_empty() { news } else { self.0.join_group(&channels) };
                 return Ok(Subscription::new(place, follower, (caller, private, channels), news));
             }
             if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
@@ -129,6 +140,7 @@ impl Events {
     /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
     pub fn stop(&self) {
         self.0.news.send_modify(|news| news.is_stopping = true);
+        self.0.wake(None);
     }
 }
 
@@ -183,8 +195,24 @@ impl Shared {
         }
     }
 
-    fn wake(&self) {
+    fn join_group(&self, channels: &BTreeSet<ChannelName>) -> watch::Receiver<News> {
+        self.state()
+            .groups
+            .entry(channels.clone())
+            .or_insert_with(|| watch::Sender::new(*self.news.borrow()))
+            .subscribe()
+    }
+
+    /// Wakes the clients that have events after this position, or else all clients.
+    fn wake(&self, after: Option<Position>) {
         self.news.send_modify(|news| news.count += 1);
+        let mut state = self.state();
+        let (State { groups, newest, .. }, news) = (&mut *state, *self.news.borrow());
+        let has_news = |channel: &ChannelName| {
+            after.is_none_or(|after| newest.get(channel).is_some_and(|newest| newest.place() > after.place()))
+        };
+        // A group without clients cannot be sent to, and is dropped.
+        groups.retain(|channels, group| !channels.iter().chain([&*ACCOUNTS]).any(has_news) || group.send(news).is_ok());
     }
 
     /// Follows the feed for as long as there are clients.
@@ -194,9 +222,11 @@ impl Shared {
             let wants = self.state().buffer.wants();
             let feed = self.gateway.feed(wants, FEED_WAIT).await;
             let heard = feed.map(|feed| self.hear(feed));
-            if heard == Some(Heard::More) || woken_at.elapsed() >= BEAT {
-                self.wake();
+            if woken_at.elapsed() >= BEAT {
+                self.wake(None);
                 woken_at = Instant::now();
+            } else if heard == Some(Heard::More) {
+                self.wake(wants);
             }
             match heard {
                 Some(Heard::More) => pause = rest(pause).await,
