@@ -1,15 +1,16 @@
-//! The file of a backup: a line that says what it is, and then its records, compressed.
+//! The backup file: a title line, and then the compressed records, each after its length.
 //!
-//! Each record is its length and its bytes. The last one has a digest over all others, so a file that was cut short or changed is noticed before
-//! anything is restored from it. It is written beside its place first, and renamed when it is whole and on the disk.
+//! The last record has a digest of all others, which shows a cut or a change. The file gets its name only when it is
+//! whole and flushed.
 //!
-//! Not here: what a record holds (`lockstep_protocol::backup`).
+//! Not here: the records (`lockstep_protocol::backup`).
 
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
-use std::fs::{self, File};
-use std::io::{self, BufReader, BufWriter, ErrorKind, Read, Write};
+use std::fs::File;
+use std::io::{self, BufReader, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
+use tempfile::NamedTempFile;
 
 /// The line, without the number of the format.
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
@@ -17,22 +18,20 @@ const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
 /// The fastest levels are about as fast as a disk.
 const LEVEL: i32 = 1;
+/// One large flush at the end would stall a data node on the same disk.
+const UNFLUSHED_BYTES_MAX: usize = 16 << 20;
 /// No record is longer, unless the file is damaged. Bytes.
 const RECORD_BYTES_MAX: usize = 1 << 30;
 
 /// Why a file is no backup that can be used.
 #[derive(Debug, thiserror::Error)]
 pub enum Unusable {
-    /// It cannot be read or written.
     #[error("{0}: {1}")]
     File(PathBuf, io::Error),
-    /// It is something else.
     #[error("{0} is no backup of Lockstep")]
     Other(PathBuf),
-    /// It has a later format.
     #[error("{0} was made by a later release; use the lockstep program of that release")]
     Later(PathBuf),
-    /// It is not whole.
     #[error("{0} is damaged or cut short: copy it again, or take another backup")]
     Damaged(PathBuf),
 }
@@ -43,77 +42,74 @@ fn digest(mut records: blake3::Hasher, end: (Index, Hash), content: Option<Hash>
     Hash(*records.finalize().as_bytes())
 }
 
-/// Writes a backup.
+/// The folder of a file, also for a bare name.
+pub fn folder_of(file: &Path) -> &Path {
+    file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Writes a backup that only its owner can read. Dropping the writer removes the unfinished file.
 pub struct Writer {
     path: PathBuf,
-    part: PathBuf,
-    out: zstd::Encoder<'static, BufWriter<File>>,
+    out: zstd::Encoder<'static, NamedTempFile>,
     records: blake3::Hasher,
+    unflushed_bytes: usize,
 }
 
 impl Writer {
     /// Begins a file, which must not exist yet.
-    ///
-    /// # Errors
-    /// When there is one, or when it cannot be written.
     pub fn create(path: &Path, head: &Head) -> Result<Self, Unusable> {
         let failed = |error| Unusable::File(path.to_owned(), error);
         if path.exists() {
-            return Err(failed(io::Error::new(ErrorKind::AlreadyExists, "there is such a file; choose another name")));
+            return Err(failed(io::Error::new(ErrorKind::AlreadyExists, "the file exists; choose another name")));
         }
-        let mut part = path.as_os_str().to_owned();
-        part.push(".part");
-        let mut file = BufWriter::new(File::create(&part).map_err(failed)?);
+        let mut file = NamedTempFile::with_prefix_in("lockstep-unfinished-", folder_of(path)).map_err(failed)?;
         file.write_all(FIRST_LINE).map_err(failed)?;
         let out = zstd::Encoder::new(file, LEVEL).map_err(failed)?;
-        let mut writer = Self { path: path.to_owned(), part: part.into(), out, records: blake3::Hasher::new() };
+        let mut writer = Self { path: path.to_owned(), out, records: blake3::Hasher::new(), unflushed_bytes: 0 };
         writer.put(&Record::Head(head.clone()))?;
         Ok(writer)
     }
 
-    /// Adds a record.
-    ///
-    /// # Errors
-    /// When it cannot be written.
     pub fn put(&mut self, record: &Record) -> Result<(), Unusable> {
-        let failed = |error| Unusable::File(self.path.clone(), error);
-        let bytes = postcard::to_stdvec(record).map_err(|error| failed(io::Error::other(error)))?;
-        let length = u32::try_from(bytes.len()).map_err(|error| failed(io::Error::other(error)))?;
-        self.records.update(&bytes);
-        self.out.write_all(&length.to_le_bytes()).and_then(|()| self.out.write_all(&bytes)).map_err(failed)
+        self.write(record).map_err(|error| Unusable::File(self.path.clone(), error))
     }
 
-    /// Ends the file, and returns its length. Bytes.
-    ///
-    /// # Errors
-    /// When it cannot be written whole.
-    pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> Result<u64, Unusable> {
-        let records = digest(self.records.clone(), (index, hash), content);
-        self.put(&Record::End(End { index, hash, content, records }))?;
-        let Self { path, part, out, .. } = self;
-        let end = || {
-            let file = out.finish()?.into_inner()?;
-            file.sync_all()?;
-            fs::rename(&part, &path)?;
-            Ok(file.metadata()?.len())
+    fn write(&mut self, record: &Record) -> io::Result<()> {
+        let bytes = postcard::to_stdvec(record).map_err(io::Error::other)?;
+        self.records.update(&bytes);
+        self.out.write_all(&u32::try_from(bytes.len()).map_err(io::Error::other)?.to_le_bytes())?;
+        self.out.write_all(&bytes)?;
+        self.unflushed_bytes += bytes.len();
+        if self.unflushed_bytes >= UNFLUSHED_BYTES_MAX {
+            self.unflushed_bytes = 0;
+            self.out.get_ref().as_file().sync_data()?;
+        }
+        Ok(())
+    }
+
+    /// Ends the file. Returns its last record, and its size in bytes.
+    pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> Result<(End, u64), Unusable> {
+        let end = End { index, hash, content, records: digest(self.records.clone(), (index, hash), content) };
+        self.put(&Record::End(end.clone()))?;
+        let Self { path, out, .. } = self;
+        let keep = || {
+            let file = out.finish()?;
+            file.as_file().sync_all()?;
+            let file = file.persist(&path)?;
+            File::open(folder_of(&path))?.sync_all()?;
+            Ok((end, file.metadata()?.len()))
         };
-        end().map_err(|error| Unusable::File(path.clone(), error))
+        keep().map_err(|error| Unusable::File(path.clone(), error))
     }
 }
 
-/// What a whole backup says of itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
-    /// Its beginning.
     pub head: Head,
-    /// Its end.
     pub end: End,
 }
 
-/// Reads a backup to its end, shows its records, and checks them.
-///
-/// # Errors
-/// When it is no backup, or is not whole, or when the visitor fails.
+/// Reads a backup to its end. `visit` sees the records before their digest is checked.
 pub fn read<E: From<Unusable>>(path: &Path, mut visit: impl FnMut(Record) -> Result<(), E>) -> Result<Summary, E> {
     let failed = |error: io::Error| match error.kind() {
         ErrorKind::NotFound | ErrorKind::PermissionDenied | ErrorKind::IsADirectory => {
@@ -128,7 +124,7 @@ pub fn read<E: From<Unusable>>(path: &Path, mut visit: impl FnMut(Record) -> Res
     if !first.starts_with(TITLE) {
         return Err(Unusable::Other(path.to_owned()).into());
     }
-    if !is_whole || first != FIRST_LINE {
+    if is_whole && first != FIRST_LINE {
         return Err(Unusable::Later(path.to_owned()).into());
     }
     let mut records = zstd::Decoder::with_buffer(file).map_err(failed)?;
@@ -156,7 +152,10 @@ pub fn read<E: From<Unusable>>(path: &Path, mut visit: impl FnMut(Record) -> Res
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_protocol::backup::Pairs;
     use lockstep_protocol::ids::{ClusterId, Timestamp, ViewNumber};
+    use std::fs;
+    use std::os::unix::fs::MetadataExt;
 
     fn all(path: &Path) -> Result<(Summary, Vec<Record>), Unusable> {
         let mut records = Vec::new();
@@ -172,11 +171,16 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a.backup");
         let head = Head { cluster: ClusterId(7), view: ViewNumber(3), made_at: Timestamp(9), since: None };
-        let record = Record::Pairs(vec![(b"key".to_vec(), b"value".repeat(1_000))]);
+        let mut pairs = Pairs::default();
+        pairs.push(b"key", &b"value".repeat(1_000));
+        let record = Record::Pairs(pairs);
+        drop(Writer::create(&path, &head));
+        assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 0, "a failed backup leaves no file");
         let mut writer = Writer::create(&path, &head).expect("a file");
         writer.put(&record).expect("written");
         assert!(!path.exists(), "it is not whole yet");
-        let length = writer.finish((Index(5), Hash([1; 32])), None).expect("written");
+        let (_, length) = writer.finish((Index(5), Hash([1; 32])), None).expect("written");
+        assert_eq!(fs::metadata(&path).expect("a file").mode() & 0o777, 0o600);
         let (summary, records) = all(&path).expect("whole");
         assert_eq!((summary.head.clone(), summary.end.index, records), (head.clone(), Index(5), vec![record]));
         assert!(matches!(Writer::create(&path, &head), Err(Unusable::File(..))), "it would be lost");

@@ -35,6 +35,7 @@ mod cluster {
     mod leaving;
     mod message_bars;
     mod metrics;
+    mod move_bars;
     mod moves;
     mod moves_page;
     mod page;

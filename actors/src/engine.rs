@@ -138,6 +138,12 @@ impl ReadKv for Frozen {
 }
 
 impl Engine {
+    /// Moves the data of a closed directory to an empty one on the same disk, in one step.
+    pub fn relocate(from: &Path, to: &Path) -> Result<(), TableError> {
+        fs::rename(from.join("engine"), to.join("engine")).map_err(at(to))?;
+        sync_directory(to)
+    }
+
     /// Opens or creates a data directory. Fails if another process has it open.
     pub fn open(directory: &Path, faults: FaultPlan) -> Result<Self, TableError> {
         fs::create_dir_all(directory).map_err(at(directory))?;

@@ -188,6 +188,7 @@ impl Subject {
         {
             if notes.iter().any(|note| matches!(note, Note::EditedAt(at) if *at > event.at)) {
                 message.text = Text::deleted();
+                notes.retain(|note| !matches!(note, Note::Extras(_)));
             }
             message.starred_by.clear();
             notes.retain(|note| !matches!(note, Note::Reactions(_) | Note::HasReactions | Note::Replies { .. }));
@@ -288,4 +289,23 @@ fn one_by_one(messages: &Messages, mut notes: Notes) -> Result<VecDeque<(Message
 
 fn gone(channel: &ChannelName, id: Timestamp) -> TableError {
     damaged(&keys::segment(channel, id), "an event names a message of it, and the message is gone")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::names::Extras;
+
+    #[test]
+    fn a_private_event_shows_no_extras_of_a_later_edit() {
+        let (channel, user, id) = (ChannelName::of_private(Default::default()), UserName::anonymous(), Timestamp(1));
+        let event = Event {
+            at: Timestamp(2),
+            user: user.clone(),
+            change: Change::MessageEdited { channel: channel.clone(), id },
+        };
+        let message = Message { id, channel, user, text: Text::new("secret").expect("a text"), starred_by: Vec::new() };
+        let notes = vec![Note::EditedAt(Timestamp(3)), Note::Extras(Extras::new(r#"{"secret":1}"#).expect("JSON"))];
+        assert!(!format!("{:?}", Subject::Message(message, notes).as_of(&event)).contains("secret"));
+    }
 }

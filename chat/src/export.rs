@@ -1,5 +1,6 @@
-//! What an export reads: all messages, whoever may see them. Only operators have the tables that it needs.
+//! Reads for an export, without a check of rights. Only operators can get the copy of the store that they need.
 
+use crate::accounts::{self, Account};
 use crate::changes::{Changes, damaged};
 use crate::channels;
 use crate::conversations::{self, Details};
@@ -16,26 +17,18 @@ use std::ops::ControlFlow;
 /// A conversation with its members.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Listed {
-    /// The channel.
     pub channel: Channel,
-    /// What is known beside that.
     pub details: Details,
     /// Its members. Of a public channel, those who have it in their lists.
     pub members: Vec<UserName>,
 }
 
 /// Answers a query about messages for somebody who may see all of them.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
 pub fn see<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, Refusal>, TableError> {
     find_all(kv, query, Reader::Gateway)
 }
 
 /// All public channels, or all private conversations, by name.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
 pub fn list<K: ReadKv>(kv: &K, is_private: bool) -> Result<Vec<Listed>, TableError> {
     let range = if is_private { keys::private_channels() } else { keys::channels(None) };
     let mut names = Vec::new();
@@ -54,10 +47,11 @@ pub fn list<K: ReadKv>(kv: &K, is_private: bool) -> Result<Vec<Listed>, TableErr
     Ok(listed)
 }
 
-/// When a message was posted, as the program says from which it was imported. That is its id there. None for a message that was posted here.
-///
-/// # Errors
-/// When the engine fails, or the table is damaged.
+pub fn account<K: ReadKv>(kv: &K, user: &UserName) -> Result<Option<Account>, TableError> {
+    accounts::one(&Changes::new(kv), user)
+}
+
+/// The id of an imported message at its source. None for a message that was posted here.
 pub fn imported_at<K: ReadKv>(
     kv: &K,
     (channel, id): (&ChannelName, Timestamp),

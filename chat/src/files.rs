@@ -3,7 +3,7 @@
 //! - A file is uploaded in parts, one operation each. So an upload can continue after an election, or at another
 //!   gateway.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
-//! - A file that is still unattached after one day is removed when the next upload begins.
+//! - A file that is still unattached after one day is removed by the next `Expire`.
 
 use crate::changes::{Changes, damaged, encode};
 use crate::kv::{ReadKv, TableError};
@@ -58,20 +58,20 @@ pub(crate) struct Record {
     /// The byte offset of each part.
     parts: Vec<u32>,
     /// The number of bytes stored so far.
-    received: u32,
+    pub(crate) received: u32,
     message: Option<Timestamp>,
 }
 
-impl Record {
-    /// Whether a part with this offset and length may come next.
-    fn takes(&self, offset: u32, bytes: u32) -> bool {
-        let rest = self.info.bytes - self.received;
-        let least = self.info.bytes.div_ceil(PARTS_MAX).min(rest);
-        offset == self.received && (least.max(1)..=rest.min(PART_BYTES_MAX)).contains(&bytes)
+impl FileInfo {
+    /// Whether a part of this length may follow the first `received` bytes.
+    pub(crate) fn takes(&self, received: u32, bytes: u32) -> bool {
+        let rest = self.bytes - received;
+        let least = self.bytes.div_ceil(PARTS_MAX).min(rest);
+        (least.max(1)..=rest.min(PART_BYTES_MAX)).contains(&bytes)
     }
 }
 
-fn find<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<Option<Record>, TableError> {
+pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<Option<Record>, TableError> {
     store.read(&keys::file(id))
 }
 
@@ -91,7 +91,6 @@ pub(crate) fn begin<K: ReadKv>(
     (channel, user): (&ChannelName, &UserName),
     info: &FileInfo,
 ) -> Result<(), TableError> {
-    remove_unused(store, id)?;
     let used = used(store)? + u64::from(info.bytes);
     store.put(keys::FILES.to_vec(), encode(&used));
     let (info, channel, user) = (info.clone(), channel.clone(), user.clone());
@@ -101,13 +100,23 @@ pub(crate) fn begin<K: ReadKv>(
     Ok(())
 }
 
-fn remove_unused<K: ReadKv>(store: &mut Changes<'_, K>, now: Timestamp) -> Result<(), TableError> {
-    let late = keys::unused_files(Timestamp(now.0.saturating_sub(WAITS_US)));
-    let late = store.pairs(&late)?.into_keys();
-    for key in late.take(REMOVED_MAX) {
-        remove(store, keys::id_of(&key).ok_or_else(|| damaged(&key, "ends with no id"))?)?;
-    }
-    Ok(())
+/// Some of the files that have waited for their message for a day.
+fn abandoned<K: ReadKv>(store: &Changes<'_, K>, now: Timestamp) -> Result<Vec<Timestamp>, TableError> {
+    let late = store.pairs(&keys::unused_files(Timestamp(now.0.saturating_sub(WAITS_US))))?.into_keys();
+    late.take(REMOVED_MAX).map(|key| keys::id_of(&key).ok_or_else(|| damaged(&key, "ends with no id"))).collect()
+}
+
+/// The channel of an abandoned upload, if there is one.
+pub(crate) fn abandoned_in<K: ReadKv>(
+    store: &Changes<'_, K>,
+    now: Timestamp,
+) -> Result<Option<ChannelName>, TableError> {
+    let Some(id) = abandoned(store, now)?.pop() else { return Ok(None) };
+    Ok(find(store, id)?.map(|file| file.channel))
+}
+
+pub(crate) fn remove_unused<K: ReadKv>(store: &mut Changes<'_, K>, now: Timestamp) -> Result<(), TableError> {
+    abandoned(store, now)?.into_iter().try_for_each(|id| remove(store, id))
 }
 
 pub(crate) fn remove<K: ReadKv>(store: &mut Changes<'_, K>, id: Timestamp) -> Result<(), TableError> {
@@ -138,7 +147,7 @@ pub(crate) fn expects<K: ReadKv>(
     if offset.saturating_add(bytes) <= record.received {
         return Ok(Ok((channel, None)));
     }
-    Ok(if record.takes(offset, bytes) {
+    Ok(if offset == record.received && record.info.takes(offset, bytes) {
         Ok((channel, Some(record)))
     } else {
         Err(Refusal::PartMisplaced(id, record.received))

@@ -1,6 +1,6 @@
-//! Messages of other programs: which channel takes those of which channel elsewhere, and which of them are here.
+//! Maps the channels and messages of another program to ours.
 //!
-//! What was imported is known for good. So a second import, with a newer archive or after a crash, adds only what is new.
+//! These records are never removed. So a second import adds only new messages, and brings no deleted one back.
 
 use crate::apply::Turn;
 use crate::changes::{Changes, encode};
@@ -34,6 +34,22 @@ pub(crate) fn id_of<K: ReadKv>(
     store.read(&keys::imported(channel, posted_at))
 }
 
+/// The same, unless retention has removed the message. Every imported message has notes until then.
+pub(crate) fn id_if_kept<K: ReadKv>(
+    store: &Changes<'_, K>,
+    channel: &ChannelName,
+    posted_at: Timestamp,
+) -> Result<Option<Timestamp>, TableError> {
+    let Some(id) = id_of(store, channel, posted_at)? else { return Ok(None) };
+    Ok(store.get(&keys::notes(channel, id))?.map(|_| id))
+}
+
+/// The instant from which retention counts: the original time of an imported message, and else its id.
+pub(crate) fn age<K: ReadKv>(kv: &K, channel: &ChannelName, id: Timestamp) -> Result<Timestamp, TableError> {
+    let notes = notes::of(&Changes::new(kv), channel, id)?;
+    Ok(crate::export::imported_at(kv, (channel, id), &notes)?.unwrap_or(id))
+}
+
 /// Adds a message under this id. False when it is here already.
 pub(crate) fn add<'e, K: ReadKv>(
     turn: &mut Turn<'_, '_, 'e, K>,
@@ -49,7 +65,7 @@ pub(crate) fn add<'e, K: ReadKv>(
     for with in &message.with {
         match with {
             ImportedWith::Reply { first, is_shown } => {
-                if let Some(first) = id_of(turn.store, channel, *first)? {
+                if let Some(first) = id_if_kept(turn.store, channel, *first)? {
                     own.push(Note::Thread { first, is_shown: *is_shown });
                     // Read before the message is the last one itself.
                     let left_out_after = if *is_shown { None } else { Some(turn.last_message(channel)?) };

@@ -178,7 +178,7 @@ pub(crate) fn place<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<
     Ok(found.filter(|place| store.written(&place.block()) != Some(None)))
 }
 
-/// A channel's oldest blocks that hold no id above `newest`. Stops once they hold `messages` messages.
+/// A channel's oldest blocks that hold no message younger than `newest`. Stops once they hold `messages` messages.
 pub(crate) fn old_blocks<K: ReadKv>(
     kv: &K,
     channel: &ChannelName,
@@ -186,12 +186,15 @@ pub(crate) fn old_blocks<K: ReadKv>(
     messages: usize,
 ) -> Result<Vec<Place>, TableError> {
     let (mut found, mut looked, mut is_end) = (Vec::new(), 0, false);
-    let mut segments = keys::segments(channel, newest);
+    let mut segments = keys::segments(channel, Timestamp(u64::MAX));
     while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| !is_end) {
         let blocks = keys::blocks(segment, channel, Timestamp(u64::MAX));
         kv.scan(Table::Store, &blocks, Direction::Reverse, &mut |key, value| {
             let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>, TableError>>()?;
-            is_end = looked >= messages || ids.iter().any(|id| *id > newest);
+            is_end = looked >= messages;
+            for id in &ids {
+                is_end = is_end || (*id > newest && crate::imports::age(kv, channel, *id)? > newest);
+            }
             if is_end {
                 return Ok(ControlFlow::Break(()));
             }

@@ -51,7 +51,7 @@ fn remove<K: ReadKv>(store: &mut Changes<'_, K>, (channel, id): (&ChannelName, T
     Ok(())
 }
 
-/// The channels that hold expired messages.
+/// The channels that hold expired messages or an abandoned upload.
 pub(crate) fn expired<K: ReadKv>(kv: &K, now: Timestamp) -> Result<Found, TableError> {
     let mut kept = Vec::new();
     kv.scan(Table::Store, &keys::all_details(), Direction::Forward, &mut |key, value| {
@@ -62,7 +62,7 @@ pub(crate) fn expired<K: ReadKv>(kv: &K, now: Timestamp) -> Result<Found, TableE
         }
         Ok(ControlFlow::Continue(()))
     })?;
-    let mut names = Vec::new();
+    let mut names = Vec::from_iter(files::abandoned_in(&Changes::new(kv), now)?);
     for (channel, newest) in kept {
         if !messages::old_blocks(kv, &channel, newest, 1)?.is_empty() {
             names.push(channel);

@@ -46,8 +46,12 @@ pub fn fold(text: &str) -> String {
 
 /// Whether these words begin at the beginning of a word. Both texts are folded.
 fn has(text: &str, words: &str) -> bool {
-    let is_anywhere = words.starts_with(|first: char| !first.is_alphanumeric() || is_of_script_without_blanks(first));
-    let begins = |at: usize| text[..at].chars().next_back().is_none_or(|before| !before.is_alphanumeric());
+    if !text.contains(words) {
+        return false; // Most texts end here, and this search is much faster than the one below.
+    }
+    let separates = |letter: char| !letter.is_alphanumeric() || is_of_script_without_blanks(letter);
+    let is_anywhere = words.starts_with(separates);
+    let begins = |at: usize| text[..at].chars().next_back().is_none_or(separates);
     text.match_indices(words).any(|(at, _)| is_anywhere || begins(at))
 }
 
@@ -182,7 +186,10 @@ pub(crate) fn find<K: ReadKv>(
         looked += step.looked;
         let Some(last) = step.last else { return shown(store, &found, false) };
         if looked >= LOOKED_MAX {
-            return Ok(Found::Until(Box::new(shown(store, &found, true)?), last));
+            let page = shown(store, &found, true)?;
+            // A page that is too long for all hits continues after its last message.
+            let is_cut = matches!(&page, Found::MessagesOfAll { messages, .. } if messages.len() < found.len());
+            return Ok(if is_cut { page } else { Found::Until(page.into(), last) });
         }
         before = Some(last);
     }
@@ -212,6 +219,7 @@ mod tests {
             ("ﬁn", "the final one"),
             ("istanbul", "İstanbul"),
             ("京都", "東京都"),
+            ("deploy", "请deploy一下"),
             ("@ada", "(@ada)"),
             ("out of memory", "it ran Out of memory."),
             ("c++", "in C++"),

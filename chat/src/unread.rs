@@ -3,6 +3,7 @@
 use crate::changes::{Changes, encode};
 use crate::kv::{Direction, ReadKv, Table, TableError};
 use crate::names::{ChannelName, UserName};
+use crate::notes::{self, Note};
 use crate::time::Timestamp;
 use crate::{accounts, conversations, keys, messages, slack};
 use std::ops::ControlFlow;
@@ -10,7 +11,7 @@ use std::ops::ControlFlow;
 /// Mentions per message. Further names are plain text.
 const MENTIONED_MAX: usize = 50;
 /// The cap on a conversation's mention count.
-const COUNTED_MAX: usize = 100;
+const COUNTED_MAX: u32 = 100;
 
 /// The users whom a text mentions: `@ada` anywhere but within a word, and `<@UADAZ9Z9Z9>` from Slack's clients.
 #[must_use]
@@ -85,18 +86,19 @@ pub(crate) fn mentions<K: ReadKv>(
     channel: &ChannelName,
     after: Option<Timestamp>,
 ) -> Result<u32, TableError> {
-    let mut found = Vec::new();
+    let (mut count, mut oldest) = (0, None);
     kv.scan(Table::Store, &keys::mentions(user, channel, after), Direction::Forward, &mut |key, _| {
-        found.extend(keys::id_of(key));
-        Ok(if found.len() == COUNTED_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        // The record of a mention stays when its message expires or is deleted.
+        if oldest.is_none() {
+            oldest = messages::oldest(kv, channel)?;
+        }
+        if let Some(id) = keys::id_of(key).filter(|id| oldest.is_some_and(|oldest| *id >= oldest)) {
+            let notes = notes::of(&Changes::new(kv), channel, id)?;
+            count += u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_))));
+        }
+        Ok(if count == COUNTED_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
     })?;
-    if found.is_empty() {
-        return Ok(0);
-    }
-    // Mention records outlive their expired messages.
-    let oldest = messages::oldest(kv, channel)?;
-    found.retain(|id| oldest.is_some_and(|oldest| *id >= oldest));
-    Ok(u32::try_from(found.len()).unwrap_or(u32::MAX))
+    Ok(count)
 }
 
 #[cfg(test)]

@@ -126,6 +126,7 @@ fn done(call: &ClientCall) -> Answer {
             | Action::Expire(_)
             | Action::BeginImport(_)
             | Action::Import(_)
+            | Action::ImportFile(_)
             | Action::AdmitMember(_) => Answer::Written(Outcome::Done(NEWEST), receipt),
             Action::Post(_)
             | Action::RichPost(_)

@@ -1,73 +1,84 @@
-//! Backups: what a data node gives of its frozen tables, and the records of the file that keeps it.
+//! The parts in which a data node gives a backup, and the records of the backup file.
 //!
-//! - A whole backup is the store as it was after one log entry: every pair, in order of key.
-//! - A later one can hold only the entries since an earlier backup, as long as a log still reaches back that far.
+//! - A whole backup is the store after one log entry: every pair, in order of key.
+//! - An incremental backup holds the entries since an earlier backup, if the log still reaches back that far.
 //!
-//! Not here: the file itself, and how a cluster is made of it (the binary).
+//! Later releases must read these types, so new variants come at the end.
 
 use crate::ids::{ClusterId, Hash, Index, Timestamp, ViewNumber};
 use crate::log::Entry;
-use crate::message::Pair;
+use crate::packed::Packed;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// Where a part begins.
+/// Keys and values in one buffer, each after its length. A large store has too many pairs to allocate each.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pairs(Packed);
+
+impl Pairs {
+    pub fn push(&mut self, key: &[u8], value: &[u8]) {
+        for part in [key, value] {
+            self.0.0.extend_from_slice(&(part.len() as u32).to_le_bytes());
+            self.0.0.extend_from_slice(part);
+        }
+    }
+
+    pub fn bytes(&self) -> &[u8] {
+        &self.0.0
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
+        let mut rest = self.bytes();
+        let mut part = move || {
+            let length = u32::from_le_bytes(rest.split_off(..4)?.try_into().ok()?);
+            rest.split_off(..length as usize)
+        };
+        std::iter::from_fn(move || part().zip(part()))
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CopyFrom {
     /// The pairs of the store after this key.
     Pair(Option<Vec<u8>>),
-    /// The committed entries after this one, which has this hash.
+    /// The committed entries after this one.
     Entry(Index, Hash),
 }
 
-/// A part of what was frozen. It is sent: new variants come at the end.
+/// A part of the frozen tables. The flag marks the last part.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Copied {
-    /// Pairs in order of key, and whether they are the last.
-    Pairs(Vec<Pair>, bool),
-    /// Entries in order, and whether they are the last.
+    Pairs(Pairs, bool),
     Entries(Vec<Arc<Entry>>, bool),
-    /// The log does not reach back so far, or nothing is frozen (any more).
+    /// The log does not reach back so far, or the tables are no longer frozen.
     Gone,
-    /// It cannot be read. Why, for people.
     Unreadable(String),
 }
 
-/// What a backup says of itself at its beginning.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Head {
-    /// Whose backup it is.
     pub cluster: ClusterId,
-    /// The view then.
     pub view: ViewNumber,
-    /// When it was made.
     pub made_at: Timestamp,
-    /// The end of the earlier backup that it goes on from. None: it is whole.
+    /// The last entry of the earlier backup. None for a whole backup.
     pub since: Option<(Index, Hash)>,
 }
 
-/// What it says at its end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct End {
-    /// The last entry that it holds.
+    /// The last entry in the backup.
     pub index: Index,
-    /// The chain there.
     pub hash: Hash,
-    /// Of a whole one, the digest over what users stored, as `verify` shows it.
+    /// In a whole backup, the digest of the users' data that `verify` shows.
     pub content: Option<Hash>,
-    /// The digest over all records before this one, and over the rest of this one.
+    /// The digest of all earlier records, and of the other fields here.
     pub records: Hash,
 }
 
-/// One record of the file. It is stored for years: new variants come at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Record {
-    /// The first one.
     Head(Head),
-    /// Pairs of the store.
-    Pairs(Vec<Pair>),
-    /// Entries.
+    Pairs(Pairs),
     Entries(Vec<Arc<Entry>>),
-    /// The last one.
     End(End),
 }

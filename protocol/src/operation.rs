@@ -16,15 +16,16 @@ pub use lockstep_chat::model::{
 pub use lockstep_chat::names::PRIVATE_KEY_DIGITS;
 use lockstep_chat::names::is_visible_ascii;
 pub use lockstep_chat::names::{
-    CHANNEL_BYTES_MAX, ChannelName, EXTRAS_BYTES_MAX, Emoji, Extras, FILE_NAME_BYTES_MAX, FileKind, FileName, Invalid,
-    LABEL_CHARS_MAX, Label, Password, TEXT_CHARS_MAX, Text, Topic, USER_BYTES_MAX, UserName,
+    CHANNEL_BYTES_MAX, ChannelName, EXTRAS_BYTES_MAX, Emoji, Extras, FILE_NAME_BYTES_MAX, FileKind, FileName,
+    HANDLE_BYTES_MAX, Invalid, LABEL_CHARS_MAX, Label, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX, Text, Topic,
+    USER_BYTES_MAX, UserName,
 };
 pub use lockstep_chat::notes::{Note, Notes};
 pub use lockstep_chat::ops::{
     Action, AddMember, AddPart, AddUser, AdmitMember, BeginFile, BeginImport, ChangeChannel, ChangeStar, ChangeUser,
-    CloseCluster, CreateChannel, CreateToken, DeleteMessage, DisableUser, EditMessage, Expire, Import, Imported,
-    ImportedWith, LinkUser, MarkRead, NoteUse, OpenConversation, Opening, Origin, Post, React, RemoveChannel,
-    RemoveMember, RevokeToken, RichPost, SetPassword, Star, Unstar, With,
+    CloseCluster, CreateChannel, CreateToken, DeleteMessage, DisableUser, EditMessage, Expire, Import, ImportFile,
+    Imported, ImportedPart, ImportedWith, LinkUser, MarkRead, NoteUse, OpenConversation, Opening, Origin, Post, React,
+    RemoveChannel, RemoveMember, RevokeToken, RichPost, SetPassword, Star, Unstar, With,
 };
 pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, Reaction, USERS_BYTES_MAX};
 pub use lockstep_chat::search::{Term, fold};

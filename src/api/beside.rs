@@ -110,11 +110,20 @@ impl Beside {
 }
 
 /// Checks that `text` is a JSON object that is neither too long nor too deep.
-pub(super) fn extras(text: &str) -> Result<Extras, ApiError> {
+pub(crate) fn extras(text: &str) -> Result<Extras, ApiError> {
     // Parsers reject JSON that is nested too deeply, and an answer or an event adds more levels.
-    let is_readable = serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok();
+    let is_readable = serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
+        && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
     // A line break would end the line of an event. Between JSON tokens, a space means the same.
     let extras = Extras::new(text.trim().replace(char::is_control, " ").as_str()).ok().filter(|_| is_readable);
     let invalid = || Invalid::new(EXTRAS, "must be one JSON object, at most 32 KiB long and not deeply nested");
     Ok(extras.ok_or_else(invalid)?)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn extras_are_exactly_one_object() {
+        assert!(super::extras("{}").is_ok() && super::extras("{},{}").is_err());
+    }
 }

@@ -89,7 +89,9 @@ impl Asked<'_> {
         while let Some(part) = next {
             let begin = end;
             end += u32::try_from(part.len()).unwrap_or(u32::MAX);
-            if end > known {
+            if end <= known {
+                self.compare((id, begin), &part).await?;
+            } else {
                 let offset = begin.max(known);
                 let part = Packed(part[(offset - begin) as usize..].to_vec());
                 self.add_part(AddPart { id, offset, part: part.into() }).await?;
@@ -97,6 +99,14 @@ impl Asked<'_> {
             next = parts.next().await?;
         }
         Ok(())
+    }
+
+    /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two files.
+    async fn compare(&self, (id, offset): (Timestamp, u32), part: &[u8]) -> Result<(), ApiError> {
+        match &self.api.service.read(self.caller.asks(Query::FilePart(id, offset))?).await?.found {
+            Found::FilePart(stored) if stored.0 == part => Ok(()),
+            _ => Err(ApiError::Operation { error: OperationError::KeyReused, key: None }),
+        }
     }
 
     async fn add_part(&self, part: AddPart) -> Result<(), ApiError> {
@@ -181,7 +191,7 @@ async fn next_part(
 
 /// The type of a file, and the size of an image. The page shows images, so only the content decides whether a file is
 /// one.
-fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(FileKind, Option<(u32, u32)>), ApiError> {
+pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(FileKind, Option<(u32, u32)>), ApiError> {
     let image = match imagesize::image_type(first) {
         Ok(ImageType::Png) => Some("image/png"),
         Ok(ImageType::Jpeg) => Some("image/jpeg"),

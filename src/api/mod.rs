@@ -25,7 +25,7 @@ pub mod cluster_json;
 pub mod conversations;
 pub mod error;
 pub mod events;
-mod files;
+pub(crate) mod files;
 pub mod hex;
 pub mod ignored;
 pub mod instants;

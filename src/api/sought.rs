@@ -49,6 +49,9 @@ pub fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
         }
         terms.push(if is_phrase { Term::Words(fold(piece).into()) } else { term(piece)? });
     }
+    if terms.iter().filter(|term| matches!(term, Term::In(_))).count() > 1 {
+        return Err(Invalid::new("q", "names several channels with in:; name one, or none to search all").into());
+    }
     match terms.len() {
         0 => Err(Invalid::new("q", "is missing: the words to look for, such as ?q=deploy").into()),
         1..=TERMS_MAX => Ok(terms),
@@ -77,7 +80,7 @@ mod tests {
             assert_eq!(terms(typed).expect("a search"), expected, "{typed}");
         }
         let long = "word ".repeat(TERMS_MAX + 1);
-        for refused in ["", " ", "\"\"", "from: ada", "in:", "in:a/b", long.as_str()] {
+        for refused in ["", " ", "\"\"", "from: ada", "in:", "in:a/b", "in:a in:b", long.as_str()] {
             assert!(matches!(terms(refused), Err(ApiError::InvalidArgument(_))), "{refused}");
         }
     }

@@ -23,22 +23,20 @@ const CHANNELS: &str = "channels.json";
 /// Why an archive cannot be imported.
 #[derive(Debug, thiserror::Error)]
 pub enum Unreadable {
-    /// It cannot be opened.
-    #[error("{0}")]
+    #[error("cannot be read: {0}")]
     File(std::io::Error),
-    /// It ends too early, or is something else.
     #[error("is no whole zip file. If it is one, the download was cut short: download it again")]
     Zip,
-    /// It has a password.
     #[error("is encrypted: unpack it with its password, and import the folder")]
     Encrypted,
-    /// It would need too much room.
     #[error("would unpack to {0} MB, which no export of Slack does")]
     Bomb(u64),
-    /// It has no channels.
     #[error("has no channels.json, so it is no export of Slack. {0}")]
     Other(&'static str),
-    /// It has several exports.
+    #[error(
+        "is the export of an organisation. Ask Slack for the export of one workspace, or import a folder below teams/"
+    )]
+    Organisation,
     #[error("has more than one channels.json, in {0} and in {1}: import one of these folders")]
     Several(String, String),
 }
@@ -62,7 +60,7 @@ pub struct Files {
     pub passed_over: usize,
 }
 
-/// What a system puts into folders by itself.
+/// Whether an operating system has made the file by itself.
 fn is_of_system(path: &str) -> bool {
     path.split('/').any(|part| part == "__MACOSX" || part.starts_with("._"))
         || matches!(path.rsplit('/').next(), Some(".DS_Store" | "Thumbs.db" | "desktop.ini"))
@@ -120,7 +118,7 @@ impl Files {
         let mut files = Self { place, all: BTreeMap::new(), passed_over: doubles };
         for (name, place) in found {
             match name.strip_prefix(&root) {
-                Some(inner) => files.all.entry(inner.to_owned()).or_default().push(place),
+                Some(inner) => files.all.entry(inner.to_owned()).or_insert_with(|| Vec::with_capacity(1)).push(place),
                 None => files.passed_over += 1,
             }
         }
@@ -132,27 +130,51 @@ impl Files {
         self.all.keys().map(String::as_str)
     }
 
-    /// The characters of a file. None when there is no such file, or it cannot be read.
-    pub fn read(&mut self, path: &str) -> Option<String> {
-        let mut text = String::new();
-        for place in self.all.get(path)? {
-            let mut bytes = Vec::new();
-            let read = match (place, &mut self.place) {
-                (Where::Index(index), Place::Zip(zip)) => {
-                    let mut file = zip.by_index(*index).ok()?;
-                    file.by_ref().take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes)
-                }
-                (Where::Path(path), _) => File::open(path).ok()?.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes),
-                (Where::Index(_), Place::Folder) => return None,
-            };
-            if read.is_err() || bytes.len() as u64 > FILE_BYTES_MAX {
-                return None;
-            }
-            let part = characters(&bytes, None).unwrap_or_else(|_| String::from_utf8_lossy(&bytes));
-            text.push_str(&part);
-        }
-        Some(text)
+    /// The first path that begins with `prefix`.
+    pub fn find(&self, prefix: &str) -> Option<&str> {
+        let (path, _) = self.all.range(prefix.to_owned()..).next()?;
+        path.starts_with(prefix).then_some(path)
     }
+
+    /// The unpacked size in bytes. None if there is no such file.
+    pub fn size(&self, path: &str) -> Option<u64> {
+        match (self.all.get(path)?.first()?, &self.place) {
+            (Where::Index(index), Place::Zip(zip)) => Some(zip.by_index_data(*index).ok()?.size()),
+            (Where::Path(path), _) => Some(fs::metadata(path).ok()?.len()),
+            (Where::Index(_), Place::Folder) => None,
+        }
+    }
+
+    /// None if the file is missing, damaged or too large.
+    pub fn bytes(&mut self, path: &str) -> Option<Vec<u8>> {
+        self.place.read(self.all.get(path)?.first()?)
+    }
+
+    /// The text of all files with this path. None if one is damaged or too large.
+    pub fn read(&mut self, path: &str) -> Option<String> {
+        let text =
+            |bytes: Vec<u8>| characters(&bytes, None).unwrap_or_else(|_| String::from_utf8_lossy(&bytes)).into_owned();
+        self.all.get(path)?.iter().map(|file| self.place.read(file).map(text)).collect()
+    }
+}
+
+impl Place {
+    fn read(&mut self, file: &Where) -> Option<Vec<u8>> {
+        match (file, self) {
+            (Where::Index(index), Self::Zip(zip)) => {
+                let file = zip.by_index(*index).ok()?;
+                read_exactly(file.size(), file)
+            }
+            (Where::Path(path), _) => read_exactly(fs::metadata(path).ok()?.len(), File::open(path).ok()?),
+            (Where::Index(_), Self::Folder) => None,
+        }
+    }
+}
+
+/// Reads at most one byte more than announced, so that a false size cannot hide a zip bomb.
+fn read_exactly(size: u64, file: impl Read) -> Option<Vec<u8>> {
+    let mut bytes = Vec::with_capacity(usize::try_from(size).ok().filter(|_| size <= FILE_BYTES_MAX)?);
+    (file.take(size + 1).read_to_end(&mut bytes).ok()? as u64 == size).then_some(bytes)
 }
 
 fn list(folder: &Path, inner: &str, found: &mut Vec<(String, Where)>) -> std::io::Result<()> {
@@ -161,7 +183,8 @@ fn list(folder: &Path, inner: &str, found: &mut Vec<(String, Where)>) -> std::io
         let path = format!("{inner}{}", entry.file_name().to_string_lossy());
         if entry.file_type()?.is_dir() {
             list(&entry.path(), &format!("{path}/"), found)?;
-        } else {
+        } else if entry.file_type()?.is_file() {
+            // A symbolic link could bring any file of this machine into the cluster.
             found.push((path, Where::Path(entry.path())));
         }
     }
@@ -174,11 +197,9 @@ fn root_of(found: &[(String, Where)]) -> Result<String, Unreadable> {
     let roots: Vec<_> = found.iter().filter_map(|(name, _)| name.strip_suffix(CHANNELS)).collect();
     let mut roots = roots.into_iter().filter(|root| root.is_empty() || root.ends_with('/'));
     match (roots.next(), roots.next()) {
+        _ if is_there("org_users.json") => Err(Unreadable::Organisation),
         (Some(root), None) => Ok(root.to_owned()),
         (Some(one), Some(other)) => Err(Unreadable::Several(one.to_owned(), other.to_owned())),
-        (None, _) if is_there("org_users.json") => Err(Unreadable::Other(
-            "It looks like the export of an organisation: ask Slack for the export of one workspace, as JSON",
-        )),
         (None, _) if found.iter().any(|(name, _)| name.ends_with(".txt")) => Err(Unreadable::Other(
             "It looks like the text export of one user: ask Slack for the export of the workspace, as JSON",
         )),
@@ -249,12 +270,15 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn what_is_no_export_is_refused_with_the_next_step() {
+    fn another_kind_of_file_is_refused_with_the_next_step() {
         let folder = tempfile::tempdir().expect("a folder");
         let refused =
             |files: &[(&str, &[u8])]| Files::open(&packed(folder.path(), files)).err().expect("refused").to_string();
         assert!(refused(&[("general/a.txt", b"x")]).contains("text export of one user"));
-        assert!(refused(&[("org_users.json", b"[]"), ("teams/a/users.json", b"[]")]).contains("organisation"));
+        assert!(
+            refused(&[("org_users.json", b"[]"), ("channels.json", b"[]"), ("teams/a/channels.json", b"[]")])
+                .contains("organisation")
+        );
         assert!(refused(&[("a/channels.json", b"[]"), ("b/channels.json", b"[]")]).contains("in a/ and in b/"));
         let whole = fs::read(packed(folder.path(), &[("channels.json", &b"[]".repeat(1_000))])).expect("bytes");
         let cut = folder.path().join("cut.zip");

@@ -1,23 +1,22 @@
 //! Slack's markup in texts. It stays as it is, because pages and clients here read the same. Only ids become ours.
 
 use lockstep_protocol::operation::{ChannelName, UserName, slack};
+use serde_json::Value;
 use std::borrow::Cow;
 use std::collections::HashMap;
 
-/// Who and what the ids of an archive mean here.
+/// Our names for the ids of an archive.
 #[derive(Debug, Default)]
 pub struct Ids {
-    /// Users.
     pub users: HashMap<String, UserName>,
-    /// Channels.
     pub channels: HashMap<String, ChannelName>,
 }
 
-/// What may stand before a token in an address.
+/// The parameters that carry a token in an address.
 const PARAMETERS: [&str; 6] = ["?t=", "&t=", "&amp;t=", "?token=", "&token=", "&amp;token="];
 
 impl Ids {
-    /// The text with our ids. What nobody knows stays readable, and mentions nobody.
+    /// The text with our ids. An unknown id stays readable, and mentions nobody.
     #[must_use]
     pub fn ours(&self, text: &str) -> String {
         let (mut ours, mut rest) = (String::with_capacity(text.len()), text);
@@ -35,6 +34,16 @@ impl Ids {
         ours
     }
 
+    /// Rewrites each string of a JSON value: with our ids, and without tokens.
+    pub fn rewrite(&self, value: &mut Value) {
+        match value {
+            Value::String(text) => *text = self.ours(&without_tokens(text)),
+            Value::Array(all) => all.iter_mut().for_each(|value| self.rewrite(value)),
+            Value::Object(all) => all.values_mut().for_each(|value| self.rewrite(value)),
+            Value::Null | Value::Bool(_) | Value::Number(_) => {}
+        }
+    }
+
     fn piece(&self, inner: &str) -> String {
         let (target, label) = inner.split_once('|').unwrap_or((inner, ""));
         if let Some(id) = target.strip_prefix('@') {
@@ -48,6 +57,28 @@ impl Ids {
         }
         format!("<{inner}>")
     }
+}
+
+/// Escapes each `&`, `<` and `>` that is not part of Slack's markup. People here type these signs as they are.
+#[must_use]
+pub fn escaped(text: &str) -> String {
+    let (mut escaped, mut rest) = (String::with_capacity(text.len()), text);
+    while let Some(at) = rest.find(['&', '<', '>']) {
+        escaped.push_str(&rest[..at]);
+        rest = &rest[at..];
+        let begins = |all: &[&str]| all.iter().any(|beginning| rest.starts_with(beginning));
+        let is_markup = begins(&["<@", "<#", "<!", "<http://", "<https://", "<mailto:", "<tel:"]);
+        let (length, piece) = match is_markup.then(|| rest.find('>')).flatten() {
+            Some(end) => (end + 1, &rest[..=end]),
+            None if begins(&["&amp;", "&lt;", "&gt;"]) => (1, "&"),
+            None if begins(&["&"]) => (1, "&amp;"),
+            None if begins(&["<"]) => (1, "&lt;"),
+            None => (1, "&gt;"),
+        };
+        escaped.push_str(piece);
+        rest = &rest[length..];
+    }
+    escaped + rest
 }
 
 /// The text without Slack's secret tokens, which links to files have. With one, everybody could read the files.
@@ -97,6 +128,11 @@ mod tests {
         ] {
             assert_eq!(ids.ours(theirs), ours);
         }
+    }
+
+    #[test]
+    fn typed_signs_are_escaped_and_markup_stays() {
+        assert_eq!(escaped("a<b> & <@U1> &lt; <https://x|y> <@"), "a&lt;b&gt; &amp; <@U1> &lt; <https://x|y> &lt;@");
     }
 
     #[test]

@@ -1,20 +1,22 @@
 //! One record of an archive becomes one message. An odd record costs itself, and nothing else.
 
-use super::markup::{Ids, without_tokens};
-use super::people::People;
-use super::report::Report;
+use super::markup::without_tokens;
+use super::walk::Walk;
+use super::{OURS, UPLOADS, strings, text};
+use crate::api::beside;
 use crate::api::slack::content::Content;
 use crate::api::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Emoji, Extras, Imported, ImportedWith, TEXT_CHARS_MAX, Text, UserName};
+use lockstep_protocol::operation::{
+    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, Imported, ImportedWith, TEXT_CHARS_MAX, Text, UserName,
+};
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
-/// Behind a text that was too long.
+/// The mark at the end of a text that was cut.
 const CUT: &str = " […]";
 
-/// What a kind of record is.
 enum Subtype {
     Message,
     /// Something that happened, such as a join.
@@ -44,20 +46,29 @@ fn subtype(name: &str) -> Subtype {
     }
 }
 
+/// A file whose content is in the archive.
+#[derive(Debug)]
+pub struct Upload {
+    /// The `ts` of its message.
+    pub posted_at: Timestamp,
+    /// Its position among the uploads of this message.
+    pub position: usize,
+    pub name: FileName,
+    pub media_type: String,
+    pub path: String,
+}
+
 /// Reads the messages of one channel, file by file.
 pub struct Reader<'a> {
-    /// The ids of the archive.
-    pub ids: &'a mut Ids,
-    /// Its authors.
-    pub people: &'a mut People,
-    /// What was left out.
-    pub report: &'a mut Report,
-    /// The messages that came so far.
+    pub walk: &'a mut Walk,
+    pub uploads: Vec<Upload>,
+    /// The `ts` of all messages so far.
     seen: HashSet<u64>,
 }
 
-fn text<'v>(value: &'v Value, name: &str) -> &'v str {
-    value[name].as_str().unwrap_or_default()
+/// Parses a record. The result is null if that fails.
+pub(super) fn parse(record: &RawValue) -> Value {
+    serde_json::from_str(record.get()).or_else(|_| serde_json::from_str(&mended(record.get()))).unwrap_or_default()
 }
 
 /// A record's instant, which may be a number.
@@ -67,7 +78,7 @@ fn instant(value: &Value) -> Option<Timestamp> {
     Timestamp::parse(&format!("{seconds}.{decimals:0<6}")).ok()
 }
 
-/// JSON with half a character in it, which some exports have. Each half becomes a sign for something unreadable.
+/// Replaces each lone surrogate with U+FFFD. Some exports have them, and `serde_json` refuses them.
 fn mended(json: &str) -> String {
     let (mut mended, mut rest) = (String::with_capacity(json.len()), json);
     let unit = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
@@ -89,33 +100,33 @@ fn mended(json: &str) -> String {
     mended + rest
 }
 
+/// The exact text and extras of a message from our own export.
+fn own_content(record: &Value) -> Option<(Text, Option<Extras>)> {
+    let ours = record.get(OURS)?;
+    if instant(&ours["deleted_at"]).is_some() {
+        return Some((Text::deleted(), None));
+    }
+    let text = Text::new(ours["text"].as_str().or(record["text"].as_str())?).ok()?;
+    Some((text, ours["extras"].as_str().and_then(|extras| beside::extras(extras).ok())))
+}
+
 impl<'a> Reader<'a> {
-    /// For the next channel.
-    pub fn new(ids: &'a mut Ids, people: &'a mut People, report: &'a mut Report) -> Self {
-        Self { ids, people, report, seen: HashSet::new() }
+    pub fn new(walk: &'a mut Walk) -> Self {
+        Self { walk, uploads: Vec::new(), seen: HashSet::new() }
     }
 
-    /// The messages of a file, in the order in which they were posted.
-    pub fn read(&mut self, path: &str, content: &str) -> Vec<Imported> {
-        let mut records: Vec<&RawValue> = Vec::new();
-        for list in serde_json::Deserializer::from_str(content).into_iter::<Vec<&RawValue>>() {
-            match list {
-                Ok(list) => records.extend(list),
-                Err(_) => self.report.lose("file that is no list of messages, or is damaged", path),
-            }
-        }
-        let mut messages = Vec::with_capacity(records.len());
-        for (place, record) in records.into_iter().enumerate() {
-            let place = format!("{path}, record {}", place + 1);
-            let value = serde_json::from_str(record.get()).or_else(|_| serde_json::from_str(&mended(record.get())));
-            let value: Value = value.unwrap_or_default();
-            messages.extend(self.message(&value, &place));
+    /// The messages of a day file, oldest first.
+    pub fn read(&mut self, path: &str) -> Vec<Imported> {
+        let (content, mut messages) = (self.walk.content(path), Vec::new());
+        for (number, record) in (1..).zip(self.walk.records(path, &content)) {
+            messages.extend(self.message(&parse(record), &format!("{path}, record {number}")));
         }
         messages.sort_by_key(|message| message.posted_at);
         let mut complete = Vec::with_capacity(messages.len());
         for message in messages {
             self.seen.insert(message.posted_at.0);
             complete.extend(self.missing_start(&message, path));
+            self.walk.report.count(&message);
             complete.push(message);
         }
         complete
@@ -130,14 +141,14 @@ impl<'a> Reader<'a> {
         if !self.seen.insert(first.0) {
             return None;
         }
-        self.report.lose("thread without its first message: the replies follow a deleted one", path);
+        self.walk.report.lose("thread without its first message: the replies follow a deleted one", path);
         let start = self.deleted(first)?;
-        self.report.made += 1;
+        self.walk.report.made += 1;
         Some(start)
     }
 
     fn deleted(&mut self, at: Timestamp) -> Option<Imported> {
-        let user = self.people.nobody(self.ids, self.report)?;
+        let user = self.walk.nobody()?;
         Some(Imported { posted_at: at, user, text: Text::deleted(), with: vec![ImportedWith::DeletedAt(at)] })
     }
 
@@ -145,18 +156,18 @@ impl<'a> Reader<'a> {
         let kind = text(record, "subtype");
         let subtype = subtype(kind);
         if matches!(subtype, Subtype::Notice) {
-            self.report.events += 1;
+            self.walk.report.events += 1;
             return None;
         }
-        self.report.read += 1;
+        self.walk.report.read += 1;
         let Some(at) = instant(&record["ts"]).filter(|_| record.is_object()) else {
-            self.report.leave_out("record without a valid `ts`", place);
+            self.walk.report.leave_out("record without a valid `ts`", place);
             return None;
         };
         if matches!(subtype, Subtype::Unknown) {
-            self.report.lose(&format!("message of the unknown kind {kind:.40}: taken as an ordinary one"), place);
+            self.walk.report.lose(&format!("message of the unknown kind {kind:.40}: taken as an ordinary one"), place);
         }
-        if matches!(subtype, Subtype::Deleted) {
+        if matches!(subtype, Subtype::Deleted) && record[OURS].is_null() {
             return self.deleted(at);
         }
         // The author and the text of a comment lie deeper.
@@ -166,12 +177,13 @@ impl<'a> Reader<'a> {
         } else {
             record
         };
-        let Some(content) = self.content(record, kind, place) else {
-            self.report.leave_out("message without a text", place);
+        let files = self.files(record, at, place);
+        let Some(content) = own_content(record).or_else(|| self.content(record, files, place)) else {
+            self.walk.report.leave_out("message without a text", place);
             return None;
         };
-        let Some(user) = self.people.author(self.ids, self.report, (record, place)) else {
-            self.report.leave_out("message without an author", place);
+        let Some(user) = self.walk.author(record, place) else {
+            self.walk.report.leave_out("message without an author", place);
             return None;
         };
         let mut with = self.beside(record, (at, kind), place);
@@ -179,65 +191,86 @@ impl<'a> Reader<'a> {
         Some(Imported { posted_at: at, user, text: content.0, with })
     }
 
-    /// The text and the extras, as our own Slack API makes them of a post.
-    fn content(&mut self, record: &Value, kind: &str, place: &str) -> Option<(Text, Option<Extras>)> {
+    /// The text and the extras, as our Slack API would make them. `files` are attachments that name files.
+    fn content(&mut self, record: &Value, files: Vec<Value>, place: &str) -> Option<(Text, Option<Extras>)> {
+        let said = text(record, "text");
+        let said = if record["subtype"] == "me_message" { format!("_{said}_") } else { said.to_owned() };
+        let list = |name: &str| record[name].as_array().map_or(&[][..], Vec::as_slice);
         let mut fields = Map::new();
-        let mut said = text(record, "text").to_owned();
-        if kind == "me_message" {
-            said = format!("_{said}_");
-        }
-        if said.chars().count() > TEXT_CHARS_MAX {
-            said = said.chars().take(TEXT_CHARS_MAX - CUT.len()).chain(CUT.chars()).collect();
-            self.report.lose("text that was cut, because it was longer than 40,000 characters", place);
-        }
-        fields.insert("text".to_owned(), said.into());
-        let is_list = |value: &&Value| value.as_array().is_some_and(|list| !list.is_empty());
-        fields.extend(Some(&record["blocks"]).filter(is_list).map(|blocks| ("blocks".to_owned(), blocks.clone())));
-        let mut attachments = record["attachments"].as_array().cloned().unwrap_or_default();
-        attachments.extend(self.files(record, place));
-        fields.insert("attachments".to_owned(), attachments.into());
-        // Of people's messages, the name is only another form of the author.
-        if record["user"].is_null() || record["lockstep"].is_object() {
+        fields.insert("text".to_owned(), self.cut(said, place).into());
+        fields.insert("blocks".to_owned(), list("blocks").into());
+        fields.insert("attachments".to_owned(), list("attachments").iter().cloned().chain(files).collect());
+        // In the message of a person, `username` only repeats the author.
+        if record["user"].is_null() {
             fields.extend(record["username"].as_str().map(|name| ("username".to_owned(), name.into())));
         }
         let mut parameters = Parameters(fields);
-        // Other programs' blocks may be of a kind that we do not know, and too long to be kept.
         let mut content = Content::of(&parameters);
         for part in ["blocks", "attachments"] {
             if content.as_ref().is_err_and(|refused| refused.code != "no_text") {
-                self.report.lose("blocks or attachments that were left out", place);
-                parameters.0.remove(part);
+                if parameters.0.remove(part) != Some(json!([])) {
+                    self.walk.report.lose(&format!("list of {part} that is too long, or has an unknown type"), place);
+                }
                 content = Content::of(&parameters);
             }
         }
         let Content { text, extras } = content.ok()?;
-        let text = self.ids.ours(&without_tokens(text.as_str()));
-        let text = text.chars().take(TEXT_CHARS_MAX).collect::<String>();
-        let is_rich = |extras: &Value| {
-            let blocks = extras["blocks"].as_array();
-            let has_other = blocks.is_some_and(|blocks| blocks.iter().any(|block| block["type"] != "rich_text"));
-            has_other || !extras["attachments"].is_null() || !extras["username"].is_null()
-        };
-        let extras = extras.filter(|extras| serde_json::from_str(extras.as_str()).is_ok_and(|extras| is_rich(&extras)));
-        let extras = extras.and_then(|extras| Extras::new(&self.ids.ours(&without_tokens(extras.as_str()))).ok());
+        let text = self.cut(self.walk.ids.ours(&without_tokens(text.as_str())), place);
+        // Slack adds `rich_text` blocks to every typed message. They only repeat its text.
+        let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text")
+            || parameters.0.get("attachments").is_some_and(|all| !all[0].is_null())
+            || parameters.0.contains_key("username");
+        let mut extras: Option<Value> = extras.filter(|_| is_rich).and_then(|extras| extras.as_str().parse().ok());
+        extras.iter_mut().for_each(|extras| self.walk.ids.rewrite(extras));
+        let extras = extras.and_then(|extras| beside::extras(&extras.to_string()).ok());
+        if is_rich && extras.is_none() {
+            self.walk.report.lose("message whose blocks and attachments came as text only", place);
+        }
         Some((Text::new(&text).ok()?, extras))
     }
 
-    /// The files of a message, as links that name them. Their contents are not in an export.
-    fn files(&mut self, record: &Value, place: &str) -> Vec<Value> {
-        let mut links = Vec::new();
-        for file in record["files"].as_array().into_iter().flatten().chain(Some(&record["file"])) {
-            let name = [text(file, "name"), text(file, "title")].into_iter().find(|name| !name.is_empty());
-            match name {
-                _ if !file.is_object() => {}
-                Some(name) => {
-                    self.report.lose("file whose name and link came, but not its content", place);
-                    links.push(json!({ "title": name, "title_link": without_tokens(text(file, "url_private")) }));
+    fn cut(&mut self, text: String, place: &str) -> String {
+        if text.chars().count() <= TEXT_CHARS_MAX {
+            return text;
+        }
+        self.walk.report.lose("text that was cut to 40,000 characters", place);
+        text.chars().take(TEXT_CHARS_MAX - CUT.len()).chain(CUT.chars()).collect()
+    }
+
+    /// Notes the files whose contents are in the archive. Returns attachments with links to the others.
+    fn files(&mut self, record: &Value, posted_at: Timestamp, place: &str) -> Vec<Value> {
+        let (mut links, mut position) = (Vec::new(), 0);
+        let files = record["files"].as_array().into_iter().flatten().chain([&record["file"]]);
+        for file in files.filter(|file| file.is_object()) {
+            let Some(title) = [text(file, "name"), text(file, "title")].into_iter().find(|name| !name.is_empty())
+            else {
+                self.walk.report.lose("file that was deleted, or is hidden by Slack", place);
+                continue;
+            };
+            match (self.content_of(file, place), FileName::new(&title.replace(['/', '\\'], "-"))) {
+                (Some(path), Ok(name)) if position < FILES_MAX => {
+                    let media_type = text(file, "mimetype").to_owned();
+                    self.uploads.push(Upload { posted_at, position, name, media_type, path });
+                    position += 1;
+                    // A message needs a text.
+                    links.extend(text(record, "text").trim().is_empty().then(|| json!({ "fallback": title })));
                 }
-                None => self.report.lose("file that was deleted, or is hidden by Slack", place),
+                _ => {
+                    self.walk
+                        .report
+                        .lose("file that came as a link: its content is missing, or larger than 10 MiB", place);
+                    links.push(json!({ "title": title, "title_link": without_tokens(text(file, "url_private")) }));
+                }
             }
         }
         links
+    }
+
+    /// The path of a file's content. Slack's own archives have none. slackdump keeps it in the folder of the channel.
+    fn content_of(&self, file: &Value, place: &str) -> Option<String> {
+        let (files, id, (folder, _)) = (&self.walk.files, file["id"].as_str()?, place.rsplit_once('/')?);
+        let path = files.find(&format!("{UPLOADS}/{id}/")).or(files.find(&format!("{folder}/attachments/{id}-")))?;
+        (1..=FILE_BYTES_MAX.into()).contains(&files.size(path)?).then(|| path.to_owned())
     }
 
     /// Thread, edit, reactions and stars.
@@ -248,118 +281,37 @@ impl<'a> Reader<'a> {
         }
         with.extend(instant(&record["edited"]["ts"]).map(ImportedWith::EditedAt));
         for reaction in record["reactions"].as_array().into_iter().flatten() {
-            let ids = reaction["users"].as_array().into_iter().flatten().filter_map(Value::as_str);
-            let users: Vec<_> = ids.filter_map(|id| self.ids.users.get(id).cloned()).collect();
+            let users: Vec<_> =
+                strings(&reaction["users"]).filter_map(|id| self.walk.ids.users.get(id).cloned()).collect();
             let count = reaction["count"].as_u64().unwrap_or(0);
             let unknown = count.saturating_sub(users.len() as u64);
-            self.report.lose_many("reaction whose user is not named", place, unknown);
+            self.walk.report.lose_many("reaction whose user is unknown", place, unknown);
             match Emoji::new(&text(reaction, "name").to_lowercase()) {
                 Ok(name) if !users.is_empty() => with.push(ImportedWith::Reaction(name, users)),
                 Ok(_) => {}
-                Err(_) => self.report.lose("reaction with a name that is not allowed", place),
+                Err(_) => self.walk.report.lose("reaction with a name that is not allowed", place),
             }
         }
-        let ours = record["lockstep"]["starred_by"].as_array().into_iter().flatten().filter_map(Value::as_str);
-        let stars: Vec<_> = ours.filter_map(|user| UserName::new(user).ok()).collect();
+        with.extend(instant(&record[OURS]["deleted_at"]).map(ImportedWith::DeletedAt));
+        let mut stars: Vec<_> =
+            strings(&record[OURS]["starred_by"]).filter_map(|user| UserName::new(user).ok()).collect();
+        if record["is_starred"] == true && record[OURS].is_null() {
+            match &self.walk.stars_of {
+                Some(user) => stars.push(user.clone()),
+                None => {
+                    self.walk.report.lose("star without a user: name the maker of the export with --stars-of", place)
+                }
+            }
+        }
         if !stars.is_empty() {
             with.push(ImportedWith::Stars(stars));
         }
         if record["pinned_to"].as_array().is_some_and(|pins| !pins.is_empty()) {
-            self.report.lose("pin, which Lockstep does not have", place);
+            self.walk.report.lose("pin, which Lockstep does not have", place);
         }
         with
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const T: [&str; 3] = ["1700000000.000100", "1700000001.000200", "1700000002.000300"];
-
-    /// What becomes of these records. U1 is ann, U2 bob, and C2 the channel random.
-    fn read(records: &str) -> (Vec<Imported>, Report) {
-        let (mut ids, mut people, mut report) = (Ids::default(), People::default(), Report::default());
-        let users = json!([{ "id": "U1", "name": "ann" }, { "id": "U2", "name": "bob" }]);
-        people.read(&mut ids, &mut report, users.as_array().expect("a list"));
-        ids.channels.insert("C2".to_owned(), lockstep_protocol::operation::ChannelName::new("random").expect("a name"));
-        let records = records.replace("T1", T[0]).replace("T2", T[1]).replace("T3", T[2]);
-        let messages = Reader::new(&mut ids, &mut people, &mut report).read("general/2024-01-02.json", &records);
-        (messages, report)
-    }
-
-    fn losses(report: &Report) -> Vec<(&str, u64)> {
-        report.losses.iter().map(|(reason, loss)| (reason.as_str(), loss.count)).collect()
-    }
-
-    #[test]
-    fn an_odd_record_costs_itself_alone() {
-        let (messages, report) =
-            read(r#"[{"ts":"T1","text":"a","user":"U1"},{"text":"b"},{"ts":"NaN","text":"c"},null]"#);
-        assert_eq!((messages.len(), report.read, report.left_out), (1, 4, 3));
-        assert_eq!(report.losses["record without a valid `ts`"].first, "general/2024-01-02.json, record 2");
-        assert_eq!(read("").0, []);
-        let (messages, _) = read(r#"[{"ts":"T1","user":"U1","text":"half \ud83d and whole \ud83d\ude00"}]"#);
-        assert_eq!(messages[0].text.as_str(), "half \u{fffd} and whole \u{1f600}");
-    }
-
-    #[test]
-    fn a_thread_is_tied_by_its_instants_and_never_lost() {
-        let broadcast = r#"[{"ts":"T1","text":"start","user":"U1","thread_ts":"T1"},{"ts":"T2","text":"r","user":"U2","thread_ts":"T1"},
-            {"ts":"T3","text":"b","user":"U2","thread_ts":"T1","subtype":"thread_broadcast","root":{"text":"start"}}]"#;
-        let (messages, report) = read(broadcast);
-        let first = Timestamp::parse(T[0]).expect("an instant");
-        let with: Vec<_> = messages.iter().map(|message| message.with.clone()).collect();
-        let reply = |is_shown| vec![ImportedWith::Reply { first, is_shown }];
-        assert_eq!((with, report.is_complete()), (vec![vec![], reply(false), reply(true)], true));
-
-        let (messages, report) = read(r#"[{"ts":"T2","text":"r","user":"U2","thread_ts":"T1"}]"#);
-        assert_eq!((messages.len(), messages[0].text.as_str(), messages[0].posted_at), (2, "", first));
-        assert_eq!(losses(&report), [("thread without its first message: the replies follow a deleted one", 1)]);
-
-        let tombstone = r#"[{"ts":"T1","thread_ts":"T1","subtype":"tombstone","user":"USLACKBOT","text":"This message was deleted."}]"#;
-        let (messages, _) = read(tombstone);
-        assert_eq!((messages[0].text.as_str(), messages[0].user.as_str()), ("", "deleted-message"));
-    }
-
-    #[test]
-    fn every_author_is_somebody() {
-        let (messages, report) = read(
-            r#"[{"ts":"T1","text":"a","user":"U9","user_profile":{"name":"eve"}},{"ts":"T2","text":"b","user":"U8"},
-            {"ts":"T3","subtype":"bot_message","bot_id":"B1","username":"Deploy","text":null,"attachments":[{"fallback":"Build 7 failed"}]}]"#,
-        );
-        let authors: Vec<_> = messages.iter().map(|message| message.user.as_str()).collect();
-        assert_eq!(authors, ["eve", "u-u8", "deploy"]);
-        assert_eq!(messages[2].text.as_str(), "Build 7 failed");
-        assert_eq!(report.losses.values().map(|loss| loss.count).sum::<u64>(), 2);
-    }
-
-    #[test]
-    fn events_are_passed_over_and_unknown_kinds_are_messages() {
-        let (messages, report) = read(
-            r#"[{"ts":"T1","subtype":"channel_join","user":"U1","text":"joined"},{"ts":"T2","subtype":"me_message","user":"U1","text":"waves"},
-            {"ts":"T3","subtype":"brand_new","user":"U1","text":"hi"}]"#,
-        );
-        let texts: Vec<_> = messages.iter().map(|message| message.text.as_str()).collect();
-        assert_eq!((texts, report.events, report.read), (vec!["_waves_", "hi"], 1, 2));
-        assert!(losses(&report)[0].0.contains("brand_new"));
-    }
-
-    #[test]
-    fn what_lies_beside_a_text_comes_too() {
-        let (messages, report) = read(
-            r#"[{"ts":"T1","user":"U1","text":"new","edited":{"user":"U1","ts":"1700000009.000000"},
-            "reactions":[{"name":"clap::skin-tone-3","users":["U1","U2"],"count":5}]},
-            {"ts":"T2","user":"U1","text":"see plan","files":[{"id":"F1","name":"plan.pdf","url_private":"https://files.slack.com/x/plan.pdf?t=xoxe-1"},
-            {"id":"F2","mode":"tombstone"}]}]"#,
-        );
-        let [ImportedWith::EditedAt(at), ImportedWith::Reaction(name, users)] = &messages[0].with[..] else {
-            panic!("{:?}", messages[0])
-        };
-        assert_eq!((at.0, name.as_str(), users.len()), (1_700_000_009_000_000, "clap::skin-tone-3", 2));
-        assert_eq!(messages[1].text.as_str(), "see plan\n*<https://files.slack.com/x/plan.pdf|plan.pdf>*");
-        assert!(!format!("{messages:?}").contains("xoxe"));
-        let counts: Vec<_> = losses(&report).iter().map(|(_, count)| *count).collect();
-        assert_eq!(counts, [1, 1, 3], "{report:?}");
-    }
-}
+mod tests;

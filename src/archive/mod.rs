@@ -1,9 +1,7 @@
-//! The archive that Slack's export makes: read for an import, and written from our own messages.
+//! Slack's export archive, read for an import and written for an export.
 //!
-//! Reading order: [`files`] (a zip or a folder, as people keep them), [`people`] and [`channels`] (who and what is in it, and the names that they
-//! get here), [`markup`] and [`message`] (one record becomes one message), [`report`] (what came, and what was left out).
-//!
-//! [`writer`] writes an archive that Slack's readers and we ourselves can read.
+//! Reading order: [`files`] (a zip or a folder), [`people`], [`channels`] and [`names`] (the lists), [`walk`] (all day
+//! files), [`message`] and [`markup`] (one record), [`report`] (counts and losses), [`writer`] (the export).
 //!
 //! Not here: the cluster that takes the messages (`cli/import.rs`).
 
@@ -14,4 +12,20 @@ pub mod message;
 pub mod names;
 pub mod people;
 pub mod report;
+pub mod walk;
 pub mod writer;
+
+/// The key of our own fields in a record. Other readers ignore it.
+const OURS: &str = "lockstep";
+/// The folder with the contents of files, as slack-advanced-exporter writes it and Mattermost reads it.
+const UPLOADS: &str = "__uploads";
+
+/// A string field. Any field of an archive may be missing or null, and is empty then.
+fn text<'v>(value: &'v serde_json::Value, name: &str) -> &'v str {
+    value[name].as_str().unwrap_or_default()
+}
+
+/// The strings of a list.
+fn strings(list: &serde_json::Value) -> impl Iterator<Item = &str> {
+    list.as_array().into_iter().flatten().filter_map(serde_json::Value::as_str)
+}

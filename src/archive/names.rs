@@ -1,27 +1,14 @@
-//! Names from Slack, as names that are allowed here. Each name of an archive gets another one, and a second import gives the same ones.
+//! Turns Slack's names into valid channel names and handles. No two names of an archive get the same result.
 
-use lockstep_protocol::operation::{CHANNEL_BYTES_MAX, ChannelName, UserName, fold};
+use lockstep_protocol::operation::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName, fold};
 use std::collections::BTreeSet;
 
 /// How many letters of an id tell two things of one name apart.
 const ID_LETTERS: usize = 4;
-/// How long a handle may be. Bytes.
-const HANDLE_BYTES_MAX: usize = 40;
 
-/// The name without accents, in lower case, and with `-` for everything that is not allowed. `first` goes before a sign at the beginning.
-fn plain(name: &str, first: char, also: &[char]) -> String {
-    let letter = |letter: char| if letter.is_ascii_alphanumeric() || also.contains(&letter) { letter } else { '-' };
-    let plain: String = fold(name).chars().map(letter).collect();
-    if plain.starts_with(|letter: char| letter.is_ascii_alphanumeric()) { plain } else { format!("{first}{plain}") }
-}
-
-fn cut(name: &str, bytes_max: usize) -> &str {
-    &name[..name.len().min(bytes_max)]
-}
-
-fn end_of(id: &str) -> String {
-    let id = id.to_ascii_lowercase();
-    id.get(id.len().saturating_sub(ID_LETTERS)..).unwrap_or(&id).to_owned()
+/// The name in lower-case ASCII without accents, and with `-` for every other character but those of `also`.
+fn plain(name: &str, also: &[char]) -> String {
+    fold(name).replace(|letter: char| !letter.is_ascii_alphanumeric() && !also.contains(&letter), "-")
 }
 
 /// The names that were given.
@@ -29,37 +16,28 @@ fn end_of(id: &str) -> String {
 pub struct Names(BTreeSet<String>);
 
 impl Names {
-    fn give(&mut self, name: String, id: &str, bytes_max: usize) -> String {
-        let mut given = cut(&name, bytes_max).to_owned();
-        if !self.0.insert(given.clone()) {
-            let end = format!("-{}", end_of(id));
-            given = format!("{}{end}", cut(&name, bytes_max - end.len()));
-            while !self.0.insert(given.clone()) {
-                given = format!("{}-{}", cut(&given, bytes_max - 2), 'x');
-            }
-        }
-        given
+    /// `first` goes before a name that does not begin with a letter or digit.
+    fn give(&mut self, (first, name): (char, String), id: &str, bytes_max: usize) -> String {
+        let id = plain(id, &[]);
+        let name = match name.find(|letter: char| letter.is_ascii_alphanumeric()) {
+            Some(0) => name,
+            Some(_) => format!("{first}{name}"),
+            None => format!("{first}-{id}"),
+        };
+        let id = &id[id.len().saturating_sub(ID_LETTERS)..];
+        let ends =
+            [String::new(), format!("-{id}")].into_iter().chain((2_u64..).map(|number| format!("-{id}-{number}")));
+        let mut names = ends.map(|end| format!("{name:.length$}{end}", length = bytes_max - end.len()));
+        names.find(|name| self.0.insert(name.clone())).unwrap_or_default()
     }
 
-    /// The name of a channel.
-    pub fn channel(&mut self, name: &str, id: &str) -> Option<ChannelName> {
-        let plain = plain(name, 'c', &['_']);
-        let has_letter =
-            name.chars().any(|letter| fold(&letter.to_string()).chars().any(|c| c.is_ascii_alphanumeric()));
-        let plain = if has_letter { plain } else { format!("c-{}", id.to_ascii_lowercase()) };
-        ChannelName::new(&self.give(plain, id, CHANNEL_BYTES_MAX)).ok()
+    /// A name for a channel. Each call gives another one.
+    pub fn channel(&mut self, name: &str, id: &str) -> Result<ChannelName, Invalid> {
+        ChannelName::new(&self.give(('c', plain(name, &['_'])), id, CHANNEL_BYTES_MAX))
     }
 
-    /// The handle of a user or a bot.
-    pub fn handle(&mut self, name: &str, id: &str) -> Option<UserName> {
-        let plain = plain(name.trim(), 'u', &['.', '_']);
-        let plain = if name.trim().is_empty() { format!("u-{}", id.to_ascii_lowercase()) } else { plain };
-        UserName::handle(&self.give(plain, id, HANDLE_BYTES_MAX)).ok()
-    }
-
-    /// Another name for a channel whose name is taken here.
-    pub fn other_channel(&mut self, taken: &ChannelName, id: &str) -> Option<ChannelName> {
-        ChannelName::new(&self.give(taken.as_str().to_owned(), id, CHANNEL_BYTES_MAX)).ok()
+    pub fn handle(&mut self, name: &str, id: &str) -> Result<UserName, Invalid> {
+        UserName::handle(&self.give(('u', plain(name.trim(), &['.', '_'])), id, HANDLE_BYTES_MAX))
     }
 }
 
@@ -82,7 +60,8 @@ mod tests {
         ] {
             assert_eq!(name(theirs, id), ours, "{theirs}");
         }
-        assert_eq!(name(&"x".repeat(90), "C1").len(), 80);
+        let long: BTreeSet<_> = (0..5).map(|_| name(&"x".repeat(90), "C 技")).collect();
+        assert_eq!(long.iter().map(String::len).collect::<Vec<_>>(), [80; 5]);
     }
 
     #[test]

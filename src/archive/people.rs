@@ -1,103 +1,106 @@
 //! The users of an archive, and the authors that only its messages name.
 
-use super::markup::Ids;
 use super::names::Names;
-use super::report::Report;
+use super::text;
+use super::walk::Walk;
+use crate::api::slack::TEAM;
 use lockstep_protocol::operation::{LABEL_CHARS_MAX, Label, UserName};
 use serde_json::Value;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 /// A user who needs an account here.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Person {
-    /// The handle.
     pub user: UserName,
-    /// The name that people see.
     pub name: Option<Label>,
+    /// Whether the account is disabled from the start.
+    pub has_left: bool,
 }
 
-/// All authors.
 #[derive(Debug, Default)]
 pub struct People {
     names: Names,
-    /// By the id of a bot.
+    /// By the id or the name of a bot.
     bots: HashMap<String, UserName>,
-    /// Those whom nobody has heard of yet.
+    /// Users that the cluster has not heard of yet.
     pub new: Vec<Person>,
 }
 
-/// A text as the name of something: short, and on one line.
+/// Shortens a text to one line that fits a title or a display name.
 #[must_use]
 pub fn label(text: &str) -> Option<Label> {
-    let line: String = text.trim().chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
-    Label::new(&line.chars().take(LABEL_CHARS_MAX).collect::<String>()).ok()
+    Label::new(&text.trim().replace(char::is_control, " ").chars().take(LABEL_CHARS_MAX).collect::<String>()).ok()
 }
 
-fn text<'v>(value: &'v Value, name: &str) -> &'v str {
-    value[name].as_str().unwrap_or_default()
-}
-
-/// The first of these that is no empty text.
+/// The first text that is not blank.
 fn first<'v>(texts: &[&'v str]) -> &'v str {
     texts.iter().copied().find(|text| !text.trim().is_empty()).unwrap_or_default()
 }
 
-impl People {
-    fn add(&mut self, ids: &mut Ids, report: &mut Report, (id, handle, name): (&str, &str, &str)) -> Option<UserName> {
-        let user = self.names.handle(if handle.is_empty() { name } else { handle }, id)?;
+/// The team of most users. The list may also have guests from other workspaces, in any order.
+fn workspace(users: &[Value]) -> &str {
+    let mut teams: BTreeMap<&str, usize> = BTreeMap::new();
+    users.iter().filter_map(|user| user["team_id"].as_str()).for_each(|team| *teams.entry(team).or_default() += 1);
+    teams.into_iter().max_by_key(|(_, users)| *users).map_or("slack", |(team, _)| team)
+}
+
+impl Walk {
+    fn add_user(&mut self, id: &str, (handle, name): (&str, &str), has_left: bool) -> Option<UserName> {
+        // Names from an open cluster need not be handles, and stay valid.
+        let ours = UserName::new(handle).ok().filter(|_| self.report.workspace == TEAM);
+        let user = ours.or_else(|| self.people.names.handle(first(&[handle, name]), id).ok())?;
         if !handle.is_empty() && user.as_str() != handle {
-            report.renamed.insert(format!("@{handle}"), format!("@{user}"));
+            self.report.renamed.insert(format!("@{handle}"), format!("@{user}"));
         }
-        ids.users.insert(id.to_owned(), user.clone());
-        report.users += 1;
+        self.ids.users.insert(id.to_owned(), user.clone());
+        self.report.users += 1;
         let name = label(name).filter(|name| name.as_str() != user.as_str());
-        self.new.push(Person { user: user.clone(), name });
+        self.people.new.push(Person { user: user.clone(), name, has_left });
         Some(user)
     }
 
-    /// Reads `users.json`.
-    pub fn read(&mut self, ids: &mut Ids, report: &mut Report, users: &[Value]) {
-        for user in users {
+    pub(super) fn read_users(&mut self) {
+        let users = self.list("users.json");
+        self.report.workspace = workspace(&users).to_owned();
+        for user in &users {
             let (id, profile) = (text(user, "id"), &user["profile"]);
-            if id.is_empty() || ids.users.contains_key(id) {
+            if id.is_empty() || self.ids.users.contains_key(id) {
                 continue;
             }
             let name = first(&[text(profile, "display_name"), text(profile, "real_name"), text(user, "real_name")]);
-            let known = self.add(ids, report, (id, text(user, "name"), name));
-            if let (Some(user), Some(bot)) = (known, profile["bot_id"].as_str()) {
-                self.bots.insert(bot.to_owned(), user);
-            }
+            let added = self.add_user(id, (text(user, "name"), name), user["deleted"] == true);
+            self.people.bots.extend(profile["bot_id"].as_str().map(str::to_owned).zip(added));
         }
     }
 
-    /// The author of a message. One that `users.json` does not have gets a handle now.
-    pub fn author(&mut self, ids: &mut Ids, report: &mut Report, (message, place): (&Value, &str)) -> Option<UserName> {
-        let (user, profile) = (text(message, "user"), &message["user_profile"]);
-        if let Some(known) = ids.users.get(user) {
+    /// The user with this id. A user that `users.json` lacks gets a placeholder, named by `profile` or by the id.
+    pub(super) fn user(&mut self, id: &str, profile: &Value, place: &str) -> Option<UserName> {
+        if let Some(known) = self.ids.users.get(id) {
             return Some(known.clone());
         }
-        if !user.is_empty() {
-            report.lose("author whom users.json does not have: the handle was made of the message", place);
-            let name = first(&[text(profile, "display_name"), text(profile, "real_name")]);
-            return self.add(ids, report, (user, text(profile, "name"), name));
+        let name = first(&[text(profile, "display_name"), text(profile, "real_name")]);
+        let user = self.add_user(id, (text(profile, "name"), name), true)?;
+        self.report.lose("user that users.json lacks: a disabled account stands in", &format!("@{user} in {place}"));
+        Some(user)
+    }
+
+    pub(super) fn author(&mut self, message: &Value, place: &str) -> Option<UserName> {
+        if let Some(id) = message["user"].as_str().filter(|id| !id.is_empty()) {
+            return self.user(id, &message["user_profile"], place);
         }
-        let bot = text(message, "bot_id");
-        let name = first(&[text(message, "username"), text(&message["bot_profile"], "name")]);
-        if let Some(known) = self.bots.get(if name.is_empty() { bot } else { name }) {
+        let bot = first(&[text(message, "bot_id"), "unknown"]);
+        let name = first(&[text(message, "username"), text(&message["bot_profile"], "name"), bot]);
+        if let Some(known) = self.people.bots.get(name) {
             return Some(known.clone());
         }
-        let id = first(&[bot, "unknown"]);
-        let made = self.add(ids, report, (&format!("{id} {name}"), first(&[name, id]), name))?;
-        self.bots.insert(first(&[name, bot]).to_owned(), made.clone());
-        Some(made)
+        let user = self.add_user(bot, (name, name), true)?;
+        self.people.bots.insert(name.to_owned(), user.clone());
+        Some(user)
     }
 
     /// The author of messages that are gone.
-    pub fn nobody(&mut self, ids: &mut Ids, report: &mut Report) -> Option<UserName> {
+    pub(super) fn nobody(&mut self) -> Option<UserName> {
         const ID: &str = "deleted";
-        match ids.users.get(ID) {
-            Some(known) => Some(known.clone()),
-            None => self.add(ids, report, (ID, "deleted-message", "")),
-        }
+        self.ids.users.get(ID).cloned().or_else(|| self.add_user(ID, ("deleted-message", ""), true))
     }
 }

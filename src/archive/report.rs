@@ -1,83 +1,95 @@
-//! What an import tells at its end: what came, and everything that was left out or changed, with the reason.
+//! The report of an import: the counts, and every loss with its reason.
 
-use serde::Serialize;
+use crate::api::json::instant;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Imported, ImportedWith};
+use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
-/// How many lines the report has on the screen of one kind.
+/// The most lines of one kind on the screen.
 const SHOWN_MAX: usize = 20;
+/// The most places that are kept for one reason.
+const PLACES_MAX: usize = 1_000;
 
-/// Something that was left out or changed.
+/// Things that were left out or changed for one reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Loss {
-    /// How often.
     pub count: u64,
-    /// The first place.
-    pub first: String,
+    pub places: Vec<String>,
 }
 
-/// What became of an archive.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
-    /// Messages in the archive.
+    pub workspace: String,
+    #[serde(serialize_with = "as_instant")]
+    pub oldest: Option<Timestamp>,
+    #[serde(serialize_with = "as_instant")]
+    pub newest: Option<Timestamp>,
+    /// Messages in the archive. `read + made = new + known + left_out`.
     pub read: u64,
-    /// Messages that are new here.
+    /// Placeholders for missing first messages of threads.
+    pub made: u64,
     pub new: u64,
     /// Messages that an earlier import has brought.
     pub known: u64,
-    /// Messages that were left out.
     pub left_out: u64,
-    /// Messages that stand for missing ones.
-    pub made: u64,
+    /// This count and the next four cover new and known messages.
+    pub replies: u64,
+    pub edits: u64,
+    pub reactions: u64,
+    pub stars: u64,
+    /// Files with their contents.
+    pub files: u64,
     /// Records that are no messages, such as joins.
     pub events: u64,
-    /// Users, with those that only messages name.
     pub users: u64,
-    /// Channels.
+    /// Handles that had an account before. These accounts get the messages and memberships of the archive's users.
+    pub known_users: Vec<String>,
     pub channels: u64,
-    /// What was left out or changed, by reason.
+    /// Private channels and direct conversations among `channels`.
+    pub private: u64,
     pub losses: BTreeMap<String, Loss>,
     /// Channels and users that have another name here.
     pub renamed: BTreeMap<String, String>,
 }
 
+fn as_instant<S: Serializer>(at: &Option<Timestamp>, serializer: S) -> Result<S::Ok, S::Error> {
+    at.map(instant).serialize(serializer)
+}
+
 impl Report {
-    /// Notes a loss. `place` says where in the archive.
+    /// Notes a loss at this place of the archive.
     pub fn lose(&mut self, reason: &str, place: &str) {
         self.lose_many(reason, place, 1);
     }
 
-    /// Notes several at one place.
     pub fn lose_many(&mut self, reason: &str, place: &str, count: u64) {
-        if count == 0 {
-            return;
+        if count > 0 {
+            let loss = self.losses.entry(reason.to_owned()).or_default();
+            loss.count += count;
+            loss.places.extend((loss.places.len() < PLACES_MAX).then(|| place.to_owned()));
         }
-        let loss = self.losses.entry(reason.to_owned()).or_default();
-        if loss.count == 0 {
-            loss.first = place.to_owned();
-        }
-        loss.count += count;
     }
 
-    /// A message was left out.
+    /// Notes the loss of a whole message.
     pub fn leave_out(&mut self, reason: &str, place: &str) {
         self.left_out += 1;
         self.lose(reason, place);
     }
 
-    /// Adds what another part of the import noted.
-    pub fn add(&mut self, other: Self) {
-        self.read += other.read;
-        self.new += other.new;
-        self.known += other.known;
-        self.left_out += other.left_out;
-        self.made += other.made;
-        self.events += other.events;
-        self.users += other.users;
-        self.channels += other.channels;
-        for (reason, loss) in other.losses {
-            self.lose_many(&reason, &loss.first, loss.count);
+    /// Counts the parts of a message that is imported.
+    pub fn count(&mut self, Imported { posted_at, with, .. }: &Imported) {
+        self.oldest = Some(self.oldest.map_or(*posted_at, |oldest| oldest.min(*posted_at)));
+        self.newest = self.newest.max(Some(*posted_at));
+        for with in with {
+            match with {
+                ImportedWith::Reply { .. } => self.replies += 1,
+                ImportedWith::EditedAt(_) => self.edits += 1,
+                ImportedWith::Reaction(_, users) => self.reactions += users.len() as u64,
+                ImportedWith::Stars(users) => self.stars += users.len() as u64,
+                ImportedWith::DeletedAt(_) | ImportedWith::Extras(_) => {}
+            }
         }
-        self.renamed.extend(other.renamed);
     }
 
     /// Whether each message was counted once.
@@ -86,7 +98,6 @@ impl Report {
         self.read + self.made == self.new + self.known + self.left_out
     }
 
-    /// Whether everything came that an import can bring.
     #[must_use]
     pub fn is_complete(&self) -> bool {
         self.losses.is_empty()
@@ -94,42 +105,54 @@ impl Report {
 
     /// The report for people.
     #[must_use]
-    pub fn lines(&self, is_trial: bool) -> Vec<String> {
-        let Self { read, new, known, left_out, events, users, channels, losses, renamed, .. } = self;
-        let first = match (is_trial, self.is_complete()) {
-            (true, _) => "Nothing was written. An import would bring:",
-            (false, true) => "Everything came that the archive has:",
-            (false, false) => "The import is complete, with these losses:",
+    pub fn lines(&self, is_dry_run: bool) -> Vec<String> {
+        let first = match (is_dry_run, self.is_complete()) {
+            (true, _) => "Nothing was written. This is a preview of an import into an empty, closed cluster.",
+            (false, true) => "The import is complete.",
+            (false, false) => "The import is complete, with losses.",
         };
-        let mut lines = vec![
-            first.to_owned(),
-            format!("  {read} messages: {new} new, {known} known from an earlier import, {left_out} left out"),
-            format!("  {channels} channels, {users} users; {events} notices such as joins were passed over"),
-        ];
-        let mut by_count: Vec<_> = losses.iter().collect();
-        by_count.sort_by_key(|(_, loss)| std::cmp::Reverse(loss.count));
-        lines.extend(
-            by_count
-                .iter()
-                .take(SHOWN_MAX)
-                .map(|(reason, Loss { count, first })| format!("  {count} × {reason} (first: {first})")),
-        );
-        if !renamed.is_empty() {
-            lines.push("Other names here:".to_owned());
-            lines.extend(renamed.iter().take(SHOWN_MAX).map(|(theirs, ours)| format!("  {theirs} is {ours}")));
+        let mut losses: Vec<_> = self.losses.iter().collect();
+        losses.sort_by_key(|(_, loss)| std::cmp::Reverse(loss.count));
+        let losses = losses.iter().map(|(reason, loss)| {
+            format!("{} × {reason} (first: {})", loss.count, loss.places.first().map_or("", String::as_str))
+        });
+        let renamed = self.renamed.iter().map(|(theirs, ours)| format!("{theirs} is {ours}"));
+        let known = self.known_users.chunks(8).map(|users| users.join(", "));
+        let mut lines = section(first, self.counts().into_iter());
+        lines.extend(section("Left out or changed:", losses));
+        lines.extend(section("Other names here:", renamed));
+        lines.extend(section("These accounts existed, and own the messages under their handles:", known));
+        if self.workspace != crate::api::slack::TEAM {
+            lines.extend(ABOUT_SLACK.map(str::to_owned));
         }
-        let more = by_count.len().saturating_sub(SHOWN_MAX) + renamed.len().saturating_sub(SHOWN_MAX);
-        if more > 0 {
-            lines.push(format!("  {more} more; --json prints all"));
-        }
-        lines.push(
-            "No export has the contents of files, e-mail addresses, earlier versions of texts, or the stars of others."
-                .to_owned(),
-        );
-        lines.push(
-            "The archive opens your files at Slack to everybody who has it: delete it when you need it no more."
-                .to_owned(),
-        );
         lines
     }
+
+    fn counts(&self) -> Vec<String> {
+        let Self { workspace, read, made, new, known, left_out, replies, edits, reactions, stars, files, .. } = self;
+        let span = self.oldest.zip(self.newest);
+        let span = span.map(|(oldest, newest)| format!(", {:.10} to {:.10}", instant(oldest), instant(newest)));
+        let made = if *made > 0 { format!(" and {made} placeholders") } else { String::new() };
+        vec![
+            format!("workspace {workspace}{}", span.unwrap_or_default()),
+            format!("{} users, {} conversations ({} private)", self.users, self.channels, self.private),
+            format!("{read} messages{made}: {new} new, {known} known from an earlier import, {left_out} left out"),
+            format!("{replies} replies, {edits} edits, {reactions} reactions, {stars} stars, {files} files"),
+            format!("{} notices, such as joins, were skipped", self.events),
+        ]
+    }
+}
+
+const ABOUT_SLACK: [&str; 2] = [
+    "Slack exports no contents of files, earlier versions of texts, stars of others, or messages that a free plan hides.",
+    "Everybody who has the archive can read your files at Slack. Delete it, or revoke the export there.",
+];
+
+/// A title with its indented rows. Empty without rows.
+fn section(title: &str, rows: impl ExactSizeIterator<Item = String>) -> Vec<String> {
+    let title = (rows.len() > 0).then(|| title.to_owned());
+    let more = (rows.len() > SHOWN_MAX).then(|| "and more; --json prints all".to_owned());
+    // Names come from the archive, and must not control the terminal.
+    let rows = rows.take(SHOWN_MAX).chain(more).map(|row| format!("  {}", row.replace(char::is_control, " ")));
+    title.into_iter().chain(rows).collect()
 }

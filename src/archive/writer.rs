@@ -1,13 +1,18 @@
-//! Writes an archive in the form of Slack's export. Readers differ in what they need, so each thread lists its replies, each channel has a creator,
-//! and everybody who is named anywhere is in `users.json`.
+//! Writes an archive in the form of Slack's export.
 //!
-//! Slack's form has no room for our ids and for the stars of others. They stand in one object, `lockstep`, which other readers ignore.
+//! Other importers need the replies listed at each thread, a creator for each channel, and every user in `users.json`.
+//! Data without a place in Slack's form stands under the key `lockstep`, so that our own import loses nothing.
 
+use super::channels::LISTS;
+use super::markup::escaped;
+use super::{OURS, UPLOADS};
 use crate::api::json::notes_about;
 use crate::api::slack::json::{View, layers, user};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, Listed};
-use lockstep_protocol::operation::{ChannelName, Found, Note, PAGE_MAX, Page, Query, UserName, slack};
+use lockstep_protocol::operation::{
+    ChannelName, File as Attached, Found, Note, PAGE_MAX, Page, Query, UserName, slack,
+};
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
 use serde_json::{Value, json};
@@ -18,14 +23,14 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 const DAY_US: u64 = 24 * 3_600 * 1_000_000;
+/// Importers read a day file whole. A longer day continues under the next date, which no importer takes for a time.
+const DAY_BYTES_MAX: usize = 8 << 20;
 
 /// Why an archive could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum Unwritten {
-    /// The file cannot be written.
     #[error("the file cannot be written: {0}")]
     File(#[from] io::Error),
-    /// What is stored cannot be read.
     #[error(transparent)]
     Table(#[from] TableError),
 }
@@ -40,21 +45,21 @@ impl From<zip::result::ZipError> for Unwritten {
 pub struct Writer<'k, K> {
     kv: &'k K,
     zip: ZipWriter<BufWriter<File>>,
-    /// Who is named.
+    /// The users that the archive names so far.
     users: BTreeSet<UserName>,
-    /// The operator, as the one who looks.
+    /// The caller for whom messages are shown.
     me: UserName,
-    /// How many messages there are.
     pub messages: u64,
 }
 
 /// The messages of one day, and the threads whose replies are still to come.
 struct Channel<'c> {
     name: &'c ChannelName,
-    folder: String,
+    /// Only grows, because a zip takes no name twice.
     day: u64,
-    messages: Vec<Value>,
-    /// By their ids, what the first messages of threads are called in the archive.
+    /// The JSON list of this day, without its end.
+    messages: Vec<u8>,
+    /// The `ts` of the first message of each thread, by its id.
     threads: BTreeMap<Timestamp, Timestamp>,
 }
 
@@ -77,7 +82,7 @@ fn walk<K: ReadKv>(
 }
 
 impl<'k, K: ReadKv> Writer<'k, K> {
-    /// Begins an archive of what is in this table.
+    /// Begins an archive of this store.
     #[must_use]
     pub fn new(kv: &'k K, file: File, me: UserName) -> Self {
         Self { kv, zip: ZipWriter::new(BufWriter::new(file)), users: BTreeSet::new(), me, messages: 0 }
@@ -89,20 +94,15 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         Ok(())
     }
 
-    /// What a message is called in the archive: an imported one as where it came from.
+    /// An imported message keeps the `ts` of its source.
     fn ts(&self, channel: &ChannelName, id: Timestamp, notes: &[Note]) -> Result<Timestamp, Unwritten> {
         Ok(export::imported_at(self.kv, (channel, id), notes)?.unwrap_or(id))
     }
 
     /// Writes these channels with their messages, and then the lists.
-    ///
-    /// # Errors
-    /// When the file cannot be written, or what is stored cannot be read.
     pub fn write(mut self, channels: &[Listed]) -> Result<u64, Unwritten> {
-        let mut lists: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
-        for name in ["channels.json", "groups.json", "dms.json", "mpims.json", "integration_logs.json"] {
-            lists.insert(name, Vec::new());
-        }
+        let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
+        lists.insert("integration_logs.json", Vec::new());
         for Listed { channel, details, members } in channels {
             self.users.extend(members.iter().cloned().chain([channel.created_by.clone()]));
             let mut json = View { me: &self.me, url: "" }.channel(channel, details, members);
@@ -115,24 +115,23 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 _ => "groups.json",
             };
             // Titles may be in any script, and some readers cannot read such a folder.
-            let folder = channel.name.as_str().to_owned();
-            if list != "dms.json" {
-                json["name"] = json!(folder);
-            }
-            self.channel(&channel.name, folder)?;
+            json["name"] = json!(channel.name);
+            json[OURS] = json!({ "created_at": channel.created_at.to_string(), "title": details.title });
+            json.as_object_mut().map(|fields| fields.remove("user")); // It depends on the caller.
+            self.channel(&channel.name)?;
             lists.entry(list).or_default().push(json);
         }
         for (path, list) in &lists {
             self.put(path, list)?;
         }
-        let users: Vec<_> = self.users.iter().map(|name| user(name, None)).collect();
-        self.put("users.json", &users)?;
+        let users = self.users.iter().map(|name| Ok(user(name, export::account(self.kv, name)?.as_ref())));
+        self.put("users.json", &users.collect::<Result<Vec<_>, TableError>>()?)?;
         self.zip.finish()?.into_inner().map_err(io::IntoInnerError::into_error)?.sync_all()?;
         Ok(self.messages)
     }
 
-    fn channel(&mut self, name: &ChannelName, folder: String) -> Result<(), Unwritten> {
-        let mut channel = Channel { name, folder, day: 0, messages: Vec::new(), threads: BTreeMap::new() };
+    fn channel(&mut self, name: &ChannelName) -> Result<(), Unwritten> {
+        let mut channel = Channel { name, day: 0, messages: Vec::new(), threads: BTreeMap::new() };
         let kv = self.kv;
         walk(
             kv,
@@ -147,17 +146,26 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             return Ok(());
         }
         let day = crate::api::json::instant(Timestamp(channel.day * DAY_US));
-        let path = format!("{}/{}.json", channel.folder, &day[..10]);
-        self.put(&path, &std::mem::take(&mut channel.messages))
+        self.zip.start_file(format!("{}/{day:.10}.json", channel.name), SimpleFileOptions::default())?;
+        channel.messages.extend(b"\n]\n");
+        Ok(self.zip.write_all(&std::mem::take(&mut channel.messages))?)
     }
 
     fn message(&mut self, channel: &mut Channel<'_>, message: MessageRef<'_>, notes: &[Note]) -> Result<(), Unwritten> {
         let ts = self.ts(channel.name, message.id, notes)?;
         let Some(mut json) = (View { me: &self.me, url: "" }).message(message, notes) else { return Ok(()) };
-        if ts.0 / DAY_US != channel.day {
+        if ts.0 / DAY_US > channel.day || channel.messages.len() > DAY_BYTES_MAX {
             self.end_day(channel)?;
-            channel.day = ts.0 / DAY_US;
+            channel.day = (ts.0 / DAY_US).max(channel.day + 1);
         }
+        json[OURS] = json!({ "id": message.id.to_string(), "starred_by": message.starred_by });
+        json["text"] = json!(escaped(json["text"].as_str().unwrap_or_default()));
+        if json["text"] != message.text {
+            json[OURS]["text"] = json!(message.text);
+        }
+        let mentioned =
+            message.text.split("<@").skip(1).filter_map(|rest| slack::user_of(rest.split(['>', '|']).next()?));
+        self.users.extend(message.starred_by.iter().cloned().chain(mentioned));
         json["ts"] = json!(ts.to_string());
         self.users.extend(UserName::new(message.user));
         for note in notes {
@@ -173,13 +181,32 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                     self.list_replies(&mut json, (channel.name, message.id), ts)?;
                 }
                 Note::Reactions(all) => self.users.extend(all.iter().flat_map(|reaction| reaction.users.clone())),
-                _ => {} // The rest is in the message already.
+                Note::DeletedAt(at) => json[OURS]["deleted_at"] = json!(at.to_string()),
+                Note::Extras(extras) => json[OURS]["extras"] = json!(extras),
+                Note::Files(files) => self.contents(files, &json["files"])?,
+                Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}
             }
         }
-        let starred_by: Vec<_> = message.starred_by.iter().map(UserName::as_str).collect();
-        json["lockstep"] = json!({ "id": message.id.to_string(), "starred_by": starred_by });
         self.messages += 1;
-        channel.messages.push(json);
+        channel.messages.extend(if channel.messages.is_empty() { b"[\n" } else { b",\n" });
+        Ok(serde_json::to_writer(&mut channel.messages, &json).map_err(io::Error::from)?)
+    }
+
+    /// Writes the contents of a message's files. `shown` lists them with Slack's ids.
+    fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), Unwritten> {
+        for (position, Attached { id, info }) in files.iter().enumerate() {
+            let mut content = Vec::new();
+            while let Ok(Found::FilePart(part)) = export::see(self.kv, &Query::FilePart(*id, content.len() as u32))? {
+                content.extend(part.0);
+            }
+            // An interrupted import can leave a part of a file.
+            if content.len() == info.bytes as usize {
+                let name = info.name.as_str().replace(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.', "-");
+                let path = format!("{UPLOADS}/{}/{name}", super::text(&shown[position], "id"));
+                self.zip.start_file(path, SimpleFileOptions::default())?;
+                self.zip.write_all(&content)?;
+            }
+        }
         Ok(())
     }
 
@@ -196,6 +223,9 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             kv,
             |page| Query::Replies { id, page },
             |reply, notes| {
+                if notes.iter().any(|note| matches!(note, Note::DeletedAt(_))) {
+                    return Ok(());
+                }
                 latest = self.ts(channel, reply.id, notes)?;
                 let user = slack::user_id(reply.user);
                 replies.push(json!({ "user": user, "ts": latest.to_string() }));
@@ -214,9 +244,6 @@ impl<'k, K: ReadKv> Writer<'k, K> {
 }
 
 /// Writes the messages of these channels as lines of JSON, each as our own API shows it.
-///
-/// # Errors
-/// When the file cannot be written, or what is stored cannot be read.
 pub fn lines<K: ReadKv>(kv: &K, file: File, channels: &[Listed]) -> Result<u64, Unwritten> {
     let (mut out, mut count) = (BufWriter::new(file), 0);
     for Listed { channel, .. } in channels {

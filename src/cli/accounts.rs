@@ -15,9 +15,9 @@ use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Action, AddUser, AdmitMember, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange, ChannelName, CloseCluster,
-    CreateToken, DisableUser, Found, Invalid, KeyOwner, Label, LinkUser, Operation, OperationError, Outcome, PAGE_MAX,
-    Proof, Query, Refusal, RevokeToken, Scope, TokenHash, TokenKind, UserChange, UserName,
+    Account, Action, AddUser, AdmitMember, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange, ChannelName,
+    CloseCluster, CreateToken, DisableUser, Found, Invalid, KeyOwner, Label, LinkUser, Operation, OperationError,
+    Outcome, PAGE_MAX, Proof, Query, Refusal, RevokeToken, Scope, TokenHash, TokenKind, UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -224,7 +224,8 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
             print(target.json, &answer, [format!("{handle} is a member of {channel}")]);
         }
         UserCommand::List => {
-            let page = target.read(Query::Accounts { limit: PAGE_MAX, after: None })?;
+            let accounts = block_on(async { all_accounts(&target.operator()?).await })?;
+            let page = json_of(&Found::Accounts { accounts, has_more: false }).unwrap_or_default();
             print(target.json, &page, rows(&page["users"], user_line));
         }
     }
@@ -368,10 +369,19 @@ pub async fn found(operator: &Operator, admin: &str) -> Result<Option<String>, F
     Ok(link)
 }
 
-/// Whether the user is among the first `PAGE_MAX` accounts.
+async fn all_accounts(operator: &Operator) -> Result<Vec<Account>, Failure> {
+    let mut all: Vec<Account> = Vec::new();
+    loop {
+        let after = all.last().map(|last| last.user.clone());
+        match read(operator, Query::Accounts { limit: PAGE_MAX, after }).await? {
+            Found::Accounts { accounts, .. } if !accounts.is_empty() => all.extend(accounts),
+            _ => return Ok(all),
+        }
+    }
+}
+
 pub(super) async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, Failure> {
-    let found = read(operator, Query::Accounts { limit: PAGE_MAX, after: None }).await?;
-    Ok(matches!(found, Found::Accounts { accounts, .. } if accounts.iter().any(|one| one.user == *user)))
+    Ok(all_accounts(operator).await?.iter().any(|one| one.user == *user))
 }
 
 /// Whether callers must prove who they are.

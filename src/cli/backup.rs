@@ -32,7 +32,6 @@ const FREEZE_WAIT: Duration = Duration::from_secs(2);
 /// How many parts may wait for the disk.
 const PARTS_MAX: usize = 2;
 
-/// What it takes.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub struct Backup {
@@ -83,16 +82,13 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     answer["bytes"] = json!(bytes);
     let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, told(&summary))];
     if since.is_some() && summary.head.since.is_none() {
-        lines.push(
-            "The cluster does not know any more what has changed since the earlier backup, so this one is whole."
-                .into(),
-        );
+        lines.push("The log does not reach back to the earlier backup, so this one is whole.".into());
     }
     print(*json, &answer, lines);
     Ok(ExitCode::SUCCESS)
 }
 
-/// What a backup holds, in a sentence.
+/// Describes a backup for people.
 pub fn told(Summary { head, end }: &Summary) -> String {
     let what = match head.since {
         Some((index, _)) => format!("the changes after entry {index}"),
@@ -112,7 +108,6 @@ fn summary_json(Summary { head, end }: &Summary) -> Value {
     })
 }
 
-/// Takes what was copied.
 type Put<'a> = &'a mut dyn FnMut(Record) -> Result<(), Failure>;
 
 /// A data node that keeps its tables as they are.
@@ -172,10 +167,10 @@ impl Source {
             _ => self.pairs(&mut put).await.map(|(end, content)| (end, Some(content))),
         };
         drop(parts);
-        let writer = writer.join().map_err(|_| Failure::new("the thread that writes the file has failed"))?;
-        let (end, content) = copied?;
-        let bytes = writer?.finish(end, content)?;
-        Ok((read(file, |_| Ok::<_, Failure>(()))?, bytes))
+        let writer = writer.join().map_err(|_| Failure::new("the thread that writes the file has failed"))??;
+        let (last, content) = copied?;
+        let (end, bytes) = writer.finish(last, content)?;
+        Ok((Summary { head, end }, bytes))
     }
 
     /// Copies all pairs. Returns the last entry that they show, and the digest over what users stored.
@@ -185,11 +180,13 @@ impl Source {
             let Some(Copied::Pairs(pairs, is_last)) = self.part(CopyFrom::Pair(after)).await? else {
                 return Err(another());
             };
-            for (key, value) in &pairs {
+            let mut last = None;
+            for (key, value) in pairs.iter() {
+                last = Some(key);
                 content.add(key, value);
                 end = end.or_else(|| end_in(key, value));
             }
-            after = pairs.last().map(|(key, _)| key.clone());
+            after = last.map(<[u8]>::to_vec);
             put(Record::Pairs(pairs))?;
             if is_last {
                 return Ok((end.ok_or_else(|| Failure::new("the cluster holds nothing yet"))?, content.digest()));

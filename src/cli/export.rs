@@ -1,6 +1,6 @@
 //! `lockstep export`: the messages of a cluster in a file that other programs can read.
 //!
-//! The cluster is copied first, as a backup copies it. So the export shows one moment, and holds no write up. The copy goes again.
+//! The cluster is copied first, as a backup copies it. So the export shows one moment, and holds no write up. The copy is removed at the end.
 //!
 //! Not here: the form of the files (`crate::archive::writer`).
 
@@ -9,6 +9,7 @@ use super::people::print;
 use super::restore::Target;
 use super::{Failure, block_on};
 use crate::archive::writer::{Unwritten, Writer, lines};
+use crate::backup::folder_of;
 use clap::{Args, Subcommand};
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
@@ -18,10 +19,10 @@ use lockstep_protocol::operation::{ChannelName, UserName};
 use lockstep_protocol::storage::StorageError;
 use serde_json::json;
 use std::fs::{self, File};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// What `export` takes.
 #[derive(Debug, Args)]
 pub struct Export {
     #[command(subcommand)]
@@ -61,20 +62,12 @@ impl From<Unwritten> for Failure {
     }
 }
 
-/// A folder that goes when the export ends.
-struct Copy(PathBuf);
-
-impl Drop for Copy {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0); // The next export with this name removes it.
-    }
-}
-
 /// Writes an export.
 pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     let (ExportCommand::Slack(wanted) | ExportCommand::Jsonl(wanted)) = &arguments.what;
-    let file = File::create_new(&wanted.file);
-    let file = file.map_err(|error| Failure::new(format!("{}: {error}", wanted.file.display())))?;
+    let file = File::options().write(true).create_new(true).mode(0o600).open(&wanted.file);
+    let file =
+        file.map_err(|error| Failure::new(format!("{}: {error}; choose another name", wanted.file.display())))?;
     let written = write(&arguments.what, wanted, file);
     if written.is_err() {
         let _ = fs::remove_file(&wanted.file); // Half an export is of no use.
@@ -86,11 +79,11 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
 }
 
 fn write(what: &ExportCommand, wanted: &Wanted, file: File) -> Result<(usize, u64), Failure> {
-    let mut place = wanted.file.as_os_str().to_owned();
-    place.push(".copy");
-    let copy = Copy(PathBuf::from(place));
-    let _ = fs::remove_dir_all(&copy.0); // An earlier export was interrupted.
-    let mut target = copy_to(&copy.0, &wanted.config)?;
+    // Beside the file, because the system's folder for temporary files is often in memory.
+    let mut copy = tempfile::Builder::new();
+    let copy = copy.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
+    let copy = copy.tempdir_in(folder_of(&wanted.file)).map_err(Unwritten::File)?;
+    let mut target = copy_to(copy.path(), &wanted.config)?;
     let kv = target.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {

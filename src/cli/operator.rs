@@ -109,6 +109,7 @@ pub struct Operator {
     pub gateway: Gateway,
     /// Calls one specific node.
     pub port: CallClient,
+    pub files_bytes_max: u64,
     patience: Duration,
 }
 
@@ -135,7 +136,12 @@ impl Operator {
         gateway.start_here(move || {
             GatewayActor::new(config, Box::new(CallClient::new(&shown, "operator", None)), seed, Arc::default())
         });
-        Ok(Self { gateway, port: CallClient::new(&key, "operator", None), patience })
+        Ok(Self {
+            gateway,
+            port: CallClient::new(&key, "operator", None),
+            files_bytes_max: settings.files.max_bytes,
+            patience,
+        })
     }
 
     async fn remove(&self, voter: Voter) -> Result<String, Failure> {

@@ -1,6 +1,6 @@
-//! `lockstep restore`: founds a new cluster from a backup. Its first data node gets all that the backup holds; the others copy from it.
+//! `lockstep restore`: fills the first data node of a new cluster from a backup. The other nodes copy from it.
 //!
-//! Everything is written beside the data directory first. So a restore that was interrupted leaves nothing that a node could start with.
+//! The data is written to a folder inside the data directory, which may be a mount point, and moved when it is whole.
 
 use super::Failure;
 use super::backup::told;
@@ -23,7 +23,8 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// What it takes.
+const DRAFT: &str = "restoring";
+
 #[derive(Debug, Args)]
 pub struct Restore {
     /// A whole backup, and then the backups of changes that follow it, in order
@@ -44,12 +45,11 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     let last = check(files)?;
     let place = &settings.node.data_dir;
     refuse_used(place)?;
-    let mut beside = place.as_os_str().to_owned();
-    beside.push(".restoring");
-    let beside = PathBuf::from(beside);
-    remove(&beside)?;
-    let cluster = install(&settings, &beside, files, &last)?;
-    fs::rename(&beside, place).map_err(|error| Failure::new(format!("{}: {error}", place.display())))?;
+    let draft = place.join(DRAFT);
+    remove(&draft)?;
+    let cluster = install(&settings, &draft, files, &last)?;
+    Engine::relocate(&draft, place).map_err(StorageError::from)?;
+    remove(&draft)?;
     let lines = [
         format!("{} has {}.", place.display(), told(&last)),
         format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
@@ -83,10 +83,12 @@ fn check(files: &[PathBuf]) -> Result<Summary, Failure> {
 }
 
 fn refuse_used(place: &Path) -> Result<(), Failure> {
-    match fs::remove_dir(place) {
-        Ok(()) => Ok(()), // It was empty.
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(Failure::new(format!("{} must be empty or missing: {error}", place.display()))),
+    let mut names = fs::read_dir(place).into_iter().flatten().flatten().map(|entry| entry.file_name());
+    match names.all(|name| name == DRAFT || name == "lost+found") {
+        true => Ok(()),
+        false => {
+            Err(Failure::new(format!("{} must be empty: stop its node, and move its files away", place.display())))
+        }
     }
 }
 
@@ -101,7 +103,6 @@ fn remove(folder: &Path) -> Result<(), Failure> {
 
 /// A data directory that is being filled.
 pub struct Target {
-    /// What is in it.
     pub storage: Storage<Engine>,
     writes: u64,
 }
@@ -118,7 +119,10 @@ impl Target {
     /// Adds a record of a backup.
     pub fn put(&mut self, record: Record) -> Result<(), Failure> {
         match record {
-            Record::Pairs(pairs) => self.write(|write| StorageRequest::InstallChunk { write, pairs }).map(drop),
+            Record::Pairs(pairs) => {
+                let pairs = pairs.iter().map(|(key, value)| (key.to_vec(), value.to_vec())).collect();
+                self.write(|write| StorageRequest::InstallChunk { write, pairs }).map(drop)
+            }
             Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }).map(drop),
             Record::Head(_) | Record::End(_) => Ok(()),
         }
@@ -134,6 +138,8 @@ impl Target {
         self.writes += 1;
         let write = WriteId(self.writes);
         let events = self.storage.perform(vec![request(write)]).map_err(StorageError::from)?;
+        // Without this, the engine would keep the whole store in its write buffers.
+        self.storage.kv_mut().tidy().map_err(StorageError::from)?;
         let is_done =
             |event: &StorageEvent| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write);
         if events.iter().any(is_done) { Ok(events) } else { Err(Failure::new("the backup does not fit together")) }

@@ -141,7 +141,7 @@ fn bar_join_with_one_gibibyte() {
 
 /// Prints the longest waits of writers, readers and the bare disk during `act`. The disk's wait is a lower bound for
 /// any store that flushes.
-fn under_load(what: &str, cluster: &mut Cluster, act: impl FnOnce(&mut Cluster)) {
+pub fn under_load(what: &str, cluster: &mut Cluster, act: impl FnOnce(&mut Cluster)) {
     let load = Load::start(&cluster.client_ports, "bars", 8);
     load.wait_for_more(400);
     let (stop, ports, file) = (AtomicBool::new(false), cluster.client_ports.clone(), cluster.path("bare"));

@@ -40,6 +40,9 @@ fn an_upload_goes_on_at_another_gateway_after_the_first_one_and_the_primary_died
     let id = file["id"].as_str().expect("an id").to_owned();
     assert_eq!(cluster.insist(&upload).json["file"]["id"], json!(id), "a repeated upload is the same file");
 
+    let other = Request::text(path, &content.replace("1310719", "another")).with("Idempotency-Key", "plan");
+    assert_eq!(cluster.insist(&other).code(), "idempotency_key_reused", "the last line differs");
+
     let body = json!({ "text": "the plan", "files": [id] });
     let posted = cluster
         .insist(&Request::with_body("POST", "/v1/channels/general/messages", &body).with("Idempotency-Key", "p"));

@@ -3,7 +3,7 @@
 
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::{Client, Request};
-use super::page_bars::fill;
+use super::page_bars::{fill, fill_all};
 use serde_json::json;
 use std::time::{Duration, Instant};
 
@@ -20,7 +20,7 @@ fn scrambled(number: u64) -> u64 {
 }
 
 /// Texts of ten words. As in a language, few words make up most of it.
-fn text(number: u32) -> String {
+pub fn text(number: u32) -> String {
     let word = |place: u64| {
         let dice = scrambled(u64::from(number) * 10 + place);
         let (among, pick) = (WORDS >> (dice % 12), dice / 12);
@@ -46,23 +46,31 @@ fn one_node() -> Cluster {
     Cluster::ready(Plan { nodes: 1, witnesses: 0, ..DEMO })
 }
 
+/// The time for 20 hits, or for all messages if there are fewer hits. One answer looks at a part of the messages only.
+fn search(client: &mut Client, word: &str) -> Duration {
+    let (begun, mut cursor, mut hits) = (Instant::now(), Some(String::new()), 0);
+    while let Some(next) = cursor.filter(|_| hits < 20) {
+        let page = client.get(&format!("/v1/search?limit={}&q={word}{next}", 20 - hits)).expect("an answer").json;
+        hits += page["messages"].as_array().expect("hits").len();
+        cursor = page["next"].as_str().map(|next| format!("&cursor={next}"));
+    }
+    begun.elapsed()
+}
+
+/// With many channels, each message is a block of its own, as when people type. With one, blocks are full, as after an import.
 #[test]
 #[ignore = "measures; run by name"]
 fn bar_a_search_among_a_million_messages() {
-    let cluster = one_node();
-    fill(&cluster, "long", MESSAGES, |number| json!({ "text": text(number) }));
-    let mut client = cluster.client(0);
-    for (kind, from, to) in [("common", 0, 50), ("usual", 50, 5_000), ("rare", 5_000, WORDS)] {
-        let word = |number: u32| from + scrambled(number.into()) % (to - from);
-        let time = median(&mut client, |number| format!("/v1/search?limit=20&q=w{:05}", word(number)));
-        println!("a page of hits for a {kind} word: {time:.1?}");
+    for channels in [1, 100] {
+        let cluster = one_node();
+        fill_all(&cluster, MESSAGES, |number| (format!("c{}", number % channels), json!({ "text": text(number) })));
+        let mut client = cluster.client(0);
+        // People look for a word that they have read, so the words are taken from messages.
+        let mut times: Vec<_> = (0..TRIES).map(|number| search(&mut client, &text(number * 9_000)[..6])).collect();
+        times.sort_unstable();
+        let (median, p90, all) = (times[times.len() / 2], times[times.len() * 9 / 10], search(&mut client, "nowhere"));
+        println!("{channels} channels: 20 hits in {median:.1?} (median), {p90:.1?} (p90); without a hit {all:.1?}");
     }
-    let (begun, mut path, mut answers) = (Instant::now(), "/v1/search?q=nowhere".to_owned(), 1);
-    while let Some(next) = client.get(&path).expect("an answer").json["next"].as_str() {
-        path = format!("/v1/search?q=nowhere&cursor={next}");
-        answers += 1;
-    }
-    println!("all {MESSAGES} messages without a hit: {:.1?}, in {answers} answers", begun.elapsed());
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Teams move in, out and back: archives of Slack, exports, and backups.
 
+use super::accounts::{closed, operator};
 use super::check::history;
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Request;
@@ -48,6 +49,11 @@ fn messages(cluster: &Cluster, channel: &str) -> Vec<Value> {
     for message in &mut all {
         message["thread"] = json!(ids.get(&message["thread"].to_string()));
         message["id"].take();
+        for file in message.get_mut("files").and_then(Value::as_array_mut).into_iter().flatten() {
+            let path = format!("/v1/files/{}", file["id"].as_str().expect("an id"));
+            let content = cluster.client(0).get(&path).expect("an answer").text().expect("a text");
+            file["id"] = json!(blake3::hash(content.as_bytes()).to_string());
+        }
     }
     all
 }
@@ -129,6 +135,84 @@ fn moves_an_archive_comes_in_once_and_goes_out_and_in_again_without_loss() {
     assert_eq!(messages(&other, "general"), before);
 }
 
+#[test]
+fn moves_an_export_keeps_files_extras_names_and_typed_signs() {
+    let (cluster, kept) = (Cluster::ready(SMALL), tempfile::tempdir().expect("a folder"));
+    let send = |request: Request<'_>| {
+        let reply = cluster.insist(&request.with("Lockstep-User", "Ada"));
+        assert!(reply.status < 300, "{reply:?}");
+        reply.json
+    };
+    let path = archive(&cluster.path("archive"), &first_archive());
+    lockstep(&cluster, &["import", "slack", &path]);
+    let content: String = (0..200_000).map(|number| format!("{number}\n")).collect();
+    let files = [content.as_str(), "short"].map(|content| {
+        send(Request::text("/v1/channels/general/files?name=pl%C3%A4n.txt", content))["file"]["id"].clone()
+    });
+    let post = json!({ "text": "a <b> & xoxo-1 <@UNOBODY>", "files": files, "extras": { "build": 7 } });
+    send(Request::with_body("POST", "/v1/channels/general/messages", &post));
+    send(Request::with_body("PATCH", "/v1/channels/general", &json!({ "title": "Alle", "archived": true })));
+    operator(&cluster, &["user", "change", "ann", "--display-name", "Ann Ö"]);
+    // A second import puts a message of an earlier day after the one of today.
+    let late = json!([{ "user": "U00000001", "text": "late", "ts": ts(5) }]);
+    archive(&cluster.path("archive"), &[("general/2023-11-15.json", late)]);
+    lockstep(&cluster, &["import", "slack", &path]);
+    let (zip, before) = (kept.path().join("out.zip").to_string_lossy().into_owned(), messages(&cluster, "general"));
+    assert_eq!(lockstep(&cluster, &["export", "slack", &zip]).0, Some(0));
+    drop(cluster);
+
+    let other = Cluster::ready(SMALL);
+    let by_time = |mut messages: Vec<Value>| {
+        messages.sort_by_key(|message| message["posted_at"].to_string());
+        messages
+    };
+    for new in [7, 0] {
+        let (code, report) = lockstep(&other, &["import", "slack", &zip]);
+        assert_eq!((code, &report["new"], &report["files"]), (Some(0), &json!(new), &json!(2)), "{report}");
+        assert_eq!(by_time(messages(&other, "general")), by_time(before.clone()));
+    }
+    let channel = &other.client(0).get("/v1/channels").expect("an answer").json["channels"][0];
+    assert_eq!((&channel["title"], &channel["archived"]), (&json!("Alle"), &json!(true)));
+    assert!(operator(&other, &["user", "list"]).to_string().contains("Ann Ö"));
+}
+
+#[test]
+fn moves_private_conversations_come_into_a_closed_cluster_only() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let group = |id| json!({ "id": id, "name": id, "members": ["U00000001", "U00000002"] });
+    let said = json!([{ "user": "U00000001", "text": "secret", "ts": ts(1), "is_starred": true }]);
+    archive(folder.path(), &first_archive());
+    let groups = ("mpims.json", json!([group("G1"), group("G2")]));
+    let path = archive(folder.path(), &[groups, ("G1/2023-11-14.json", said.clone()), ("G2/2023-11-14.json", said)]);
+    let (code, report) = lockstep(&Cluster::ready(SMALL), &["import", "slack", &path]);
+    assert_eq!((code, &report["new"], &report["left_out"]), (Some(1), &json!(5), &json!(2)), "{report}");
+
+    let (cluster, tokens) = closed(SMALL);
+    let (code, report) = lockstep(&cluster, &["import", "slack", &path, "--stars-of", "bob"]);
+    assert_eq!((code, &report["new"], &report["known_users"]), (Some(0), &json!(7), &json!(["bob"])), "{report}");
+    for (path, token, count) in [("/v1/stars", "member", 2), ("/v1/search?q=secret", "admin", 0)] {
+        let page = cluster.insist(&Request::new("GET", path).with("Authorization", &tokens[token])).json;
+        assert_eq!(page["messages"].as_array().map(Vec::len), Some(count), "{page}");
+    }
+}
+
+/// Every later release must restore these files. Never write them anew after this release.
+#[test]
+fn moves_the_backups_of_release_2_restore() {
+    let mut cluster = Cluster::ready(SMALL);
+    cluster.kill_all();
+    cluster.wipe(1);
+    std::fs::create_dir_all(cluster.data_dir(1).join("lost+found")).expect("a folder, as on a new disk");
+    let file = |name| format!("{}/tests/release2/{name}", env!("CARGO_MANIFEST_DIR"));
+    assert_eq!(lockstep(&cluster, &["restore", &file("whole.backup"), &file("changes.backup")]).0, Some(0));
+    cluster.node(1).start();
+    cluster.gateways[0].start();
+    cluster.wait_for_view_of(&[1].into());
+    let expected: Value = std::fs::read_to_string(file("general.json")).expect("a file").parse().expect("JSON");
+    let page = cluster.client(0).get("/v1/channels/general/messages").expect("an answer").json;
+    assert_eq!(page["messages"], expected["messages"]);
+}
+
 /// A channel with so many messages.
 fn large_archive(folder: PathBuf, days: u64, messages_a_day: u64) -> String {
     let mut files = vec![
@@ -163,8 +247,10 @@ fn moves_an_import_goes_on_after_the_primary_and_the_command_were_killed() {
     command.start();
     super::gate::eventually("the first messages", || (count(&cluster) > 0).then_some(()));
     command.kill();
-    let mut command = Process::new("import-2", &folder, &import);
+    let (mut command, before) = (Process::new("import-2", &folder, &import), count(&cluster));
     command.start();
+    let next = (before + 1_000).min(DAYS * A_DAY - 1);
+    super::gate::eventually("more messages", || (count(&cluster) >= next).then_some(()));
     let (_, primary) = cluster.primary();
     cluster.node(primary).kill();
     assert!(command.wait(super::gate::WIDE).success(), "{}", command.lines());

@@ -1,4 +1,4 @@
-//! What came from elsewhere, on the web page: an archive of Slack, a program's messages, and a restored backup.
+//! The web page shows an archive of Slack, a program's messages, and a restored backup.
 
 use super::accounts::operator;
 use super::browser::{Browser, LAPTOP};

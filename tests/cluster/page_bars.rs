@@ -15,11 +15,15 @@ const WRITERS: usize = 64;
 
 /// Posts `count` messages, with all writers at once. `message` gives the body of each.
 pub fn fill(cluster: &Cluster, channel: &str, count: u32, message: impl Fn(u32) -> Value + Sync) {
-    let path = format!("/v1/channels/{channel}/messages");
+    fill_all(cluster, count, |number| (channel.to_owned(), message(number)));
+}
+
+/// The same with a channel for each message.
+pub fn fill_all(cluster: &Cluster, count: u32, message: impl Fn(u32) -> (String, Value) + Sync) {
     let next = AtomicU32::new(0);
     scope(|scope| {
         for writer in 0..WRITERS {
-            let (next, message, path) = (&next, &message, path.as_str());
+            let (next, message) = (&next, &message);
             let gateway = cluster.client_ports[writer % cluster.client_ports.len()];
             scope.spawn(move || {
                 let mut client = Client::new(gateway);
@@ -28,7 +32,9 @@ pub fn fill(cluster: &Cluster, channel: &str, count: u32, message: impl Fn(u32) 
                     if number >= count {
                         return;
                     }
-                    let request = Request::with_body("POST", path, &message(number));
+                    let (channel, body) = message(number);
+                    let path = format!("/v1/channels/{channel}/messages");
+                    let request = Request::with_body("POST", &path, &body);
                     let reply = client.send(&request).expect("an answer");
                     assert_eq!(reply.status, 201);
                 }

@@ -17,7 +17,6 @@ use serde::{Deserialize, Serialize};
 pub struct Origin {
     /// Its name there, which no other channel has: of Slack's, the ids of workspace and channel.
     pub source: Label,
-    /// Who created it.
     pub created_by: UserName,
     /// Its title and topic, and whether it is archived.
     pub details: Details,

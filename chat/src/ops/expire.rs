@@ -4,13 +4,14 @@ use super::{Examined, Operation, channel_request};
 use crate::apply::Turn;
 use crate::changes::Changes;
 use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
+use crate::model::Outcome;
 use crate::names::{ChannelName, UserName};
 use crate::rights::Right;
-use crate::{channels, retention};
+use crate::{files, retention};
 use serde::{Deserialize, Serialize};
 
 /// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
+/// It also removes abandoned uploads, in any channel.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Expire {
     pub channel: ChannelName,
@@ -32,16 +33,13 @@ impl Operation for Expire {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
-        let channel = self.channel.clone();
-        let is_there = channels::find(store, &channel)?.is_some();
-        Ok(if is_there { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel)) })
+    /// The channel need not exist: a removed channel can have an abandoned upload.
+    fn examine<K: ReadKv>(&self, _: &Changes<'_, K>, _: &UserName) -> Examined {
+        Ok(Ok(self.channel.clone()))
     }
 
     fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
+        files::remove_unused(turn.store, turn.at)?;
         retention::remove_old(turn.store, &self.channel, turn.at)?;
         Ok(Outcome::Done(turn.at))
     }

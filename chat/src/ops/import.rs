@@ -7,7 +7,7 @@ use crate::events::Change;
 use crate::imports;
 use crate::kv::{ReadKv, TableError};
 use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, Emoji, Extras, Text, UserName};
+use crate::names::{ChannelName, Emoji, Extras, Text, USER_BYTES_MAX, UserName};
 use crate::rights::Right;
 use crate::time::Timestamp;
 use crate::{channels, keys};
@@ -18,12 +18,23 @@ use serde::{Deserialize, Serialize};
 pub struct Imported {
     /// When it was posted there. This is its id there, too: no other message of its channel has it.
     pub posted_at: Timestamp,
-    /// Its author.
     pub user: UserName,
     /// Its text. That of a deleted message is empty.
     pub text: Text,
-    /// What else it has.
     pub with: Vec<ImportedWith>,
+}
+
+impl Imported {
+    /// Roughly the size in the log.
+    #[must_use]
+    pub fn bytes(&self) -> usize {
+        let bytes = |with: &ImportedWith| match with {
+            ImportedWith::Extras(extras) => extras.as_str().len(),
+            ImportedWith::Reaction(_, users) | ImportedWith::Stars(users) => users.len() * USER_BYTES_MAX,
+            ImportedWith::Reply { .. } | ImportedWith::EditedAt(_) | ImportedWith::DeletedAt(_) => 0,
+        };
+        self.text.as_str().len() + self.with.iter().map(bytes).sum::<usize>()
+    }
 }
 
 /// A part of an imported message beside its text. It is logged: new variants come at the end.
@@ -63,11 +74,11 @@ impl Operation for Import {
     const SINCE: u16 = 9;
 
     fn text_bytes(&self) -> usize {
-        self.messages.iter().map(|message| message.text.as_str().len()).sum()
+        self.messages.iter().map(Imported::bytes).sum()
     }
 
     fn ids(&self) -> u64 {
-        self.messages.len() as u64
+        self.messages.len().max(1) as u64
     }
 
     fn request(&self) -> Vec<u8> {

@@ -22,6 +22,7 @@ pub mod draw;
 mod edit_message;
 mod expire;
 mod import;
+mod import_file;
 mod link_user;
 mod mark_read;
 mod note_use;
@@ -53,6 +54,7 @@ pub use disable_user::DisableUser;
 pub use edit_message::EditMessage;
 pub use expire::Expire;
 pub use import::{Import, Imported, ImportedWith};
+pub use import_file::{ImportFile, ImportedPart};
 pub use link_user::LinkUser;
 pub use mark_read::MarkRead;
 pub use note_use::NoteUse;
@@ -275,6 +277,7 @@ operations! {
     27 => ChangeStar,
     28 => BeginImport,
     29 => Import,
+    30 => ImportFile,
 }
 
 struct ActionVisitor;
@@ -386,6 +389,7 @@ mod tests {
             (27, "change_star"),
             (28, "begin_import"),
             (29, "import"),
+            (30, "import_file"),
         ];
         assert_eq!(Action::ALL, pinned);
         let first_release = [post("hi", true), Star { id: Timestamp(1) }.into(), Unstar { id: Timestamp(1) }.into()];

@@ -269,6 +269,7 @@ impl Oracle {
             | Action::RevokeToken(_)
             | Action::BeginImport(_)
             | Action::Import(_)
+            | Action::ImportFile(_)
             | Action::NoteUse(_) => None,
             Action::ChangeUser(ChangeUser { user, .. }) => {
                 if !self.people.has_account(user, index) {
@@ -304,9 +305,7 @@ impl Oracle {
 
     /// The messages of one entry expire together, when the newest of them is too old.
     fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName) -> Outcome {
-        if !self.has_channel(channel, index) {
-            return Outcome::Aborted;
-        }
+        self.uploads.expire(index, at);
         if let Some(kept_us) = self.people.details(channel, index).kept_us {
             let newest = Timestamp(at.0.saturating_sub(kept_us));
             let there =
@@ -748,7 +747,14 @@ impl Oracle {
             members: if name.is_direct() { self.people.members(name, at) } else { Vec::new() },
             newest: shown.map(|posted| posted.message.id).max(),
             read,
-            mentions: u32::try_from(unread.filter(|posted| posted.mentions.contains(user)).count()).ok()?,
+            mentions: u32::try_from(
+                unread
+                    .filter(|posted| {
+                        posted.mentions.contains(user) && !matches!(posted.last_edit(at), Some((.., None)))
+                    })
+                    .count(),
+            )
+            .ok()?,
         })
     }
 

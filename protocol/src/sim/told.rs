@@ -80,6 +80,7 @@ fn without_later_changes(found: Found, at: Timestamp) -> Found {
     {
         if notes.values().flatten().any(|note| matches!(note, Note::EditedAt(edited) if *edited > at)) {
             message.text = Text::deleted();
+            notes.values_mut().for_each(|about| about.retain(|note| !matches!(note, Note::Extras(_))));
         }
         message.starred_by.clear();
         for about in notes.values_mut() {

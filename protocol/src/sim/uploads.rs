@@ -41,6 +41,14 @@ impl Upload {
 pub struct Uploads(BTreeMap<Timestamp, Upload>);
 
 impl Uploads {
+    /// Removes uploads that no message took within a day.
+    pub fn expire(&mut self, index: Index, now: Timestamp) {
+        let is_late = |old: &Timestamp| old.0.saturating_add(DAY_US) <= now.0;
+        let waits = |upload: &Upload| upload.message.is_none() && upload.is_there(index);
+        let late = self.0.iter_mut().rev().filter(|(old, upload)| is_late(old) && waits(upload));
+        late.take(10).for_each(|(_, upload)| upload.removed = Some(index));
+    }
+
     fn bytes(&self, at: Index) -> u64 {
         self.0.values().filter(|upload| upload.is_there(at)).map(|upload| u64::from(upload.info.bytes)).sum()
     }
@@ -51,10 +59,6 @@ impl Uploads {
         if self.bytes(index) + u64::from(info.bytes) > *bytes_max {
             return false;
         }
-        let is_late = |old: &Timestamp| old.0.saturating_add(DAY_US) <= id.0;
-        let waits = |upload: &Upload| upload.message.is_none() && upload.is_there(index);
-        let late = self.0.iter_mut().rev().filter(|(old, upload)| is_late(old) && waits(upload));
-        late.take(10).for_each(|(_, upload)| upload.removed = Some(index));
         let (channel, user, info) = (channel.clone(), user.clone(), (**info).clone());
         let upload = Upload { index, channel, user, info, parts: Vec::new(), message: None, removed: None };
         self.0.insert(id, upload);

@@ -1,27 +1,19 @@
-//! Reads all that a node holds, once: every pair of the store and every record of the log, as they were frozen at one index.
+//! Reads a frozen copy of the tables: whole for `lockstep verify`, and part by part for a backup.
 //!
-//! What cannot be read, or is not what was written, is an error, and so is a log that does not lead to the store.
-//!
-//! A backup copies the same, part by part ([`copy`]).
-//!
-//! Not here: freezing (the engine), and comparing with other replicas (`verify.rs`).
+//! Not here: freezing (the engine), and comparing replicas (`verify.rs`).
 
-use crate::backup::{Copied, CopyFrom};
+use crate::backup::{Copied, CopyFrom, Pairs};
 use crate::ids::{Hash, Index};
 use crate::log::Entry;
 use crate::storage::Storage;
 use crate::storage::slots;
-use crate::storage::snapshot::gather;
 use crate::store::{self, State};
 use crate::verify::Scan;
-use lockstep_chat::kv::{Direction, KeyRange, ReadKv, Table, TableError, Visit};
+use lockstep_chat::kv::{Direction, KeyRange, ReadKv, Table, TableError};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-/// Reads everything. Takes as long as that does; for a thread that nobody waits on.
-///
-/// # Errors
-/// When the engine fails, or what it holds is damaged.
+/// Reads every pair and log record, and checks that the log leads to the store. Too slow for the storage thread.
 pub fn scan<R: ReadKv>(frozen: &R) -> Result<Scan, TableError> {
     let State { index, hash, .. } = store::state(frozen)?;
     let (log_first, log_end) = slots::check_chain(frozen, index, hash)?;
@@ -38,35 +30,44 @@ pub fn scan<R: ReadKv>(frozen: &R) -> Result<Scan, TableError> {
     Ok(Scan { index, hash, digest, pairs, bytes, log_first, log_end, content: Some(content.digest()) })
 }
 
-/// A digest over what users stored: not over views and idempotency keys, which a restored backup does not share with its cluster for long.
+/// BLAKE3 is several times faster on long inputs, so pairs are hashed in pieces of this size.
+const HASHED_BYTES: usize = 128 << 10;
+
+/// A digest of the users' data. It leaves out views and idempotency keys, which change when a restored cluster starts.
 #[derive(Debug, Default)]
-pub struct Content(blake3::Hasher);
+pub struct Content {
+    hasher: blake3::Hasher,
+    waiting: Pairs,
+}
 
 impl Content {
     /// Adds the next pair, in order of key.
     pub fn add(&mut self, key: &[u8], value: &[u8]) {
         if !store::is_of_replication(key) {
-            store::digest_pair(&mut self.0, key, value);
+            self.waiting.push(key, value);
+        }
+        if self.waiting.bytes().len() >= HASHED_BYTES {
+            self.hasher.update(std::mem::take(&mut self.waiting).bytes());
         }
     }
 
-    /// The digest of all that was added.
-    #[must_use]
-    pub fn digest(&self) -> Hash {
-        Hash(*self.0.finalize().as_bytes())
+    pub fn digest(mut self) -> Hash {
+        Hash(*self.hasher.update(self.waiting.bytes()).finalize().as_bytes())
     }
 }
 
-/// A part of what was frozen, for a backup.
-///
-/// # Errors
-/// When the engine fails, or what it holds is damaged.
+/// The next part of a backup, of about `bytes_max`.
 pub fn copy<R: ReadKv>(frozen: &R, from: &CopyFrom, bytes_max: usize) -> Result<Copied, TableError> {
     match from {
         CopyFrom::Pair(after) => {
             let range = after.as_deref().map_or_else(KeyRange::all, KeyRange::after);
-            let scan = |visit: Visit<'_>| frozen.scan(Table::Store, &range, Direction::Forward, visit);
-            gather(bytes_max, scan).map(|(pairs, is_last)| Copied::Pairs(pairs, is_last))
+            let mut pairs = Pairs::default();
+            frozen.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
+                pairs.push(key, value);
+                Ok(if pairs.bytes().len() < bytes_max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+            })?;
+            let is_last = pairs.bytes().len() < bytes_max;
+            Ok(Copied::Pairs(pairs, is_last))
         }
         CopyFrom::Entry(after, hash) => {
             let end = store::state(frozen)?;
@@ -83,9 +84,6 @@ pub fn copy<R: ReadKv>(frozen: &R, from: &CopyFrom, bytes_max: usize) -> Result<
 
 impl<K: lockstep_chat::kv::Kv> Storage<K> {
     /// The chain at an index that the log still knows, up to the last applied entry.
-    ///
-    /// # Errors
-    /// When the engine fails, or the record is damaged.
     pub fn chain_at(&self, index: Index) -> Result<Option<Hash>, TableError> {
         match index {
             _ if self.installing || index > self.state.index => Ok(None),

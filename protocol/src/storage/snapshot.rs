@@ -119,7 +119,7 @@ impl<K: Kv> Storage<K> {
 }
 
 /// Collects the pairs of a scan up to `bytes_max`, but at least one. Also returns whether the scan reached its end.
-pub(super) fn gather(
+fn gather(
     bytes_max: usize,
     scan: impl FnOnce(Visit<'_>) -> Result<(), TableError>,
 ) -> Result<(Vec<Pair>, bool), TableError> {

@@ -1,20 +1,18 @@
-//! A new or returning node (R-18..R-24): how it comes to hold what the view's replicas hold, and is listed again.
+//! Copies the data to a new or returning node, until the view can list it (R-18..R-24).
 //!
 //! ```text
-//! joiner: BeginSync    ->  source: compares histories, pins a snapshot if it must, asks the replica: no next view accepted?
-//!        drops        <-         SyncOk
-//!        GiveMeAllData -> Chunk ...            reads and writes go on
-//!        GiveEntries   -> Entries ...          in rounds, until less than one is left (R-20)
-//!                                S on the store: writes wait, reads go on (R-21)
-//!        GiveEntries   -> Entries, the last
-//!        EndSync       ->        AddReplica, ViewChanged, lock let go (R-22)
+//! joiner             source (the primary)
+//! BeginSync      ->  SyncOk    compares the histories, pins a snapshot if needed, checks that no next view is accepted
+//! GiveMeAllData  ->  Chunk     reads and writes continue
+//! GiveEntries    ->  Entries   in rounds, until less than one round is left (R-20)
+//! GiveEntries    ->  Entries   the last ones, with S on the store: writes wait, reads continue (R-21)
+//! EndSync        ->            AddReplica, ViewChanged, and then the lock is released (R-22)
 //! ```
 //!
-//! Both sides are one machine, since a node may change sides at any view: `source.rs` and `joiner.rs` decide, this file
-//! hands out. Every letter of a session is repeated by the joiner until it is answered; the source only answers.
+//! Both sides are one machine, because a node may change sides in any view. This file passes each input to `source.rs`
+//! or `joiner.rs`. The joiner repeats each peer message until it is answered, and the source only answers.
 //!
-//! Not here: the decision on the view (`campaign.rs`), witnesses (R-24, `heartbeat.rs`): they hold nothing, and neither
-//! give nor take.
+//! Not here: the decision on the view (`campaign.rs`), and witnesses, which hold no data (R-24, `heartbeat.rs`).
 
 mod joiner;
 mod source;

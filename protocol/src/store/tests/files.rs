@@ -4,8 +4,8 @@ use super::accounts::{Cluster, refused};
 use super::page;
 use crate::ids::Timestamp;
 use crate::operation::{
-    AddPart, BeginFile, EXTRAS_BYTES_MAX, Extras, FileInfo, FileKind, FileName, Found, Outcome, Post, Proof, Query,
-    Refusal, RichPost, Text, With,
+    AddPart, BeginFile, EXTRAS_BYTES_MAX, Expire, Extras, FileInfo, FileKind, FileName, Found, Outcome, Post, Proof,
+    Query, Refusal, RichPost, Text, With,
 };
 use crate::packed::Packed;
 use crate::storage::tests::channel;
@@ -66,10 +66,12 @@ fn files_without_a_message_expire_after_a_day_and_free_their_space() {
     cluster.done("ada", Proof::Claimed, part(used, 0, 100));
     cluster.try_it("ada", Proof::Claimed, post("x", vec![With::Files(vec![used])])).expect("posted");
     cluster.at += DAY_US;
-    cluster.done("ada", Proof::Claimed, begin(1));
+    assert_eq!(cluster.expired(cluster.at), [channel("general")], "no upload needs to fit first");
+    cluster.done("operator", Proof::Operator, Expire { channel: channel("general") });
+    assert_eq!(cluster.expired(cluster.at), []);
     assert!(!cluster.is_there(unused) && cluster.is_there(used));
     assert!(cluster.bench.ask(Query::FilePart(unused, 0)).is_err());
-    cluster.done("ada", Proof::Claimed, begin(899));
+    cluster.done("ada", Proof::Claimed, begin(900));
 }
 
 #[test]

@@ -114,3 +114,18 @@ fn imports_of_private_conversations_need_accounts() {
     let mine = Import { channel: channel("general"), messages: Vec::new() };
     assert_eq!(cluster.try_it("ada", Proof::Claimed, mine), refused(Refusal::Unauthenticated));
 }
+
+#[test]
+fn imports_expire_by_their_original_time_and_do_not_come_back() {
+    let mut cluster = Cluster::open();
+    cluster.at += 5_000_000;
+    cluster.begun("general", "slack:T1:C1");
+    cluster.imported("general", vec![message(5, vec![])]);
+    cluster.expires();
+    assert!(cluster.general().is_empty());
+    let (again, now) = (message(5, vec![]), cluster.at);
+    assert_eq!(cluster.imported("general", vec![again, message(now, reply_to(5))]), Outcome::Imported(1));
+    let reply = cluster.at;
+    cluster.expires();
+    assert_eq!(cluster.notes_of(reply), [Note::PostedAt(Timestamp(now))], "the reply joins no removed thread");
+}

@@ -25,7 +25,7 @@ fn ids(cluster: &Cluster, asked: Query) -> Vec<u64> {
 }
 
 impl Cluster {
-    fn expired(&self, at: u64) -> Vec<ChannelName> {
+    pub(super) fn expired(&self, at: u64) -> Vec<ChannelName> {
         let caller = Caller { user: owner("operator", "x").user, proof: Proof::Operator };
         match self.bench.ask(Query::By(caller, Query::Expired(Timestamp(at)).into())) {
             Ok(Found::Names(names)) => names,
@@ -34,7 +34,7 @@ impl Cluster {
     }
 
     /// Keeps the messages of `general` for a second, and removes the older ones.
-    fn expires(&mut self) {
+    pub(super) fn expires(&mut self) {
         let change = ChannelChange::Kept(Some(KEPT_US)).into();
         self.done("operator", Proof::Operator, ChangeChannel { channel: channel("general"), change });
         self.done("operator", Proof::Operator, Expire { channel: channel("general") });

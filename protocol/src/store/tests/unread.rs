@@ -4,7 +4,8 @@ use super::accounts::Cluster;
 use super::user;
 use crate::ids::Timestamp;
 use crate::operation::{
-    AddMember, Caller, CloseCluster, Found, MarkRead, OperationError, Post, Proof, Query, Refusal, RichPost, Text, With,
+    AddMember, Caller, CloseCluster, DeleteMessage, Found, MarkRead, OperationError, Post, Proof, Query, Refusal,
+    RichPost, Text, With,
 };
 use crate::storage::tests::channel;
 
@@ -49,6 +50,8 @@ fn unread_mentions_are_counted_behind_the_read_position() {
     assert_eq!(cluster.news(), (Some(second), 0));
     cluster.done("ada", ADA, mark(Timestamp(0)));
     assert_eq!(cluster.news(), (Some(Timestamp(0)), 2), "people mark messages as unread");
+    cluster.try_it("bob", Proof::Gateway, DeleteMessage { id: second }).expect("deleted");
+    assert_eq!(cluster.news().1, 1, "a deleted message mentions nobody");
     for _ in 0..101 {
         cluster.calls(&["ada"]);
     }
