@@ -45,6 +45,7 @@ mod cluster {
     mod relay;
     mod rights;
     mod search_page;
+    mod slack;
     mod threads_page;
     mod tls;
     mod unread_page;

@@ -226,7 +226,7 @@ impl Open {
             if size == 0 {
                 return Err(Malformed("the stream ended"));
             }
-            if self.chunks.len() < skipped + size + 2 {
+            if self.chunks.len() < size.saturating_add(skipped + 2) {
                 return Ok(is_any);
             }
             self.text.extend_from_slice(&self.chunks[skipped..skipped + size]);

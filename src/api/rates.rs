@@ -33,7 +33,8 @@ pub enum Sender {
 impl Sender {
     #[must_use]
     pub fn of(api: &ClientApi, request: &HttpRequest) -> Self {
-        if let Some((token, _)) = caller::token(request.headers()) {
+        // An unknown token counts for its address. Else each made-up token would have a limit of its own.
+        if let Some((token, _)) = caller::token(request.headers()).filter(|(token, _)| api.service.has_seen(token)) {
             return Self::Token(token);
         }
         let address = request.peer_addr();

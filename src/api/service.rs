@@ -178,6 +178,11 @@ impl ClientService {
         }
     }
 
+    /// Whether the cluster has confirmed this token to this gateway.
+    pub fn has_seen(&self, hash: &TokenHash) -> bool {
+        self.tokens.lock().unwrap_or_else(PoisonError::into_inner).contains_key(hash)
+    }
+
     /// Reads a token from the cluster, and caches it. Needs an actix thread.
     pub async fn token(&self, hash: TokenHash) -> Result<Token, Failure> {
         let token = self.look_up(hash).await?;

@@ -129,7 +129,9 @@ async fn serve(api: Api, request: HttpRequest, body: web::Payload) -> HttpRespon
     let found = routes::find(request.method(), request.path());
     let index = found.as_ref().map(|found| found.index);
     let call = found.as_ref().map(|found| found.route.call);
-    let answered = match api.limits.check(&request, call).and_then(|()| count(&api, &request)) {
+    // The route's own path, because a request can spell it in several ways.
+    let path = found.as_ref().map_or(request.path(), |found| found.route.path);
+    let answered = match api.limits.check(&request, call).and_then(|()| count(&api, &request, path)) {
         Ok(()) => answer(&api, &request, found, body).await,
         Err(error) => Err(error),
     };
@@ -152,8 +154,8 @@ fn refusal(call: Option<Call>, error: ApiError) -> HttpResponse {
 const COUNTED: [&str; 4] = ["/v1/", "/api/", "/services/", "/hooks/"];
 
 /// Applies the rate limit.
-fn count(api: &ClientApi, request: &HttpRequest) -> Result<(), ApiError> {
-    let is_counted = COUNTED.iter().any(|path| request.path().starts_with(path));
+fn count(api: &ClientApi, request: &HttpRequest, path: &str) -> Result<(), ApiError> {
+    let is_counted = COUNTED.iter().any(|counted| path.starts_with(counted));
     if !api.rates.is_on(api.service.is_closed()) || !is_counted {
         return Ok(());
     }

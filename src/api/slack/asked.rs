@@ -59,7 +59,7 @@ pub async fn write(
     action: Action,
 ) -> Result<Outcome, Refused> {
     let mut key = key.map_or_else(fresh_key, str::to_owned);
-    for _ in 1..TRIES_MAX {
+    for _ in 0..TRIES_MAX {
         let owner = KeyOwner { user: user.clone(), key: IdempotencyKey::new(&key)? };
         match service.write(Operation::new(owner, action.clone()).with_proof(proof)).await {
             Err(Failure::Operation(OperationError::Aborted)) => key = next(&key),

@@ -1,7 +1,7 @@
 //! `chat.*`: messages are posted, edited and deleted.
 
-use super::asked::{Asked, another, channel, key_of};
-use super::content::Content;
+use super::asked::{Asked, another, key_of};
+use super::content::{Content, current};
 use super::json::{layers, reference};
 use super::methods::Answer;
 use super::refused::Refused;
@@ -46,13 +46,17 @@ impl Asked<'_> {
         let to = self.parameters.needed("channel")?;
         let channel = match slack::user_of(to) {
             Some(user) => self.open_with(vec![user]).await?.name,
-            None => channel(to)?,
+            None => self.destination(to).await?,
         };
         let client_id = self.parameters.text("client_msg_id");
         let key = client_id.map(|id| key_of(&channel, id)).or(self.key.clone());
         let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.has("reply_broadcast"));
-        let post = posted((channel, thread), is_shown, Content::of(&self.parameters)?)?;
+        let post = posted((channel.clone(), thread), is_shown, Content::of(&self.parameters)?)?;
         let outcome = self.write_as(key.as_deref(), post).await;
+        if let Ok(Outcome::Done(id)) = outcome {
+            // A retry, after the message has expired or the caller has lost access.
+            return Ok(json!({ "channel": slack::channel_id(&channel), "ts": id.to_string() }));
+        }
         self.shown(outcome.map_err(|refused| refused.or("message_not_found", "thread_not_found"))?)
     }
 
@@ -75,15 +79,20 @@ impl Asked<'_> {
         let (mut extras, mut edited_at) = (None, None);
         for note in notes_about(id, notes) {
             match note {
-                Note::Extras(known) => extras = serde_json::from_str(known.as_str()).ok(),
+                Note::Extras(known) => extras = Some(known),
                 Note::EditedAt(at) => edited_at = Some(*at),
                 _ => {}
             }
         }
+        let extras = extras.map(|extras| current(extras, message.text.as_str(), edited_at.is_some()));
         let content = Content::changed(&self.parameters, message.text.as_str(), extras.unwrap_or_default())?;
         let (text, extras) = (content.text.into(), Some(content.extras.into()));
         let edit = EditMessage { id, text, known_edit: Some(edited_at), extras };
-        let outcome = self.write(edit).await.map_err(|refused| refused.or("not_author", "cant_update_message"))?;
+        // `known_edit` differs in a retry, so the edit cannot use the key of the request.
+        let outcome = self
+            .write_as(None, edit.into())
+            .await
+            .map_err(|refused| refused.or("not_author", "cant_update_message"))?;
         let mut json = self.shown(outcome)?;
         json["text"] = json["message"]["text"].clone();
         Ok(json)

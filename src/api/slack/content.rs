@@ -97,7 +97,12 @@ impl Content {
         if shown.as_str() != text {
             extras.insert("text".to_owned(), text.into());
         }
-        Ok(Self { text: shown, extras: packed(extras)? })
+        // Senders of alerts do not retry a refusal. So long blocks and attachments are kept as their text alone.
+        let extras = packed(&extras).or_else(|_| {
+            extras.retain(|name, _| !CONTENT.contains(&name.as_str()));
+            packed(&extras)
+        })?;
+        Ok(Self { text: shown, extras })
     }
 }
 
@@ -115,13 +120,26 @@ fn beside_text(parameters: &Parameters) -> Map<String, Value> {
     all
 }
 
-fn packed(extras: Map<String, Value>) -> Result<Option<Extras>, Refused> {
+/// The fields of the extras from which the text is made.
+const CONTENT: [&str; 3] = ["text", "blocks", "attachments"];
+
+/// The extras of a message. An edit through our own API changes only the text, which outdates the content in the extras.
+pub fn current(extras: &Extras, text: &str, is_edited: bool) -> Map<String, Value> {
+    let mut extras: Map<String, Value> = serde_json::from_str(extras.as_str()).unwrap_or_default();
+    let part = |name: &str| extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+    let sent = extras.get("text").and_then(Value::as_str).unwrap_or(text);
+    if is_edited && cut(&shown(sent, part("blocks"), part("attachments"))) != text {
+        extras.retain(|name, _| !CONTENT.contains(&name.as_str()));
+    }
+    extras
+}
+
+fn packed(extras: &Map<String, Value>) -> Result<Option<Extras>, Refused> {
     if extras.is_empty() {
         return Ok(None);
     }
-    let packed = beside::extras(&Value::Object(extras).to_string());
-    let too_long =
-        |_| Refused::because("msg_too_long", "blocks, attachments and metadata have at most 32 KiB together");
+    let packed = beside::extras(&serde_json::to_string(extras).unwrap_or_default());
+    let too_long = |_| Refused::because("msg_too_long", "metadata has at most 32 KiB");
     packed.map(Some).map_err(too_long)
 }
 

@@ -10,7 +10,7 @@ use crate::api::conversations::named;
 use crate::api::names;
 use lockstep_protocol::operation::{
     CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel, DIRECT_MAX,
-    Details, Found, Label, Opening, Outcome, PAGE_MAX, Query, Topic, UserName, slack,
+    Details, Found, Label, Opening, Outcome, PAGE_MAX, Proof, Query, Topic, UserName, slack,
 };
 use serde_json::{Value, json};
 
@@ -51,6 +51,36 @@ impl Asked<'_> {
         Ok((channel.clone(), details.unwrap_or_default()))
     }
 
+    /// The caller's private channels with this title. A token that may only post sees none.
+    async fn titled(&self, title: &str) -> Result<Vec<ChannelName>, Refused> {
+        let all = match self.private_channels(None).await {
+            Err(refused) if refused.code == "missing_scope" => Vec::new(),
+            all => all?,
+        };
+        Ok(all
+            .iter()
+            .filter(|one| one["name"] == title)
+            .filter_map(|one| slack::channel_of(one["id"].as_str()?))
+            .collect())
+    }
+
+    /// The channel for a post. Titles are not unique, and a guess could publish a private text.
+    pub async fn destination(&self, to: &str) -> Result<ChannelName, Refused> {
+        let named = super::asked::channel(to)?;
+        if self.caller.proof == Proof::Claimed || slack::channel_of(to.trim()).is_some() {
+            return Ok(named);
+        }
+        let ambiguous = || Refused::because("invalid_arguments", "several channels have this name; send the id");
+        match &self.titled(named.as_str()).await?[..] {
+            [] => Ok(named),
+            [private] => match self.described(named).await {
+                Err(refused) if refused.code == "channel_not_found" => Ok(private.clone()),
+                public => public.and(Err(ambiguous())),
+            },
+            _ => Err(ambiguous()),
+        }
+    }
+
     async fn members_of(&self, channel: &ChannelName, limit: u32) -> Result<Vec<UserName>, Refused> {
         let query = Query::Members { channel: channel.clone(), limit, after: None };
         match &self.read(query).await?.found {
@@ -78,6 +108,9 @@ impl Asked<'_> {
         let name = self.parameters.text("name").unwrap_or_default().trim().trim_start_matches('#');
         check_name(name)?;
         let outcome = if self.parameters.has("is_private") {
+            if !self.titled(name).await?.is_empty() {
+                return Err(Refused::because("name_taken", "you are in a private channel of this name"));
+            }
             let opening = Opening { title: Some(Label::new(name)?), members: vec![self.me.clone()] };
             self.write(named(opening)?).await?
         } else {
@@ -117,17 +150,19 @@ impl Asked<'_> {
             true => Query::Members { channel: channel.clone(), limit, after },
             false => Query::Accounts { limit, after },
         };
-        let (members, has_more) = match &self.read(query).await?.found {
-            Found::Members { members, has_more } => (members.clone(), *has_more),
+        let reading = self.read(query).await?;
+        let (members, last) = match &reading.found {
+            Found::Members { members, has_more } => (members.clone(), members.last().filter(|_| *has_more)),
             Found::Accounts { accounts, has_more } => {
                 let active = accounts.iter().filter(|account| !account.is_disabled);
-                (active.map(|account| account.user.clone()).collect(), *has_more)
+                let last = accounts.last().filter(|_| *has_more).map(|last| &last.user);
+                (active.map(|account| account.user.clone()).collect(), last)
             }
             _ => return Err(another()),
         };
-        let next = members.last().filter(|_| has_more).map(|last| slack::user_id(last.as_str()));
+        let next = last.map(|last| slack::user_id(last.as_str()));
         // Nobody needs an account in an open cluster.
-        let is_open = members.is_empty() && self.parameters.text("cursor").is_none();
+        let is_open = members.is_empty() && next.is_none() && self.parameters.text("cursor").is_none();
         Ok((if is_open { vec![self.me.clone()] } else { members }, next))
     }
 

@@ -50,7 +50,7 @@ impl Asked<'_> {
         let more = u64::from(self.parameters.has("inclusive"));
         let page = Page {
             limit,
-            before: latest.map(|latest| Timestamp(latest.0.saturating_add(more))),
+            before: latest.filter(|latest| latest.0 > 0).map(|latest| Timestamp(latest.0.saturating_add(more))),
             after: oldest.and_then(|oldest| oldest.0.checked_sub(more)).map(Timestamp),
             ascending,
         };

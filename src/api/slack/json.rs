@@ -2,10 +2,11 @@
 //! reject a whole page for one wrong type.
 
 use super::TEAM;
+use super::content::current;
 use crate::api::json::notes_about;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Channel, Details, Extras, File, Found, Label, Message, Note, Notes, Reaction, Topic, UserName, slack,
+    Account, Channel, Details, File, Found, Label, Message, Note, Notes, Reaction, Topic, UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
@@ -65,7 +66,10 @@ impl View<'_> {
                 }
                 Note::Reactions(all) => json["reactions"] = all.iter().map(reaction).collect(),
                 Note::Files(files) => json["files"] = files.iter().map(|one| self.file(one)).collect(),
-                Note::Extras(extras) => add_extras(&mut json, extras),
+                Note::Extras(extras) => {
+                    let is_edited = notes.iter().any(|note| matches!(note, Note::EditedAt(_)));
+                    add_extras(&mut json, current(extras, text, is_edited));
+                }
                 Note::PostedAt(_) | Note::HasReactions | Note::HasExtras => {}
             }
         }
@@ -144,8 +148,7 @@ fn reaction(Reaction { name, count, users }: &Reaction) -> Value {
 type HasType = fn(&Value) -> bool;
 
 /// Copies the extras that have Slack's names and types. Other programs may store other extras.
-fn add_extras(json: &mut Value, extras: &Extras) {
-    let Ok(mut extras) = serde_json::from_str::<Map<String, Value>>(extras.as_str()) else { return };
+fn add_extras(json: &mut Value, mut extras: Map<String, Value>) {
     let known: [(&str, HasType); 7] = [
         ("text", Value::is_string),
         ("blocks", Value::is_array),

@@ -65,13 +65,19 @@ impl Asked<'_> {
             "rtm.connect" | "rtm.start" => self.connect(Kind::Rtm).await,
             "apps.connections.open" => self.connect(Kind::App).await,
             "emoji.list" => Ok(json!({ "emoji": {} })),
-            _ => Err(Refused::because("unknown_method", "docs/api.md lists the methods of Slack that this server has")),
+            _ => Err(Refused::because(
+                "unknown_method",
+                "docs/integrations.md lists the methods of Slack that this server has",
+            )),
         }
     }
 
     /// Asks the primary, because a token may be revoked.
     async fn who_am_i(&self) -> Answer {
-        self.read_own(Query::Access).await?;
+        match self.read_own(Query::Access).await {
+            Err(refused) if refused.code != "missing_scope" => return Err(refused),
+            _ => {} // A token that may only post is valid, too.
+        }
         Ok(json!({
             "url": format!("{}/", self.api.url),
             "team": TEAM_NAME,

@@ -39,6 +39,9 @@ impl Refused {
         if let Some(detail) = &self.detail {
             body["response_metadata"] = json!({ "messages": [format!("[ERROR] {detail}")] });
         }
+        if self.code == "missing_scope" {
+            (body["needed"], body["provided"]) = (json!("all"), json!("read or post"));
+        }
         match self.retry_after_s {
             Some(seconds) => HttpResponse::TooManyRequests().insert_header((RETRY_AFTER, seconds)).json(body),
             None => HttpResponse::Ok().json(body),

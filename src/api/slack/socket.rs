@@ -27,12 +27,14 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
-use tokio::time::interval;
+use tokio::time::{interval, interval_at};
 
 /// How many posts of one client may be queued.
 const POSTS_MAX: usize = 100;
 /// The interval of the check for unacknowledged events.
 const LOOK: Duration = Duration::from_secs(1);
+/// The client port closes a silent connection. Node's clients expect the next ping within 30 s.
+const PING: Duration = Duration::from_secs(10);
 
 type Api = web::Data<ClientApi>;
 
@@ -112,6 +114,7 @@ impl Socket {
     /// Returns the close reason, or an error if the client has disconnected.
     async fn serve_until_closed(&mut self, mut frames: AggregatedMessageStream) -> Result<Option<CloseReason>, Closed> {
         let (mut words, mut look) = (Vec::new(), interval(LOOK));
+        let mut ping = interval_at((Instant::now() + PING).into(), PING);
         let info = json!({ "app_id": "ALOCKSTEP" });
         self.session
             .text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string())
@@ -130,6 +133,7 @@ impl Socket {
                         return Ok(Some(reason));
                     }
                 },
+                _ = ping.tick() => self.session.ping(b"").await?,
                 _ = look.tick() => for again in self.overdue() {
                     self.session.text(again).await?;
                 },

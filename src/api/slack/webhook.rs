@@ -5,7 +5,7 @@
 //!
 //! Source: Slack's change log of 2016-05-17, "Changes to errors for incoming webhooks".
 
-use super::asked::{channel, write};
+use super::asked::{channel, key_of, write};
 use super::chat::posted;
 use super::content::Content;
 use super::discord;
@@ -37,11 +37,15 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     if let Some(json) = sent.text("payload") {
         sent = Parameters::of_json(json)?;
     }
-    let sent = Parameters(discord::read(sent.0));
-    let to = sent.text("channel").map_or_else(|| Ok(own.clone()), channel)?;
+    let mut sent = Parameters(discord::read(sent.0));
+    // A name marks the message as a program's, so that bots do not answer it.
+    sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
+    // Many senders always name a channel. A public channel of that name must not get a private one's messages.
+    let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
     let post = posted((to, sent.text("thread_ts")), sent.has("reply_broadcast"), Content::of(&sent)?)?;
-    let key = single(request.headers(), KEY_HEADER)?;
-    write(&api.service, (&token.user, Proof::Token(hash)), key, post).await.map(drop)
+    // Webhooks share their user, and must not share its keys.
+    let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
+    write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
 }
 
 #[must_use]

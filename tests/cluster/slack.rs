@@ -1,0 +1,235 @@
+//! Slack's API on the wire: the requests and frames of Node's clients, failovers, limits and private channels.
+
+use super::accounts::{closed, operator};
+use super::gate::{WIDE, eventually};
+use super::harness::{Cluster, DEMO, Plan};
+use super::http::{Reply, Request};
+use awc::ws::{Codec, Frame, Message};
+use futures_util::{SinkExt, StreamExt};
+use serde_json::{Value, json};
+
+const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, settings: "[channels]\nedit = true\n", ..DEMO };
+const ANN: &str = "Bearer open-ann";
+
+/// Sends a request as `@slack/web-api` does: a form, with lists and objects as JSON text.
+fn send(cluster: &Cluster, bearer: &str, method: &str, fields: &Value) -> Reply {
+    let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    let fields = fields.as_object().expect("an object").iter().map(|(name, value)| (name, text(value)));
+    let form = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish();
+    let path = format!("/api/{method}");
+    let request = Request::text(&path, &form).with("Content-Type", "application/x-www-form-urlencoded");
+    cluster.client(0).send(&request.with("Authorization", bearer)).expect("an answer")
+}
+
+fn call(cluster: &Cluster, bearer: &str, method: &str, fields: Value) -> Value {
+    let reply = send(cluster, bearer, method, &fields);
+    assert_eq!((reply.status, &reply.json["ok"]), (200, &json!(true)), "{method}: {}", reply.json);
+    reply.json
+}
+
+fn history(cluster: &Cluster, bearer: &str, channel: &str) -> Vec<Value> {
+    let page = call(cluster, bearer, "conversations.history", json!({ "channel": channel, "latest": 0 }));
+    page["messages"].as_array().expect("messages").clone()
+}
+
+/// Creates a webhook, and returns its path.
+fn webhook(cluster: &Cluster, arguments: &[&str]) -> String {
+    let made = operator(cluster, &[&["webhook", "create"], arguments].concat());
+    url::Url::parse(made["url"].as_str().expect("an address")).expect("an address").path().to_owned()
+}
+
+struct Socket(actix_codec::Framed<awc::BoxedSocket, Codec>);
+
+impl Socket {
+    async fn open(cluster: &Cluster, bearer: &str, method: &str) -> Self {
+        let answer = call(cluster, bearer, method, json!({}));
+        let request = awc::Client::builder().timeout(WIDE).finish().ws(answer["url"].as_str().expect("an address"));
+        let mut socket = Self(request.connect().await.expect("a socket").1);
+        assert_eq!(socket.json().await["type"], "hello");
+        socket
+    }
+
+    async fn frame(&mut self) -> Option<Frame> {
+        tokio::time::timeout(WIDE, self.0.next()).await.expect("a frame in time")?.ok()
+    }
+
+    /// The next text frame. Null after the end.
+    async fn json(&mut self) -> Value {
+        let deadline = std::time::Instant::now() + WIDE;
+        loop {
+            match self.frame().await {
+                Some(Frame::Text(text)) => return serde_json::from_slice(&text).expect("JSON"),
+                Some(Frame::Close(_)) | None => return Value::Null,
+                Some(_) => assert!(std::time::Instant::now() < deadline, "only pings came"),
+            }
+        }
+    }
+
+    /// Skips frames until one has this value at this JSON pointer.
+    async fn until(&mut self, pointer: &str, value: &str) -> Value {
+        loop {
+            let frame = self.json().await;
+            assert!(!frame.is_null(), "the socket ended before {value}");
+            if frame.pointer(pointer).is_some_and(|found| found == value) {
+                return frame;
+            }
+        }
+    }
+
+    async fn say(&mut self, frame: Value) {
+        self.0.send(Message::Text(frame.to_string().into())).await.expect("sent");
+    }
+}
+
+#[actix_rt::test]
+async fn the_requests_and_frames_of_nodes_clients_are_answered() {
+    let cluster = Cluster::ready(SMALL);
+    assert_eq!(call(&cluster, ANN, "auth.test", json!({}))["user"], "ann");
+    let mut rtm = Socket::open(&cluster, ANN, "rtm.connect").await;
+    let mut app = Socket::open(&cluster, ANN, "apps.connections.open").await;
+    rtm.say(json!({ "type": "ping", "id": 1 })).await;
+    assert_eq!(rtm.until("/type", "pong").await["reply_to"], 1);
+
+    let channel = call(&cluster, ANN, "conversations.create", json!({ "name": "plans" }))["channel"]["id"].clone();
+    let sent = json!({
+        "channel": channel, "text": "a & b", "unfurl_links": false, "attachments": [{ "text": "below" }],
+        "blocks": [{ "type": "divider" }], "metadata": { "event_type": "build", "event_payload": { "n": 7 } },
+    });
+    let ts = call(&cluster, ANN, "chat.postMessage", sent.clone())["ts"].clone();
+    assert_eq!(rtm.until("/type", "channel_created").await["channel"]["id"], channel);
+    let (event, envelope) = (rtm.until("/type", "message").await, app.until("/payload/event/type", "message").await);
+    app.say(json!({ "envelope_id": envelope["envelope_id"], "payload": {} })).await;
+    for field in ["channel", "text", "attachments", "blocks", "metadata"] {
+        assert_eq!([&event[field], &envelope["payload"]["event"][field]], [&sent[field]; 2], "{field}");
+    }
+    for (method, event) in [("stars.add", "star_added"), ("stars.remove", "star_removed")] {
+        call(&cluster, ANN, method, json!({ "channel": channel, "timestamp": ts }));
+        assert_eq!(rtm.until("/type", event).await["item"]["message"]["ts"], ts);
+    }
+    assert!(matches!(rtm.frame().await, Some(Frame::Ping(_))), "pings keep a quiet socket open");
+    cluster.gateways[0].signal(nix::sys::signal::Signal::SIGTERM);
+    rtm.until("/type", "goodbye").await;
+    app.until("/type", "disconnect").await;
+}
+
+#[test]
+fn an_election_is_a_slow_answer_and_doubles_no_post() {
+    let mut cluster = Cluster::ready(DEMO);
+    cluster.wait_for_witnesses(2);
+    call(&cluster, ANN, "conversations.create", json!({ "name": "plans" }));
+    let post = json!({ "channel": "#plans", "text": "once", "client_msg_id": "m-1" });
+    let first = call(&cluster, ANN, "chat.postMessage", post.clone());
+    let (_, primary) = cluster.primary();
+    cluster.node(primary).kill();
+    assert_eq!(call(&cluster, ANN, "chat.postMessage", post)["ts"], first["ts"]);
+    assert_eq!(history(&cluster, ANN, "plans").len(), 1);
+}
+
+#[test]
+fn edits_through_either_api_reach_slacks_clients() {
+    let cluster = Cluster::ready(SMALL);
+    assert_eq!(cluster.post("plans", "first").status, 201);
+    let post = json!({ "channel": "plans", "text": "secret", "attachments": [{ "text": "secret, too" }] });
+    let ts = call(&cluster, ANN, "chat.postMessage", post)["ts"].clone();
+    let path = format!("/v1/messages/{}", ts.as_str().expect("an id"));
+    let edit = Request::with_body("PATCH", &path, &json!({ "text": "removed" })).with("Lockstep-User", "ann");
+    assert_eq!(cluster.insist(&edit).status, 200);
+    let message = &history(&cluster, ANN, "plans")[0];
+    assert!(message["text"] == "removed" && !message.to_string().contains("secret"), "{message}");
+
+    let update =
+        Request::with_body("POST", "/api/chat.update", &json!({ "channel": "plans", "ts": ts, "text": "new" }));
+    let update = update.with("Authorization", ANN).with("Idempotency-Key", "u");
+    for _ in 0..2 {
+        let answer = cluster.insist(&update).json;
+        assert!(answer["text"] == "new" && !answer.to_string().contains("secret"), "{answer}");
+    }
+}
+
+#[test]
+fn webhooks_take_long_alerts_and_have_keys_of_their_own() {
+    let cluster = Cluster::ready(SMALL);
+    let long = "x".repeat(35_000);
+    for channel in ["one", "two"] {
+        assert_eq!(cluster.post(channel, "first").status, 201);
+        let path = webhook(&cluster, &[channel]);
+        let alert = Request::with_body("POST", &path, &json!({ "attachments": [{ "text": long }] }));
+        let alert = alert.with("Idempotency-Key", "build-7");
+        assert_eq!([cluster.insist(&alert).status, cluster.insist(&alert).status], [200; 2]);
+        let messages = history(&cluster, ANN, channel);
+        assert!(messages.len() == 2 && messages[0]["text"] == long.as_str());
+        assert!(messages[0]["bot_id"].is_string(), "bots must not take the alert for a person's message");
+    }
+}
+
+#[test]
+fn over_the_limit_the_api_says_429_and_a_webhook_503() {
+    let mut cluster = Cluster::ready(SMALL);
+    assert_eq!(cluster.post("alerts", "first").status, 201);
+    let path = webhook(&cluster, &["alerts"]);
+    cluster.gateways[0].kill();
+    cluster.gateways[0].set_variable("LOCKSTEP__GATEWAY__REQUESTS_PER_SECOND_MAX", "1");
+    cluster.gateways[0].start();
+    for (path, status) in [("/api/api.test", 429), (path.as_str(), 503)] {
+        let request = Request::with_body("POST", path, &json!({ "text": "x" }));
+        let refused =
+            eventually("the limit", || cluster.client(0).send(&request).ok().filter(|reply| reply.status != 200));
+        assert_eq!((refused.status, refused.header("retry-after").is_some()), (status, true), "{refused:?}");
+    }
+    eventually("the limit for made-up tokens at another spelling of a path", || {
+        let token = format!("Bearer lst_{}", fastrand::u64(..));
+        let request = Request::new("GET", "/%76%31/channels").with("Authorization", &token);
+        cluster.client(0).send(&request).ok().filter(|reply| reply.status == 429)
+    });
+}
+
+#[test]
+fn members_continue_after_a_disabled_account_and_a_token_for_posts_can_test_itself() {
+    let (cluster, tokens) = closed(SMALL);
+    assert_eq!(call(&cluster, &tokens["post"], "auth.test", json!({}))["user"], "bob");
+    call(&cluster, &tokens["admin"], "conversations.create", json!({ "name": "plans" }));
+    operator(&cluster, &["user", "add", "eve"]);
+    operator(&cluster, &["user", "disable", "bob"]);
+    let (mut members, mut asked) = (Vec::new(), json!({ "channel": "plans", "limit": 1 }));
+    while asked["cursor"] != "" {
+        let page = call(&cluster, &tokens["admin"], "conversations.members", asked.clone());
+        members.extend(page["members"].as_array().expect("members").clone());
+        asked["cursor"] = page["response_metadata"]["next_cursor"].as_str().unwrap_or_default().into();
+    }
+    assert_eq!(members, ["UADAZ9Z9Z9", "UEVEZ9Z9Z9"]);
+}
+
+#[actix_rt::test]
+async fn a_private_channel_shows_to_its_members_alone() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, bob) = (&tokens["admin"], &tokens["member"]);
+    let mut outsider = Socket::open(&cluster, bob, "rtm.connect").await;
+    let create = json!({ "name": "hr", "is_private": true });
+    let private = call(&cluster, ada, "conversations.create", create.clone())["channel"]["id"].clone();
+    let private = private.as_str().expect("an id");
+    assert_eq!(send(&cluster, ada, "conversations.create", &create).json["error"], "name_taken");
+
+    // A public channel of the same name must not attract posts that are meant for the private one.
+    let post = json!({ "channel": "#hr", "text": "secret" });
+    let ts = call(&cluster, ada, "chat.postMessage", post.clone())["ts"].clone();
+    call(&cluster, bob, "conversations.create", json!({ "name": "hr" }));
+    assert_eq!(send(&cluster, ada, "chat.postMessage", &post).json["error"], "invalid_arguments");
+    let path = webhook(&cluster, &[private, "--user", "ada"]);
+    assert_eq!(cluster.insist(&Request::with_body("POST", &path, &post)).status, 200);
+    assert_eq!((history(&cluster, ada, private).len(), history(&cluster, bob, "hr").len()), (2, 0));
+
+    let methods = "conversations.history conversations.replies conversations.info conversations.members conversations.join \
+                   chat.postMessage chat.update chat.delete stars.add reactions.add reactions.get";
+    let (ts, nowhere, never) = (ts.as_str().expect("an id"), "GAAAAAAAAAAAAAAAAAAAA", "1700000000.000001");
+    for method in methods.split_whitespace() {
+        let [hidden, missing] = [(private, ts), (nowhere, never)].map(|(channel, ts)| {
+            let fields = json!({ "channel": channel, "ts": ts, "timestamp": ts, "text": "x", "name": "tada" });
+            send(&cluster, bob, method, &fields).json.to_string().replace(channel, "").replace(ts, "")
+        });
+        assert!(hidden == missing && hidden.contains("not_found"), "{method}: {hidden} {missing}");
+    }
+    call(&cluster, bob, "chat.postMessage", json!({ "channel": "hr", "text": "public" }));
+    assert_eq!(outsider.until("/type", "message").await["text"], "public");
+    operator(&cluster, &["user", "disable", "bob"]);
+    assert_eq!(outsider.json().await, Value::Null, "the socket ends with its token");
+}
