@@ -302,7 +302,7 @@ fn the_project_speaks_of_itself_alone() {
         ".ci",
     ];
     let mut paths = files(&folders, &["rs", "md", "toml", "sh", "yaml", "yml", "json", "html", "js", "css", "txt"]);
-    paths.extend(["README.md", "CHANGELOG.md", "Cargo.toml", ".ci/run"].map(str::to_owned));
+    paths.extend(["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "Cargo.toml", ".ci/run"].map(str::to_owned));
     let mut findings = Vec::new();
     for path in paths {
         for (number, line) in read(&path).lines().enumerate() {
@@ -450,4 +450,32 @@ fn what_the_sources_point_to_is_there() {
         }
     }
     nothing_found("There are no such pages:", &findings);
+}
+
+/// The parts of a line of Markdown that stand between backticks.
+fn code_spans(line: &str) -> impl Iterator<Item = &str> {
+    line.split('`').skip(1).step_by(2)
+}
+
+#[test]
+fn the_files_and_functions_in_contributing_exist() {
+    let page = read("CONTRIBUTING.md");
+    let is_path = |span: &&str| !span.contains(' ') && (span.contains('/') || span.ends_with(".md"));
+    let paths = page.lines().flat_map(code_spans).filter(is_path);
+    let mut findings: Vec<_> = paths.filter(|path| !root().join(path).exists()).map(str::to_owned).collect();
+    let mut checked = 0;
+    for row in page.lines() {
+        let cells: Vec<_> = row.split('|').collect();
+        let [.., file, names, ""] = cells[..] else { continue };
+        let Some(path) = code_spans(file).find(|path| root().join(path).is_file()) else { continue };
+        let functions = Source::new(path, &read(path)).functions();
+        for name in code_spans(names) {
+            checked += 1;
+            if !functions.iter().any(|function| function.name == name) {
+                findings.push(format!("{path}: {name}"));
+            }
+        }
+    }
+    nothing_found("CONTRIBUTING.md names these, but they do not exist:", &findings);
+    assert!(checked >= 20, "only {checked} functions were checked: rows must end with a file and its functions");
 }
