@@ -10,8 +10,8 @@
 # --clients      how many clients post at once (256 by default)
 # --port-offset  added to the ports of a demo (20000 by default)
 #
-# The table goes to standard output, what happens to standard error. LOCKSTEP names a built program; without it, a release build is made.
-# BENCH_DIR is where the data lies meanwhile (/var/tmp by default). The exit code is 1 if posts are slower than they may be.
+# The table goes to standard output, progress to standard error. LOCKSTEP names a built program; without it, a release build is made.
+# BENCH_DIR holds the temporary data (/var/tmp by default). The exit code is 1 if the slowdown exceeds its limit.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/.." && pwd)

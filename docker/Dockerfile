@@ -3,8 +3,8 @@
 #
 #   docker build --file docker/Dockerfile --tag lockstep .
 #
-# The binary is compiled in the first stage. Where that cannot be (no registry, no network), it is built outside and lies in the
-# context, and the stage only takes it:
+# The first stage compiles the binary. Without a registry or a network, build the binary outside and put it into the
+# context. The stage then only copies it:
 #
 #   docker build --file docker/Dockerfile --tag lockstep --build-arg BUILDER=debian:bookworm-slim --build-arg READY=lockstep DIR
 
@@ -14,7 +14,7 @@ ARG BASE=debian:bookworm-slim
 ARG BUILDER=rust:1.95-bookworm
 
 FROM ${BUILDER} AS build
-# The path of a binary in the context, if there is one that is ready.
+# The path of a prebuilt binary in the context, if any.
 ARG READY=
 WORKDIR /build
 COPY . .
@@ -22,7 +22,7 @@ RUN if [ -n "$READY" ]; then cp "$READY" /lockstep; else \
       cargo build --release --locked --bin lockstep && strip --strip-debug -o /lockstep target/release/lockstep; \
     fi && chmod 755 /lockstep
 
-# What is mounted empty takes over owner and rights from here.
+# An empty volume inherits its owner and permissions from this directory.
 FROM ${BASE} AS directories
 RUN install -d -o 10001 -g 10001 -m 700 /image/data /image/secret
 

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Fuzzes each target in turn, from its seeds and what earlier runs found; a table comes out. The exit code is 1 when one failed: its
-# input is in `artifacts`, and what was said in `artifacts/TARGET.log`.
+# Fuzzes each target in turn, from its seeds and its corpus, and prints a table. The exit code is 1 if a target fails. The failing
+# input is in `artifacts`, and the output in `artifacts/TARGET.log`.
 #
 #   fuzz/run.sh [--seconds N] [--keep] [TARGET...]
 #
-# --seconds: how long each is run (60 by default); 0 only runs what is there already. --keep: afterwards puts a small part of what
-# was found, which covers the same, among the seeds. It needs cargo-fuzz (`cargo install cargo-fuzz`) and a C++ compiler, and no
+# --seconds: the time for each target (60 by default); 0 only replays existing inputs. --keep: adds a minimised corpus with
+# the same coverage to the seeds. The script needs cargo-fuzz (`cargo install cargo-fuzz`) and a C++ compiler, but no
 # nightly toolchain: no target has unsafe code of its own, so no sanitizer is asked for.
 set -euo pipefail
 cd "$(dirname "$0")"

@@ -12,18 +12,18 @@ use std::io::{self, BufReader, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
-/// The line, without the number of the format.
+/// The title line, without the format version.
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
-/// With the number. A later format has another one.
+/// The title line, with the format version.
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
 /// The fastest levels are about as fast as a disk.
 const LEVEL: i32 = 1;
 /// One large flush at the end would stall a data node on the same disk.
 const UNFLUSHED_BYTES_MAX: usize = 16 << 20;
-/// No record is longer, unless the file is damaged. Bytes.
+/// The size limit of a record. A longer record means that the file is damaged.
 const RECORD_BYTES_MAX: usize = 1 << 30;
 
-/// Why a file is no backup that can be used.
+/// The reason why a backup cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum Unusable {
     #[error("{0}: {1}")]
@@ -36,7 +36,7 @@ pub enum Unusable {
     Damaged(PathBuf),
 }
 
-/// The digest over all records, and over what the last one says.
+/// The digest of all records, including the fields of the last one.
 fn digest(mut records: blake3::Hasher, end: (Index, Hash), content: Option<Hash>) -> Hash {
     records.update(&postcard::to_stdvec(&(end, content)).unwrap_or_default());
     Hash(*records.finalize().as_bytes())

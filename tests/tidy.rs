@@ -1,7 +1,7 @@
-//! The rules about the code itself: walls, openings, function length, words, and that every rule of the protocol has a test.
+//! Checks the code itself: dependencies, file openings, function length, words, and a test for each protocol rule.
 //!
-//! Each check reads the sources as text, and says what to change where. A rule that nobody checks is deleted, and so is a
-//! check whose rule is given up. What the compiler and clippy see already (lints in `Cargo.toml`, `clippy.toml`) is not here.
+//! Each check reads the sources as text, and lists the places to change.
+//! Lints of the compiler and clippy are in `Cargo.toml` and `clippy.toml`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -25,7 +25,7 @@ const LONG_FUNCTIONS: &[(&str, &str, usize)] = &[];
 /// The machines: each a file (or a folder of that name) in `protocol/src`. None may know another.
 const MACHINES: &[&str] =
     &["replica", "coordinator", "lock", "read", "heartbeat", "election", "campaign", "sync", "bootstrap"];
-/// Types that lie in a machine's file but are words of the protocol, free for all.
+/// Types that one machine defines, and all machines may use.
 const VOCABULARY: &[&str] = &["lock::LockOwner", "lock::Mode", "lock::Resource"];
 
 fn root() -> PathBuf {
@@ -142,7 +142,7 @@ fn has_word(text: &str, word: &str) -> bool {
         .any(|(at, _)| !is_part(text[..at].chars().next_back()) && !is_part(text[at + word.len()..].chars().next()))
 }
 
-/// The machine whose file this is, if it is one's.
+/// The machine to which this file belongs, if any.
 fn machine_of(path: &str) -> Option<&'static str> {
     let inside = path.strip_prefix("protocol/src/")?;
     MACHINES.iter().copied().find(|name| inside == format!("{name}.rs") || inside.starts_with(&format!("{name}/")))
@@ -242,7 +242,7 @@ fn nothing_is_left_to_do() {
     nothing_found("Unfinished:", &findings);
 }
 
-/// One word, one meaning: these have another name here. Of a word that a dependency brings, the whole identifier is let pass.
+/// Words that identifiers must not contain, with their replacements. [`FOREIGN_IDENTIFIERS`] are exempt.
 const BANNED_WORDS: &[(&str, &str)] = &[
     ("slave", "replica"),
     ("master", "primary"),
@@ -314,7 +314,7 @@ fn the_project_speaks_of_itself_alone() {
     nothing_found("Of interest only where it was written:", &findings);
 }
 
-/// What tests say: their names and comments, in test modules and in files of tests.
+/// The text of all test modules, test files and golden scripts.
 fn test_text() -> String {
     let mut text = String::new();
     for source in sources(&["protocol", "tests"]).iter().filter(|source| !source.path.starts_with("tests/tidy")) {
@@ -347,7 +347,7 @@ fn every_rule_of_the_protocol_has_a_test() {
     assert!(missing.is_empty(), "no test is named for these rules (`r9_...`), nor cites them in a comment:{missing}");
 }
 
-/// One wrong change of `tests/audit`.
+/// The patches of `tests/audit`, each with its path.
 fn wrong_changes() -> Vec<(String, String)> {
     let changes: Vec<_> =
         files(&["tests/audit"], &["patch"]).into_iter().map(|path| (path.clone(), read(&path))).collect();
@@ -355,7 +355,7 @@ fn wrong_changes() -> Vec<(String, String)> {
     changes
 }
 
-/// What each hunk of a patch expects to find, with the file's path.
+/// The path and the original text of each hunk of a patch.
 fn hunks(patch: &str) -> Vec<(String, String)> {
     let (mut hunks, mut path) = (Vec::new(), String::new());
     for line in patch.lines() {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Lockstep beside what Debian ships: etcd, PostgreSQL, NATS and Redis, each with three replicas on this machine's loopback interface and
-# its disk, one after the other, the same work, the same measuring code. README.md beside this file says how, and why that is fair.
+# Compares Lockstep with Debian's etcd, PostgreSQL, NATS and Redis. Each runs in turn, with three replicas on this machine.
+# The workload and the measuring code are the same for all. README.md beside this file explains the method.
 #
 #   benches/peers/run.sh [--quick] [--rounds N] [--only NAME[,NAME]] [--json FILE]
 #
@@ -8,8 +8,8 @@
 # --only    of lockstep, etcd, postgres, nats, redis, floor, ceiling, failover, fanout
 # --json    where the figures go, a line of JSON each (target/peers.json by default)
 #
-# The table goes to standard output, what happens to standard error. Missing packages are installed, as root. PEERS_DIR is where the data
-# lies meanwhile (/var/tmp by default): on a disk, not in memory. It ends by itself after 30 minutes.
+# The table goes to standard output, progress to standard error. Missing packages are installed, as root. PEERS_DIR holds the
+# temporary data (/var/tmp by default), and must be on a disk. The script times out after 30 minutes.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -74,7 +74,7 @@ stop_all() {
 }
 finish() {
   local code=$?
-  set +e # Whatever fails here, even to say so, all of it is done.
+  set +e # Finish the cleanup even if a step fails.
   trap - EXIT
   trap '' INT TERM HUP PIPE
   [[ -z "$loading" ]] || kill "$loading" 2>/dev/null || true
@@ -101,14 +101,14 @@ join() {
   local IFS=,
   echo "$*"
 }
-# Waits for it in a way that a signal interrupts.
+# Waits for a command, but lets a signal interrupt the wait.
 interruptible() {
   "$@" &
   loading=$!
   wait "$loading"
   loading=
 }
-# Within its time, or it fails.
+# Fails after a timeout.
 load() {
   interruptible timeout --kill-after=5 600 "$load" "$@"
 }
@@ -144,7 +144,7 @@ free_ports() {
   read -r -a ports <<<"$line"
 }
 
-# What it takes.
+# Prerequisites.
 
 # Debian starts a server as soon as its package is there, unless a policy says no.
 install_packages() {
@@ -188,7 +188,7 @@ place() {
   esac
 }
 
-# Each peer: start_X starts its processes with the data that it has, and sets `at` to where it is best asked, `all` to where it can be.
+# start_X starts system X on its existing data. It sets `at` to the preferred address, and `all` to all addresses.
 
 start_lockstep() {
   local dir="$work/lockstep" i seeds
@@ -244,7 +244,7 @@ start_etcd_member() {
     --listen-peer-urls "http://127.0.0.1:${p[$1 + 2]}" --initial-advertise-peer-urls "http://127.0.0.1:${p[$1 + 2]}" \
     --initial-cluster "n1=http://127.0.0.1:${p[3]},n2=http://127.0.0.1:${p[4]},n3=http://127.0.0.1:${p[5]}"
 }
-# Who leads is asked directly: one hop less.
+# Clients connect to the primary directly, which saves one hop.
 find_etcd() {
   load primary --target etcd --at "$all" >"$work/primary"
   at="${etcd_at[$(cat "$work/primary") - 1]}"
@@ -431,7 +431,7 @@ until_port() {
   fail "nobody listens on port $1"
 }
 
-# What each is measured at.
+# The workloads.
 
 measure_lockstep() {
   if [[ ! -e "$work/lockstep-filled" ]]; then
@@ -469,7 +469,7 @@ measure_ceiling() {
   run ceiling post 64 "$at"
 }
 
-# failover NAME START-ONE FIND: kills who leads, and starts it again, so many times.
+# failover NAME START-ONE FIND: kills and restarts the primary repeatedly.
 failover() {
   local start_one="$2" find="$3" position pid
   "start_$1"

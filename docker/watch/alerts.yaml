@@ -1,4 +1,4 @@
-# What somebody should be told, for a Prometheus that watches one cluster under the jobs of prometheus.yaml.
+# Alerts for a Prometheus that watches one cluster with the jobs of prometheus.yaml.
 # docs/operations.md says what each means and what to do. Checked by `promtool test rules alerts_test.yaml`.
 
 groups:

@@ -1,4 +1,4 @@
-# Each alert with what raises it and what does not: promtool test rules alerts_test.yaml
+# Tests when each alert fires and when it does not: promtool test rules alerts_test.yaml
 
 rule_files: [alerts.yaml]
 evaluation_interval: 5s

@@ -1,4 +1,4 @@
-# What Prometheus asks, and which alerts it raises. A data node more: its name here, at its `metrics.listen`.
+# Scrape targets and alert rules. Add each new data node here, with the port of its `metrics.listen`.
 
 global:
   scrape_interval: 5s

@@ -13,7 +13,7 @@ use zip::result::ZipError;
 
 /// The largest file that is read. Bytes. Mattermost's limit is 70 MiB.
 const FILE_BYTES_MAX: u64 = 256 << 20;
-/// Above so many bytes, an archive may not be packed more tightly than JSON can be.
+/// Above this size in bytes, the compression ratio must be plausible for JSON.
 const SMALL_BYTES: u64 = 1 << 30;
 const RATIO_MAX: u64 = 100;
 
@@ -54,7 +54,7 @@ enum Where {
 /// An archive, and its files below the folder of `channels.json`.
 pub struct Files {
     place: Place,
-    /// By path. Two files of one name are read both.
+    /// By path. If two files have the same name, both are read.
     all: BTreeMap<String, Vec<Where>>,
     /// Files that lie outside, or have the same name as another one in the zip.
     pub passed_over: usize,
@@ -85,7 +85,7 @@ impl Files {
     /// Opens an archive, and looks at all its names and sizes.
     ///
     /// # Errors
-    /// When it is no whole export of Slack.
+    /// If the archive is not a complete Slack export.
     pub fn open(path: &Path) -> Result<Self, Unreadable> {
         let mut found = Vec::new();
         let mut doubles = 0;

@@ -1,4 +1,4 @@
-//! One record of an archive becomes one message. An odd record costs itself, and nothing else.
+//! Converts one record of an archive into one message. A malformed record does not affect the others.
 
 use super::markup::without_tokens;
 use super::walk::Walk;
@@ -19,7 +19,7 @@ const CUT: &str = " […]";
 
 enum Subtype {
     Message,
-    /// Something that happened, such as a join.
+    /// A system record, such as a join.
     Notice,
     Deleted,
     Unknown,

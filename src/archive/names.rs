@@ -3,7 +3,7 @@
 use lockstep_protocol::operation::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName, fold};
 use std::collections::BTreeSet;
 
-/// How many letters of an id tell two things of one name apart.
+/// The number of characters of an id that distinguish duplicate names.
 const ID_LETTERS: usize = 4;
 
 /// The name in lower-case ASCII without accents, and with `-` for every other character but those of `also`.
@@ -11,7 +11,7 @@ fn plain(name: &str, also: &[char]) -> String {
     fold(name).replace(|letter: char| !letter.is_ascii_alphanumeric() && !also.contains(&letter), "-")
 }
 
-/// The names that were given.
+/// The names that are already in use.
 #[derive(Debug, Default)]
 pub struct Names(BTreeSet<String>);
 

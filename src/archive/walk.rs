@@ -62,7 +62,7 @@ impl Walk {
         })
     }
 
-    /// Cuts a file into records without parsing them, so that an odd record costs no other.
+    /// Splits a file into records without parsing them, so that a malformed record does not affect the others.
     pub(super) fn records<'c>(&mut self, path: &str, content: &'c str) -> Vec<&'c RawValue> {
         let lists = serde_json::Deserializer::from_str(content).into_iter::<Vec<&RawValue>>();
         let lists = lists.filter_map(|list| list.map_err(|_| self.report.lose("file that is no JSON list", path)).ok());

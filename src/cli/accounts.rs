@@ -30,10 +30,10 @@ const OPERATOR: &str = "operator";
 /// The arguments that all account commands share.
 #[derive(Debug, Args)]
 pub(super) struct Target {
-    /// The settings of any process of the cluster: its seeds and its secret are needed
+    /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", value_parser = typed_path(), global = true)]
     config: Option<PathBuf>,
-    /// For how many seconds to go on trying while the cluster is in trouble
+    /// Seconds to retry while the cluster is unavailable
     #[arg(long, value_name = "SECONDS", default_value_t = 30, global = true)]
     patience: u64,
     /// Print the answer as JSON
@@ -51,7 +51,7 @@ pub struct Auth {
 
 #[derive(Debug, Subcommand)]
 enum AuthCommand {
-    /// Close the cluster, for good: it cannot be opened again
+    /// Close the cluster permanently: it cannot be opened again
     On,
 }
 
@@ -119,7 +119,7 @@ pub struct Token {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum ScopeName {
-    /// All that the user may do
+    /// All permissions of the user
     All,
     /// Only to read
     Read,
@@ -133,9 +133,9 @@ enum TokenCommand {
     Create {
         /// The user that the program acts for
         handle: String,
-        /// What you call the program
+        /// A name for the program
         name: String,
-        /// What it may do
+        /// The permissions of the token
         #[arg(long, value_enum, default_value = "all")]
         scope: ScopeName,
     },

@@ -20,10 +20,10 @@ pub struct Target {
     /// The gateways to ask, with commas between them [default: LOCKSTEP_GATEWAY, else http://127.0.0.1:8080]
     #[arg(long, value_name = "URL,...", value_parser = addresses)]
     gateway: Option<String>,
-    /// Who calls [default: LOCKSTEP_USER, else anonymous]
+    /// The user name [default: LOCKSTEP_USER, else anonymous]
     #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
     user: Option<String>,
-    /// For how many seconds to go on trying while the cluster is in trouble [default: 30; 1 to read while no gateway runs]
+    /// Seconds to retry while the cluster is unavailable [default: 30; 1 to read while no gateway runs]
     #[arg(long, value_name = "SECONDS")]
     patience: Option<u64>,
     /// Print the answer as JSON

@@ -1,8 +1,8 @@
 //! `lockstep backup`: copies a running cluster into one file, as it is after one log entry.
 //!
-//! A data node that is not the primary freezes its tables, which costs nothing, and gives them part by part. So no write waits for it.
+//! A data node other than the primary freezes its tables, and sends them in parts. Writes do not wait for the copy.
 //!
-//! Not here: the file (`crate::backup`), and its way back (`restore.rs`).
+//! Not here: the file format (`crate::backup`) and the restore (`restore.rs`).
 
 use super::operator::Operator;
 use super::people::{moment, print};
@@ -40,10 +40,10 @@ pub struct Backup {
     /// The file to write
     #[arg(required = true, value_parser = typed_path())]
     file: Option<PathBuf>,
-    /// Write only what has changed since this earlier backup, if the cluster still knows that
+    /// Write only the changes since this earlier backup, if the log still has them
     #[arg(long, value_name = "EARLIER", value_parser = typed_path())]
     since: Option<PathBuf>,
-    /// The settings of any process of the cluster: its seeds and its secret are needed
+    /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", required = true, value_parser = typed_path())]
     config: Option<PathBuf>,
     /// Print the answer as JSON
@@ -53,7 +53,7 @@ pub struct Backup {
 
 #[derive(Debug, Subcommand)]
 enum BackupCommand {
-    /// Read a backup whole, and say what it holds
+    /// Check a whole backup, and describe its contents
     Check {
         /// The file
         #[arg(value_parser = typed_path())]
@@ -110,7 +110,7 @@ fn summary_json(Summary { head, end }: &Summary) -> Value {
 
 type Put<'a> = &'a mut dyn FnMut(Record) -> Result<(), Failure>;
 
-/// A data node that keeps its tables as they are.
+/// A data node with frozen tables.
 pub struct Source {
     operator: Operator,
     view: View,
@@ -160,7 +160,7 @@ impl Source {
         let since = since.filter(|_| first.is_some());
         let head = Head { cluster: self.view.cluster, view: self.view.number, made_at: now(), since };
         let (parts, writer) = write_aside(Writer::create(file, &head)?);
-        // The writer ends early only when it has failed. It says itself why.
+        // The writer ends early only after a failure, and returns that error itself.
         let mut put = |record| parts.send(record).map_err(|_| Failure::new("the file cannot be written"));
         let copied = match (first, since) {
             (Some(first), Some(since)) => self.entries(first, since, &mut put).await.map(|end| (end, None)),
@@ -173,7 +173,7 @@ impl Source {
         Ok((Summary { head, end }, bytes))
     }
 
-    /// Copies all pairs. Returns the last entry that they show, and the digest over what users stored.
+    /// Copies all pairs. Returns the last applied entry, and the digest of the user data.
     pub async fn pairs(&self, put: Put<'_>) -> Result<((Index, Hash), Hash), Failure> {
         let (mut after, mut end, mut content) = (None, None, Content::default());
         loop {

@@ -11,7 +11,7 @@ use std::process::ExitCode;
 pub struct Arguments {
     /// Show or change only this channel
     channel: Option<String>,
-    /// Create this channel instead; again is no error
+    /// Create this channel instead, unless it exists
     #[arg(long, value_name = "NAME", conflicts_with = "channel")]
     create: Option<String>,
     #[command(flatten)]

@@ -39,7 +39,7 @@ const LOOK: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Where everything is kept
+    /// The directory for all files of the demo
     #[arg(long, default_value = layout::DIR, value_parser = typed_path())]
     dir: PathBuf,
     /// How many data nodes
@@ -48,10 +48,10 @@ pub struct Arguments {
     /// How many gateways
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=i64::from(GATEWAYS_MAX)))]
     gateways: u32,
-    /// Added to every port, to run beside what has them already; 150 or more beside another demo
+    /// Added to every port, to avoid ports in use; 150 or more beside another demo
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=i64::from(PORT_OFFSET_MAX)))]
     port_offset: u32,
-    /// Begin with nothing: delete what an earlier demo kept in the directory
+    /// Delete the data of an earlier demo in the directory first
     #[arg(long)]
     fresh: bool,
     /// Close the cluster: users sign in with a password. Prints the first admin's invitation

@@ -12,7 +12,7 @@ pub struct Edit {
     id: String,
     /// The new text; `-` reads it from the standard input
     text: String,
-    /// The idempotency key of an earlier try, to learn what became of it
+    /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]
@@ -23,7 +23,7 @@ pub struct Edit {
 pub struct Delete {
     /// The message's id, such as 1700000000.000123
     id: String,
-    /// The idempotency key of an earlier try, to learn what became of it
+    /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]

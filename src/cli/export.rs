@@ -1,6 +1,6 @@
 //! `lockstep export`: the messages of a cluster in a file that other programs can read.
 //!
-//! The cluster is copied first, as a backup copies it. So the export shows one moment, and holds no write up. The copy is removed at the end.
+//! The export reads a temporary copy of the cluster. So it shows one moment, and delays no write.
 //!
 //! Not here: the form of the files (`crate::archive::writer`).
 
@@ -48,7 +48,7 @@ struct Wanted {
     /// Private channels and direct conversations, too
     #[arg(long)]
     private: bool,
-    /// The settings of any process of the cluster: its seeds and its secret are needed
+    /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: PathBuf,
     /// Print the answer as JSON
@@ -107,7 +107,7 @@ fn copy_to(place: &Path, config: &Path) -> Result<Target, Failure> {
     Ok(target)
 }
 
-/// The channels that were asked for; without any, all.
+/// The requested channels, or all channels if none was named.
 fn chosen(all: Vec<Listed>, wanted: &[String]) -> Result<Vec<Listed>, Failure> {
     let names = wanted.iter().map(|name| ChannelName::new(name.trim_start_matches('#')));
     let names = names.collect::<Result<Vec<_>, _>>()?;

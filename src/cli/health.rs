@@ -29,7 +29,7 @@ const PATIENCE: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The settings that the process was started with; a gateway's have a name for it
+    /// The settings file of the process; if it sets gateway.name, the process is a gateway
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: PathBuf,
 }

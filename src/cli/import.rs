@@ -49,7 +49,7 @@ struct Slack {
     /// The archive
     #[arg(value_parser = typed_path())]
     archive: PathBuf,
-    /// The settings of any process of the cluster: its seeds and its secret are needed
+    /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", required_unless_present = "dry_run", value_parser = typed_path())]
     config: Option<PathBuf>,
     /// Show a preview, without a cluster

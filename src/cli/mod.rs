@@ -98,9 +98,9 @@ enum Command {
     Node(process::Arguments),
     /// Run a gateway, with a witness when its settings name a directory for one
     Gateway(process::Arguments),
-    /// Ask a process at its own port how it is: exit code 0 well, 1 not
+    /// Check the health of one process: exit code 0 healthy, 1 not
     Health(health::Arguments),
-    /// Take a node out of the cluster for good, dead or alive
+    /// Remove a running or dead node from the cluster permanently
     Remove(operator::Remove),
     /// Take a data node out of the view for a while, before maintenance
     Drain(operator::Drain),
@@ -112,13 +112,13 @@ enum Command {
     User(accounts::User),
     /// Manage the tokens of a user: create, list, revoke
     Token(accounts::Token),
-    /// Make an address to which programs post: senders of alerts, build servers
+    /// Create a URL to which programs post, such as alert senders and build servers
     Webhook(webhook::Webhook),
-    /// Show who signed in, and what changed of users and tokens
+    /// Show sign-ins, and changes to users and tokens
     Audit(accounts::Audit),
-    /// Say for how many days a channel keeps its messages
+    /// Set for how many days a channel keeps its messages
     Retain(accounts::Retain),
-    /// Compare what all replicas hold, byte by byte: exit code 0 all equal, 1 one differs or was not read
+    /// Compare the data of all replicas, byte by byte: exit code 0 all equal, 1 one differs or was not read
     Verify(verify::Arguments),
     /// Bring the messages of another program into a running cluster
     Import(import::Import),
@@ -126,7 +126,7 @@ enum Command {
     Export(export::Export),
     /// Copy the whole cluster into a file, while it serves
     Backup(backup::Backup),
-    /// Make a new cluster of a backup
+    /// Create a new cluster from a backup
     Restore(restore::Restore),
     /// Last resort: make one stopped data node a cluster of its own
     Recover(recover::Arguments),
@@ -146,7 +146,7 @@ enum Command {
     Tail(tail::Arguments),
     /// Change the text of one of your messages
     Edit(edit::Edit),
-    /// Delete a message: its place stays, and its text goes
+    /// Delete a message, and leave a placeholder
     Delete(edit::Delete),
     /// React to a message, or take the reaction back
     React(react::Arguments),
@@ -158,9 +158,9 @@ enum Command {
     Channels(channels::Arguments),
     /// List your conversations, begin a private one, or change its members
     Conversations(conversations::Arguments),
-    /// Show how the cluster is: exit code 0 healthy, 1 degraded, 2 not serving
+    /// Show the state of the cluster: exit code 0 healthy, 1 degraded, 2 not serving
     Status(status::Arguments),
-    /// Show why views changed: who failed, who saw it, who decided, and how long writes stood still
+    /// Explain view changes: the cause, the nodes involved, and how long writes paused
     Why(why::Arguments),
 }
 

@@ -37,7 +37,7 @@ const NODE_PATIENCE: Duration = Duration::from_secs(5);
 /// The arguments that these commands share.
 #[derive(Debug, Args)]
 struct Target {
-    /// The settings of any process of the cluster: its seeds and its secret are needed
+    /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: PathBuf,
     /// How long to wait until the node is out of the view
@@ -59,7 +59,7 @@ pub struct Drain {
     /// A data node's id, such as 3 or node-3
     #[arg(value_parser = data_node)]
     node: NodeId,
-    /// Let it come back, without a restart
+    /// Let the node rejoin, without a restart
     #[arg(long)]
     end: bool,
     #[command(flatten)]

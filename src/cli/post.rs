@@ -14,9 +14,9 @@ use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Where to
+    /// The channel
     channel: String,
-    /// What; `-` reads it from the standard input
+    /// The text; `-` reads it from the standard input
     #[arg(allow_hyphen_values = true)]
     text: String,
     /// The id of a message that this one answers
@@ -28,7 +28,7 @@ pub struct Arguments {
     /// A file to attach; for several files, repeat this
     #[arg(long = "file", value_name = "PATH")]
     files: Vec<PathBuf>,
-    /// The idempotency key of an earlier try, to learn what became of it
+    /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long, allow_hyphen_values = true)]
     key: Option<String>,
     #[command(flatten)]

@@ -27,7 +27,7 @@ const DRAFT: &str = "restoring";
 
 #[derive(Debug, Args)]
 pub struct Restore {
-    /// A whole backup, and then the backups of changes that follow it, in order
+    /// A full backup, and then its incremental backups, in order
     #[arg(required = true, value_name = "BACKUP", value_parser = typed_path())]
     files: Vec<PathBuf>,
     /// The settings of the new cluster's first data node. Its data directory must be empty
@@ -59,7 +59,7 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Reads all files to their ends, and looks whether each follows the one before it. Returns the last one.
+/// Reads all files, and checks that each follows the previous one. Returns the last one.
 fn check(files: &[PathBuf]) -> Result<Summary, Failure> {
     let mut last: Option<Summary> = None;
     for file in files {
@@ -133,7 +133,7 @@ impl Target {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
     }
 
-    /// Has a write done, and returns what the storage said.
+    /// Performs a write, and returns the storage's answer.
     fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<Vec<StorageEvent>, Failure> {
         self.writes += 1;
         let write = WriteId(self.writes);

@@ -25,7 +25,7 @@ pub struct SimArgs {
     /// One seed only.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Print what happens in that one seed; twice, with every letter; three times, with every input.
+    /// Print the events of that seed; twice, with every peer message; three times, with every input.
     #[arg(long, action = clap::ArgAction::Count, requires = "seed")]
     pub trace: u8,
     /// Data nodes, 1 to 5; drawn by each seed when not given.
@@ -43,10 +43,10 @@ pub struct SimArgs {
     /// How many seeds run at once; by default as many as there are cores.
     #[arg(long)]
     pub threads: Option<usize>,
-    /// Go on after a failing seed.
+    /// Continue after a failing seed.
     #[arg(long)]
     pub keep_going: bool,
-    /// Do not look for the shortest story of a failing seed.
+    /// Do not look for the shortest run of a failing seed.
     #[arg(long)]
     pub no_story: bool,
 }

@@ -13,7 +13,7 @@ pub struct Arguments {
     /// Take the star back
     #[arg(long)]
     remove: bool,
-    /// The idempotency key of an earlier try, to learn what became of it
+    /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]

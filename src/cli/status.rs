@@ -19,7 +19,7 @@ const CLEAR: &str = "\u{1b}[2J\u{1b}[H";
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// Show it again every so many seconds, until Ctrl-C
+    /// Refresh at this interval in seconds, until Ctrl-C
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "2", value_parser = clap::value_parser!(u64).range(1..=3_600))]
     watch: Option<u64>,
     #[command(flatten)]

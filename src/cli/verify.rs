@@ -33,10 +33,10 @@ const ROUNDS_MAX: u32 = 10;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The settings of any process of the cluster: its seeds and its secret are needed
+    /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: PathBuf,
-    /// How long each node may take to read all that it holds
+    /// How long each node may take to read its data
     #[arg(long, value_name = "SECONDS", default_value_t = 3_600)]
     patience: u64,
     /// Print the answer as JSON

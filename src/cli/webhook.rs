@@ -25,7 +25,7 @@ pub struct Webhook {
 
 #[derive(Debug, Subcommand)]
 enum WebhookCommand {
-    /// Create a webhook, and print its address. Whoever knows the address can post, and it is shown once
+    /// Create a webhook, and print its address once. Anyone with the address can post
     Create {
         /// The channel to which it posts. A message may name another public one
         channel: String,

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # The audit of the tests: makes each wrong change of this folder in a copy of the sources, one at a time, and says which check
 # is the first to fail. A change that no check notices fails the audit, and so does one that does not apply or not compile.
-# (Whether each still fits the sources is looked at by `tests/tidy.rs` as well, with every run of the tests.)
+# (`tests/tidy.rs` also checks that each patch still applies.)
 #
 #   tests/audit/run.sh [--only NAME[,NAME...]] [--part K/N]    # some: by the beginnings of their names; every N-th, from the K-th
 #   tests/audit/run.sh --simulator                             # the simulator alone, on the changes that say it finds them (in its runs
 #                                                              # for liveness, where they say that)
 #
 # The output is a table. Its first row is `none`: the sources as they are, which pass every check. AUDIT_DIR names the folder
-# for the copy and what is compiled there; it is kept, to be quicker the next time.
+# for the copy and its build. The folder is kept to speed up the next run.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -29,7 +29,7 @@ while [ $# -gt 0 ]; do
     shift
 done
 
-# The changes that are wanted: by their names, then by their places.
+# Selects the patches by name, then by position.
 wanted() {
     local patch prefix place=0 prefixes
     IFS=, read -ra prefixes <<<"${only:-,}"
@@ -59,8 +59,8 @@ copy() {
     tar -C "$root" --exclude=./target --exclude=./.git --exclude=./fuzz/corpus --exclude=./fuzz/artifacts -cf - . | tar -C "$tree" -xmf -
 }
 
-# The checks of the crates that these files are of, the cheapest first: a name, and cargo's words to build and to run it. The second
-# word is what to add for runs for liveness.
+# Lists the checks for the crates of these files, cheapest first: a name, and cargo's arguments to build and run it. The second
+# argument holds the extra options for liveness runs.
 checks() {
     local protocol='-p lockstep-protocol --features sim' actors='-p lockstep-actors'
     local simulator="simulator:build $protocol --example seeds:run $protocol --example seeds -- 0 $seeds $2"
@@ -80,7 +80,7 @@ checks() {
     fi <<<"$1"
 }
 
-# What of a failed check's output says what went wrong: a promise, a story and its line, or a test.
+# Extracts the cause from a failed check's output: a promise, a script and its line, or a test.
 reason() {
     local story='^  [a-z0-9-]*: line [0-9]*: ' told='^  [a-z0-9-]*: ' count
     if grep -q '^broken: seed ' "$dir/out"; then
@@ -98,7 +98,7 @@ reason() {
     fi
 }
 
-# Runs checks until one fails: that one is `caught`, and why `how`. Both are empty when none does.
+# Runs checks until one fails. Sets `caught` to its name and `how` to the cause. Both are empty if all pass.
 judge() {
     local name build run code
     caught='' how=''

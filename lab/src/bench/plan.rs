@@ -43,22 +43,22 @@ Messages go to new channels `bench-...`, and stay there: nothing can be deleted.
 #[derive(Debug, Args)]
 #[command(after_long_help = EXAMPLES)]
 pub struct Arguments {
-    /// What clients do
+    /// The workload
     #[arg(long, value_enum, default_value_t = Work::Post)]
     work: Work,
-    /// How often each kind comes up in mixed work
+    /// The share of each kind of operation in a mixed workload
     #[arg(long, value_name = "KIND=WEIGHT,...", value_parser = Mix::parse, default_value = "post=20,history=30,message=40,star=10")]
     mix: Mix,
     /// How many clients, each with a connection
     #[arg(long, default_value_t = 64, value_parser = RangedU64ValueParser::<usize>::new().range(1..=10_000))]
     clients: usize,
-    /// Operations a second that are due, whatever the cluster does: an open loop
+    /// Send this many operations a second, even if answers are late (open loop)
     #[arg(long, value_name = "N", value_parser = rate)]
     rate: Option<f64>,
-    /// Seconds in which operations are counted
+    /// Seconds to measure
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     seconds: u64,
-    /// Seconds of the same load before that, which are not counted
+    /// Seconds of warm-up before the measurement
     #[arg(long, value_name = "SECONDS", default_value_t = 2, value_parser = clap::value_parser!(u64).range(0..=3_600))]
     warm_up: u64,
     /// How long each text is, in bytes
@@ -70,10 +70,10 @@ pub struct Arguments {
     /// How many clients follow another channel, in which nothing happens
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = RangedU64ValueParser::<usize>::new().range(0..=10_000))]
     follow_elsewhere: usize,
-    /// Send requests over so many web sockets, which the clients share [default: a connection for each client]
+    /// The number of web sockets that the clients share [default: a connection for each client]
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = RangedU64ValueParser::<usize>::new().range(0..=1_000))]
     sockets: usize,
-    /// Over how many channels messages are spread
+    /// The number of channels that receive messages
     #[arg(long, default_value_t = 1, value_parser = RangedU64ValueParser::<usize>::new().range(1..=10_000))]
     channels: usize,
     /// Messages that are posted before, for reads to find [default: 1000 unless only posts are measured]
@@ -85,10 +85,10 @@ pub struct Arguments {
     /// The beginning of the clients' user names. A token has a user of its own
     #[arg(long, value_name = "NAME", default_value = "bench", value_parser = user)]
     user: String,
-    /// A demo's directory: tells what each of its processes costs
+    /// A demo's directory: reports the resource use of its processes
     #[arg(long, value_name = "DIRECTORY", value_parser = typed_path(), conflicts_with = "pids")]
     dir: Option<PathBuf>,
-    /// Tells what these processes cost: ids, or files with ids, with commas between them
+    /// Report the resource use of these processes: ids or pid files, separated by commas
     #[arg(long, value_name = "PID|FILE,...")]
     pids: Option<String>,
     /// Print the report as JSON

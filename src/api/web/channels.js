@@ -1,4 +1,4 @@
-// Which channels and direct conversations there are, what people call them, and which ones the user has joined.
+// The channels and direct conversations, their titles, and the user's memberships.
 //
 // A closed cluster keeps the joined ones, so every browser of a user shows the same. In an open cluster, anybody could use the same name. So the
 // browser keeps them there.
@@ -36,7 +36,7 @@ export class Channels {
     return [...this.known.values()].filter((one) => !isPrivate(one.name) && !one.archived).map(({ name }) => name);
   }
 
-  // What people call a channel, and what programs call it if that is something else.
+  // A channel's title, and its name in the API if that differs.
   title(name) {
     const { title, members = [] } = this.get(name);
     if (isPrivate(name) && !isDirect(name)) return { sign: "# ", name: title ?? name, note: "private" };
@@ -52,7 +52,7 @@ export class Channels {
     return `${title}\n${address ?? ""}`.toLowerCase().includes(typed.toLowerCase());
   }
 
-  // Sorts what the sidebar shows: by name, and direct conversations first. New messages never change the order.
+  // Sorts the sidebar by name, with direct conversations first. New messages never change the order.
   arrange() {
     const isShown = (name) => !this.get(name).archived && (!isPrivate(name) || this.known.has(name));
     const labels = new Map([...this.joined].filter(isShown).map((name) => [name, this.title(name).name]));
@@ -66,7 +66,7 @@ export class Channels {
     const found = [];
     for (let cursor = ""; cursor !== null; ) {
       const { status, body } = await this.app.server.read(`/v1/channels?limit=1000${cursor && `&cursor=${cursor}`}`);
-      if (status !== 200) return found; // What was known stays.
+      if (status !== 200) return found; // Keep the known channels.
       found.push(...body.channels);
       cursor = body.next;
     }
@@ -84,7 +84,7 @@ export class Channels {
     this.arrange();
   }
 
-  // Loads the joined ones, if the cluster keeps them. Many events at once cause one more request, and the last answer counts.
+  // Loads the joined channels of a closed cluster. A burst of events causes only one more request.
   loadJoined() {
     if (!this.isShared) return this.arrange();
     if (!this.loading) return (this.loading = this.readJoined().finally(() => (this.loading = null)));

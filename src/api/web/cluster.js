@@ -75,7 +75,7 @@ class ClusterPage {
     } else if (this.changes?.[0]?.stall_ms === null) await this.loadChanges(true);
   }
 
-  // Names and places change seldom. What changes often is drawn anew.
+  // Names and positions rarely change. Only the other parts are redrawn.
   paint({ nodes, witnesses, gateways, view }) {
     const names = [...new Set([...gateways.map(({ name }) => name), ...witnesses.map(({ name }) => name).filter(Boolean)])].sort();
     const known = nodes.filter(({ id }) => id !== null).sort((a, b) => a.id - b.id);

@@ -1,4 +1,4 @@
-// Where people write. The draft, its text and its conversation belong together, so a message never goes to another conversation.
+// The input for new messages. Each draft belongs to one conversation, so a message never goes to another one.
 
 import { h } from "./dom.js";
 import { EMOJI } from "./emoji.js";
@@ -55,7 +55,7 @@ export class Composer {
       this.files.add(files);
     });
     this.kept = this.input.value;
-    // Another tab may have a newer draft: only what was typed here is written.
+    // Another tab may have a newer draft, so only text typed in this tab is saved.
     this.save = () => {
       if (this.input.value !== this.kept) write(this.name, (this.kept = this.input.value) || undefined);
     };

@@ -1,6 +1,6 @@
 // A conversation: a window over its messages that never moves under a reader.
 //
-// The scroller begins at its end (`column-reverse`), so older messages load above without any correction. Whatever changes below the reader's
+// The scroller begins at its end (`column-reverse`), so older messages load above without any correction. A change below the reader's
 // first visible message is corrected once (`steady`).
 
 import { Composer } from "./composer.js";
@@ -17,7 +17,7 @@ const SAME_AUTHOR_MS = 5 * 60_000;
 const NOTHING_READ = "0000000000.000000";
 const SEEN_AFTER_MS = 500;
 
-// The gateway leaves out what a message has not, and the message may have had it before.
+// The gateway omits empty fields, so their earlier values must be cleared.
 const whole = (message) => ({ starred_by: [], reactions: [], ...message });
 
 const byId = (a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0);
@@ -67,7 +67,7 @@ export class Conversation {
     return h("header", { class: "title" }, this.app.backButton(), names, menu(this.app, this.channel));
   }
 
-  // Whether a message, or one on its way, belongs here.
+  // Whether a stored or pending message belongs here.
   shows({ thread, broadcast }) {
     return !thread || broadcast || !this.app.hasThreads;
   }
@@ -124,7 +124,7 @@ export class Conversation {
       if (!page) return;
       const oldest = page.messages.at(-1)?.id;
       if (unread && oldest > unread && page.has_more) {
-        // More is unread than one page has: begin where the reader left off.
+        // The unread messages exceed one page, so begin at the read position.
         const [before, after] = await Promise.all([this.read(`before=${unread}`), this.read(`order=asc&after=${unread}`)]);
         if (!before || !after) return;
         this.take([...before.messages, ...after.messages]);
@@ -157,14 +157,14 @@ export class Conversation {
     this.messages = [...known.values()].sort(byId);
   }
 
-  // Shows these instead, and keeps what only this browser knows of them, such as the number of copies.
+  // Replaces the messages, but keeps their local fields, such as the number of copies.
   replace(messages) {
     const ids = new Set(messages.map(({ id }) => id));
     this.messages = this.messages.filter(({ id }) => ids.has(id));
     this.take(messages);
   }
 
-  // Whether what was read reaches the ends. What events told meanwhile may be missing in the answer, so it is put in again. If the answer was
+  // Notes whether the page reaches either end. The answer may lack recent events, so they are applied again. If the answer was
   // newer, another event follows.
   reach(isAtStart, isAtEnd) {
     Object.assign(this, { isAtStart, isAtEnd });
@@ -192,7 +192,7 @@ export class Conversation {
     if (anchor?.isConnected) this.scroller.scrollTop += anchor.getBoundingClientRect().top - before;
   }
 
-  // Draws once a frame, however much has come.
+  // Draws at most once a frame.
   changed() {
     this.side?.changed();
     if (this.frame || this.isClosed) return;
@@ -236,7 +236,7 @@ export class Conversation {
       const row = { isCompact: isCompact(message.user, at, alias(message)), isTarget: message.id === this.target, isInThread: Boolean(this.thread), editor, edit };
       const isFresh = message.storedAt && Date.now() - message.storedAt < 4_000;
       const version = [row.isCompact, this.app.people.name(message.user), message.starred_by, message.copies, isFresh, message.edited_at, message.deleted_at, message.reply_count, JSON.stringify(message.reactions)].join(" ");
-      // A row that is made anew would take the focus from its editor.
+      // Rebuilding a row would take the focus from its editor.
       next(message.id, editor ? "editor" : version, () => stored(this.app, message, row));
       before = { user: message.user, alias: alias(message), at };
     }
@@ -330,7 +330,7 @@ export class Conversation {
     this.side?.refresh();
     this.isStale = !this.isLoaded;
     if (this.isStale) return;
-    this.heard = []; // What is read now is newer.
+    this.heard = []; // The next read is newer than these events.
     if (this.isEnd || !this.messages.length) {
       const page = await this.read("order=desc");
       if (!page) return;
@@ -338,7 +338,7 @@ export class Conversation {
       this.reach(!page.has_more, true);
     } else {
       this.isAtEnd = false; // Until the gap is filled, nothing may come behind it.
-      // What is shown may have been edited or deleted meanwhile.
+      // The displayed messages may have been edited or deleted meanwhile.
       const first = this.messages[0].id;
       const itself = await this.app.server.read(`/v1/messages/${first}`);
       const page = await this.read(`order=asc&after=${first}`, MESSAGES_MAX);
@@ -400,7 +400,7 @@ export class Conversation {
     this.changed();
   }
 
-  // The read position goes on over messages that were visible in a focused window, and over no gap.
+  // The read position advances over messages that were visible in a focused window. It never skips a gap.
   seen() {
     if (this.isHeld || !document.hasFocus() || document.visibilityState !== "visible" || this.isClosed) return;
     const read = this.app.unread.upTo(this.channel);

@@ -22,7 +22,7 @@ export function svg(name, attributes, ...children) {
   return fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
 }
 
-// Changes the children to these, and leaves those alone that stay: their focus, selection and animations live on.
+// Replaces the children. Those that remain keep their focus, selection and animations.
 export function arrange(parent, children) {
   const kept = new Set(children);
   for (const child of [...parent.childNodes]) if (!kept.has(child)) child.remove();

@@ -8,7 +8,7 @@ const COLUMNS = { browser: 40, gateway: 178, node: 330 };
 
 const rows = (count, height) => (i) => (height * (i + 0.5)) / count;
 
-// Where everything is. Names of gateways and ids of nodes lead to points.
+// The layout: maps gateway names and node ids to points.
 export function layout(gateways, nodes) {
   const height = ROW * Math.max(gateways.length, nodes.length, 2);
   const place = (names, x) => new Map(names.map((name, i) => [String(name), { x, y: rows(names.length, height)(i) }]));
@@ -60,7 +60,7 @@ export function canvas(height, title, parts, left = 0) {
 
 export const isStill = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
-// Something small travels from point to point.
+// Animates a marker along the points.
 export async function travel(drawing, points, ms, name = "letter") {
   if (isStill()) return;
   const dot = svg("circle", { class: name, r: 5, cx: 0, cy: 0 });

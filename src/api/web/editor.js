@@ -1,4 +1,4 @@
-// Changes a stored message in its place. What is typed stays until it is stored or given up.
+// Edits a stored message in place. The draft is kept until it is saved or cancelled.
 
 import { h, sentence } from "./dom.js";
 import { newKey, read, write } from "./keep.js";
@@ -9,7 +9,7 @@ const MEANWHILE = "The message was changed in another window. Save again to repl
 export class Editor {
   // `close` closes the editor.
   constructor(app, message, close) {
-    // What a program sent, such as a link with a label, is edited as it is.
+    // Markup from a program, such as a link with a label, is edited as raw text.
     const isTyped = escape(typed(message.text)) === message.text;
     const first = isTyped ? typed(message.text) : message.text;
     const kept = read(`edit:${app.user}:${message.id}`, null);
@@ -36,7 +36,7 @@ export class Editor {
     return this.input.value !== this.first;
   }
 
-  // What is typed outlives the tab.
+  // The draft survives when the tab is closed.
   keep(draft) {
     write(`edit:${this.app.user}:${this.message.id}`, draft);
   }
@@ -46,7 +46,7 @@ export class Editor {
     this.close(this);
   }
 
-  // Once it is in the document.
+  // Call this after the editor is in the document.
   open() {
     this.grow();
     this.input.focus();

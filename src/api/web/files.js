@@ -1,5 +1,5 @@
 // Files that people attach. Each is uploaded at once, and belongs to the message that is sent next. All tries of an upload have one idempotency key,
-// so it goes on where it had stopped.
+// so a retry resumes the upload.
 
 import { h, sentence } from "./dom.js";
 import { newKey } from "./keep.js";

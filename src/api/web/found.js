@@ -4,7 +4,7 @@ import { h, showWhole } from "./dom.js";
 import { mark } from "./mark.js";
 import { show } from "./text.js";
 
-// The gateway answers with less when it has looked at many messages. The page then asks on until it has so many.
+// The gateway may return a short page after a long scan. More pages are fetched up to this number of hits.
 const ENOUGH = 20;
 
 function line(app, message, words) {
@@ -15,7 +15,7 @@ function line(app, message, words) {
   return h("li", null, h("a", link, h("span", { class: "muted" }, about)), text);
 }
 
-// `path()` says what to read, `words()` what to mark, `none` what to say when there is nothing.
+// `path()` gives the URL, `words()` the words to highlight, and `none` the text for an empty list.
 export function found(app, { path, words = () => [], more: label, none }) {
   const list = h("ul", { class: "found" });
   const more = h("button", { type: "button", hidden: true }, label);

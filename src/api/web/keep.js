@@ -1,4 +1,4 @@
-// What this browser keeps: drafts, messages that are not stored yet, read positions, settings. All of it works without, as in a private window.
+// Browser storage for drafts, pending messages, read positions and settings. The page also works without it.
 
 const PREFIX = "lockstep:";
 
@@ -17,7 +17,7 @@ export function write(name, value) {
     if (value === undefined) localStorage.removeItem(PREFIX + name);
     else localStorage.setItem(PREFIX + name, JSON.stringify(value));
   } catch {
-    // No room, or not allowed.
+    // The storage is full or disabled.
   }
 }
 
@@ -25,7 +25,7 @@ export function removeAll(start) {
   try {
     Object.keys(localStorage).filter((name) => name.startsWith(PREFIX + start)).forEach((name) => localStorage.removeItem(name));
   } catch {
-    // Not allowed: then there is nothing.
+    // The storage is disabled.
   }
 }
 

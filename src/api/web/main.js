@@ -1,4 +1,4 @@
-// The page: who the user is, what is open, and what the gateway says.
+// The application: the session, the open screen, and events from the gateway.
 
 import { Channels, isPrivate } from "./channels.js";
 import { showCluster } from "./cluster.js";
@@ -92,7 +92,7 @@ class App {
     return { status: answer.status, body: await answer.json() };
   }
 
-  // The token of this browser was revoked, or the cluster was closed. What is typed and not sent stays in the browser.
+  // The token was revoked, or the cluster was closed. Unsent text stays in the browser.
   signedOut() {
     location.reload();
   }
@@ -302,7 +302,7 @@ class App {
     else if (channel) this.channels.hear(news);
   }
 
-  // An import tells no message by itself, and adds thousands a second.
+  // An import adds thousands of messages a second, without an event for each.
   rereadAll(channel) {
     this.channels.add(channel);
     this.reading ??= setTimeout(() => {
@@ -430,7 +430,7 @@ class App {
     composer?.set([typed(entry.text), composer.input.value].filter(Boolean).join("\n"));
   }
 
-  // Sends a request again while the cluster is in trouble. Returns null if no answer came.
+  // Retries a request while the cluster is unavailable. Returns null if no answer came.
   async insist(ask) {
     for (let tries = 0; ; tries += 1) {
       const answer = await ask().catch(() => null);

@@ -1,4 +1,4 @@
-// One message as an article, stored or on its way.
+// Renders one stored or pending message as an article.
 
 import { h, showClock, showSince, showWhole } from "./dom.js";
 import { EMOJI } from "./emoji.js";
@@ -117,7 +117,7 @@ export function stored(app, message, row) {
 const SILENT_MS = 400;
 const STOP_AFTER_MS = 10_000;
 
-// A message on its way.
+// A pending message.
 export function pending(app, entry, row) {
   const at = new Date(entry.at);
   const outbox = app.outbox;

@@ -30,7 +30,7 @@ export class People {
     return [h("bdi", attributes, name), name !== handle && [" ", h("bdi", { class: "handle" }, handle)]];
   }
 
-  // The same where only text can stand.
+  // The name and the handle as plain text.
   text(handle) {
     const name = this.name(handle);
     return name === handle ? name : `${name} (${handle})`;
@@ -50,7 +50,7 @@ export class People {
     return [...this.known.values()].filter((one) => one.added_at && !one.disabled && one.handle !== this.app.user).map(({ handle }) => handle);
   }
 
-  // Somebody has another name.
+  // Handles a change of a display name.
   hear(account) {
     this.known.set(account.handle, { ...this.known.get(account.handle), ...account });
     this.app.namesChanged();

@@ -1,4 +1,4 @@
-// Messages on their way. Each is written down before its first request, and sent with one idempotency key until there is an answer. So nothing is
+// Pending messages. Each is saved before its first request, and retried with one idempotency key until it is answered. So nothing is
 // lost when the gateway, the network or the tab dies, and nothing is stored twice.
 
 import { newKey, read, write } from "./keep.js";
@@ -108,7 +108,7 @@ export class Outbox {
     this.fail(entry, "It may have been stored.");
   }
 
-  // With the same key: if it was stored after all, this finds out.
+  // Reuses the key, so a message that is already stored is not duplicated.
   again(entry) {
     this.change(entry, { state: "sending", reason: undefined });
     this.save(entry);

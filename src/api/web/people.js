@@ -11,7 +11,7 @@ function complain(error, answer) {
   error.textContent = sentence(answer?.body?.detail ?? SILENT);
 }
 
-// Whether it was done. If not, the page says why.
+// Returns whether the request succeeded, and shows the error otherwise.
 export function isDone(app, answer) {
   if (answer?.status < 300) return true;
   app.notice(sentence(answer?.body?.detail ?? SILENT));

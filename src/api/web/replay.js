@@ -29,7 +29,7 @@ function noticed({ cause }) {
   return `${sentence(parts.join("; "))}.`;
 }
 
-// What each step says, in words.
+// The caption of each step.
 function sentences(change) {
   const { decision, phases, stall_ms: stall, primary } = change;
   const votes = (voters) => `${list(voters)}: ${voters.length} of ${decision.votes} votes, enough`;
@@ -87,7 +87,7 @@ export class Replay {
     return this.at.nodes.get(String(voter)) ?? this.at.gateways.get(String(voter));
   }
 
-  // What stands beside a node.
+  // The label beside a node.
   setState(id, state, word) {
     const node = this.nodes.get(String(id));
     if (!node) return;

@@ -92,7 +92,7 @@ export class Server {
     if (this.socket && Date.now() - this.heardAt > SILENCE_MS) {
       const silent = this.socket;
       this.heardAt = Date.now();
-      // Scripts do not see the signs of life of a stream.
+      // Scripts cannot see the keep-alives of a stream.
       if (silent instanceof WebSocket) this.end(silent);
       else this.askOverHttp("GET", "/healthz").catch(() => this.end(silent));
     }
@@ -121,7 +121,7 @@ export class Server {
       Object.assign(this, { state: "live", failures: 0, lostAt: undefined, isBarShown: false, hasEvents: true, isReachable: true });
       this.on.hello(news);
       this.on.state("live");
-      // What was loaded before may lack what happened until now.
+      // Data that was loaded earlier may be stale.
       if (isNew) this.on.reset();
     } else if (news.type === "position") {
       this.position = news.position;
@@ -171,7 +171,7 @@ export class Server {
     };
   }
 
-  // Reads something, and tries again while the cluster is in trouble. An unfinished upgrade can take days.
+  // Reads, and retries while the cluster is unavailable. An unfinished upgrade can take days.
   async read(path, ask = this.ask) {
     for (let pause = PAUSE_MIN_MS; ; pause = Math.min(2 * pause, PAUSE_MAX_MS)) {
       const answer = await ask.call(this, "GET", path).catch(() => null);

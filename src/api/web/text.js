@@ -1,4 +1,4 @@
-// Turns the text of a message into elements: what people mark, Slack's forms from bots, links and emoji. Everything else stays as it was typed.
+// Renders the text of a message: formatting, Slack's markup, links and emoji. Other text stays as it was typed.
 
 import { h } from "./dom.js";
 import { EMOJI } from "./emoji.js";
@@ -16,7 +16,7 @@ const unescape = (text) => text.replace(/&(lt|gt|amp);/g, (_, name) => ({ lt: "<
 // The text as it was typed into the composer.
 export const typed = unescape;
 
-// What the composer must change so that these rules show the text as it was typed.
+// Escapes the composer's text, so that it is displayed as it was typed.
 export function escape(text) {
   const all = new RegExp(SLACK.source, "g");
   return text.replace(/&(?=(?:lt|gt|amp);)/g, "&amp;").replace(all, (found) => `&lt;${found.slice(1, -1)}&gt;`);

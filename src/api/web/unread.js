@@ -7,7 +7,7 @@ import { read, write } from "./keep.js";
 import { slackName } from "./text.js";
 
 const TELL_AFTER_MS = 1_000;
-// For so long, the cluster may still tell an earlier position than that of this browser.
+// The time for which the cluster's read position may lag behind this browser's.
 const DELAY_MS = 20_000;
 
 // Whether a text has the sign @ and the user's handle, and not within a word.
@@ -59,7 +59,7 @@ export class Unread {
     if (this.mentions(channel) && !this.has(channel)) this.clearMentions(channel);
   }
 
-  // The same, and it may be an earlier one than before.
+  // Sets the read position, which may move back.
   move(channel, id) {
     this.put(channel, id);
     this.movedAt[channel] = Date.now();

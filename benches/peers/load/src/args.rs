@@ -12,12 +12,12 @@ pub struct Args {
     pub command: Command,
 }
 
-/// What is done.
+/// The subcommands.
 #[derive(Subcommand)]
 pub enum Command {
     /// Measures one kind of work against a running cluster, and appends the figure to a file.
     Run(Run),
-    /// Makes what the reads need: a channel of so many messages.
+    /// Fills a channel with messages for the read workloads.
     Fill {
         #[arg(long)]
         target: Target,
@@ -39,7 +39,7 @@ pub enum Command {
         target: Target,
         #[command(flatten)]
         at: Addresses,
-        /// Who is killed.
+        /// The process to kill.
         #[arg(long)]
         pid: u32,
         #[arg(long)]
@@ -47,7 +47,7 @@ pub enum Command {
         #[arg(long)]
         out: PathBuf,
     },
-    /// Measures how many messages a second reach so many clients of one channel, and appends the figure to a file.
+    /// Measures how many messages a second reach the clients of one channel, and appends the figure to a file.
     Fanout {
         #[arg(long)]
         target: Target,
@@ -80,16 +80,16 @@ pub struct Run {
     pub target: Target,
     #[arg(long)]
     pub work: Work,
-    /// How many ask at once. Each waits for its answer before it asks again.
+    /// The number of concurrent clients. Each has one request in flight.
     #[arg(long)]
     pub clients: usize,
-    /// Connections of those peers whose clients share some; what is best for it by default.
+    /// The number of connections, if clients share them. The default depends on the system.
     #[arg(long)]
     pub connections: Option<usize>,
-    /// Not counted, before the window. Milliseconds.
+    /// The warm-up time, in milliseconds.
     #[arg(long, default_value_t = 1_000)]
     pub warm_ms: u64,
-    /// The window. Milliseconds.
+    /// The measured time, in milliseconds.
     #[arg(long, default_value_t = 4_000)]
     pub window_ms: u64,
     /// Threads of this process.
@@ -119,10 +119,10 @@ pub struct Addresses {
 pub struct FloorPart {
     #[arg(long)]
     pub listen: String,
-    /// What each record is appended to, and flushed.
+    /// The file to which each record is appended and flushed.
     #[arg(long)]
     pub file: Option<PathBuf>,
-    /// To whom each record goes before it is answered.
+    /// The processes that receive each record before it is answered.
     #[arg(long, value_delimiter = ',')]
     pub next: Vec<String>,
 }
