@@ -251,6 +251,9 @@ const BANNED_WORDS: &[(&str, &str)] = &[
     ("checkpoint", "snapshot"),
     ("persisted", "durable"),
     ("router", "gateway"),
+    ("giver", "source"),
+    ("taker", "joiner"),
+    ("birth", "bootstrap"),
 ];
 const FOREIGN_IDENTIFIERS: &[&str] = &["UNIX_EPOCH"];
 
@@ -282,6 +285,34 @@ fn words_of(identifier: &str) -> Vec<String> {
         spaced.extend(c.to_lowercase());
     }
     spaced.split('_').map(|word| word.strip_suffix('s').unwrap_or(word).to_owned()).collect()
+}
+
+/// The numbers of the lines on which a sentence of a `//` comment begins with a vague subject.
+fn vague_sentences(text: &str) -> Vec<usize> {
+    let mut found = Vec::new();
+    for (number, line) in text.lines().enumerate() {
+        let mut is_start = true;
+        for word in line.split_whitespace().skip_while(|word| !["//", "///", "//!"].contains(word)) {
+            if is_start && ["Who", "What", "Whoever", "Whatever"].iter().any(|subject| has_word(word, subject)) {
+                found.push(number + 1);
+            }
+            is_start = word.trim_end_matches([')', '*', '"']).ends_with(['.', '?', '!', ':'])
+                || !word.contains(char::is_alphanumeric);
+        }
+    }
+    found
+}
+
+#[test]
+fn comments_name_their_subject() {
+    let sample = "/// What is.\nf();\t// Done. Who asks\n// Whole, or what is left.\nWhat";
+    assert_eq!(vague_sentences(sample), [1, 2]);
+    let scripts = files(&["src", "tests"], &["js"]);
+    let mut findings = Vec::new();
+    for path in all_sources().into_iter().map(|source| source.path).chain(scripts) {
+        findings.extend(vague_sentences(&read(&path)).iter().map(|line| format!("{path}:{line}")));
+    }
+    nothing_found("Begin these sentences with a named subject, such as \"the primary\":", &findings);
 }
 
 #[test]
