@@ -18,6 +18,14 @@ fn drill(dir: &Path, more: &[&str]) -> (Option<i32>, Value, String) {
     (output.status.code(), report, String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
+/// The drill makes a whole round of these checks after the last fault, so a slow machine has them too.
+fn assert_checked(report: &Value, features: &[&str]) {
+    let content = &report["content"];
+    for feature in features {
+        assert!(content["checked"][*feature].as_u64() > Some(0), "no check of {feature}: {content:#}");
+    }
+}
+
 #[test]
 fn a_short_drill_passes_and_leaves_nothing_behind_but_its_report() {
     let _turn = gate::enter();
@@ -31,6 +39,7 @@ fn a_short_drill_passes_and_leaves_nothing_behind_but_its_report() {
     assert_eq!(kinds, ["cut-one-way", "kill", "kill-all", "kill-gateway"], "each once");
     let posts = report["checked"]["post"].as_u64().expect("a count");
     assert!(posts > 0 && report["checked"]["history"].as_u64() > Some(0), "{report:#}");
+    assert_checked(&report, &["deletions", "threads", "extras", "search"]);
     for shows in report["gateways"].as_array().expect("gateways") {
         assert!(shows["messages"].as_u64() >= Some(posts), "every acknowledged post was read: {report:#}");
     }
@@ -49,6 +58,7 @@ fn a_drill_with_accounts_shows_nothing_of_a_private_channel_to_former_members() 
     let faults = ["--accounts", "--faults", "kill", "--rounds", "1", "--limit", "60"];
     let (code, report, said) = drill(folder.path(), &faults);
     assert_eq!(code, Some(0), "{report:#} {said}");
+    assert_checked(&report, &["deletions", "threads", "extras", "search", "mentions", "positions"]);
     let private = &report["private"];
     assert!(private["removals"].as_u64() > Some(0) && private["requests"].as_u64() > Some(0), "{private}");
     assert!(report["checked"]["post"].as_u64() > Some(0), "the other promises are checked as well: {report:#}");

@@ -1,7 +1,7 @@
 //! Clients that follow all events of a drill, through every gateway (S6).
 //!
 //! If its gateway dies, a follower continues at the next one. Each follower must receive every change once, in log
-//! order.
+//! order. All followers are the same user, so they must also receive the same event ids.
 
 use super::accounts::{Tokens, WATCHER};
 use super::history::{Answer, Call, End, Id, Wish};
@@ -11,7 +11,7 @@ use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
@@ -30,6 +30,12 @@ struct Told {
     failure: Option<String>,
 }
 
+impl Told {
+    fn positions(&self) -> impl Iterator<Item = Position> {
+        self.events.iter().filter_map(|(at, _)| *at)
+    }
+}
+
 pub struct Followers {
     all: Vec<(String, Rc<RefCell<Told>>)>,
     tasks: Vec<actix_rt::task::JoinHandle<()>>,
@@ -44,6 +50,8 @@ pub struct Followed {
     /// Acknowledged posts without an event.
     pub missed: usize,
     pub first_missed: Option<String>,
+    /// Events that only other followers received, between the first and the last event of this follower.
+    pub gaps: usize,
     /// Events that arrived twice, or after a later one.
     pub reordered: usize,
     /// How often it was told to read everything again.
@@ -55,7 +63,7 @@ pub struct Followed {
 impl Followed {
     /// Whether the promise was broken.
     pub fn is_wrong(&self) -> bool {
-        self.missed + self.reordered + self.resets > 0 || self.failure.is_some()
+        self.missed + self.gaps + self.reordered + self.resets > 0 || self.failure.is_some()
     }
 }
 
@@ -92,7 +100,11 @@ impl Followers {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         self.tasks.iter().for_each(actix_rt::task::JoinHandle::abort);
-        self.all.iter().map(|(gateway, told)| judge(gateway, &told.borrow(), &posted)).collect()
+        let mut of_all: HashSet<Position> = HashSet::new();
+        for (_, told) in &self.all {
+            of_all.extend(told.borrow().positions());
+        }
+        self.all.iter().map(|(gateway, told)| judge(gateway, &told.borrow(), &posted, &of_all)).collect()
     }
 }
 
@@ -113,7 +125,16 @@ async fn follow(mut events: Events, told: Rc<RefCell<Told>>) {
     }
 }
 
-fn judge(gateway: &str, told: &Told, posted: &BTreeSet<Id>) -> Followed {
+/// Followers begin and end at different moments, so only events within the follower's own span count.
+fn gaps(told: &Told, of_all: &HashSet<Position>) -> usize {
+    let own: HashSet<Position> = told.positions().collect();
+    let places = own.iter().map(Position::place);
+    let (Some(first), Some(last)) = (places.clone().min(), places.max()) else { return 0 };
+    of_all.difference(&own).filter(|at| (first..=last).contains(&at.place())).count()
+}
+
+/// `of_all` has the event ids of all followers together.
+fn judge(gateway: &str, told: &Told, posted: &BTreeSet<Id>, of_all: &HashSet<Position>) -> Followed {
     let places: Vec<_> = told.events.iter().map(|(at, _)| at.map(|at| at.place())).collect();
     let seen: BTreeSet<Id> = told.events.iter().filter_map(|(_, id)| *id).collect();
     let missed: Vec<&Id> = posted.difference(&seen).collect();
@@ -122,6 +143,7 @@ fn judge(gateway: &str, told: &Told, posted: &BTreeSet<Id>) -> Followed {
         events: told.events.len(),
         missed: missed.len(),
         first_missed: missed.first().map(|id| Timestamp(id.0).to_string()),
+        gaps: gaps(told, of_all),
         reordered: places.windows(2).filter(|pair| pair[0].is_none() || pair[0] >= pair[1]).count(),
         resets: told.resets,
         failure: told.failure.clone(),
@@ -138,13 +160,24 @@ mod tests {
     }
 
     #[test]
+    fn s6_followers_get_the_same_event_ids_within_their_common_span() {
+        let all = [("3-1-0", None), ("3-1-1", None), ("4-2-0", None)];
+        let of_all: HashSet<Position> = told(&all).positions().collect();
+        let is_wrong = |own: Told| judge("g", &own, &BTreeSet::new(), &of_all).is_wrong();
+        assert!(!is_wrong(told(&all[1..])), "a follower may begin later");
+        assert!(!is_wrong(told(&all[..2])), "a follower may end earlier");
+        assert!(is_wrong(told(&[all[0], all[2]])), "an event is missing");
+        assert!(is_wrong(told(&[all[0], all[1], ("3-2-0", None)])), "an event has another view");
+    }
+
+    #[test]
     fn s6_a_missing_a_doubled_and_a_late_event_are_noticed() {
         let posted = BTreeSet::from([Id(1), Id(2)]);
         let all = [("3-1-0", Some(1)), ("3-1-1", Some(2)), ("4-2-0", None)];
-        assert!(!judge("g", &told(&all), &posted).is_wrong());
-        let missing = judge("g", &told(&[all[0], all[2]]), &posted);
+        assert!(!judge("g", &told(&all), &posted, &HashSet::new()).is_wrong());
+        let missing = judge("g", &told(&[all[0], all[2]]), &posted, &HashSet::new());
         assert_eq!((missing.missed, missing.first_missed.as_deref()), (1, Some("0000000000.000002")));
-        assert_eq!(judge("g", &told(&[all[0], all[1], all[1]]), &posted).reordered, 1);
-        assert_eq!(judge("g", &told(&[all[1], all[0]]), &posted).reordered, 1);
+        assert_eq!(judge("g", &told(&[all[0], all[1], all[1]]), &posted, &HashSet::new()).reordered, 1);
+        assert_eq!(judge("g", &told(&[all[1], all[0]]), &posted, &HashSet::new()).reordered, 1);
     }
 }

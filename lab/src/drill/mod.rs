@@ -8,7 +8,8 @@
 //!
 //! Reading order: `fault` and `nemesis` (faults), `cluster`, `links`, `disk` and `watch` (the cluster), `history`,
 //! `answer` and `client` (the load and its record), `followers` (events), `accounts` and `guests` (a closed cluster),
-//! `checker`, `stage` (the steps of a drill), `finale`, `report` and `page`.
+//! `scribe` (deletions, threads, extras and mentions), `checker`, `stage` (the steps of a drill), `finale`,
+//! `report` and `page`.
 //!
 //! Exit codes: 0 passed, 1 failed, 2 could not run.
 
@@ -27,6 +28,7 @@ pub mod links;
 mod nemesis;
 mod page;
 mod report;
+mod scribe;
 mod stage;
 mod watch;
 

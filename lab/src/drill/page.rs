@@ -38,7 +38,8 @@ pub fn page(report: &Report) -> String {
         "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>Lockstep drill, seed {seed}</title>\n\
          <style>{STYLE}</style></head><body>\n<h1>Lockstep drill</h1>\n<p>{cluster}, seed {seed}, {seconds:.0} s</p>\n\
          {verdict}\n{told}<h2>Timeline</h2>\n{drawing}\n{LEGEND}\n<h2>Faults</h2>\n{faults}\n{skipped}\
-         <h2>What was checked</h2>\n<p>{summary}.</p>\n<h2>What each gateway shows in the end</h2>\n{gateways}\n\
+         <h2>What was checked</h2>\n<p>{summary}.</p>\n<pre>{content}</pre>\n\
+         <h2>What each gateway shows in the end</h2>\n{gateways}\n\
          <h2>Views</h2>\n{views}\n</body></html>\n",
         seed = report.seed,
         cluster = escaped(&report.cluster),
@@ -46,6 +47,7 @@ pub fn page(report: &Report) -> String {
         drawing = drawing(report),
         faults = faults(report),
         summary = escaped(&report.summary()),
+        content = escaped(&report.content.to_string()),
         gateways = gateways(report),
         views = views(report),
     )

@@ -3,6 +3,7 @@
 use super::finale::Shows;
 use super::followers::Followed;
 use super::guests::Private;
+use super::scribe::Content;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -79,6 +80,8 @@ pub struct Report {
     /// The findings about the private channel, if the drill has accounts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub private: Option<Private>,
+    /// The findings about deletions, threads, extras, search, mentions and read positions.
+    pub content: Content,
     /// Differences between gateways, or between nodes.
     pub troubles: Vec<String>,
     pub views: Vec<ViewSeen>,
@@ -106,6 +109,7 @@ impl Report {
             format!("a follower through {} was not told all events once and in order{first}", followed.gateway)
         }));
         failures.extend(self.private.iter().flat_map(Private::failures));
+        failures.extend(self.content.failure());
         for round in &self.rounds {
             let name = format!("round {} ({})", round.number, round.fault);
             match round.served_ms {
@@ -177,11 +181,12 @@ impl fmt::Display for Report {
         table(f, &["gateway", "messages", "lost", "doubled", "reordered", "strange"], &rows.collect::<Vec<_>>())?;
         writeln!(f)?;
         let rows = self.followed.iter().map(|of| {
-            let numbers = [of.events, of.missed, of.reordered, of.resets].map(|n| n.to_string());
-            let [events, missed, reordered, resets] = numbers;
-            [of.gateway.clone(), events, missed, reordered, resets]
+            let numbers = [of.events, of.missed, of.gaps, of.reordered, of.resets].map(|n| n.to_string());
+            let [events, missed, gaps, reordered, resets] = numbers;
+            [of.gateway.clone(), events, missed, gaps, reordered, resets]
         });
-        table(f, &["gateway", "events", "missed", "reordered", "resets"], &rows.collect::<Vec<_>>())?;
+        table(f, &["gateway", "events", "missed", "gaps", "reordered", "resets"], &rows.collect::<Vec<_>>())?;
+        writeln!(f, "\n{}", self.content)?;
         if let Some(private) = &self.private {
             writeln!(f, "\n{private}")?;
         }
@@ -242,6 +247,7 @@ pub mod tests {
             gateways: vec![shows("g-1"), shows("g-2")],
             views: vec![ViewSeen { at_ms: 3_100, number: 2, primary: 2, replicas: vec![1, 2], text: None }],
             load: (0..20).map(|at| Second { writes: 40 + at, reads: 30, failed: at % 3 }).collect(),
+            content: Content { checked: BTreeMap::from([("threads", 40)]), ..Content::default() },
             ..Report::default()
         }
     }
@@ -266,6 +272,8 @@ pub mod tests {
     #[test]
     fn a_drill_fails_for_whatever_is_wrong() {
         assert_eq!(failures(|report| report.violations = 1), ["1 violations"]);
+        assert_eq!(failures(|report| report.content.violations = 2), ["content: 2 wrong answers"]);
+        assert_eq!(failures(|report| report.content.checked.clear()), ["content: no answer was checked"]);
         assert_eq!(failures(|report| report.gateways[1].lost = 1), ["g-2 shows what it must not"]);
         assert_eq!(failures(|report| report.gateways[0].failure = Some("no answer".into())), ["g-1: no answer"]);
         let late = failures(|report| report.rounds[0].served_ms = Some(10_001));

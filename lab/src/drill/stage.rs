@@ -13,6 +13,7 @@ use super::followers::{Followed, Followers};
 use super::guests::{self, Guests};
 use super::history::{Answer, Call, Channel, End, Moment, Page, Wish};
 use super::report::{Report, Round, Second, ViewSeen};
+use super::scribe::{self, Content};
 use super::watch::Watch;
 use super::{Plan, nemesis};
 use crate::random_hex;
@@ -50,6 +51,7 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
     drill.open_channels(cluster).await?;
     let followers = Followers::begin(&drill.shared.gateways, &drill.shared.tokens).await?;
     let guests = if plan.has_accounts { Some(Guests::begin(&drill.shared).await?) } else { None };
+    let writing = actix_rt::spawn(scribe::run(drill.shared.clone(), plan.has_accounts));
     let clients = (0..plan.clients).map(|number| Client::new(drill.shared.clone(), number, plan.seed));
     let clients: Vec<_> = clients.map(|client| actix_rt::spawn(client.run())).collect();
     let watching = actix_rt::spawn(cluster.watch.clone().run());
@@ -63,6 +65,7 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
         Some(guests) => Some(guests.finish().await?),
         None => None,
     };
+    let content = writing.await.map_err(|e| Failure::new(format!("the scribe ended: {e}")))?;
     say(plan, "Reading everything back ...");
     let (gateways, troubles) = drill.last_reads(cluster).await;
     let calls = drill.shared.record.borrow().calls().to_vec();
@@ -73,7 +76,7 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
     cluster.end();
     say(plan, "Checking ...");
     let report = drill.report(name(cluster), gateways, followed, troubles, views)?;
-    Ok(Report { private, ..report })
+    Ok(Report { private, content, ..report })
 }
 
 /// Closes the cluster, and gives every client a token.
@@ -82,7 +85,7 @@ async fn close(cluster: &mut Cluster, plan: &Plan) -> Result<Tokens, Failure> {
     let gateways = cluster.gateways();
     let last = (0..gateways.len()).map(|gateway| last_reader(plan.clients, gateways.len(), gateway));
     let clients: Vec<_> = (0..plan.clients).chain(last).collect();
-    let tokens = Tokens::close(cluster, &clients, &guests::names()).await?;
+    let tokens = Tokens::close(cluster, &clients, &[guests::names(), scribe::names()].concat()).await?;
     let through = gateways.iter().map(|gateway| tokens.client(WATCHER, std::slice::from_ref(gateway)));
     cluster.watch = Rc::new(Watch::through(through.collect::<Result<_, _>>()?));
     Ok(tokens)
@@ -252,6 +255,7 @@ impl Drill<'_> {
             gateways,
             followed,
             private: None,
+            content: Content::default(),
             troubles,
             views,
             load: load(calls),
