@@ -11,6 +11,7 @@ use crate::model::{Channel, Found, Query, Refusal};
 use crate::names::{ChannelName, UserName};
 use crate::notes::Note;
 use crate::query::{Reader, find_all};
+use crate::reactions::{self, Reaction};
 use crate::time::Timestamp;
 use std::ops::ControlFlow;
 
@@ -45,6 +46,11 @@ pub fn list<K: ReadKv>(kv: &K, is_private: bool) -> Result<Vec<Listed>, TableErr
         }
     }
     Ok(listed)
+}
+
+/// A query lists only the first users of a reaction. This lists all.
+pub fn reactions<K: ReadKv>(kv: &K, message: (&ChannelName, Timestamp)) -> Result<Vec<Reaction>, TableError> {
+    reactions::complete(&Changes::new(kv), message)
 }
 
 pub fn account<K: ReadKv>(kv: &K, user: &UserName) -> Result<Option<Account>, TableError> {

@@ -143,3 +143,12 @@ pub(crate) fn shown<K: ReadKv>(
     });
     Ok(shown.collect())
 }
+
+/// The reactions of a message with all their users.
+pub(crate) fn complete<K: ReadKv>(store: &Changes<'_, K>, message: MessageOf<'_>) -> Result<Vec<Reaction>, TableError> {
+    let users = roll(message).users(store, &Places::default())?;
+    let all = given(store, message)?.into_iter();
+    Ok(all
+        .map(|(name, places)| Reaction { name, count: places.count(), users: places.of(&users).cloned().collect() })
+        .collect())
+}

@@ -86,13 +86,11 @@ pub(crate) fn mentions<K: ReadKv>(
     channel: &ChannelName,
     after: Option<Timestamp>,
 ) -> Result<u32, TableError> {
-    let (mut count, mut oldest) = (0, None);
+    // The record of a mention stays when its message expires or is deleted.
+    let Some(oldest) = messages::oldest(kv, channel)? else { return Ok(0) };
+    let (mut count, after) = (0, after.max(oldest.0.checked_sub(1).map(Timestamp)));
     kv.scan(Table::Store, &keys::mentions(user, channel, after), Direction::Forward, &mut |key, _| {
-        // The record of a mention stays when its message expires or is deleted.
-        if oldest.is_none() {
-            oldest = messages::oldest(kv, channel)?;
-        }
-        if let Some(id) = keys::id_of(key).filter(|id| oldest.is_some_and(|oldest| *id >= oldest)) {
+        if let Some(id) = keys::id_of(key) {
             let notes = notes::of(&Changes::new(kv), channel, id)?;
             count += u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_))));
         }

@@ -53,7 +53,9 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
     let (id, name) = (Some(text(channel, "id")).filter(|id| !id.is_empty())?, text(channel, "name"));
     // Our own ids are the same in every cluster, so the instant of the creation identifies our channels.
     let source = label(&format!("{}/{}", walk.report.workspace, channel[OURS]["created_at"].as_str().unwrap_or(id)))?;
-    let listed = strings(&channel["members"]).chain(channel["user"].as_str()).filter(|_| kind != Kind::Public);
+    let listed = strings(&channel["members"])
+        .chain(channel["user"].as_str())
+        .filter(|id| kind != Kind::Public && !id.is_empty());
     let mut members: Vec<_> = listed.filter_map(|id| walk.user(id, &Value::Null, place)).collect();
     members.sort_unstable();
     members.dedup();
@@ -64,6 +66,7 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
         kept_us: None,
     };
     let created_by = walk.ids.users.get(text(channel, "creator")).cloned().or(UserName::new("operator").ok())?;
+    walk.report.lose_many("pin of a channel", place, channel["pins"].as_array().map_or(0, Vec::len) as u64);
     let handles: Vec<_> = members.iter().map(UserName::as_str).collect();
     Some(Source {
         kind: if kind == Kind::Direct && !(1..=DIRECT_MAX).contains(&members.len()) { Kind::Private } else { kind },

@@ -222,9 +222,16 @@ impl<'a> Reader<'a> {
             || parameters.0.contains_key("username");
         let mut extras: Option<Value> = extras.filter(|_| is_rich).and_then(|extras| extras.as_str().parse().ok());
         extras.iter_mut().for_each(|extras| self.walk.ids.rewrite(extras));
+        let is_kept = |part| {
+            parameters.0.get(part).is_none_or(|sent| sent[0].is_null())
+                || extras.as_ref().is_some_and(|extras| extras[part].is_array())
+        };
+        let is_whole = is_kept("blocks") && is_kept("attachments");
         let extras = extras.and_then(|extras| beside::extras(&extras.to_string()).ok());
-        if is_rich && extras.is_none() {
-            self.walk.report.lose("message whose blocks and attachments came as text only", place);
+        if is_rich && !(is_whole && extras.is_some()) {
+            self.walk
+                .report
+                .lose("message whose blocks and attachments came as text only, of 40,000 characters at most", place);
         }
         Some((Text::new(&text).ok()?, extras))
     }
@@ -307,7 +314,7 @@ impl<'a> Reader<'a> {
             with.push(ImportedWith::Stars(stars));
         }
         if record["pinned_to"].as_array().is_some_and(|pins| !pins.is_empty()) {
-            self.walk.report.lose("pin, which Lockstep does not have", place);
+            self.walk.report.lose("pinned message that came without its pin", place);
         }
         with
     }

@@ -73,7 +73,13 @@ fn walk<K: ReadKv>(
     loop {
         let Ok(found) = export::see(kv, &query(page))? else { return Ok(()) };
         let (Found::Messages { messages, has_more }, notes, looked) = layers(&found) else { return Ok(()) };
-        messages.iter().try_for_each(|message| visit(message, notes_about(message.id, notes)))?;
+        for message in messages.iter() {
+            let mut notes = notes_about(message.id, notes).to_vec();
+            if let Some(note) = notes.iter_mut().find(|note| matches!(note, Note::Reactions(_))) {
+                *note = Note::Reactions(export::reactions(kv, (message.channel, message.id))?);
+            }
+            visit(message, &notes)?;
+        }
         match looked.or(messages.last()).filter(|_| *has_more) {
             Some(last) => page = page.beyond(last),
             None => return Ok(()),
@@ -202,7 +208,8 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             // An interrupted import can leave a part of a file.
             if content.len() == info.bytes as usize {
                 let name = info.name.as_str().replace(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.', "-");
-                let path = format!("{UPLOADS}/{}/{name}", super::text(&shown[position], "id"));
+                // Importers take the name from the message. The prefix keeps a `channels.json` from looking like a list.
+                let path = format!("{UPLOADS}/{}/file-{name}", super::text(&shown[position], "id"));
                 self.zip.start_file(path, SimpleFileOptions::default())?;
                 self.zip.write_all(&content)?;
             }

@@ -147,10 +147,14 @@ fn moves_an_export_keeps_files_extras_names_and_typed_signs() {
     lockstep(&cluster, &["import", "slack", &path]);
     let content: String = (0..200_000).map(|number| format!("{number}\n")).collect();
     let files = [content.as_str(), "short"].map(|content| {
-        send(Request::text("/v1/channels/general/files?name=pl%C3%A4n.txt", content))["file"]["id"].clone()
+        send(Request::text("/v1/channels/general/files?name=channels.json", content))["file"]["id"].clone()
     });
     let post = json!({ "text": "a <b> & xoxo-1 <@UNOBODY>", "files": files, "extras": { "build": 7 } });
-    send(Request::with_body("POST", "/v1/channels/general/messages", &post));
+    let posted = send(Request::with_body("POST", "/v1/channels/general/messages", &post));
+    let tada = format!("/v1/messages/{}/reactions?name=tada", posted["message"]["id"].as_str().expect("an id"));
+    for user in 0..51 {
+        assert_eq!(cluster.insist(&Request::new("PUT", &tada).with("Lockstep-User", &format!("u{user}"))).status, 200);
+    }
     send(Request::with_body("PATCH", "/v1/channels/general", &json!({ "title": "Alle", "archived": true })));
     operator(&cluster, &["user", "change", "ann", "--display-name", "Ann Ö"]);
     // A second import puts a message of an earlier day after the one of today.

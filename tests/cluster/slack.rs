@@ -214,6 +214,9 @@ async fn a_private_channel_shows_to_its_members_alone() {
     let ts = call(&cluster, ada, "chat.postMessage", post.clone())["ts"].clone();
     call(&cluster, bob, "conversations.create", json!({ "name": "hr" }));
     assert_eq!(send(&cluster, ada, "chat.postMessage", &post).json["error"], "invalid_arguments");
+    let poster = operator(&cluster, &["token", "create", "ada", "alerts", "--scope", "post"]);
+    let poster = format!("Bearer {}", poster["token"].as_str().expect("a token"));
+    assert_eq!(send(&cluster, &poster, "chat.postMessage", &post).json["error"], "invalid_arguments");
     let path = webhook(&cluster, &[private, "--user", "ada"]);
     assert_eq!(cluster.insist(&Request::with_body("POST", &path, &post)).status, 200);
     assert_eq!((history(&cluster, ada, private).len(), history(&cluster, bob, "hr").len()), (2, 0));

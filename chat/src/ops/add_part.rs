@@ -42,7 +42,7 @@ impl Operation for AddPart {
 
     fn request(&self) -> Vec<u8> {
         let content = xxhash_rust::xxh3::xxh3_128(&self.part.0).to_be_bytes();
-        [&b"h"[..], &self.id.0.to_be_bytes(), &self.offset.to_be_bytes(), &content].concat()
+        [&b"H"[..], &self.id.0.to_be_bytes(), &self.offset.to_be_bytes(), &content].concat()
     }
 
     fn right(&self) -> Right<'_> {

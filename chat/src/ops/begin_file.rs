@@ -35,7 +35,7 @@ impl Operation for BeginFile {
     const SINCE: u16 = 9;
 
     fn request(&self) -> Vec<u8> {
-        [&channel_request(b"g", &self.channel, "")[..], &encode(&self.info)].concat()
+        [&channel_request(b"G", &self.channel, "")[..], &encode(&self.info)].concat()
     }
 
     fn right(&self) -> Right<'_> {

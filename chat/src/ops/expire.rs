@@ -22,7 +22,7 @@ impl Operation for Expire {
     const SINCE: u16 = 9;
 
     fn request(&self) -> Vec<u8> {
-        channel_request(b"k", &self.channel, "")
+        channel_request(b"K", &self.channel, "")
     }
 
     fn right(&self) -> Right<'_> {

@@ -83,7 +83,7 @@ impl Operation for Import {
 
     fn request(&self) -> Vec<u8> {
         let messages = xxhash_rust::xxh3::xxh3_128(&encode(&self.messages)).to_be_bytes();
-        [&b"v"[..], self.channel.as_str().as_bytes(), b"\0", &messages].concat()
+        [&b"V"[..], self.channel.as_str().as_bytes(), b"\0", &messages].concat()
     }
 
     fn right(&self) -> Right<'_> {

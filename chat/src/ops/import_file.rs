@@ -80,7 +80,7 @@ impl Operation for ImportFile {
     }
 
     fn request(&self) -> Vec<u8> {
-        [Self::NAME.as_bytes(), &xxhash_rust::xxh3::xxh3_128(&encode(self)).to_be_bytes()].concat()
+        [&b"F"[..], &xxhash_rust::xxh3::xxh3_128(&encode(self)).to_be_bytes()].concat()
     }
 
     fn right(&self) -> Right<'_> {

@@ -9,8 +9,8 @@ use super::refused::Refused;
 use crate::api::conversations::named;
 use crate::api::names;
 use lockstep_protocol::operation::{
-    CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel, DIRECT_MAX,
-    Details, Found, Label, Opening, Outcome, PAGE_MAX, Proof, Query, Topic, UserName, slack,
+    CHANNEL_BYTES_MAX, Caller, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
+    DIRECT_MAX, Details, Found, Label, Opening, Outcome, PAGE_MAX, Proof, Query, Topic, UserName, slack,
 };
 use serde_json::{Value, json};
 
@@ -51,31 +51,31 @@ impl Asked<'_> {
         Ok((channel.clone(), details.unwrap_or_default()))
     }
 
-    /// The caller's private channels with this title. A token that may only post sees none.
+    /// The caller's private channels with this title. The gateway vouches for the read, because a token may only post.
     async fn titled(&self, title: &str) -> Result<Vec<ChannelName>, Refused> {
-        let all = match self.private_channels(None).await {
-            Err(refused) if refused.code == "missing_scope" => Vec::new(),
-            all => all?,
-        };
-        Ok(all
-            .iter()
-            .filter(|one| one["name"] == title)
-            .filter_map(|one| slack::channel_of(one["id"].as_str()?))
-            .collect())
+        if self.caller.proof == Proof::Claimed {
+            return Ok(Vec::new());
+        }
+        let caller = Caller { user: self.me.clone(), proof: Proof::Gateway };
+        let reading = self.api.service.read(Query::By(caller, Query::Joined(self.me.clone()).into())).await?;
+        let Found::Conversations(all) = &reading.found else { return Err(another()) };
+        let titled = all.iter().filter(|one| one.details.title.as_ref().is_some_and(|own| own.as_str() == title));
+        Ok(titled.map(|one| one.channel.name.clone()).filter(ChannelName::is_private).collect())
     }
 
     /// The channel for a post. Titles are not unique, and a guess could publish a private text.
     pub async fn destination(&self, to: &str) -> Result<ChannelName, Refused> {
         let named = super::asked::channel(to)?;
-        if self.caller.proof == Proof::Claimed || slack::channel_of(to.trim()).is_some() {
+        if slack::channel_of(to.trim()).is_some() {
             return Ok(named);
         }
-        let ambiguous = || Refused::because("invalid_arguments", "several channels have this name; send the id");
+        let ambiguous =
+            || Refused::because("invalid_arguments", "a private channel has this title; send the id of the channel");
         match &self.titled(named.as_str()).await?[..] {
             [] => Ok(named),
             [private] => match self.described(named).await {
                 Err(refused) if refused.code == "channel_not_found" => Ok(private.clone()),
-                public => public.and(Err(ambiguous())),
+                _ => Err(ambiguous()),
             },
             _ => Err(ambiguous()),
         }

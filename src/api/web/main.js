@@ -468,12 +468,14 @@ class App {
 
   async remove(message) {
     if (!(await confirmed("Delete this message? Nobody can read it any more.", "Delete"))) return;
-    const [key, before, fields] = [newKey(), { ...message }, ["text", "deleted_at"]];
+    const [key, fields] = [newKey(), ["text", "deleted_at"]];
     this.changed({ id: message.id, text: "", deleted_at: new Date().toISOString() }, fields);
     const answer = await this.insist(() => this.server.ask("DELETE", `/v1/messages/${message.id}`, { key }));
     if (answer?.status < 300) return this.changed(answer.body.message, fields);
-    this.changed(before, fields);
     this.notice(sentence(answer?.body?.detail ?? "The message was not deleted: the gateway does not answer."));
+    // The deletion may have happened without an answer, so the cluster decides.
+    const now = await this.server.read(`/v1/messages/${message.id}`);
+    if (now.status === 200) this.changed(now.body.message, fields);
   }
 
   async copyLink(message) {

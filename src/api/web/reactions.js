@@ -29,6 +29,7 @@ export async function react(app, message, reaction, isOn, toggles = false) {
   const path = `/v1/messages/${message.id}/reactions?name=${encodeURIComponent(reaction)}`;
   const key = newKey();
   const show = (is) => app.changed({ id: message.id, reactions: expected(message, reaction, app.user, is) }, ["reactions"]);
+  const wasOn = message.reactions?.some((one) => one.name === reaction && one.users.includes(app.user)) ?? false;
   show(isOn);
   const answer = await app.insist(() => app.server.ask(isOn ? "PUT" : "DELETE", path, { key }));
   if (answer?.status < 300) {
@@ -37,7 +38,7 @@ export async function react(app, message, reaction, isOn, toggles = false) {
     if (isOn && toggles && isUnknown) return react(app, message, reaction, false);
     app.changed({ reactions: [], ...answer.body.message }, ["reactions"]);
   } else {
-    show(!isOn);
+    show(wasOn);
     app.notice(sentence(answer?.body?.detail ?? "The reaction was not stored: the gateway does not answer."));
   }
 }

@@ -106,3 +106,11 @@ fn a_bot_with_the_name_of_a_user_keeps_its_messages() {
     let (messages, _) = read(r#"[{"ts":"T1","bot_id":"B0007","username":"ann","text":"a"}]"#);
     assert_eq!(messages[0].user.as_str(), "ann-0007");
 }
+
+#[test]
+fn attachments_that_are_too_long_are_reported() {
+    let long = "x".repeat(35_000);
+    let (messages, report) =
+        read(&json!([{ "ts": "T1", "username": "ci", "attachments": [{ "text": long }] }]).to_string());
+    assert!(messages[0].text.as_str() == long && losses(&report)[0].0.contains("as text only"));
+}
