@@ -110,6 +110,7 @@ pub trait ReadKv {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, TableError>;
 
     /// Visits pairs until the visitor breaks or fails. The scan is lazy: unvisited pairs cost nothing.
+    /// `visit` must not read the table: the simulator's disk is locked during a scan.
     fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<(), TableError>;
 }
 

@@ -185,25 +185,27 @@ pub(crate) fn old_blocks<K: ReadKv>(
     newest: Timestamp,
     messages: usize,
 ) -> Result<Vec<Place>, TableError> {
-    let (mut found, mut looked, mut is_end) = (Vec::new(), 0, false);
+    let (mut blocks, mut looked) = (Vec::new(), 0);
     let mut segments = keys::segments(channel, Timestamp(u64::MAX));
-    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| !is_end) {
-        let blocks = keys::blocks(segment, channel, Timestamp(u64::MAX));
-        kv.scan(Table::Store, &blocks, Direction::Reverse, &mut |key, value| {
+    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| looked < messages) {
+        let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
+        kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
             let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>, TableError>>()?;
-            is_end = looked >= messages;
-            for id in &ids {
-                is_end = is_end || (*id > newest && crate::imports::age(kv, channel, *id)? > newest);
-            }
-            if is_end {
-                return Ok(ControlFlow::Break(()));
-            }
             looked += ids.len();
             let oldest = keys::id_of(key).ok_or_else(|| damaged(key, "ends with no id"))?;
-            found.push(Place { channel: channel.clone(), segment, oldest });
-            Ok(ControlFlow::Continue(()))
+            blocks.push((Place { channel: channel.clone(), segment, oldest }, ids));
+            Ok(if looked < messages { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
         })?;
         segments.to = Some(keys::segment(channel, segment));
+    }
+    let mut found = Vec::new();
+    for (place, ids) in blocks {
+        for id in ids.into_iter().filter(|id| *id > newest) {
+            if crate::imports::age(kv, channel, id)? > newest {
+                return Ok(found);
+            }
+        }
+        found.push(place);
     }
     Ok(found)
 }

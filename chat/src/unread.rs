@@ -11,7 +11,7 @@ use std::ops::ControlFlow;
 /// Mentions per message. Further names are plain text.
 const MENTIONED_MAX: usize = 50;
 /// The cap on a conversation's mention count.
-const COUNTED_MAX: u32 = 100;
+const COUNTED_MAX: usize = 100;
 
 /// The users whom a text mentions: `@ada` anywhere but within a word, and `<@UADAZ9Z9Z9>` from Slack's clients.
 #[must_use]
@@ -88,15 +88,15 @@ pub(crate) fn mentions<K: ReadKv>(
 ) -> Result<u32, TableError> {
     // The record of a mention stays when its message expires or is deleted.
     let Some(oldest) = messages::oldest(kv, channel)? else { return Ok(0) };
-    let (mut count, after) = (0, after.max(oldest.0.checked_sub(1).map(Timestamp)));
+    let (mut found, after) = (Vec::new(), after.max(oldest.0.checked_sub(1).map(Timestamp)));
     kv.scan(Table::Store, &keys::mentions(user, channel, after), Direction::Forward, &mut |key, _| {
-        if let Some(id) = keys::id_of(key) {
-            let notes = notes::of(&Changes::new(kv), channel, id)?;
-            count += u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_))));
-        }
-        Ok(if count == COUNTED_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        found.extend(keys::id_of(key));
+        Ok(if found.len() == COUNTED_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
     })?;
-    Ok(count)
+    found.into_iter().try_fold(0, |count, id| {
+        let notes = notes::of(&Changes::new(kv), channel, id)?;
+        Ok(count + u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))))
+    })
 }
 
 #[cfg(test)]

@@ -59,7 +59,9 @@ fn line(message: &Value, place: &str) -> String {
     let lines = message["text"].as_str().unwrap_or_default().split('\n');
     // Texts that came through HTTP keep the line ends of Windows.
     let lines = lines.map(|line| safe(line.strip_suffix('\r').unwrap_or(line)));
-    let text = lines.collect::<Vec<_>>().join("\n    ");
+    let files = message["files"].as_array().into_iter().flatten();
+    let files = files.map(|file| format!("file {}: /v1/files/{}", field(file, "name"), field(file, "id")));
+    let text = lines.chain(files).collect::<Vec<_>>().join("\n    ");
     let (at, user, id) = (moment(&field(message, "posted_at")), field(message, "user"), field(message, "id"));
     format!("{at}  {place}{user}  [{id}]{stars}{reactions}{thread}{mark}\n    {text}")
 }
@@ -86,6 +88,12 @@ pub fn print(json: bool, answer: &Value, lines: impl IntoIterator<Item = String>
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn a_message_lists_its_files() {
+        let sent = serde_json::json!({ "text": "see", "files": [{ "id": "1.2", "name": "plan.pdf" }] });
+        assert!(message(&sent).ends_with("see\n    file plan.pdf: /v1/files/1.2"));
+    }
 
     #[test]
     fn user_text_cannot_control_the_terminal() {

@@ -155,7 +155,8 @@ fn moves_an_export_keeps_files_extras_names_and_typed_signs() {
     for user in 0..51 {
         assert_eq!(cluster.insist(&Request::new("PUT", &tada).with("Lockstep-User", &format!("u{user}"))).status, 200);
     }
-    send(Request::with_body("PATCH", "/v1/channels/general", &json!({ "title": "Alle", "archived": true })));
+    send(Request::with_body("PATCH", "/v1/channels/general", &json!({ "title": "Alle" })));
+    send(Request::with_body("PATCH", "/v1/channels/general", &json!({ "archived": true })));
     operator(&cluster, &["user", "change", "ann", "--display-name", "Ann Ö"]);
     // A second import puts a message of an earlier day after the one of today.
     let late = json!([{ "user": "U00000001", "text": "late", "ts": ts(5) }]);
@@ -235,7 +236,7 @@ fn large_archive(folder: PathBuf, days: u64, messages_a_day: u64) -> String {
 #[test]
 fn moves_an_import_goes_on_after_the_primary_and_the_command_were_killed() {
     const DAYS: u64 = 100;
-    const A_DAY: u64 = 200;
+    const A_DAY: u64 = 1_000;
     let mut cluster = Cluster::ready(DEMO);
     cluster.wait_for_witnesses(2);
     let path = large_archive(cluster.path("archive"), DAYS, A_DAY);

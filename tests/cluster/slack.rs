@@ -151,7 +151,7 @@ fn webhooks_take_long_alerts_and_have_keys_of_their_own() {
     let cluster = Cluster::ready(SMALL);
     let long = "x".repeat(35_000);
     for channel in ["one", "two"] {
-        assert_eq!(cluster.post(channel, "first").status, 201);
+        assert_eq!(cluster.post(channel, channel).status, 201);
         let path = webhook(&cluster, &[channel]);
         let alert = Request::with_body("POST", &path, &json!({ "attachments": [{ "text": long }] }));
         let alert = alert.with("Idempotency-Key", "build-7");

@@ -37,7 +37,7 @@ the file of an authority of your own in the variable SSL_CERT_FILE.
 
 Everything that was posted is read back through every gateway in the end. The exit code is 1 when an acknowledged post is
 missing, doubled, out of order or changed, when a refused one is there, or when a read did not show what it must.
-Messages go to new channels `bench-...`, and stay there: nothing can be deleted.";
+Messages go to new channels `bench-...`, and stay there.";
 
 /// The options of the load generator.
 #[derive(Debug, Args)]
