@@ -345,9 +345,8 @@ pub(crate) fn mention(user: &UserName, channel: &ChannelName, id: Timestamp) -> 
 }
 
 /// The mentions of a user in a conversation, after this message.
-pub(crate) fn mentions(user: &UserName, channel: &ChannelName, after: Option<Timestamp>) -> KeyRange {
-    let page = Page { limit: 0, before: None, after, ascending: false };
-    ids(compose(b'M', &[user.as_str(), channel.as_str()], None), &page)
+pub(crate) fn mentions(user: &UserName, channel: &ChannelName, page: &Page) -> KeyRange {
+    ids(compose(b'M', &[user.as_str(), channel.as_str()], None), page)
 }
 
 /// How far a user has read a conversation.

@@ -1,7 +1,8 @@
 //! Read positions and mentions: how far a user has read a conversation, and which messages there mention the user.
 
 use crate::changes::{Changes, encode};
-use crate::kv::{Direction, ReadKv, Table, TableError};
+use crate::kv::{ReadKv, Table, TableError};
+use crate::model::Page;
 use crate::names::{ChannelName, UserName};
 use crate::notes::{self, Note};
 use crate::time::Timestamp;
@@ -88,15 +89,23 @@ pub(crate) fn mentions<K: ReadKv>(
 ) -> Result<u32, TableError> {
     // The record of a mention stays when its message expires or is deleted.
     let Some(oldest) = messages::oldest(kv, channel)? else { return Ok(0) };
-    let (mut found, after) = (Vec::new(), after.max(oldest.0.checked_sub(1).map(Timestamp)));
-    kv.scan(Table::Store, &keys::mentions(user, channel, after), Direction::Forward, &mut |key, _| {
-        found.extend(keys::id_of(key));
-        Ok(if found.len() == COUNTED_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
-    })?;
-    found.into_iter().try_fold(0, |count, id| {
-        let notes = notes::of(&Changes::new(kv), channel, id)?;
-        Ok(count + u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))))
-    })
+    let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
+    let (mut count, mut page) = (0, Page { limit: 0, before: None, after, ascending: false });
+    loop {
+        let (mut found, wanted) = (Vec::new(), COUNTED_MAX - count as usize);
+        kv.scan(Table::Store, &keys::mentions(user, channel, &page), keys::direction(&page), &mut |key, _| {
+            found.extend(keys::id_of(key));
+            Ok(if found.len() == wanted { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+        for id in &found {
+            let notes = notes::of(&Changes::new(kv), channel, *id)?;
+            count += u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_))));
+        }
+        if found.len() < wanted || count as usize == COUNTED_MAX {
+            return Ok(count);
+        }
+        page.before = found.pop();
+    }
 }
 
 #[cfg(test)]

@@ -55,6 +55,8 @@ fn unread_mentions_are_counted_behind_the_read_position() {
     for _ in 0..101 {
         cluster.calls(&["ada"]);
     }
+    let id = cluster.calls(&["ada"]);
+    cluster.try_it("bob", Proof::Gateway, DeleteMessage { id }).expect("deleted");
     assert_eq!(cluster.news().1, 100);
     let nowhere = MarkRead { channel: channel("none"), id: first };
     let refused = Err(OperationError::from(Refusal::ChannelNotFound(channel("none"))));
