@@ -81,11 +81,14 @@ impl Browser {
     }
 
     fn ask(&mut self, method: &str, path: &str, body: &Value) -> Value {
+        self.try_to_ask(method, path, body).unwrap_or_else(|error| panic!("{method} {path} {body}: {error}"))
+    }
+
+    fn try_to_ask(&mut self, method: &str, path: &str, body: &Value) -> Result<Value, Value> {
         let path = format!("/session{}{path}", self.session);
         let request = Request::with_body(method, &path, body);
         let mut reply = self.client.send(&request).unwrap_or_else(|error| panic!("chromedriver: {path}: {error}"));
-        assert_eq!(reply.status, 200, "{method} {path} {body}: {}", reply.json["value"]["message"]);
-        reply.json["value"].take()
+        if reply.status == 200 { Ok(reply.json["value"].take()) } else { Err(reply.json["value"]["message"].take()) }
     }
 
     /// Runs a command of the developer tools.
@@ -104,8 +107,25 @@ impl Browser {
     }
 
     /// Waits until the script returns a value other than null, undefined or false.
+    /// A script that fails runs again: its elements may not exist yet, or the page may be loading.
     pub fn until(&mut self, what: &str, script: &str) -> Value {
-        eventually(what, || Some(self.run(script)).filter(|value| !matches!(value, Value::Null | Value::Bool(false))))
+        let mut last_error = Value::Null;
+        eventually(what, || match self.try_to_ask("POST", "/execute/sync", &json!({ "script": script, "args": [] })) {
+            Ok(Value::Null | Value::Bool(false)) => None,
+            Ok(value) => Some(value),
+            Err(error) => {
+                if error != last_error {
+                    println!("{what}: {error}");
+                }
+                last_error = error;
+                None
+            }
+        })
+    }
+
+    /// Returns when the new page is loaded, so that no later check sees the old one.
+    pub fn reload(&mut self) {
+        self.ask("POST", "/refresh", &json!({}));
     }
 
     /// Types into the element that has the focus. Enter is `\u{e007}`.

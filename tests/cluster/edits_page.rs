@@ -107,7 +107,7 @@ fn edits_deletions_and_reactions_are_live_on_both_sides_and_after_a_reload() {
     }
     ada.picture(&pictures().join("deleted.png"));
     for browser in [&mut ada, &mut bob] {
-        browser.run("location.reload()");
+        browser.reload();
         browser.until("the same after a reload", deleted);
     }
 }

@@ -57,7 +57,7 @@ fn an_image_is_attached_in_three_ways_and_shown_on_both_sides() {
     bob.until("the images", &images(3));
     ada.picture(&pictures().join("images.png"));
     bob.picture(&pictures().join("images-phone.png"));
-    ada.run("location.reload()");
+    ada.reload();
     ada.until("the same after a reload", &images(3));
 
     // The gateway dies during an upload. The page goes on once it is back.

@@ -29,8 +29,9 @@ pub fn enter(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &s
     browser.until("live events", LIVE);
 }
 
-/// Whether events arrive.
-pub const LIVE: &str = r#"return document.querySelector("[data-testid=connection]")?.dataset.state === "live""#;
+/// Whether events arrive, and the screen is drawn. Either can come first.
+pub const LIVE: &str = r#"return document.querySelector("[data-testid=connection]")?.dataset.state === "live"
+    && document.querySelector("main") !== null"#;
 
 fn sign_in(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str) {
     browser.open(&url(gateway));
@@ -47,7 +48,7 @@ fn sign_in(browser: &mut Browser, gateway: SocketAddr, user: &str, channel: &str
 
 /// Posts a text.
 pub fn say(browser: &mut Browser, text: &str) {
-    browser.run(r#"document.querySelector("[data-testid=composer]").focus()"#);
+    browser.until("the composer", r#"document.querySelector("[data-testid=composer]").focus(); return true"#);
     browser.type_keys(&format!("{text}{ENTER}"));
 }
 
@@ -171,7 +172,7 @@ fn what_happens_while_the_page_opens_is_shown() {
 
 /// As another tab would.
 const SIGN_IN_AS_GRACE: &str = r#"fetch("/v1/session", { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"handle": "grace"}' })
-    .then(() => (document.title = "signed in"))"#;
+    .then(() => (window.isSignedIn = true))"#;
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
@@ -179,7 +180,7 @@ fn a_tab_follows_a_sign_in_of_another_tab() {
     let (_cluster, relay, mut browser) = behind_relay(Sockets::Pass, "welcome");
     enter(&mut browser, relay.address, "ada", "general");
     browser.run(SIGN_IN_AS_GRACE);
-    browser.until("the other name", r#"return document.title === "signed in""#);
+    browser.until("the other name", "return window.isSignedIn");
     relay.break_off();
     browser.until("the new name", r#"return document.querySelector("[data-testid=me]")?.innerText === "grace""#);
 }
@@ -200,7 +201,7 @@ fn the_page_is_live_behind_a_proxy_without_web_sockets() {
     wait_for(&mut ada, &["before", "event", "answer", "later"]);
     // The page shows the name "ada", so the message is stored under this name.
     ada.run(SIGN_IN_AS_GRACE);
-    ada.until("the other name", r#"return document.title === "signed in""#);
+    ada.until("the other name", "return window.isSignedIn");
     say(&mut ada, "own");
     wait_for(&mut ada, &["before", "event", "answer", "later", "own"]);
     let newest = Client::new(cluster.client_ports[1]).get("/v1/channels/general/messages?limit=1").expect("an answer");

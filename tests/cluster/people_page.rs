@@ -214,6 +214,8 @@ fn a_second_browser_shows_the_channels_that_the_first_one_joined() {
     // The cluster is still open, so this browser keeps the list.
     enter(&mut first, cluster.client_ports[0], "ada", "random");
     operator(&cluster, &["auth", "on"]);
+    // The page reloads itself now, which would cancel the next navigation.
+    text(&mut first, "signin");
     accept(&mut first, &link, "ada");
     first.open(&url("/c/general"));
     wait_for_sidebar(&mut first, &["# general", "# random"]);

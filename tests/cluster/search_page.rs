@@ -38,7 +38,7 @@ fn a_found_message_opens_among_its_neighbours() {
     assert_eq!(cluster.insist(&cafe).status, 201);
     let mut ada = Browser::start(LAPTOP);
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
-    ada.run(r#"document.querySelector("a[href='/search']").click()"#);
+    click(&mut ada, "the search", r#"document.querySelector("a[href='/search']")"#);
     finds(&mut ada, "cafe", &["Café deployed"], &["Café"]);
     finds(
         &mut ada,
@@ -55,7 +55,7 @@ fn a_found_message_opens_among_its_neighbours() {
 
     let count = |n: u32| format!(r#"return document.querySelectorAll("main [data-testid=result]").length === {n}"#);
     finds(&mut ada, "deploy-7", &["deploy-7"], &["deploy-7"]);
-    ada.run("location.reload()");
+    ada.reload();
     ada.until("the same after a reload", &count(1));
     ada.open(&format!("http://{}/search?q=deploy", cluster.client_ports[1]));
     ada.until("a first page", &count(20));

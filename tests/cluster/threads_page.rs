@@ -61,7 +61,7 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     }
     ada.picture(&pictures().join("thread.png"));
 
-    ada.run("location.reload()");
+    ada.reload();
     ada.until("the same after a reload", &texts("[data-testid=thread]", &all));
     ada.until("live events", LIVE);
     ada.type_keys(&ESCAPE.to_string());

@@ -26,6 +26,8 @@ export class Unread {
     this.counts = {};
     this.movedAt = {};
     this.waiting = new Set();
+    // Without this, other browsers would never hear of the positions that still wait.
+    addEventListener("pagehide", () => this.waiting.forEach((channel) => fetch(this.address(channel), { method: "PUT", keepalive: true }).catch(() => null)));
   }
 
   upTo(channel) {
@@ -76,12 +78,16 @@ export class Unread {
     this.app.drawSidebar();
   }
 
+  address(channel) {
+    return `${path(channel)}/read?id=${this.reads[channel]}`;
+  }
+
   tell(channel) {
     if (!this.app.channels.isShared || this.waiting.has(channel)) return;
     this.waiting.add(channel);
     setTimeout(() => {
       this.waiting.delete(channel);
-      this.app.server.ask("PUT", `${path(channel)}/read?id=${this.reads[channel]}`).catch(() => null);
+      this.app.server.ask("PUT", this.address(channel)).catch(() => null);
     }, TELL_AFTER_MS);
   }
 
