@@ -344,7 +344,7 @@ pub(crate) fn mention(user: &UserName, channel: &ChannelName, id: Timestamp) -> 
     compose(b'M', &[user.as_str(), channel.as_str()], Some(newest_first(id)))
 }
 
-/// The mentions of a user in a conversation, after this message.
+/// The mentions of a user in a conversation, within the bounds of a page.
 pub(crate) fn mentions(user: &UserName, channel: &ChannelName, page: &Page) -> KeyRange {
     ids(compose(b'M', &[user.as_str(), channel.as_str()], None), page)
 }
