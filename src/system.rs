@@ -20,7 +20,6 @@ pub struct ProcessFigures {
 }
 
 /// Asks the system. Reads a few lines of `/proc`.
-#[must_use]
 pub fn process_figures() -> ProcessFigures {
     ProcessFigures { resident_bytes: resident_bytes(), cpu_seconds: cpu_seconds(), open_files: open_files() }
 }
@@ -45,7 +44,6 @@ fn open_files() -> Option<u64> {
 
 /// Raises the limit on open files to the hard limit, and returns it. The usual 1,024 are too few for a gateway's
 /// clients.
-#[must_use]
 pub fn raise_open_files_max() -> Option<u64> {
     let (_, most) = getrlimit(Resource::RLIMIT_NOFILE).ok()?;
     setrlimit(Resource::RLIMIT_NOFILE, most, most).ok()?;
@@ -60,7 +58,6 @@ pub struct DiskFigures {
 }
 
 /// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.
-#[must_use]
 pub fn disk_figures(directory: &Path) -> Option<DiskFigures> {
     let room = statvfs(directory).ok()?;
     let block_bytes = room.fragment_size();
@@ -70,7 +67,6 @@ pub fn disk_figures(directory: &Path) -> Option<DiskFigures> {
 
 /// The disk usage of a directory and its subdirectories. Skips files that vanish during the scan. Blocks if the disk
 /// hangs.
-#[must_use]
 pub fn used_bytes(directory: &Path) -> u64 {
     let Ok(found) = std::fs::read_dir(directory) else { return 0 };
     let sizes = found.flatten().filter_map(|entry| {
@@ -81,7 +77,6 @@ pub fn used_bytes(directory: &Path) -> u64 {
 }
 
 /// Seconds since 1970, by this machine's clock.
-#[must_use]
 pub fn unix_seconds() -> f64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64()
 }

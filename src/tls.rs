@@ -55,7 +55,6 @@ impl TlsFiles {
 
     /// The earliest expiry among the certificates that connections depend on, in seconds since 1970. None if it cannot
     /// be read.
-    #[must_use]
     pub fn end(&self) -> Option<u64> {
         let roots = self.authority.as_deref().map_or(Ok(Vec::new()), certificates);
         let end = self.chain().and_then(|chain| end::first_end(&chain, &roots?));

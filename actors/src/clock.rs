@@ -39,7 +39,6 @@ pub struct Clock {
 }
 
 /// The unchecked system time, in microseconds since 1970.
-#[must_use]
 pub fn wall_us() -> u64 {
     let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(wall.as_micros()).unwrap_or(u64::MAX)
@@ -91,7 +90,6 @@ impl Clock {
         }
     }
 
-    #[must_use]
     pub fn now(&self) -> Now {
         let (elapsed, wall) = (self.born.elapsed(), signed(wall_us()));
         let expected = self.then.load(Ordering::Relaxed).saturating_add(micros(elapsed));

@@ -113,7 +113,6 @@ pub struct Freezer {
 
 impl Freezer {
     /// Takes a snapshot. It never contains a partial batch.
-    #[must_use]
     pub fn freeze(&self) -> Frozen {
         Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
     }
@@ -187,7 +186,6 @@ impl Engine {
     }
 
     /// Finds the real cause of an error. A compaction of damaged tables looks like a disk failure at first.
-    #[must_use]
     pub fn cause(&self, error: TableError) -> TableError {
         fault::cause(error, &self.tables)
     }
@@ -217,13 +215,11 @@ impl Engine {
     }
 
     /// Takes a cheap snapshot that another thread can read.
-    #[must_use]
     pub fn freeze(&self) -> Frozen {
         Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
     }
 
     /// The directory stays open while the returned value lives.
-    #[must_use]
     pub fn freezer(&self) -> Freezer {
         Freezer { database: self.database.clone(), tables: self.tables.clone() }
     }

@@ -89,7 +89,6 @@ impl Executor {
         }
     }
 
-    #[must_use]
     pub fn me(&self) -> &Peer {
         &self.me
     }
@@ -105,7 +104,6 @@ impl Executor {
         debug_assert!(is_first, "a node's actors are started once");
     }
 
-    #[must_use]
     pub fn now(&self) -> Now {
         self.clock.now()
     }
@@ -231,7 +229,6 @@ impl Pending {
         self.waiting().remove(&request);
     }
 
-    #[must_use]
     pub fn count(&self) -> usize {
         self.waiting().len()
     }

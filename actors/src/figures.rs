@@ -15,7 +15,6 @@ impl Counter {
         self.0.fetch_add(count, Ordering::Relaxed);
     }
 
-    #[must_use]
     pub fn get(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
@@ -27,7 +26,6 @@ pub struct Level(AtomicU64);
 
 impl Level {
     /// Raises the level until the returned guard is dropped.
-    #[must_use]
     pub fn enter(&self) -> Entered<'_> {
         self.raise();
         Entered(self)
@@ -41,7 +39,6 @@ impl Level {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }
 
-    #[must_use]
     pub fn get(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
@@ -67,7 +64,6 @@ pub struct SharedDistribution {
 
 impl SharedDistribution {
     /// `bounds` must be ascending.
-    #[must_use]
     pub fn new(bounds: &'static [u64]) -> Self {
         let counts = std::iter::repeat_with(AtomicU64::default).take(bounds.len() + 1).collect();
         Self { bounds, counts, sum: AtomicU64::default() }
@@ -85,7 +81,6 @@ impl SharedDistribution {
         self.add(u64::try_from(duration.as_micros()).unwrap_or(u64::MAX));
     }
 
-    #[must_use]
     pub fn read(&self) -> Distribution {
         let counts = self.counts.iter().map(|count| count.load(Ordering::Relaxed)).collect();
         Distribution::of(self.bounds, counts, self.sum.load(Ordering::Relaxed))

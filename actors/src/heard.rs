@@ -44,7 +44,6 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 impl Heard {
     /// `seeds` are the other data nodes of a new cluster.
-    #[must_use]
     pub fn new(seeds: Vec<Address>) -> Self {
         Self { seeds, voters: Mutex::default(), callers: Mutex::default() }
     }
@@ -78,7 +77,6 @@ impl Heard {
     }
 
     /// The versions of all recently seen processes, by name.
-    #[must_use]
     pub fn lately(&self) -> Speakers {
         let callers = lock(&self.callers);
         let callers = callers.iter().filter(|(_, last)| last.at.elapsed() < CALLS_LATELY);
@@ -95,7 +93,6 @@ impl Heard {
     }
 
     /// The recently seen gateways that have a URL, sorted by name.
-    #[must_use]
     pub fn gateways(&self) -> Vec<GatewaySeen> {
         let callers = lock(&self.callers);
         let lately = callers.iter().filter(|(_, last)| last.at.elapsed() < CALLS_LATELY);
@@ -103,7 +100,6 @@ impl Heard {
     }
 
     /// Whether all other seeds of a new cluster know the newest version.
-    #[must_use]
     pub fn do_seeds_know(&self) -> bool {
         let voters = lock(&self.voters);
         let knows =

@@ -42,7 +42,6 @@ pub struct Mailboxes {
 
 impl Mailboxes {
     /// In the order of [`ActorName::ALL`].
-    #[must_use]
     pub fn new(recipients: [Recipient<Deliver>; 5]) -> Self {
         Self { recipients, states: Default::default(), overflows: AtomicU64::new(0) }
     }

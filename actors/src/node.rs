@@ -340,13 +340,11 @@ impl Drop for Waits<'_> {
 }
 
 impl Node {
-    #[must_use]
     pub fn me(&self) -> &Peer {
         self.executor.me()
     }
 
     /// The cluster version in this node's store.
-    #[must_use]
     pub fn version(&self) -> u16 {
         self.executor.observer.version()
     }
@@ -418,7 +416,6 @@ impl Node {
     }
 
     /// Answers a probe. Includes the view if it is later than `known`.
-    #[must_use]
     pub fn leading(&self, known: ViewNumber) -> Leading {
         self.executor.observer.leading(known)
     }
@@ -430,18 +427,15 @@ impl Node {
     }
 
     /// How many views came into force here since the process began, by the kind of their cause.
-    #[must_use]
     pub fn view_change_counts(&self) -> BTreeMap<&'static str, u64> {
         self.executor.observer.view_changes()
     }
 
-    #[must_use]
     pub fn storage_figures(&self) -> &StorageFigures {
         self.storage.figures()
     }
 
     /// The current time on the monotonic clock that the status uses.
-    #[must_use]
     pub fn elapsed(&self) -> Millis {
         self.executor.now().elapsed
     }

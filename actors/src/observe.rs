@@ -33,7 +33,6 @@ struct Seen {
 
 impl Observer {
     /// `view` is the view that was found on disk, if any.
-    #[must_use]
     pub fn new(view: Option<Arc<View>>) -> Self {
         let counted = view.as_ref().map_or(ViewNumber(0), |view| view.number);
         let seen = Seen { counted, ..Seen::default() };
@@ -45,30 +44,25 @@ impl Observer {
     }
 
     /// The cluster version in this node's store.
-    #[must_use]
     pub fn version(&self) -> u16 {
         self.version.load(Ordering::Relaxed)
     }
 
     /// The last decided view that this node knows.
-    #[must_use]
     pub fn view(&self) -> Option<Arc<View>> {
         self.view.borrow().clone()
     }
 
-    #[must_use]
     pub fn views(&self) -> watch::Receiver<Option<Arc<View>>> {
         self.view.subscribe()
     }
 
     /// The number of view changes in this process, by the kind of their cause. Views that the node missed do not count.
-    #[must_use]
     pub fn view_changes(&self) -> BTreeMap<&'static str, u64> {
         self.seen().changes.clone()
     }
 
     /// Answers a probe. Includes the view if it is later than `known`.
-    #[must_use]
     pub fn leading(&self, known: ViewNumber) -> Leading {
         let view = self.view();
         let cluster: Option<ClusterId> = view.as_ref().map(|view| view.cluster);

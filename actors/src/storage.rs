@@ -156,7 +156,6 @@ impl StorageHandle {
     }
 
     /// Subscribes to the index of the last applied entry.
-    #[must_use]
     pub fn applied(&self) -> watch::Receiver<Index> {
         self.applied.clone()
     }
@@ -182,7 +181,6 @@ impl StorageHandle {
         let _ = self.calls.send(Call::Look(look)); // If the thread has ended, the reply channel closes.
     }
 
-    #[must_use]
     pub fn figures(&self) -> &StorageFigures {
         &self.figures
     }

@@ -55,13 +55,11 @@ pub struct Token {
 }
 
 impl Token {
-    #[must_use]
     pub fn new(user: UserName, id: Timestamp, kind: TokenKind) -> Self {
         Self { user, id, kind, used_at: None }
     }
 
     /// Only links expire.
-    #[must_use]
     pub fn is_expired(&self, now: Timestamp) -> bool {
         self.kind == TokenKind::Link && now.0 > self.id.0.saturating_add(LINK_US)
     }

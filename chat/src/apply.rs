@@ -65,7 +65,6 @@ impl<K: ReadKv> Turn<'_, '_, '_, K> {
 
 impl<'e> Applier<'e> {
     /// Begins an entry. `last` is the highest timestamp of all earlier entries, and `version` is the cluster version.
-    #[must_use]
     pub fn after(last: Timestamp, version: u16) -> Self {
         Self { version, messages: NewMessages::after(last), events: Vec::new() }
     }
@@ -84,7 +83,6 @@ impl<'e> Applier<'e> {
     }
 
     /// Writes the messages of the entry. Returns the segment for the next messages, and the events of the entry.
-    #[must_use]
     pub fn finish<K: ReadKv>(
         self,
         store: &mut Changes<'_, K>,

@@ -57,7 +57,6 @@ pub enum AccountChange {
 
 impl AccountChange {
     /// A stable name for programs.
-    #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
             Self::Closed => "cluster_closed",
@@ -75,7 +74,6 @@ impl AccountChange {
     }
 
     /// The affected user. `None` if the change affects all users.
-    #[must_use]
     pub fn user(&self) -> Option<&UserName> {
         match self {
             Self::Closed => None,

@@ -13,7 +13,6 @@ pub struct Changes<'a, K> {
 }
 
 /// The error for a corrupt value.
-#[must_use]
 pub fn damaged(key: &[u8], reason: impl Into<String>) -> TableError {
     TableError::Damaged { place: format!("store key \"{}\"", key.escape_ascii()), reason: reason.into() }
 }
@@ -22,7 +21,6 @@ pub fn damaged(key: &[u8], reason: impl Into<String>) -> TableError {
 const RECORD_BYTES: usize = 64;
 
 /// Postcard's encoding is deterministic, so equal stores have equal bytes.
-#[must_use]
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     let bytes = postcard::to_extend(value, Vec::with_capacity(RECORD_BYTES)).unwrap_or_default();
     debug_assert!(!bytes.is_empty(), "what is stored always encodes");
@@ -34,13 +32,11 @@ pub fn decode<'b, T: Deserialize<'b>>(key: &[u8], bytes: &'b [u8]) -> Result<T, 
 }
 
 impl<'a, K: ReadKv> Changes<'a, K> {
-    #[must_use]
     pub fn new(kv: &'a K) -> Self {
         Self { kv, writes: BTreeMap::new() }
     }
 
     /// The buffered write to a key, if any. `Some(None)` is a deletion.
-    #[must_use]
     pub(crate) fn written(&self, key: &[u8]) -> Option<Option<&[u8]>> {
         self.writes.get(key).map(Option::as_deref)
     }
@@ -82,12 +78,10 @@ impl<'a, K: ReadKv> Changes<'a, K> {
     }
 
     /// The table without the changes.
-    #[must_use]
     pub fn kv(&self) -> &'a K {
         self.kv
     }
 
-    #[must_use]
     pub fn into_batch(self) -> WriteBatch {
         WriteBatch { writes: self.writes.into_iter().map(|(key, value)| (Table::Store, key, value)).collect() }
     }

@@ -48,7 +48,6 @@ pub struct Details {
 
 impl Details {
     /// The total length of title and topic.
-    #[must_use]
     pub fn bytes(&self) -> usize {
         let title = self.title.as_ref().map_or(0, |title| title.as_str().len());
         title + self.topic.as_ref().map_or(0, |topic| topic.as_str().len())

@@ -113,13 +113,11 @@ pub enum Change {
 pub static ACCOUNTS: LazyLock<ChannelName> = LazyLock::new(ChannelName::accounts);
 
 impl Change {
-    #[must_use]
     pub fn account(&self) -> Option<&AccountChange> {
         if let Self::Account(change) = self { Some(change) } else { None }
     }
 
     /// A stable name for programs.
-    #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
             Self::MessagePosted { .. } => "message_posted",
@@ -142,7 +140,6 @@ impl Change {
         }
     }
 
-    #[must_use]
     pub fn channel(&self) -> &ChannelName {
         match self {
             Self::MessagePosted { channel, .. }
@@ -205,7 +202,6 @@ pub struct Subjects<'k, K> {
 }
 
 impl<'k, K: ReadKv> Subjects<'k, K> {
-    #[must_use]
     pub fn of(kv: &'k K) -> Self {
         Self { kv, ahead: BTreeMap::new() }
     }

@@ -43,7 +43,6 @@ pub struct File {
 
 impl File {
     /// Approximate memory use in bytes.
-    #[must_use]
     pub fn weight(&self) -> usize {
         size_of::<Self>() + self.info.name.as_str().len() + self.info.kind.as_str().len()
     }

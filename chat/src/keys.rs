@@ -56,7 +56,6 @@ fn newest_first(id: Timestamp) -> u64 {
     !id.0
 }
 
-#[must_use]
 pub fn compose(kind: u8, names: &[&str], last: Option<u64>) -> Vec<u8> {
     let length = 1 + names.iter().map(|name| name.len() + 1).sum::<usize>() + ID_BYTES;
     let mut key = Vec::with_capacity(length);

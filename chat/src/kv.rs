@@ -22,7 +22,6 @@ pub enum TableError {
 
 impl TableError {
     /// Advice for the operator, to append to the error text. Empty if that text is enough.
-    #[must_use]
     pub fn remedy(&self) -> &'static str {
         match self {
             Self::Engine(_) => "",
@@ -55,20 +54,17 @@ pub struct KeyRange {
 }
 
 impl KeyRange {
-    #[must_use]
     pub fn all() -> Self {
         Self { from: Vec::new(), to: None }
     }
 
     /// The keys after this one.
-    #[must_use]
     pub fn after(key: &[u8]) -> Self {
         let mut from = key.to_vec();
         from.push(0);
         Self { from, to: None }
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.to.as_ref().is_some_and(|to| *to <= self.from)
     }

@@ -63,7 +63,6 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    #[must_use]
     pub fn message(&self) -> Option<&Message> {
         match self {
             Self::Message(message) | Self::FirstMessage(message) => Some(message),
@@ -73,7 +72,6 @@ impl Outcome {
     }
 
     /// Unwraps `WithNotes`.
-    #[must_use]
     pub fn split(self) -> (Self, Vec<Note>) {
         match self {
             Self::WithNotes(outcome, notes) => (*outcome, notes),
@@ -153,7 +151,6 @@ pub enum Refusal {
 
 impl Refusal {
     /// A stable name for programs.
-    #[must_use]
     pub fn code(&self) -> &'static str {
         match self {
             Self::ChannelNotFound(_) => "channel_not_found",
@@ -289,7 +286,6 @@ pub enum Query {
 
 impl Query {
     /// Unwraps `By`.
-    #[must_use]
     pub fn split(&self) -> (Option<&Caller>, &Self) {
         match self {
             Self::By(caller, query) => (Some(caller), query.split().1),
@@ -298,7 +294,6 @@ impl Query {
     }
 
     /// The cluster version that introduced this query.
-    #[must_use]
     pub fn since(&self) -> u16 {
         match self {
             Self::History { channel, .. } | Self::Stars { channel, .. } | Self::Channel { channel } => channel.since(),
@@ -323,13 +318,11 @@ impl Query {
     }
 
     /// Whether the query scans all channels, so that its cost grows with their number.
-    #[must_use]
     pub fn is_walk(&self) -> bool {
         matches!(self.split().1, Self::StarsOf { .. } | Self::Search { .. })
     }
 
     /// Whether the answer is a list. Its size can then be slightly more than twice [`PAGE_BYTES_MAX`].
-    #[must_use]
     pub fn is_page(&self) -> bool {
         match self.split().1 {
             Self::History { .. }
@@ -419,7 +412,6 @@ pub enum Found {
 
 impl Found {
     /// Unwraps `WithNotes`.
-    #[must_use]
     pub fn split(self) -> (Self, Notes) {
         match self {
             Self::WithNotes(found, notes) => (*found, notes),

@@ -21,7 +21,6 @@ pub struct Invalid {
 }
 
 impl Invalid {
-    #[must_use]
     pub fn new(field: &str, reason: impl Into<String>) -> Self {
         Self { field: field.to_owned(), reason: reason.into() }
     }
@@ -39,7 +38,6 @@ macro_rules! checked_text {
         pub struct $name(std::sync::Arc<str>);
 
         impl $name {
-            #[must_use]
             pub fn as_str(&self) -> &str {
                 &self.0
             }
@@ -142,7 +140,6 @@ fn is_line(text: &str, chars_max: usize) -> bool {
 }
 
 /// Whether a text has 1 to `bytes_max` bytes, all of them visible ASCII.
-#[must_use]
 pub fn is_visible_ascii(text: &str, bytes_max: usize) -> bool {
     (1..=bytes_max).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic())
 }
@@ -152,7 +149,6 @@ pub const PRIVATE_KEY_DIGITS: usize = 20;
 const BASE_32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
 /// Whether the text has the form of a private conversation's name.
-#[must_use]
 pub fn is_private_key(text: &str) -> bool {
     let digits = text.strip_prefix(['G', 'D']).unwrap_or_default();
     digits.len() == PRIVATE_KEY_DIGITS && digits.bytes().all(|byte| BASE_32.contains(&byte))
@@ -163,30 +159,25 @@ const ACCOUNTS: &str = "@accounts";
 
 impl ChannelName {
     /// The pseudo-channel for the locks and the events of all account operations.
-    #[must_use]
     pub fn accounts() -> Self {
         Self(ACCOUNTS.into())
     }
 
     /// True for private channels and direct conversations.
-    #[must_use]
     pub fn is_private(&self) -> bool {
         self.0.starts_with(['G', 'D'])
     }
 
-    #[must_use]
     pub fn is_direct(&self) -> bool {
         self.0.starts_with('D')
     }
 
     /// The name of a private channel, from random bytes.
-    #[must_use]
     pub fn of_private(random: [u8; PRIVATE_KEY_DIGITS]) -> Self {
         Self::private('G', random)
     }
 
     /// The name of a direct conversation. `hash` is a hash of the members' sorted names.
-    #[must_use]
     pub fn of_direct(hash: [u8; PRIVATE_KEY_DIGITS]) -> Self {
         Self::private('D', hash)
     }
@@ -197,7 +188,6 @@ impl ChannelName {
     }
 
     /// The cluster version that introduced this kind of name.
-    #[must_use]
     pub fn since(&self) -> u16 {
         if self.is_private() { 9 } else { 8 }
     }
@@ -226,7 +216,6 @@ impl UserName {
     }
 
     /// The caller of a request without a name.
-    #[must_use]
     pub fn anonymous() -> Self {
         Self("anonymous".into())
     }
@@ -311,7 +300,6 @@ impl Text {
         Self::check(text).map(|()| Self(text.into()))
     }
 
-    #[must_use]
     pub fn deleted() -> Self {
         Self("".into())
     }

@@ -46,7 +46,6 @@ pub enum Note {
 
 impl Note {
     /// Approximate memory use.
-    #[must_use]
     pub fn bytes(&self) -> usize {
         const INSTANT: usize = 40;
         match self {

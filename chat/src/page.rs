@@ -40,13 +40,11 @@ pub struct MessageRef<'a> {
 }
 
 impl Messages {
-    #[must_use]
     pub fn new(channel: ChannelName) -> Self {
         Self { channel, packed: Packed::default(), stars: BTreeMap::new(), count: 0, last: None }
     }
 
     /// All messages must belong to `channel`.
-    #[must_use]
     pub fn of(channel: ChannelName, messages: &[Message]) -> Self {
         let records = messages.iter().map(|message| (message.id, message.user.as_str(), message.text.as_str()));
         let (packed, last) = (Packed(pack(records)), messages.last().map(|message| message.id));
@@ -86,28 +84,23 @@ impl Messages {
         }
     }
 
-    #[must_use]
     pub fn channel(&self) -> &ChannelName {
         &self.channel
     }
 
-    #[must_use]
     pub fn len(&self) -> usize {
         self.count
     }
 
     /// The packed size, without stars.
-    #[must_use]
     pub fn bytes(&self) -> usize {
         self.packed.0.len()
     }
 
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.count == 0
     }
 
-    #[must_use]
     pub fn last(&self) -> Option<Timestamp> {
         self.last
     }

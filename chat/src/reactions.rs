@@ -34,7 +34,6 @@ pub struct Reaction {
 
 impl Reaction {
     /// Approximate memory use.
-    #[must_use]
     pub fn bytes(&self) -> usize {
         let users = self.users.iter().map(|user| NAME_BYTES + user.as_str().len());
         NAME_BYTES + self.name.as_str().len() + users.sum::<usize>()

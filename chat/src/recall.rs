@@ -92,7 +92,6 @@ impl Memory {
     }
 
     /// Whether `action` repeats the first request. `Aborted` matches every request.
-    #[must_use]
     pub fn is_of(&self, action: &Action) -> bool {
         match self {
             Self::Aborted => true,

@@ -46,7 +46,6 @@ pub struct Gate<'s, 'k, K> {
 }
 
 impl<'s, 'k, K: ReadKv> Gate<'s, 'k, K> {
-    #[must_use]
     pub fn of(store: &'s Changes<'k, K>) -> Self {
         Self { store, is_closed: OnceCell::new(), tokens: RefCell::default() }
     }

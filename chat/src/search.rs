@@ -34,7 +34,6 @@ pub enum Term {
 }
 
 /// Normalizes a text for comparison: NFKD, lower case, no accents.
-#[must_use]
 pub fn fold(text: &str) -> String {
     const FORMS: DecomposingNormalizerBorrowed<'static> = DecomposingNormalizerBorrowed::new_nfkd();
     if text.is_ascii() {

@@ -53,12 +53,10 @@ fn name(kind: char, of: &str) -> Option<String> {
     String::from_utf8(name).ok().filter(|name| id(kind, name) == of)
 }
 
-#[must_use]
 pub fn channel_id(channel: &ChannelName) -> String {
     if channel.is_private() { channel.as_str().to_owned() } else { id('C', channel.as_str()) }
 }
 
-#[must_use]
 pub fn channel_of(id: &str) -> Option<ChannelName> {
     if is_private_key(id) {
         return ChannelName::new(id).ok();
@@ -66,18 +64,15 @@ pub fn channel_of(id: &str) -> Option<ChannelName> {
     ChannelName::new(&name('C', id)?).ok()
 }
 
-#[must_use]
 pub fn user_id(user: &str) -> String {
     id('U', user)
 }
 
-#[must_use]
 pub fn user_of(id: &str) -> Option<UserName> {
     UserName::new(&name('U', id)?).ok()
 }
 
 /// The id of a program that posts under the user's name.
-#[must_use]
 pub fn bot_id(user: &str) -> String {
     id('B', user)
 }

@@ -15,7 +15,6 @@ const MENTIONED_MAX: usize = 50;
 const COUNTED_MAX: usize = 100;
 
 /// The users whom a text mentions: `@ada` anywhere but within a word, and `<@UADAZ9Z9Z9>` from Slack's clients.
-#[must_use]
 pub fn mentioned(text: &str) -> Vec<UserName> {
     let mut found = Vec::new();
     for (at, sign) in text.match_indices('@') {

@@ -93,7 +93,6 @@ impl<T> Call<T> {
     }
 
     /// The same call, answered with the gateway's complete JSON.
-    #[must_use]
     pub fn as_json(self) -> Call<Value> {
         let Self { method, path, body, key, .. } = self;
         Call { method, path, body, key, answer: PhantomData }
@@ -111,13 +110,11 @@ impl<T> Call<T> {
 }
 
 /// Posts a text.
-#[must_use]
 pub fn post(channel: &str, text: &str) -> Call<OneMessage> {
     post_with(channel, text, &Beside::default())
 }
 
 /// Posts a reply, or a message with files.
-#[must_use]
 pub fn post_with(channel: &str, text: &str, beside: &Beside) -> Call<OneMessage> {
     #[derive(Serialize)]
     struct Body<'a> {
@@ -130,154 +127,129 @@ pub fn post_with(channel: &str, text: &str, beside: &Beside) -> Call<OneMessage>
 
 /// Uploads a file for a later message in this channel. The answer has its id at `file.id`. To resume after a failure,
 /// repeat the call with the same key.
-#[must_use]
 pub fn upload(channel: &str, name: &str, content: Vec<u8>) -> Call<Value> {
     let call = Call::new("POST", format!("/v1/channels/{}/files", escaped(channel))).with("name", Some(name));
     Call { body: Some(Body::File(content)), ..call }
 }
 
 /// The replies to a message.
-#[must_use]
 pub fn replies(id: &str, page: &Page) -> Call<Messages> {
     Call::new("GET", format!("/v1/messages/{}/replies", escaped(id))).with_page(page)
 }
 
 /// The messages of all channels that have these words; `from:ada` and `in:general` work, too. The newest come first.
-#[must_use]
 pub fn search(words: &str, page: &Page) -> Call<Messages> {
     Call::new("GET", "/v1/search".to_owned()).with("q", Some(words)).with_page(page)
 }
 
 /// The messages of a channel.
-#[must_use]
 pub fn history(channel: &str, page: &Page) -> Call<Messages> {
     Call::new("GET", format!("/v1/channels/{}/messages", escaped(channel))).with_page(page)
 }
 
 /// The starred messages of a channel. `by` selects the stars of one user.
-#[must_use]
 pub fn stars(channel: &str, by: Option<&str>, page: &Page) -> Call<Messages> {
     Call::new("GET", format!("/v1/channels/{}/stars", escaped(channel))).with_page(page).with("user", by)
 }
 
 /// The messages of all channels that the caller stars.
-#[must_use]
 pub fn own_stars(page: &Page) -> Call<Messages> {
     Call::new("GET", "/v1/stars".to_owned()).with_page(page)
 }
 
 /// One message.
-#[must_use]
 pub fn message(id: &str) -> Call<OneMessage> {
     Call::new("GET", format!("/v1/messages/{}", escaped(id)))
 }
 
 /// Changes the text of one of the caller's messages.
-#[must_use]
 pub fn edit(id: &str, text: &str) -> Call<OneMessage> {
     Call::new("PATCH", format!("/v1/messages/{}", escaped(id))).with_body(&json!({ "text": text }))
 }
 
 /// Deletes a message. A placeholder without text remains.
-#[must_use]
 pub fn delete(id: &str) -> Call<OneMessage> {
     Call::new("DELETE", format!("/v1/messages/{}", escaped(id)))
 }
 
 /// Adds or removes the caller's reaction, such as `tada`.
-#[must_use]
 pub fn react(id: &str, name: &str, on: bool) -> Call<OneMessage> {
     Call::new(if on { "PUT" } else { "DELETE" }, format!("/v1/messages/{}/reactions", escaped(id)))
         .with("name", Some(name))
 }
 
 /// Adds or removes the caller's star.
-#[must_use]
 pub fn star(id: &str, on: bool) -> Call<OneMessage> {
     Call::new(if on { "PUT" } else { "DELETE" }, format!("/v1/messages/{}/star", escaped(id)))
 }
 
 /// Creates a channel. Also succeeds if it exists already.
-#[must_use]
 pub fn create_channel(name: &str) -> Call<OneChannel> {
     Call::new("PUT", format!("/v1/channels/{}", escaped(name)))
 }
 
 /// One channel.
-#[must_use]
 pub fn channel(name: &str) -> Call<OneChannel> {
     Call::new("GET", format!("/v1/channels/{}", escaped(name)))
 }
 
 /// Changes the title or the topic of a channel, archives it, or brings it back. In a closed cluster, only admins may do this.
-#[must_use]
 pub fn change_channel(name: &str, change: &ChannelChange) -> Call<Value> {
     Call::new("PATCH", format!("/v1/channels/{}", escaped(name))).with_body(change)
 }
 
 /// Up to 1,000 channels by name, from a cursor on.
-#[must_use]
 pub fn channels(cursor: Option<&str>) -> Call<Channels> {
     Call::new("GET", "/v1/channels".to_owned()).with("limit", Some(1_000)).with("cursor", cursor)
 }
 
 /// Whether the gateway can serve requests: any answer without an error means yes.
-#[must_use]
 pub fn ready() -> Call<Value> {
     Call::new("GET", "/readyz".to_owned())
 }
 
 /// The state of the cluster.
-#[must_use]
 pub fn cluster() -> Call<Cluster> {
     Call::new("GET", "/v1/cluster".to_owned())
 }
 
 /// The last `limit` view changes (1 to 1,000), with their reasons.
-#[must_use]
 pub fn changes(limit: u32) -> Call<Changes> {
     Call::new("GET", "/v1/cluster/changes".to_owned()).with("limit", Some(limit))
 }
 
 /// Begins a private channel, or a direct conversation if there is no title. The caller is a member.
-#[must_use]
 pub fn begin_conversation(title: Option<&str>, members: &[&str]) -> Call<OneChannel> {
     Call::new("POST", "/v1/conversations".to_owned()).with_body(&json!({ "title": title, "members": members }))
 }
 
 /// Sets the name that people see instead of the caller's handle. `None` removes it.
-#[must_use]
 pub fn set_display_name(name: Option<&str>) -> Call<Value> {
     Call::new("PATCH", "/v1/me".to_owned()).with_body(&json!({ "display_name": name }))
 }
 
 /// Up to 1,000 accounts by handle, from a cursor on.
-#[must_use]
 pub fn users(cursor: Option<&str>) -> Call<Value> {
     Call::new("GET", "/v1/users".to_owned()).with("limit", Some(1_000)).with("cursor", cursor)
 }
 
 /// The private conversations of the caller.
-#[must_use]
 pub fn conversations() -> Call<Value> {
     Call::new("GET", "/v1/me".to_owned())
 }
 
 /// Up to 1,000 members of a channel by name, from a cursor on.
-#[must_use]
 pub fn members(channel: &str, cursor: Option<&str>) -> Call<Value> {
     let call = Call::new("GET", format!("/v1/channels/{}/members", escaped(channel)));
     call.with("limit", Some(1_000)).with("cursor", cursor)
 }
 
 /// Adds a member to a channel.
-#[must_use]
 pub fn add_member(channel: &str, handle: &str) -> Call<Value> {
     Call::new("POST", format!("/v1/channels/{}/members", escaped(channel))).with_body(&json!({ "handle": handle }))
 }
 
 /// Removes a member from a channel.
-#[must_use]
 pub fn remove_member(channel: &str, handle: &str) -> Call<Value> {
     Call::new("DELETE", format!("/v1/channels/{}/members", escaped(channel))).with("user", Some(handle))
 }

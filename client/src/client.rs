@@ -49,7 +49,6 @@ impl Client {
     }
 
     /// A client of these gateways. There must be one at least.
-    #[must_use]
     pub fn of(gateways: Vec<Gateway>) -> Self {
         Self {
             gateways: gateways.into(),

@@ -56,7 +56,6 @@ pub struct Connection {
 
 impl Connection {
     /// Connects at the first request, to the gateway at index `place`.
-    #[must_use]
     pub fn new(gateways: Arc<[Gateway]>, place: usize) -> Self {
         let place = place % gateways.len().max(1);
         Self { gateways, place, stream: None, buffer: BytesMut::new(), connects: 0, patience: ANSWER_PATIENCE }
@@ -70,7 +69,6 @@ impl Connection {
     }
 
     /// The index of the gateway that is asked next.
-    #[must_use]
     pub fn place(&self) -> usize {
         self.place
     }
@@ -82,7 +80,6 @@ impl Connection {
     }
 
     /// The number of connection attempts after the first.
-    #[must_use]
     pub fn reconnects(&self) -> u64 {
         self.connects.saturating_sub(1)
     }

@@ -68,7 +68,6 @@ struct Open {
 
 impl Client {
     /// Follows these channels, or all. Begins after a position, or else now.
-    #[must_use]
     pub fn follow(&self, channels: &[&str], after: Option<&str>) -> Events {
         let query = channels.iter().map(|channel| format!("channel={}&", crate::call::escaped(channel))).collect();
         let (gateways, patience) = self.ways();
@@ -95,7 +94,6 @@ impl Events {
     }
 
     /// Everything up to here was returned. None before the first answer.
-    #[must_use]
     pub fn position(&self) -> Option<&str> {
         self.position.as_deref()
     }

@@ -73,13 +73,11 @@ impl Gateway {
     }
 
     /// Host and port.
-    #[must_use]
     pub fn name(&self) -> &str {
         &self.name
     }
 
     /// Whether connections use TLS.
-    #[must_use]
     pub fn is_tls(&self) -> bool {
         self.is_tls
     }

@@ -44,7 +44,6 @@ pub use message::{
 pub use response::Malformed;
 
 /// A new idempotency key: no two writes ever share one. It is a UUID of version 7, which costs the store least.
-#[must_use]
 pub fn fresh_key() -> String {
     uuid::Uuid::now_v7().to_string()
 }

@@ -14,13 +14,11 @@ pub struct Encoder {
 
 impl Encoder {
     /// An encoder for this user. The name must be visible ASCII.
-    #[must_use]
     pub fn new(user: &str) -> Self {
         Self::of(Some(user), None)
     }
 
     /// An encoder with an optional user name and token. Both must be visible ASCII.
-    #[must_use]
     pub fn of(user: Option<&str>, token: Option<&str>) -> Self {
         let user = user.map(|user| format!("Lockstep-User: {user}\r\n")).unwrap_or_default();
         let token = token.map(|token| format!("Authorization: Bearer {token}\r\n")).unwrap_or_default();

@@ -208,7 +208,6 @@ pub struct Reply {
 ///
 /// # Panics
 /// If a refusal is not a 4xx with a known error code, or if a refused request reached the cluster.
-#[must_use]
 pub fn call(request: TestRequest) -> Reply {
     thread_local! {
         // Never dropped: the framework keeps thread-local values too, which may be gone by then.
@@ -236,7 +235,6 @@ pub fn call(request: TestRequest) -> Reply {
 }
 
 /// Encodes every byte for a query string.
-#[must_use]
 pub fn percent_encoded(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("%{byte:02x}")).collect()
 }

@@ -263,7 +263,6 @@ pub fn peer(bytes: &mut Unstructured<'_>) -> Result<Peer> {
 }
 
 /// A data node.
-#[must_use]
 pub fn node(n: u32) -> Peer {
     Peer {
         voter: Voter::Replica(NodeId(n)),

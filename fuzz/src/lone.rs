@@ -46,20 +46,17 @@ pub struct Lone {
 
 impl Lone {
     /// The node is not started yet.
-    #[must_use]
     pub fn new(me: Peer, disk: SimDisk) -> Self {
         let (mirror, pool) = (Mirror::default(), Pool::default());
         Self { me, disk, mirror, process: None, pool, is_held: false, now: 0, last_request: 0, lives: 0 }
     }
 
     /// The node's identity.
-    #[must_use]
     pub fn me(&self) -> &Peer {
         &self.me
     }
 
     /// Whether the process runs.
-    #[must_use]
     pub fn is_alive(&self) -> bool {
         self.process.is_some()
     }

@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// An empty disk.
-#[must_use]
 pub fn disk() -> SimDisk {
     SimDisk::new()
 }
@@ -25,13 +24,11 @@ pub fn try_open(disk: &SimDisk) -> Result<(Storage<SimDisk>, Recovered), Storage
 }
 
 /// Like `try_open`, but panics if the disk is damaged.
-#[must_use]
 pub fn open(disk: &SimDisk) -> (Storage<SimDisk>, Recovered) {
     try_open(disk).expect("a disk that was written by the storage is read by it")
 }
 
 /// View `number`: data nodes 1 to 3, one witness, and this primary.
-#[must_use]
 pub fn view(number: u64, primary: u32) -> View {
     let seat = |n: u64| Seat { incarnation: Incarnation(n), address: Address::new(&n.to_string()) };
     View {
@@ -45,7 +42,6 @@ pub fn view(number: u64, primary: u32) -> View {
 }
 
 /// A post by ada to `general`. `key` must be a valid idempotency key, and is also the text.
-#[must_use]
 pub fn post(key: &str) -> Operation {
     let channel = ChannelName::new("general").expect("a name");
     let action = Action::Post(Post { channel, text: Text::new(key).expect("a text"), create_channel: true });
@@ -53,7 +49,6 @@ pub fn post(key: &str) -> Operation {
 }
 
 /// A batch of operations on `general`.
-#[must_use]
 pub fn batch(operations: Vec<Operation>, first_at: u64) -> Batch {
     let channel = ChannelName::new("general").expect("a name");
     let logged = operations.into_iter().zip(first_at..).map(|(operation, at)| LoggedOperation {
@@ -65,7 +60,6 @@ pub fn batch(operations: Vec<Operation>, first_at: u64) -> Batch {
 }
 
 /// A chain of four entries: a view, two posts, a star and an abort.
-#[must_use]
 pub fn entries() -> Vec<Arc<Entry>> {
     let star = Operation::new(KeyOwner::new("bob", "star").expect("a key"), Star { id: Timestamp(10) });
     let keys = vec![(KeyOwner::new("ada", "gone").expect("a key"), Timestamp(30))];
@@ -85,7 +79,6 @@ pub fn entries() -> Vec<Arc<Entry>> {
 }
 
 /// A storage that has applied [`entries`].
-#[must_use]
 pub fn filled() -> Storage<SimDisk> {
     let (mut storage, _) = open(&disk());
     let all = StorageRequest::WriteCommitted { write: WriteId(1), entries: entries() };

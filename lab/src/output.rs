@@ -39,7 +39,6 @@ fn note(written: std::io::Result<()>) {
 }
 
 /// Whether the reader of the standard output has ended.
-#[must_use]
 pub fn is_gone() -> bool {
     let broken = BROKEN.lock().unwrap_or_else(PoisonError::into_inner);
     broken.as_ref().is_some_and(|error| error.kind() == ErrorKind::BrokenPipe)

@@ -7,7 +7,6 @@ use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
 
 /// The parser for every option that names a file or a folder.
-#[must_use]
 pub fn typed_path() -> impl TypedValueParser<Value = PathBuf> {
     PathBufValueParser::new().try_map(|path| expand(path, |name| std::env::var_os(name)))
 }

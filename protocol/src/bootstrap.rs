@@ -73,7 +73,6 @@ pub struct Bootstrap {
 
 impl Bootstrap {
     /// The machine starts with its first `tick`.
-    #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         let round = u64::from(fastrand::Rng::with_seed(setup.seed ^ ROUND_SALT).u32(..)) << 32;
         Self {

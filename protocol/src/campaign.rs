@@ -154,7 +154,6 @@ pub struct Campaign {
 }
 
 impl Campaign {
-    #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
             me: setup.me.clone(),

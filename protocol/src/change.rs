@@ -125,7 +125,6 @@ pub const KINDS: [&str; 13] = [
 
 impl Reason {
     /// The machine-readable name.
-    #[must_use]
     pub fn kind(&self) -> &'static str {
         match self {
             Self::Founded => "founded",
@@ -158,19 +157,16 @@ pub struct Cause {
 }
 
 impl Cause {
-    #[must_use]
     pub fn new(at: Timestamp, asked_by: NodeId, reasons: Vec<Reason>) -> Self {
         Self { at, asked_by, reasons, seen: Vec::new(), unheard: BTreeSet::new() }
     }
 
     /// One of [`KINDS`].
-    #[must_use]
     pub fn kind(&self) -> &'static str {
         self.reasons.first().map_or(KINDS[0], Reason::kind)
     }
 
     /// Validates a value from the network.
-    #[must_use]
     pub fn is_well_formed(&self) -> bool {
         self.reasons.len().max(self.seen.len()).max(self.unheard.len()) <= LIST_MAX
     }
@@ -311,7 +307,6 @@ pub struct Decision {
 
 impl Decision {
     /// Validates a value from the network.
-    #[must_use]
     pub fn is_well_formed(&self) -> bool {
         self.promised.len().max(self.accepted.len()) <= LIST_MAX
     }
@@ -345,7 +340,6 @@ pub struct Change {
 
 impl Change {
     /// The record at the commit of the view entry.
-    #[must_use]
     pub fn new(view: &View) -> Self {
         Self {
             view: view.number,
@@ -358,7 +352,6 @@ impl Change {
     }
 
     /// The time without service, if it is known.
-    #[must_use]
     pub fn stall_ms(&self) -> Option<u64> {
         self.course.as_ref().and_then(|course| course.stall_ms)
     }

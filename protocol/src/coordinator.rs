@@ -223,7 +223,6 @@ pub struct Coordinator {
 }
 
 impl Coordinator {
-    #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
             me: setup.me.clone(),

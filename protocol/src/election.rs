@@ -122,7 +122,6 @@ pub struct Election {
 }
 
 impl Election {
-    #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
             me: setup.me.clone(),

@@ -40,13 +40,11 @@ pub struct Position {
 
 impl Position {
     /// The end of an entry. A client continues from here after it has read a page.
-    #[must_use]
     pub fn after_entry(view: ViewNumber, index: Index) -> Self {
         Self { view, index, event: None }
     }
 
     /// The sort key of positions within one history.
-    #[must_use]
     pub fn place(&self) -> (Index, u32) {
         (self.index, self.event.unwrap_or(u32::MAX))
     }
@@ -95,7 +93,6 @@ pub struct Told {
 
 impl Told {
     /// Approximate memory use.
-    #[must_use]
     pub fn bytes(&self) -> usize {
         const BESIDE_THE_TEXT: usize = 256;
         const NAME_BYTES: usize = 24;
@@ -124,7 +121,6 @@ pub struct Page {
 impl Page {
     /// Whether the page advances past `position`. It may not if the data node lags behind the gateway. The reader must
     /// then wait.
-    #[must_use]
     pub fn goes_beyond(&self, position: Position) -> bool {
         self.through != position
     }

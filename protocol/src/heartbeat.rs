@@ -116,7 +116,6 @@ pub struct Heartbeats {
 }
 
 impl Heartbeats {
-    #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
             me: setup.me.clone(),

@@ -70,7 +70,6 @@ impl Millis {
     }
 
     /// Milliseconds from `earlier` to this instant; 0 when `earlier` is later.
-    #[must_use]
     pub fn since(self, earlier: Self) -> u64 {
         self.0.saturating_sub(earlier.0)
     }
@@ -119,12 +118,10 @@ pub struct Address(Arc<str>);
 
 impl Address {
     /// Accepts any text. Only sending shows whether the address works.
-    #[must_use]
     pub fn new(text: &str) -> Self {
         Self(text.into())
     }
 
-    #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -143,7 +140,6 @@ pub struct WitnessName(Arc<str>);
 
 impl WitnessName {
     /// Accepts any text. The settings check the name.
-    #[must_use]
     pub fn new(text: &str) -> Self {
         Self(text.into())
     }
@@ -166,7 +162,6 @@ pub enum Voter {
 
 impl Voter {
     /// The name that the process gives to others. A witness uses its gateway's name.
-    #[must_use]
     pub fn process_name(&self) -> String {
         match self {
             Self::Replica(id) => format!("node-{id}"),
@@ -175,7 +170,6 @@ impl Voter {
     }
 
     /// The data node's id; none for a witness.
-    #[must_use]
     pub fn node(&self) -> Option<NodeId> {
         match self {
             Self::Replica(id) => Some(*id),

@@ -59,7 +59,6 @@ pub enum Rule {
 
 impl Rule {
     /// A short name, for tables.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Lost => "S1 lost",
@@ -92,7 +91,6 @@ pub struct Violation {
 }
 
 impl Violation {
-    #[must_use]
     pub fn new(rule: Rule, what: impl Into<String>) -> Self {
         Self { rule, what: what.into() }
     }
@@ -120,12 +118,10 @@ pub struct DecidedLog(Vec<Decided>);
 
 impl DecidedLog {
     /// The last decided index, or 0.
-    #[must_use]
     pub fn last(&self) -> Index {
         Index(self.0.len() as u64)
     }
 
-    #[must_use]
     pub fn get(&self, index: Index) -> Option<Decided> {
         usize::try_from(index.0).ok().and_then(|place| self.0.get(place.checked_sub(1)?)).copied()
     }
@@ -188,13 +184,11 @@ impl DecidedViews {
         }
     }
 
-    #[must_use]
     pub fn get(&self, number: ViewNumber) -> Option<&View> {
         self.0.get(&number)
     }
 
     /// The latest view that a node acted on.
-    #[must_use]
     pub fn last(&self) -> Option<&View> {
         self.0.last_key_value().map(|(_, view)| view)
     }
@@ -248,12 +242,10 @@ impl Keys {
         Ok(())
     }
 
-    #[must_use]
     pub fn fate(&self, owner: &KeyOwner) -> Option<Fate> {
         self.fates.get(owner).copied()
     }
 
-    #[must_use]
     pub fn is_expired(&self, fate: Fate) -> bool {
         fate.at < self.expired_before
     }
@@ -280,7 +272,6 @@ pub struct RealTime {
 
 impl RealTime {
     /// The index that every request must see if it begins now.
-    #[must_use]
     pub fn now(&self) -> Index {
         self.floor
     }

@@ -50,7 +50,6 @@ impl Mode {
     pub const ALL: [Self; 4] = [Self::IntentShared, Self::IntentExclusive, Self::Shared, Self::Exclusive];
 
     /// Whether two owners may hold these at the same time.
-    #[must_use]
     pub fn is_compatible(self, other: Self) -> bool {
         match (self, other) {
             (Self::Exclusive, _) | (_, Self::Exclusive) => false,
@@ -244,7 +243,6 @@ pub struct LockTable {
 }
 
 impl LockTable {
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }

@@ -60,27 +60,23 @@ pub struct Entry {
 
 impl Entry {
     /// Chains a batch onto the log's end.
-    #[must_use]
     pub fn new(index: Index, prev_hash: Hash, batch: Batch) -> Self {
         let hash = chain_hash(index, prev_hash, &batch);
         Self { index, prev_hash, batch, hash }
     }
 
     /// Whether the hash matches the contents. Check this before using an entry from the network or the disk.
-    #[must_use]
     pub fn is_intact(&self) -> bool {
         self.index.0 > 0 && self.hash == chain_hash(self.index, self.prev_hash, &self.batch)
     }
 
     /// An estimate of the encoded size in bytes.
-    #[must_use]
     pub fn room(&self) -> usize {
         self.batch.room() + REST_BYTES
     }
 
     /// The locks that the entry holds while in doubt, in canonical order (section 6). Aborts and views take none. All
     /// other entries take at least IX on the store, so none commits during the last round of a join.
-    #[must_use]
     pub fn locks(&self) -> Vec<(Resource, Mode)> {
         let operations = match &self.batch {
             Batch::Operations { operations, .. } => operations,
@@ -95,7 +91,6 @@ impl Entry {
     }
 
     /// The time of the entry's idempotency keys by the keys' clock, if it has keys.
-    #[must_use]
     pub fn keys_at(&self) -> Option<Timestamp> {
         match &self.batch {
             Batch::Operations { keys_at, .. } | Batch::Abort { keys_at, .. } => Some(*keys_at),
@@ -104,7 +99,6 @@ impl Entry {
     }
 
     /// The highest timestamp in the entry, if any.
-    #[must_use]
     pub fn last_timestamp(&self) -> Option<Timestamp> {
         match &self.batch {
             Batch::Operations { operations, .. } => operations.iter().map(|operation| operation.at).max(),
@@ -159,7 +153,6 @@ fn checksum(bytes: &[u8]) -> [u8; CHECKSUM_BYTES] {
 }
 
 /// Encodes a value with its checksum before it, for the disk.
-#[must_use]
 pub fn seal<T: Serialize>(value: &T) -> Vec<u8> {
     seal_in(Vec::with_capacity(SEALED_BYTES), value)
 }

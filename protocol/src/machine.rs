@@ -139,7 +139,6 @@ pub enum Note {
 
 impl Note {
     /// Whether this is a state update. Only the latest one counts, and it may wait for its receiver's next input.
-    #[must_use]
     pub fn is_state(&self) -> bool {
         matches!(self, Self::LogPosition { .. })
     }
@@ -208,7 +207,6 @@ impl Effects {
         })
     }
 
-    #[must_use]
     pub fn as_slice(&self) -> &[Effect] {
         &self.0
     }

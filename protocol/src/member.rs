@@ -39,13 +39,11 @@ impl Turns {
 pub struct Members(Arc<Vec<Member>>);
 
 impl Members {
-    #[must_use]
     pub fn new(members: Vec<Member>) -> Self {
         Self(Arc::new(members))
     }
 
     /// Whether no view has served yet.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -56,7 +54,6 @@ impl Members {
     }
 
     /// Whether this incarnation was removed.
-    #[must_use]
     pub fn is_removed(&self, peer: &Peer) -> bool {
         let is_it = |known: &Peer| known.voter == peer.voter && known.incarnation == peer.incarnation;
         self.iter().any(|member| member.removed && is_it(&member.peer))
@@ -69,20 +66,17 @@ impl Members {
     }
 
     /// The last known addresses of the members that are neither removed nor named in this view.
-    #[must_use]
     pub fn missing_in(&self, view: &View) -> BTreeSet<Address> {
         let missing = self.iter().filter(|member| !member.removed && view.seat(&member.peer.voter).is_none());
         missing.map(|member| member.peer.address.clone()).collect()
     }
 
     /// Whether any incarnation had this name.
-    #[must_use]
     pub fn knows(&self, voter: &Voter) -> bool {
         self.iter().any(|member| member.peer.voter == *voter)
     }
 
     /// Whether the name is known, and all its incarnations were removed.
-    #[must_use]
     pub fn has_left(&self, voter: &Voter) -> bool {
         self.knows(voter) && self.iter().all(|member| member.removed || member.peer.voter != *voter)
     }

@@ -171,7 +171,6 @@ pub enum PeerMessage {
 
 impl Envelope {
     /// An estimate of the encoded size of a `Prepare` in bytes; 0 for other messages.
-    #[must_use]
     pub fn room(&self) -> usize {
         if let PeerMessage::Prepare { entry, .. } = &self.message { entry.room() } else { 0 }
     }
@@ -190,7 +189,6 @@ pub enum Lane {
 
 impl PeerMessage {
     /// Messages of one lane to one address stay in order, unless one is lost.
-    #[must_use]
     pub fn lane(&self) -> Lane {
         match self {
             Self::Prepare { .. }

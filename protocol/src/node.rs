@@ -32,7 +32,6 @@ pub struct Machines {
 }
 
 impl Machines {
-    #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         Self {
             replica: Replica::new(setup, recovered),
@@ -61,7 +60,6 @@ impl Machines {
         }
     }
 
-    #[must_use]
     pub fn deadline(&self, machine: MachineName) -> Option<Millis> {
         match machine {
             MachineName::Replica => self.replica.deadline(),
@@ -90,7 +88,6 @@ impl Machines {
         }
     }
 
-    #[must_use]
     pub fn status(&self) -> NodeStatus {
         let mut status = NodeStatus::default();
         self.replica.observe(&mut status);

@@ -80,7 +80,6 @@ pub struct Operation {
 
 impl Operation {
     /// An operation of a caller without a proof.
-    #[must_use]
     pub fn new(owner: KeyOwner, action: impl Into<Action>) -> Self {
         Self { owner, action: action.into(), proof: Proof::Claimed }
     }
@@ -140,7 +139,6 @@ pub enum OperationError {
 
 impl OperationError {
     /// Whether the same request, with the same key, may be sent again at once.
-    #[must_use]
     pub fn is_retryable(&self) -> bool {
         match self {
             Self::NotPrimary { .. } | Self::TooFewReplicas { .. } | Self::Overloaded | Self::OutcomeUnknown => true,

@@ -36,7 +36,6 @@ pub struct Outlook {
 
 impl Outlook {
     /// `answers` are the live voters of the last view, and `copies_min` is `replication.min_replicas`.
-    #[must_use]
     pub fn new(view: &View, answers: &BTreeSet<Voter>, copies_min: u32) -> Self {
         let copies_min = usize::try_from(copies_min).unwrap_or(usize::MAX).max(1);
         let all: BTreeSet<Voter> = view.voters().map(|peer| peer.voter).collect();
@@ -61,7 +60,6 @@ impl Outlook {
     }
 
     /// In a sentence or two.
-    #[must_use]
     pub fn text(&self) -> String {
         if let Some((copies, copies_min)) = self.too_few_copies {
             let are = if copies == 1 { "one data node is" } else { &format!("{copies} data nodes are") };

@@ -124,7 +124,6 @@ pub struct Reads {
 }
 
 impl Reads {
-    #[must_use]
     pub fn new(setup: &Setup) -> Self {
         Self {
             setup: setup.clone(),

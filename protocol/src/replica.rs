@@ -170,7 +170,6 @@ pub struct Replica {
 
 impl Replica {
     /// A replica, or a witness, with what its disk holds; its first `tick` puts the recovered view into force.
-    #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         let vote = recovered.vote.clone();
         let (promised, accepted) = vote.as_ref().map_or((None, None), |vote| (vote.promised, vote.accepted.clone()));

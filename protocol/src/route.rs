@@ -74,7 +74,6 @@ impl ActorName {
     pub const ALL: [Self; 5] =
         [Self::TransactionCoordinator, Self::LockManager, Self::Election, Self::Heartbeat, Self::Sync];
 
-    #[must_use]
     pub fn hosting(machine: MachineName) -> Self {
         match machine {
             MachineName::Replica | MachineName::Coordinator | MachineName::Reads => Self::TransactionCoordinator,
@@ -87,7 +86,6 @@ impl ActorName {
 }
 
 impl Delivery {
-    #[must_use]
     pub fn machine(&self) -> MachineName {
         match self {
             Self::Replica(_) => MachineName::Replica,
@@ -104,7 +102,6 @@ impl Delivery {
 }
 
 /// Groups deliveries into one message per actor, so that they arrive together and in order.
-#[must_use]
 pub fn by_actor(deliveries: Vec<Delivery>) -> Vec<(ActorName, Vec<Delivery>)> {
     let mut groups: Vec<(ActorName, Vec<Delivery>)> = Vec::with_capacity(1);
     for delivery in deliveries {
@@ -275,7 +272,6 @@ fn victory(from: Peer, view: View, decision: Option<Decision>, to: &mut Vec<Deli
 }
 
 /// Routes a note.
-#[must_use]
 pub fn note(note: Note) -> Vec<Delivery> {
     use Delivery::{Campaign, Coordinator, Election, Heartbeat, Locks, Reads, Replica, Sync};
     match note {
@@ -380,7 +376,6 @@ fn granted(owner: lock::LockOwner) -> Delivery {
 }
 
 /// Routes an answer of the storage.
-#[must_use]
 pub fn storage(event: StorageEvent) -> Vec<Delivery> {
     use Delivery::{Coordinator, Reads, Replica, Sync};
     match event {
@@ -412,7 +407,6 @@ pub fn storage(event: StorageEvent) -> Vec<Delivery> {
 }
 
 /// A client's write.
-#[must_use]
 pub fn submit(request: RequestId, operation: Operation) -> Delivery {
     Delivery::Coordinator(coordinator::Input::Submit { request, operation })
 }
@@ -427,24 +421,20 @@ fn members(members: Members) -> Vec<Delivery> {
 }
 
 /// The operator wants the cluster version raised; or, without a request, the founder of a new cluster does.
-#[must_use]
 pub fn upgrade(request: Option<RequestId>, speakers: Speakers) -> Delivery {
     Delivery::Coordinator(coordinator::Input::Upgrade { request, speakers })
 }
 
-#[must_use]
 pub fn operator(request: RequestId, call: OperatorCall) -> Delivery {
     Delivery::Coordinator(coordinator::Input::Operator { request, call })
 }
 
 /// A client's query.
-#[must_use]
 pub fn query(request: RequestId, query: Query) -> Delivery {
     Delivery::Reads(read::Input::Read { request, query })
 }
 
 /// A connection to this address was refused or reset. A message that only timed out counts as lost instead.
-#[must_use]
 pub fn unreachable(address: &Address) -> Vec<Delivery> {
     vec![
         Delivery::Heartbeat(heartbeat::Input::Unreachable { address: address.clone() }),
@@ -456,7 +446,6 @@ pub fn unreachable(address: &Address) -> Vec<Delivery> {
 }
 
 /// The request kept open at this address ended.
-#[must_use]
 pub fn watch_ended(address: &Address) -> Vec<Delivery> {
     vec![Delivery::Heartbeat(heartbeat::Input::WatchEnded { address: address.clone() })]
 }

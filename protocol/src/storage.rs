@@ -127,7 +127,6 @@ pub enum StorageRequest {
 
 impl StorageRequest {
     /// Whether this request must be durable before any later request is answered.
-    #[must_use]
     pub fn needs_flush(&self) -> bool {
         match self {
             Self::WriteVote { .. }
@@ -207,7 +206,6 @@ pub enum StorageError {
 
 impl StorageError {
     /// Advice for the operator, to append to the error text. Empty if that text is enough.
-    #[must_use]
     pub fn remedy(&self) -> &'static str {
         match self {
             Self::Table(error) => error.remedy(),

@@ -24,20 +24,17 @@ pub struct Distribution {
 
 impl Distribution {
     /// The bounds must increase.
-    #[must_use]
     pub fn new(bounds: &'static [u64]) -> Self {
         Self { bounds, counts: vec![0; bounds.len() + 1], sum: 0 }
     }
 
     /// Wraps existing counts: one per bound, and one for larger values.
-    #[must_use]
     pub fn of(bounds: &'static [u64], counts: Vec<u64>, sum: u64) -> Self {
         debug_assert!(counts.len() == bounds.len() + 1, "one count more than bounds");
         Self { bounds, counts, sum }
     }
 
     /// The index of the value's bucket.
-    #[must_use]
     pub fn place(bounds: &[u64], value: u64) -> usize {
         bounds.partition_point(|bound| *bound < value)
     }
@@ -58,12 +55,10 @@ impl Distribution {
         })
     }
 
-    #[must_use]
     pub fn count(&self) -> u64 {
         self.counts.iter().sum()
     }
 
-    #[must_use]
     pub fn sum(&self) -> u64 {
         self.sum
     }

@@ -106,13 +106,11 @@ pub struct Verdict {
 
 impl Verdict {
     /// Whether all were compared, and are equal.
-    #[must_use]
     pub fn is_good(&self) -> bool {
         self.measure.is_some() && self.standings.values().all(|standing| *standing == Standing::Equal)
     }
 }
 
-#[must_use]
 pub fn judge(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Verdict {
     let measure = measure(held, primary);
     let against = measure.and_then(|id| scan_of(held, id));
@@ -164,7 +162,6 @@ pub enum Target {
 const LEAD_ENTRIES: u64 = 8;
 
 /// The next step after all replicas were asked for `asked`. Without any answer, the target counts as reached.
-#[must_use]
 pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
     let frozen = |answer: &FreezeAnswer| match answer {
         FreezeAnswer::Frozen { index, .. } => Some((*index, true)),
@@ -203,7 +200,6 @@ pub struct Bisect {
 
 impl Bisect {
     /// Two nodes whose chains differ at `differs`, and where their logs begin.
-    #[must_use]
     pub fn new(differs: Index, first: Index, other_first: Index) -> Self {
         // A log knows the chain right before its first record, too.
         let floor = first.max(other_first).before().min(differs);
@@ -212,7 +208,6 @@ impl Bisect {
     }
 
     /// The index to ask both nodes for. `None` when the search is done.
-    #[must_use]
     pub fn next(&self) -> Option<Index> {
         let Some(equal) = self.equal else { return (self.floor < self.differs).then_some(self.floor) };
         let middle = Index(equal.0 + (self.differs.0 - equal.0) / 2);
@@ -233,7 +228,6 @@ impl Bisect {
     }
 
     /// The result so far.
-    #[must_use]
     pub fn since(&self) -> Since {
         match self.equal {
             Some(equal) if equal.next() == self.differs => Since::Entry(self.differs),

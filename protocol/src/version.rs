@@ -21,7 +21,6 @@ pub const UNQUOTED_SINCE: u16 = 9;
 pub const LAYOUT_FIRST: u16 = 4;
 
 /// The layout of a data directory with this cluster version. Older programs refuse to start on it.
-#[must_use]
 pub fn layout(version: u16) -> u16 {
     LAYOUT_FIRST + version.saturating_sub(FIRST)
 }

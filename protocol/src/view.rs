@@ -37,7 +37,6 @@ pub struct View {
 
 impl View {
     /// Validates a view from the network.
-    #[must_use]
     pub fn is_well_formed(&self) -> bool {
         self.number.0 > 0
             && self.replicas.contains_key(&self.primary)
@@ -63,7 +62,6 @@ impl View {
         self.voters().filter(|peer| peer.voter.node().is_some())
     }
 
-    #[must_use]
     pub fn seat(&self, voter: &Voter) -> Option<&Seat> {
         match voter {
             Voter::Replica(id) => self.replicas.get(id),
@@ -72,36 +70,30 @@ impl View {
     }
 
     /// Whether this incarnation votes in the view. A wiped disk under an old name does not.
-    #[must_use]
     pub fn lists(&self, peer: &Peer) -> bool {
         self.seat(&peer.voter).is_some_and(|seat| seat.incarnation == peer.incarnation)
     }
 
     /// Whether this incarnation is a replica of the view.
-    #[must_use]
     pub fn lists_replica(&self, peer: &Peer) -> bool {
         peer.voter.node().is_some() && self.lists(peer)
     }
 
     /// Whether this incarnation is the primary of the view.
-    #[must_use]
     pub fn is_primary(&self, peer: &Peer) -> bool {
         peer.voter == Voter::Replica(self.primary) && self.lists(peer)
     }
 
     /// `None` only for a view that fails `is_well_formed`, which is never adopted.
-    #[must_use]
     pub fn primary_peer(&self) -> Option<Peer> {
         self.replica_peers().find(|peer| peer.voter == Voter::Replica(self.primary))
     }
 
-    #[must_use]
     pub fn voter_at(&self, address: &Address) -> Option<Voter> {
         self.voters().find(|peer| peer.address == *address).map(|peer| peer.voter)
     }
 
     /// Section 3: more than half of the votes, or exactly half with the primary among them. Any two quorums intersect.
-    #[must_use]
     pub fn is_quorum(&self, votes: &BTreeSet<Voter>) -> bool {
         let all = self.replicas.len() + self.witnesses.len();
         let yes = votes.iter().filter(|voter| self.seat(voter).is_some()).count();

@@ -107,7 +107,6 @@ pub struct Serving(Rc<Connection>);
 
 impl Serving {
     /// None outside the task of a connection, as in tests.
-    #[must_use]
     pub fn begins() -> Option<Self> {
         let connection = CONNECTION.try_with(Rc::clone).ok()?;
         connection.turn(true);

@@ -48,7 +48,6 @@ impl Tls {
     }
 
     /// The expiry of the certificate, or of its authority if that is earlier. Seconds since 1970.
-    #[must_use]
     pub fn end(&self) -> Option<u64> {
         self.made.get().end
     }

@@ -214,7 +214,6 @@ fn scope(text: Option<&str>) -> Result<Scope, ApiError> {
 }
 
 /// The JSON of accounts, tokens or audit entries. None for any other result.
-#[must_use]
 pub fn json_of(found: &Found) -> Option<Value> {
     Some(match found {
         Found::Accounts { accounts, has_more } => {

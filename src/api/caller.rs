@@ -35,7 +35,6 @@ pub struct Caller<'a> {
 }
 
 impl Caller<'_> {
-    #[must_use]
     pub fn into_owned(self) -> Caller<'static> {
         Caller { user: self.user.map(|user| Cow::Owned(user.into_owned())), ..self }
     }
@@ -47,7 +46,6 @@ impl Caller<'_> {
     }
 
     /// Attaches the caller to a query. `user` is the caller's validated name.
-    #[must_use]
     pub fn asks_as(&self, user: &UserName, query: Query) -> Query {
         Query::By(Proven { user: user.clone(), proof: self.proof }, Box::new(query))
     }
@@ -71,20 +69,17 @@ pub fn draw_token() -> Result<String, ApiError> {
 }
 
 /// The page on which a user sets a password. No server or proxy sees the part after `#`.
-#[must_use]
 pub fn link(gateway_url: &str, user: &UserName, secret: &str) -> String {
     let handle = utf8_percent_encode(user.as_str(), NON_ALPHANUMERIC);
     format!("{}/invite#{handle}/{secret}", gateway_url.trim_end_matches('/'))
 }
 
 /// The cluster stores only this hash of a token.
-#[must_use]
 pub fn hash(token: &str) -> TokenHash {
     TokenHash(*blake3::hash(token.trim().as_bytes()).as_bytes())
 }
 
 /// The token of a request, and whether it is in a cookie.
-#[must_use]
 pub fn token(headers: &HeaderMap) -> Option<(TokenHash, bool)> {
     let ours = bearers(headers).find(|token| token.starts_with(TOKEN_PREFIX));
     let in_cookie = || cookie(headers, TOKEN_COOKIE).map(|token| (hash(&token), true));

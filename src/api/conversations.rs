@@ -140,7 +140,6 @@ pub(super) fn named(mut opening: Opening) -> Result<OpenConversation, ApiError> 
 }
 
 /// The name of a direct conversation. `members` must be sorted.
-#[must_use]
 pub fn direct_name(members: &[UserName]) -> ChannelName {
     let names: Vec<_> = members.iter().map(UserName::as_str).collect();
     let hash = blake3::hash(names.join("\0").as_bytes());

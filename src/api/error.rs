@@ -162,12 +162,10 @@ impl ApiError {
         key.as_ref().map(IdempotencyKey::as_str)
     }
 
-    #[must_use]
     pub fn status(&self) -> StatusCode {
         self.row().status
     }
 
-    #[must_use]
     pub fn retry_after_s(&self) -> Option<u64> {
         match self {
             Self::TooManyTries { seconds } => Some(*seconds),
@@ -176,7 +174,6 @@ impl ApiError {
         }
     }
 
-    #[must_use]
     pub fn json(&self) -> String {
         let Row { status, code, title } = self.row();
         let problem = Problem {
@@ -294,12 +291,10 @@ impl fmt::Display for ApiError {
 
 impl ApiError {
     /// Whether the caller must sign in, or send another token.
-    #[must_use]
     pub fn is_unauthenticated(&self) -> bool {
         matches!(self, Self::Operation { error: OperationError::Refused(Refusal::Unauthenticated), .. })
     }
 
-    #[must_use]
     pub fn of_write(failure: Failure, key: IdempotencyKey) -> Self {
         match failure {
             Failure::Operation(error) => Self::Operation { error, key: Some(key) },

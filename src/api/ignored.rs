@@ -33,7 +33,6 @@ pub fn before_the_body(route: &Route, query: &str, has_body: bool) -> Result<BTr
 }
 
 /// The header's value. None when nothing was ignored. A list that is too long ends with `...`.
-#[must_use]
 pub fn header(names: &BTreeSet<String>) -> Option<HeaderValue> {
     let mut list = String::new();
     for name in names {

@@ -12,13 +12,11 @@ pub const EXPECTED: &str =
 const SECONDS_DIGITS: usize = 10;
 
 /// The time by this machine's clock.
-#[must_use]
 pub fn now() -> Timestamp {
     Timestamp(u64::try_from(jiff::Timestamp::now().as_microsecond()).unwrap_or_default())
 }
 
 /// Reads an instant. Parts of a microsecond are cut off.
-#[must_use]
 pub fn parse(text: &str) -> Option<Timestamp> {
     Timestamp::parse(text).ok().or_else(|| since_1970(text)).or_else(|| rfc_3339(text))
 }

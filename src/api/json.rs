@@ -22,7 +22,6 @@ use std::ops::Not;
 const INSTANT: DateTimePrinter = DateTimePrinter::new().precision(Some(6));
 
 /// An instant in RFC 3339, UTC.
-#[must_use]
 pub fn instant(at: Timestamp) -> String {
     Instant(at).to_string()
 }
@@ -148,14 +147,12 @@ impl<'a> MessageJson<'a> {
         json
     }
 
-    #[must_use]
     pub fn of(message: &'a Message, notes: &'a [Note]) -> Self {
         let Message { id, channel, user, text, starred_by } = message;
         Self::new(MessageRef { id: *id, channel, user: user.as_str(), text: text.as_str(), starred_by }, notes)
     }
 
     /// A message as events show it. Events of private conversations omit the stars.
-    #[must_use]
     pub fn in_event(message: &'a Message, notes: &'a [Note]) -> Self {
         let starred_by = (!message.channel.is_private()).then_some(&message.starred_by[..]);
         Self { starred_by, ..Self::of(message, notes) }
@@ -204,7 +201,6 @@ impl<'a> From<&'a Channel> for ChannelJson<'a> {
 }
 
 impl<'a> ChannelJson<'a> {
-    #[must_use]
     pub fn of(channel: &'a Channel, details: Option<&'a Details>) -> Self {
         Self {
             name: channel.name.as_str(),
@@ -264,7 +260,6 @@ type Beside<'a> = (Option<&'a Notes>, Option<&'a BTreeMap<ChannelName, Details>>
 
 impl<'a> Body<'a> {
     /// The answer to a query about stored messages. None when it is about something else.
-    #[must_use]
     pub fn found(query: &Query, found: &'a Found) -> Option<Self> {
         let (found, last) = if let Found::Until(found, last) = found { (&**found, Some(*last)) } else { (found, None) };
         match found {
@@ -314,7 +309,6 @@ impl<'a> Body<'a> {
     }
 
     /// The answer to a write. None for an aborted write and for an import.
-    #[must_use]
     pub fn written(outcome: &'a Outcome, notes: &'a [Note]) -> Option<Self> {
         let message =
             |message, channel_created| Self::Message { message: MessageJson::of(message, notes), channel_created };

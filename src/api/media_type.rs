@@ -6,24 +6,20 @@ pub struct MediaType<'a>(pub &'a str);
 
 impl<'a> MediaType<'a> {
     /// The type without its parameters, as the client wrote it.
-    #[must_use]
     pub fn essence(self) -> &'a str {
         self.0.split(';').next().unwrap_or_default().trim()
     }
 
-    #[must_use]
     pub fn is(self, essence: &str) -> bool {
         self.essence().eq_ignore_ascii_case(essence)
     }
 
     /// Whether the body is announced as JSON: `application/json`, `text/json`, `application/vnd.api+json` and the like.
-    #[must_use]
     pub fn is_json(self) -> bool {
         let subtype = self.essence().rsplit(['/', '+']).next().unwrap_or_default();
         subtype.eq_ignore_ascii_case("json")
     }
 
-    #[must_use]
     pub fn charset(self) -> Option<&'a str> {
         let mut parameters = self.0.split(';').skip(1).filter_map(|parameter| parameter.split_once('='));
         let (_, value) = parameters.find(|(name, _)| name.trim().eq_ignore_ascii_case("charset"))?;

@@ -63,7 +63,6 @@ pub fn owner(user: Option<&str>, key: Option<&str>) -> Result<KeyOwner, ApiError
 }
 
 /// A UUID of version 7. It begins with the time, so the store keeps recent keys together, which is cheapest.
-#[must_use]
 pub fn fresh_key() -> String {
     Uuid::now_v7().to_string()
 }

@@ -35,7 +35,6 @@ const ANOTHER_SITE: &str = "a page of another website sent this, and may only se
 pub struct Origins(Arc<[String]>);
 
 /// An origin as browsers write it: in lower case, without the usual port. None when the text is no origin, or has a path.
-#[must_use]
 pub fn origin(text: &str) -> Option<String> {
     let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"))?;
     let is_bare = url.path() == "/" && url.query().is_none() && url.fragment().is_none();
@@ -44,7 +43,6 @@ pub fn origin(text: &str) -> Option<String> {
 
 impl Origins {
     /// `allowed` comes from the settings, and is validated already.
-    #[must_use]
     pub fn new<'a>(allowed: impl IntoIterator<Item = &'a String>) -> Self {
         Self(allowed.into_iter().filter_map(|text| origin(text)).collect())
     }
@@ -85,7 +83,6 @@ impl Origins {
     }
 
     /// Answers `OPTIONS`: the methods of a path, and for an allowed origin also the headers that its pages may send.
-    #[must_use]
     pub fn options(&self, asked: &HeaderMap, methods: &str) -> HttpResponse {
         let mut answer = HttpResponse::NoContent();
         answer.insert_header((ALLOW, methods));

@@ -35,13 +35,11 @@ pub struct Reading {
 }
 
 impl Reading {
-    #[must_use]
     pub fn new(query: Query, found: Found, receipt: Receipt) -> Self {
         Self { query, found, receipt, json: OnceLock::new() }
     }
 
     /// The JSON, serialized once for all requests that share the result. None if it cannot be serialized.
-    #[must_use]
     pub fn json(&self) -> Option<Bytes> {
         let write = || Body::found(&self.query, &self.found)?.json().ok().map(Bytes::from);
         self.json.get_or_init(write).clone()

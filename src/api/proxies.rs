@@ -11,20 +11,17 @@ use std::sync::Arc;
 pub struct Proxies(Arc<[IpNet]>);
 
 /// An address, or a network such as `10.1.0.0/16`.
-#[must_use]
 pub fn network(text: &str) -> Option<IpNet> {
     text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from))
 }
 
 impl Proxies {
     /// `trusted` comes from the settings, and is validated already.
-    #[must_use]
     pub fn new(trusted: &[String]) -> Self {
         Self(trusted.iter().filter_map(|text| network(text)).collect())
     }
 
     /// Whether the gateway believes the user name in requests from this address.
-    #[must_use]
     pub fn trusts(&self, peer: Option<SocketAddr>) -> bool {
         // A dual-stack socket reports an IPv4 address as a mapped IPv6 address.
         peer.is_some_and(|peer| self.0.iter().any(|network| network.contains(&peer.ip().to_canonical())))

@@ -244,7 +244,6 @@ pub fn limit(query: &str) -> Result<usize, ApiError> {
 }
 
 /// The cursor of the next page, if there is one. If the page ended early, `last` is where its scan stopped.
-#[must_use]
 pub fn next(query: &Query, found: &Found, last: Option<Timestamp>) -> Option<String> {
     match (query, found) {
         (Query::WithoutReplies { channel, page }, Found::Messages { messages, has_more: true }) => {

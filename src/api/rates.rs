@@ -31,7 +31,6 @@ pub enum Sender {
 }
 
 impl Sender {
-    #[must_use]
     pub fn of(api: &ClientApi, request: &HttpRequest) -> Self {
         // An unknown token counts for its address. Else each made-up token would have a limit of its own.
         if let Some((token, _)) = caller::token(request.headers()).filter(|(token, _)| api.service.has_seen(token)) {
@@ -68,13 +67,11 @@ pub struct Rates {
 
 impl Rates {
     /// `max` is in requests a second. 0 selects the default.
-    #[must_use]
     pub fn new(max: u32) -> Self {
         Self { max, buckets: Arc::default() }
     }
 
     /// Whether requests are counted at all.
-    #[must_use]
     pub fn is_on(&self, is_closed: bool) -> bool {
         self.max > 0 || is_closed
     }

@@ -18,7 +18,6 @@ const PAUSE: Duration = Duration::from_secs(600);
 const ROUNDS_MAX: u32 = 100;
 
 /// How many days a channel keeps its messages. None means forever.
-#[must_use]
 pub fn days(details: &Details) -> Option<u64> {
     details.kept_us.map(|us| us / DAY_US)
 }

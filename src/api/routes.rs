@@ -64,7 +64,6 @@ pub enum Call {
 
 impl Call {
     /// Whether the call works over HTTP only.
-    #[must_use]
     pub fn is_of_http(self) -> bool {
         self.is_of_slack()
             || self.is_of_accounts()
@@ -72,12 +71,10 @@ impl Call {
     }
 
     /// Whether the call belongs to the Slack-compatible API.
-    #[must_use]
     pub fn is_of_slack(self) -> bool {
         matches!(self, Self::Slack | Self::SlackSocket | Self::Webhook)
     }
 
-    #[must_use]
     pub fn takes_body(self) -> bool {
         matches!(
             self,
@@ -99,7 +96,6 @@ impl Call {
     }
 
     /// Whether the call is about accounts or members.
-    #[must_use]
     pub fn is_of_accounts(self) -> bool {
         match self {
             Self::Session
@@ -260,7 +256,6 @@ pub struct Match<'a> {
     pub subject: Cow<'a, str>,
 }
 
-#[must_use]
 pub fn find<'a>(method: &Method, path: &'a str) -> Option<Match<'a>> {
     let method = if *method == Method::HEAD { &Method::GET } else { method };
     let mut all = ROUTES.iter().enumerate().filter(|(_, route)| route.method == *method);
@@ -268,7 +263,6 @@ pub fn find<'a>(method: &Method, path: &'a str) -> Option<Match<'a>> {
 }
 
 /// The methods that a path allows, as the header `Allow` lists them. None when no route has this path.
-#[must_use]
 pub fn allowed(path: &str) -> Option<String> {
     let here = ROUTES.iter().filter(|route| subject(route.path, path).is_some());
     let methods = here.map(|route| if route.method == Method::GET { "GET, HEAD" } else { route.method.as_str() });

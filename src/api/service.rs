@@ -30,7 +30,6 @@ pub enum Failure {
 
 impl Failure {
     /// Whether the caller must sign in, or send another token.
-    #[must_use]
     pub fn is_unauthenticated(&self) -> bool {
         matches!(self, Self::Operation(OperationError::Refused(Refusal::Unauthenticated)))
     }
@@ -70,7 +69,6 @@ const LEARN_PAUSE: Duration = Duration::from_secs(5);
 const TOKENS_MAX: usize = 20_000;
 
 impl ClientService {
-    #[must_use]
     pub fn new(gateway: Arc<dyn GatewayHandle>) -> Self {
         Self {
             gateway,
@@ -147,13 +145,11 @@ impl ClientService {
     }
 
     /// Whether the cluster is known to be closed.
-    #[must_use]
     pub fn is_closed(&self) -> bool {
         self.is_closed.load(Ordering::Relaxed)
     }
 
     /// A token from the cache. Periodically also records the token's use. Needs an actix thread.
-    #[must_use]
     pub fn known_token(&self, hash: &TokenHash) -> Option<Token> {
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         let known = tokens.get_mut(hash)?;

@@ -67,7 +67,6 @@ pub struct ClientApi {
 }
 
 impl ClientApi {
-    #[must_use]
     pub fn new(gateway: Arc<dyn GatewayHandle>, settings: &Settings) -> Self {
         // A quarter of the connections is reserved for requests, above all for health checks.
         let streams_max = (settings.gateway.connections_max / 4 * 3).max(1);
@@ -104,13 +103,11 @@ impl ClientApi {
         self
     }
 
-    #[must_use]
     pub fn service(&self) -> ClientService {
         self.service.clone()
     }
 
     /// The sources of `/metrics`.
-    #[must_use]
     pub fn sources(&self) -> Sources {
         self.sources.clone()
     }

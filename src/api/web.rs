@@ -64,7 +64,6 @@ files! {
 const HTML: &str = include_str!("web/index.html");
 
 /// A hash of all files of the page.
-#[must_use]
 pub fn version() -> &'static str {
     static VERSION: OnceLock<String> = OnceLock::new();
     VERSION.get_or_init(|| {
@@ -80,7 +79,6 @@ fn html() -> Bytes {
 }
 
 /// The page or one of its files. None for any other path, and for methods other than `GET` and `HEAD`.
-#[must_use]
 pub fn answer(request: &HttpRequest) -> Option<HttpResponse> {
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         return None;

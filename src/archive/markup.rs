@@ -17,7 +17,6 @@ const PARAMETERS: [&str; 6] = ["?t=", "&t=", "&amp;t=", "?token=", "&token=", "&
 
 impl Ids {
     /// The text with our ids. An unknown id stays readable, and mentions nobody.
-    #[must_use]
     pub fn ours(&self, text: &str) -> String {
         let (mut ours, mut rest) = (String::with_capacity(text.len()), text);
         while let Some((before, behind)) = rest.split_once('<') {
@@ -60,7 +59,6 @@ impl Ids {
 }
 
 /// Escapes each `&`, `<` and `>` that is not part of Slack's markup. People here type these signs as they are.
-#[must_use]
 pub fn escaped(text: &str) -> String {
     let (mut escaped, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(at) = rest.find(['&', '<', '>']) {
@@ -82,7 +80,6 @@ pub fn escaped(text: &str) -> String {
 }
 
 /// The text without Slack's secret tokens, which links to files have. With one, everybody could read the files.
-#[must_use]
 pub fn without_tokens(text: &str) -> Cow<'_, str> {
     const BEGINNING: &str = "xox";
     if !text.contains(BEGINNING) {

@@ -27,7 +27,6 @@ pub struct People {
 }
 
 /// Shortens a text to one line that fits a title or a display name.
-#[must_use]
 pub fn label(text: &str) -> Option<Label> {
     Label::new(&text.trim().replace(char::is_control, " ").chars().take(LABEL_CHARS_MAX).collect::<String>()).ok()
 }

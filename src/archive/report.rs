@@ -93,18 +93,15 @@ impl Report {
     }
 
     /// Whether each message was counted once.
-    #[must_use]
     pub fn adds_up(&self) -> bool {
         self.read + self.made == self.new + self.known + self.left_out
     }
 
-    #[must_use]
     pub fn is_complete(&self) -> bool {
         self.losses.is_empty()
     }
 
     /// The report for people.
-    #[must_use]
     pub fn lines(&self, is_dry_run: bool) -> Vec<String> {
         let first = match (is_dry_run, self.is_complete()) {
             (true, _) => "Nothing was written. This is a preview of an import into an empty, closed cluster.",

@@ -89,7 +89,6 @@ fn walk<K: ReadKv>(
 
 impl<'k, K: ReadKv> Writer<'k, K> {
     /// Begins an archive of this store.
-    #[must_use]
     pub fn new(kv: &'k K, file: File, me: UserName) -> Self {
         Self { kv, zip: ZipWriter::new(BufWriter::new(file)), users: BTreeSet::new(), me, messages: 0 }
     }

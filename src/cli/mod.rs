@@ -165,7 +165,6 @@ enum Command {
 }
 
 /// Parses the command line and runs what it names.
-#[must_use]
 pub fn main() -> ExitCode {
     let typed: Vec<_> = std::env::args_os().collect();
     let done = match parse(&typed).unwrap_or_else(|error| end(&typed, &error)) {

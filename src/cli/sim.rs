@@ -66,7 +66,6 @@ thread_local! {
 }
 
 /// Runs the command. The exit code is 1 when a promise was broken.
-#[must_use]
 pub fn run(args: &SimArgs) -> ExitCode {
     name_the_seed_of_a_panic(args.liveness);
     let shape =

@@ -149,7 +149,6 @@ impl Page {
         self.0.push(all);
     }
 
-    #[must_use]
     pub fn names(&self) -> Vec<&str> {
         self.0.iter().map(MetricFamily::name).collect()
     }

@@ -55,7 +55,6 @@ impl Drop for Open {
 }
 
 impl Connections {
-    #[must_use]
     pub fn count_now(&self) -> u64 {
         self.0.get()
     }

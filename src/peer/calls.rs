@@ -97,7 +97,6 @@ pub struct CallClient {
 
 impl CallClient {
     /// Only a gateway has `own_url`, the URL at which browsers reach it.
-    #[must_use]
     pub fn new(key: impl Into<PeerKey>, own_name: &str, own_url: Option<&str>) -> Self {
         let key = key.into();
         let client = || peer_http::gateway_client(&key, own_name, own_url, CONNECTIONS_MAX);

@@ -31,20 +31,17 @@ pub struct Certificates([Option<Arc<Tls>>; PORTS.len()]);
 
 impl Certificates {
     /// The certificates of the client port and of the peer port.
-    #[must_use]
     pub fn new(clients: Option<Arc<Tls>>, key: &PeerKey) -> Self {
         Self([clients, key.server()])
     }
 
     /// The expiry for each port, in seconds since 1970.
-    #[must_use]
     pub fn ends(&self) -> Vec<(&'static str, u64)> {
         let end = |(port, tls): (_, &Option<Arc<Tls>>)| Some((port, tls.as_ref()?.end()?));
         PORTS.into_iter().zip(&self.0).filter_map(end).collect()
     }
 
     /// Like `ends`, with the name of the process, for reports.
-    #[must_use]
     pub fn seen(&self, process: &str) -> Vec<CertificateSeen> {
         self.ends().into_iter().map(|(port, ends_at)| seen(process, port, ends_at)).collect()
     }
@@ -84,7 +81,6 @@ impl HeardCertificates {
     }
 
     /// All certificates that were reported within `LATELY`.
-    #[must_use]
     pub fn lately(&self) -> Vec<CertificateSeen> {
         let heard = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let lately = heard.values().filter(|(at, _)| at.elapsed() < LATELY);

@@ -49,7 +49,6 @@ impl PeerKey {
     }
 
     /// For the peer port. None: it speaks plain HTTP.
-    #[must_use]
     pub fn server(&self) -> Option<Arc<Tls>> {
         self.tls.as_ref().map(|tls| tls.server.clone())
     }

@@ -101,7 +101,6 @@ struct LaneContext {
 
 impl PeerClient {
     /// Reports network failures to `hears`. The tasks run on `arbiters`.
-    #[must_use]
     pub fn new(key: impl Into<PeerKey>, own_name: &str, hears: Arc<dyn HearsNetwork>, arbiters: Arbiters) -> Arc<Self> {
         let (key, own_name) = (key.into(), own_name.to_owned());
         let context =
@@ -115,7 +114,6 @@ impl PeerClient {
     }
 
     /// The counters of sent and failed messages.
-    #[must_use]
     pub fn letters(&self) -> Arc<LetterFigures> {
         self.context.letters.clone()
     }

@@ -140,7 +140,6 @@ pub struct PeerApi {
 
 impl PeerApi {
     /// `node` may be set later. Until then, requests get 503. When `stopping` turns true, watches end.
-    #[must_use]
     pub fn new(
         key: impl Into<PeerKey>,
         node: Arc<OnceLock<Node>>,

@@ -37,19 +37,16 @@ pub struct Versions {
 }
 
 /// The highest cluster version that the sender of a request knows.
-#[must_use]
 pub fn spoken(headers: &HeaderMap) -> u16 {
     let value = headers.get(SPEAKS_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
     value.unwrap_or(FIRST)
 }
 
-#[must_use]
 pub fn sender(headers: &HeaderMap) -> Option<&str> {
     headers.get(FROM_HEADER)?.to_str().ok()
 }
 
 /// The URL of the sending gateway.
-#[must_use]
 pub fn url(headers: &HeaderMap) -> Option<&str> {
     headers.get(URL_HEADER)?.to_str().ok()
 }

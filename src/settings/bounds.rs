@@ -18,7 +18,6 @@ pub struct Bound {
 
 impl Bound {
     /// The range, for errors.
-    #[must_use]
     pub fn allowed(&self) -> String {
         format!("a whole number from {} to {} ({})", self.min, self.max, self.unit)
     }

@@ -37,7 +37,6 @@ impl Secret {
         Err(SettingsError::File { path: path.display().to_string(), reason })
     }
 
-    #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -8,7 +8,6 @@ use std::net::SocketAddr;
 
 impl Settings {
     /// The time limits of the protocol.
-    #[must_use]
     pub fn timing(&self) -> Timing {
         Timing {
             heartbeat_interval_ms: self.heartbeat.interval_ms,
@@ -29,7 +28,6 @@ impl Settings {
     }
 
     /// The other limits of the protocol.
-    #[must_use]
     pub fn limits(&self) -> Limits {
         Limits {
             batch_ops_max: self.batch.max_ops,
@@ -45,19 +43,16 @@ impl Settings {
         }
     }
 
-    #[must_use]
     pub fn node_voter(&self) -> Voter {
         Voter::Replica(NodeId(self.node.id))
     }
 
     /// How others reach the data node's peer port.
-    #[must_use]
     pub fn node_address(&self) -> Address {
         address_or(&self.node.address, self.node.listen)
     }
 
     /// How browsers reach the gateway.
-    #[must_use]
     pub fn gateway_url(&self) -> String {
         let GatewaySettings { url, listen, .. } = &self.gateway;
         let scheme = if self.gateway_tls().is_some() { "https" } else { "http" };
@@ -65,7 +60,6 @@ impl Settings {
     }
 
     /// The certificate of the client port.
-    #[must_use]
     pub fn gateway_tls(&self) -> Option<TlsFiles> {
         let GatewaySettings { tls_certificate, tls_key, .. } = &self.gateway;
         let files = TlsFiles { certificate: tls_certificate.clone(), key: tls_key.clone(), authority: None };
@@ -73,7 +67,6 @@ impl Settings {
     }
 
     /// The certificate that this process shows its peers.
-    #[must_use]
     pub fn cluster_tls(&self) -> Option<TlsFiles> {
         let ClusterSettings { tls_certificate, tls_key, tls_authority, .. } = &self.cluster;
         let authority = Some(tls_authority.clone());
@@ -82,32 +75,27 @@ impl Settings {
     }
 
     /// None if this gateway does not vote.
-    #[must_use]
     pub fn witness_voter(&self) -> Option<Voter> {
         let votes = !self.witness.data_dir.as_os_str().is_empty();
         votes.then(|| Voter::Witness(WitnessName::new(&self.gateway.name)))
     }
 
     /// How others reach the witness's peer port.
-    #[must_use]
     pub fn witness_address(&self) -> Address {
         address_or(&self.witness.address, self.witness.listen)
     }
 
     /// The seeds, sorted, each once: all nodes of a new cluster must have the same.
-    #[must_use]
     pub fn seeds(&self) -> Vec<Address> {
         sorted(&self.cluster.seeds)
     }
 
     /// The data nodes that a gateway may ask, sorted: its own list, or the seeds.
-    #[must_use]
     pub fn data_nodes(&self) -> Vec<Address> {
         let own = &self.gateway.data_nodes;
         if own.is_empty() { self.seeds() } else { sorted(own) }
     }
 
-    #[must_use]
     pub fn metrics_listen(&self) -> Option<SocketAddr> {
         self.metrics.listen.parse().ok() // After validation, only an empty text fails to parse.
     }

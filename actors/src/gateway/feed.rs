@@ -17,7 +17,6 @@ pub struct FeedSource {
 }
 
 impl FeedSource {
-    #[must_use]
     pub fn new(dice: u64) -> Self {
         Self { node: None, left: BTreeSet::new(), dice }
     }

@@ -27,36 +27,30 @@ pub struct Follow {
 }
 
 impl Follow {
-    #[must_use]
     pub fn new(nodes: impl IntoIterator<Item = Address>, cluster: Option<ClusterId>) -> Self {
         let (nodes, strangers) = (nodes.into_iter().collect(), BTreeSet::new());
         Self { nodes, strangers, cluster, view: None, target: None }
     }
 
     /// All known data nodes, in the view or not.
-    #[must_use]
     pub fn nodes(&self) -> &BTreeSet<Address> {
         &self.nodes
     }
 
-    #[must_use]
     pub fn view(&self) -> Option<&Arc<View>> {
         self.view.as_ref()
     }
 
     /// Returns 0 if no view is known.
-    #[must_use]
     pub fn view_number(&self) -> ViewNumber {
         self.view.as_ref().map_or(ViewNumber(0), |view| view.number)
     }
 
-    #[must_use]
     pub fn target(&self) -> Option<&Target> {
         self.target.as_ref()
     }
 
     /// All data nodes and the view's witnesses, each with its identity in the view.
-    #[must_use]
     pub fn everybody(&self) -> Vec<(Address, Option<Voter>)> {
         let witnesses = self.view.iter().flat_map(|view| view.voters()).filter(|peer| peer.voter.node().is_none());
         let all: BTreeSet<Address> = self.nodes.iter().cloned().chain(witnesses.map(|peer| peer.address)).collect();

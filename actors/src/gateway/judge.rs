@@ -41,7 +41,6 @@ pub struct Tries {
 }
 
 impl Tries {
-    #[must_use]
     pub fn new(is_write: bool) -> Self {
         Self { is_write, in_doubt: false, last_refusal: None }
     }
@@ -99,7 +98,6 @@ impl Tries {
     }
 
     /// The answer after a timeout. `is_under_way` means that a try was in flight.
-    #[must_use]
     pub fn give_up(self, is_under_way: bool, nobody_leads: OperationError) -> Answer {
         if self.is_write && (self.in_doubt || is_under_way) {
             return Answer::Failed(OperationError::OutcomeUnknown);

@@ -44,7 +44,6 @@ pub enum ClientCall {
 
 impl ClientCall {
     /// A write, with the proof of its caller if there is one.
-    #[must_use]
     pub fn write(operation: Operation) -> Self {
         match operation.proof {
             Proof::Claimed => Self::Write(operation),
@@ -52,7 +51,6 @@ impl ClientCall {
         }
     }
 
-    #[must_use]
     pub fn operation(&self) -> Option<&Operation> {
         match self {
             Self::Write(operation) | Self::ProvenWrite(_, operation) => Some(operation),
@@ -61,7 +59,6 @@ impl ClientCall {
     }
 
     /// The cluster version that introduced this call. Older nodes may be unable to read it.
-    #[must_use]
     pub fn since(&self) -> u16 {
         match self {
             Self::Write(operation) => operation.action.since(),
@@ -102,7 +99,6 @@ const ANSWER_BYTES: usize = 512;
 
 impl CallReplies {
     /// Estimates the encoded size in bytes. A buffer that must grow during encoding costs an extra copy.
-    #[must_use]
     pub fn room(&self) -> usize {
         let pages = self.answers.iter().map(|answer| match answer {
             Answer::Read(Found::Messages { messages, .. }, _) => messages.bytes(),
@@ -212,7 +208,6 @@ pub struct ClusterReport {
 
 impl ClusterReport {
     /// The report of the primary that serves in the latest view, if one answered.
-    #[must_use]
     pub fn primary(&self) -> Option<&NodeReport> {
         let serving = self.nodes.iter().filter_map(|node| node.report.as_ref().ok());
         serving.filter(|report| report.status.serving.is_some()).max_by_key(|report| report.status.serving)

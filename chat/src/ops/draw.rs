@@ -35,7 +35,6 @@ pub(super) struct Drawer {
 
 impl Action {
     /// Draws an operation that this cluster version knows.
-    #[must_use]
     pub fn draw(rng: &mut Rng, scene: &Scene<'_>, version: u16) -> Option<Self> {
         let known = || DRAWERS.iter().filter(|drawer| drawer.since <= version);
         let mut dice = rng.u8(0..known().map(|drawer| drawer.draws).sum());

@@ -26,7 +26,6 @@ pub struct Imported {
 
 impl Imported {
     /// Roughly the size in the log.
-    #[must_use]
     pub fn bytes(&self) -> usize {
         let bytes = |with: &ImportedWith| match with {
             ImportedWith::Extras(extras) => extras.as_str().len(),

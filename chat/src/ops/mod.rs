@@ -153,39 +153,32 @@ macro_rules! operations {
             /// The number and name of each operation.
             pub const ALL: &[(u32, &str)] = &[$(($number, $operation::NAME)),*];
 
-            #[must_use]
             pub fn name(&self) -> &'static str {
                 match self { $(Self::$operation(_) => $operation::NAME),* }
             }
 
             /// The lowest cluster version that knows this operation and its kind of channel.
-            #[must_use]
             pub fn since(&self) -> u16 {
                 let of = |since: u16, channel: Option<&ChannelName>| channel.map_or(since, |name| since.max(name.since()));
                 match self { $(Self::$operation(operation) => of($operation::SINCE, operation.channel())),* }
             }
 
-            #[must_use]
             pub fn channel(&self) -> Option<&ChannelName> {
                 match self { $(Self::$operation(operation) => operation.channel()),* }
             }
 
-            #[must_use]
             pub fn text_bytes(&self) -> usize {
                 match self { $(Self::$operation(operation) => operation.text_bytes()),* }
             }
 
-            #[must_use]
             pub fn weight(&self) -> usize {
                 match self { $(Self::$operation(operation) => operation.weight()),* }
             }
 
-            #[must_use]
             pub fn ids(&self) -> u64 {
                 match self { $(Self::$operation(operation) => operation.ids().max(1)),* }
             }
 
-            #[must_use]
             pub fn request(&self) -> Vec<u8> {
                 match self { $(Self::$operation(operation) => operation.request()),* }
             }
@@ -290,20 +283,17 @@ impl<'de> Deserialize<'de> for Action {
 
 impl Action {
     /// Whether the operation may revoke the caller's own token.
-    #[must_use]
     pub fn may_end_its_proof(&self) -> bool {
         matches!(self, Self::SetPassword(_) | Self::RevokeToken(_) | Self::DisableUser(_))
     }
 
     /// Whether the operation needs the cluster's secret.
     #[cfg(feature = "sim")]
-    #[must_use]
     pub fn is_of_operator(&self) -> bool {
         self.right() == Right::Secret
     }
 
     /// Compares the clients' requests, and ignores data that gateways added.
-    #[must_use]
     pub fn is_same_request(&self, other: &Self) -> bool {
         self == other || self.request() == other.request()
     }

@@ -79,7 +79,6 @@ impl RichPost {
     }
 
     /// The time of posting, if it differs from the id.
-    #[must_use]
     pub fn posted_at(&self) -> Option<Timestamp> {
         self.with.iter().find_map(|with| if let With::PostedAt(at) = with { Some(*at) } else { None })
     }

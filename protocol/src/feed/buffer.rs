@@ -70,20 +70,17 @@ pub(super) enum Found {
 }
 
 impl<T> Buffer<T> {
-    #[must_use]
     pub fn new(limits: BufferLimits) -> Self {
         let (kept, views) = (VecDeque::new(), VecDeque::new());
         Self { limits, kept, first: 0, span: None, views, bytes: 0, is_lost: false }
     }
 
     /// The end of the buffer. `None` before the first answer of a node.
-    #[must_use]
     pub fn through(&self) -> Option<Position> {
         self.span.map(|(_, through)| through)
     }
 
     /// The position for the next request to a data node. `None` asks for the end of the log.
-    #[must_use]
     pub fn wants(&self) -> Option<Position> {
         self.through().filter(|_| !self.is_lost)
     }

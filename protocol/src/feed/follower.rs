@@ -29,13 +29,11 @@ pub struct Follower {
 }
 
 impl Follower {
-    #[must_use]
     pub fn after(position: Position) -> Self {
         Self { position, place: None, ahead_since: None }
     }
 
     /// The client has all events up to this position.
-    #[must_use]
     pub fn position(&self) -> Position {
         self.position
     }

@@ -20,7 +20,6 @@ pub struct Private {
 
 impl Private {
     /// `channels` are the user's conversations after entry `as_of`. Public ones are ignored.
-    #[must_use]
     pub fn new(user: UserName, channels: impl Iterator<Item = ChannelName>, as_of: Index) -> Self {
         Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
     }

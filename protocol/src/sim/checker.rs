@@ -74,45 +74,37 @@ pub struct Checker {
 }
 
 impl Checker {
-    #[must_use]
     pub fn log(&self) -> &DecidedLog {
         &self.log
     }
 
-    #[must_use]
     pub fn views(&self) -> &DecidedViews {
         &self.views
     }
 
     /// The expected records of view changes.
-    #[must_use]
     pub fn records(&self) -> &Records {
         &self.records
     }
 
-    #[must_use]
     pub fn oracle(&self) -> &Oracle {
         &self.oracle
     }
 
-    #[must_use]
     pub fn last_decided(&self) -> Index {
         self.log.last()
     }
 
-    #[must_use]
     pub fn entry(&self, view: ViewNumber, attempt: Attempt) -> Option<&Arc<Entry>> {
         self.entries.get(&(view, attempt))
     }
 
     /// The cluster version in the decided log. 0 stands for the first release.
-    #[must_use]
     pub fn version(&self) -> u16 {
         self.version
     }
 
     /// How many writes were acknowledged to a client.
-    #[must_use]
     pub fn acknowledged(&self) -> u64 {
         self.acknowledged
     }
@@ -137,7 +129,6 @@ impl Checker {
     }
 
     /// Whether this incarnation was removed.
-    #[must_use]
     pub fn is_removed(&self, peer: &Peer) -> bool {
         self.removed.contains(&(peer.voter.clone(), peer.incarnation))
     }

@@ -81,7 +81,6 @@ impl SimDisk {
         Self(Arc::new(Mutex::new(self.disk().clone())))
     }
 
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
@@ -120,12 +119,10 @@ impl SimDisk {
         self.disk().full = is_full;
     }
 
-    #[must_use]
     pub fn is_full(&self) -> bool {
         self.disk().full
     }
 
-    #[must_use]
     pub fn failed_at_flush(&self) -> bool {
         let disk = self.disk();
         disk.failed && disk.fault == Some(Fault::Flush)
@@ -133,7 +130,6 @@ impl SimDisk {
 
     /// Flips one bit in a checksummed record of the vote or the log. Returns false if there is no record. The store is
     /// left alone, because the engine's own checksums protect it.
-    #[must_use]
     pub fn flip_bit(&self, dice: u64) -> bool {
         let mut disk = self.disk();
         let mut rng = fastrand::Rng::with_seed(dice);
@@ -151,13 +147,11 @@ impl SimDisk {
     }
 
     /// How many batches a crash could undo.
-    #[must_use]
     pub fn unflushed(&self) -> usize {
         self.disk().undo.len()
     }
 
     /// How many batches were written and how many flushes succeeded, ever.
-    #[must_use]
     pub fn counts(&self) -> (u64, u64) {
         let disk = self.disk();
         (disk.writes, disk.flushes)

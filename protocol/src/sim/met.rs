@@ -17,7 +17,6 @@ macro_rules! met {
         impl Met {
             pub const ALL: [Self; [$($name),*].len()] = [$(Self::$met),*];
 
-            #[must_use]
             pub fn name(self) -> &'static str {
                 match self {
                     $(Self::$met => $name,)*
@@ -103,13 +102,11 @@ met! {
 
 impl Met {
     /// Whether only runs for liveness meet it.
-    #[must_use]
     pub fn is_of_liveness(self) -> bool {
         self >= Self::CoresChosen && !self.is_of_people()
     }
 
     /// Whether only runs with accounts meet it.
-    #[must_use]
     pub fn is_of_people(self) -> bool {
         self >= Self::MembersRemoved
     }
@@ -130,7 +127,6 @@ impl Meetings {
         self.0[met as usize] = self.0[met as usize].saturating_add(1);
     }
 
-    #[must_use]
     pub fn count(&self, met: Met) -> u32 {
         self.0[met as usize]
     }
@@ -169,13 +165,11 @@ impl Totals {
     }
 
     /// In how many runs this was met.
-    #[must_use]
     pub fn runs_with(&self, met: Met) -> u64 {
         self.of[met as usize].0
     }
 
     /// One line for each counter: percentage of runs, total count, name.
-    #[must_use]
     pub fn table(&self) -> Vec<String> {
         let is_possible = |met: &Met| {
             (!met.is_of_liveness() || self.runs_with(Met::CoresChosen) > 0)

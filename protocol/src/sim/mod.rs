@@ -69,19 +69,16 @@ pub struct Report {
 }
 
 /// Runs one seed.
-#[must_use]
 pub fn run(seed: u64, shape: Shape) -> Report {
     run_plan(Plan::new(seed, shape), Trace::off())
 }
 
 /// Runs one seed, and writes its trace to `sink`.
-#[must_use]
 pub fn run_traced(seed: u64, shape: Shape, most: Weight, sink: Sink) -> Report {
     run_plan(Plan::new(seed, shape), Trace::to(most, sink))
 }
 
 /// Shrinks a failing seed, and returns the trace. The last line names the violation. Empty if the seed passes.
-#[must_use]
 pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
     let plan = Plan::new(seed, shape);
     let Some(violation) = run_plan(plan.clone(), Trace::off()).violation else { return Vec::new() };
@@ -100,7 +97,6 @@ pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
     lines
 }
 
-#[must_use]
 pub fn run_plan(plan: Plan, trace: Trace) -> Report {
     let seed = plan.seed;
     let mut world = World::new(plan, trace);

@@ -31,7 +31,6 @@ pub struct Network {
 }
 
 impl Network {
-    #[must_use]
     pub fn new() -> Self {
         let last = [[[0; LANES]; NODES_MAX]; NODES_MAX];
         Self { cuts: [[0; NODES_MAX]; NODES_MAX], last, slowness: [1; NODES_MAX], is_lossy: [false; NODES_MAX] }
@@ -59,12 +58,10 @@ impl Network {
         self.is_lossy[node] = is_lossy;
     }
 
-    #[must_use]
     pub fn slowness(&self, from: usize, to: usize) -> u64 {
         self.slowness[from].max(self.slowness[to]).into()
     }
 
-    #[must_use]
     pub fn is_open(&self, from: usize, to: usize) -> bool {
         self.cuts[from][to] == 0
     }

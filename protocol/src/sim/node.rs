@@ -127,7 +127,6 @@ pub struct Process {
 }
 
 impl Process {
-    #[must_use]
     pub fn new(setup: &Setup, storage: Storage<SimDisk>, recovered: &Recovered, born: u64) -> Self {
         let machines = Machines::new(setup, recovered);
         let deadlines = MachineName::ALL.map(|name| machines.deadline(name));
@@ -211,7 +210,6 @@ impl Process {
         self.executors[executor.place()].pop_front()
     }
 
-    #[must_use]
     pub fn has_work(&self, executor: Executor) -> bool {
         !self.executors[executor.place()].is_empty()
     }
@@ -229,7 +227,6 @@ impl Process {
     }
 
     /// When a machine wants its tick.
-    #[must_use]
     pub fn deadline(&self, name: MachineName) -> Option<Millis> {
         self.deadlines[name as usize]
     }
@@ -240,14 +237,12 @@ impl Process {
     }
 
     /// When the next machine wants its tick, of those that are not due already.
-    #[must_use]
     pub fn next_deadline(&self) -> Option<Millis> {
         let waiting = self.deadlines.iter().zip(&self.due).filter(|(_, due)| !**due);
         waiting.filter_map(|(deadline, _)| *deadline).min()
     }
 
     /// Whether any machine or executor can run now.
-    #[must_use]
     pub fn is_busy(&self, now_us: u64) -> bool {
         (0..MACHINES).any(|place| self.is_ready(place))
             || Executor::all().any(|executor| self.has_turn(executor, now_us))
@@ -259,7 +254,6 @@ impl Process {
     }
 
     /// How many inputs wait in all.
-    #[must_use]
     pub fn waiting(&self) -> usize {
         self.queues.iter().map(VecDeque::len).sum()
     }
@@ -292,7 +286,6 @@ impl Process {
         self.take_turn(place, self.due[place], now, false)
     }
 
-    #[must_use]
     pub fn status(&self) -> NodeStatus {
         self.machines.status()
     }
@@ -324,7 +317,6 @@ impl Process {
     }
 
     /// Whether a machine is in a busy loop: it keeps asking for immediate ticks, and does nothing.
-    #[must_use]
     pub fn spins(&self) -> bool {
         self.idle_ticks.iter().any(|(_, ticks)| *ticks > IDLE_TICKS_MAX)
     }
@@ -352,7 +344,6 @@ pub struct Mirror {
 const SLOTS_KEPT: usize = 32;
 
 impl Mirror {
-    #[must_use]
     pub fn recovered(found: &Recovered) -> Self {
         let slot = |record: &crate::log::LogRecord| Slot {
             index: record.entry.index,
@@ -406,32 +397,27 @@ impl Mirror {
     }
 
     /// Whether the log holds this entry. The hash of an applied entry was checked when it was applied.
-    #[must_use]
     pub fn holds(&self, index: Index, hash: Hash) -> bool {
         index <= self.applied || self.slots.iter().any(|slot| slot.index == index && slot.hash == hash)
     }
 
     /// Whether the slot has this attempt or a later one.
-    #[must_use]
     pub fn voted(&self, view: ViewNumber, attempt: Attempt, index: Index) -> bool {
         self.slots.iter().any(|slot| slot.index == index && (slot.view, slot.attempt) >= (view, attempt))
     }
 
     /// The last decided view on this disk.
-    #[must_use]
     pub fn view(&self) -> ViewNumber {
         self.vote.as_ref().map_or(ViewNumber(0), |vote| vote.view.number)
     }
 
     /// Whether the promise of this ballot is on disk.
-    #[must_use]
     pub fn promised(&self, view: ViewNumber, ballot: Ballot) -> bool {
         let promised = self.vote.as_ref().map(|vote| (vote.view.number, vote.promised));
         promised.is_some_and(|(number, promised)| number > view || (number == view && promised >= Some(ballot)))
     }
 
     /// Whether the acceptance of this ballot, or of a higher one, is on disk.
-    #[must_use]
     pub fn accepted(&self, view: ViewNumber, ballot: Ballot) -> bool {
         let accepted =
             self.vote.as_ref().map(|vote| (vote.view.number, vote.accepted.as_ref().map(|(ballot, _)| *ballot)));
@@ -484,7 +470,6 @@ pub struct Node {
 
 impl Node {
     /// A node with an empty disk that has not started.
-    #[must_use]
     pub fn new(me: Peer) -> Self {
         Self {
             me,
@@ -530,18 +515,15 @@ impl Node {
         copy
     }
 
-    #[must_use]
     pub fn seat(&self) -> Seat {
         Seat { incarnation: self.me.incarnation, address: self.me.address.clone() }
     }
 
-    #[must_use]
     pub fn is_data(&self) -> bool {
         self.me.voter.node().is_some()
     }
 
     /// Both clocks of its process.
-    #[must_use]
     pub fn now(&self, run_us: u64) -> Now {
         let born = self.process.as_ref().map_or(run_us, |process| process.born);
         let wall = WALL_AT_START.saturating_add(run_us).saturating_add_signed(self.clock_ahead);
@@ -549,7 +531,6 @@ impl Node {
     }
 
     /// The view in which it serves as primary.
-    #[must_use]
     pub fn serving(&self) -> Option<ViewNumber> {
         self.process.as_ref().and_then(|process| process.serving)
     }

@@ -186,12 +186,10 @@ enum Reader<'a> {
 }
 
 impl Oracle {
-    #[must_use]
     pub fn people(&self) -> &People {
         &self.people
     }
 
-    #[must_use]
     pub fn uploads(&self) -> &Uploads {
         &self.uploads
     }
@@ -201,13 +199,11 @@ impl Oracle {
         self.change.take()
     }
 
-    #[must_use]
     pub fn channel_of(&self, id: Timestamp) -> Option<&ChannelName> {
         self.messages.get(&id).map(|posted| &posted.message.channel)
     }
 
     /// Also finds a removed channel.
-    #[must_use]
     pub fn channel_or_removed(&self, name: &ChannelName) -> Option<&Channel> {
         self.channels.get(name).map(|known| &known.channel)
     }
@@ -550,7 +546,6 @@ impl Oracle {
     }
 
     /// Whether the message had this text and these notes in some state after `floor`.
-    #[must_use]
     pub fn was_like(&self, message: &Message, notes: &[Note], floor: Index) -> bool {
         let Some(posted) = self.messages.get(&message.id).filter(|posted| posted.is_there(floor.max(posted.index)))
         else {
@@ -566,7 +561,6 @@ impl Oracle {
     }
 
     /// Whether this refusal to change a message is justified in some state since `floor`.
-    #[must_use]
     pub fn forbids(&self, refusal: &Refusal, operation: &Operation, floor: Index) -> bool {
         let user = &operation.owner.user;
         let may_as_admin = matches!(operation.action, Action::DeleteMessage(_)) && self.people.is_admin(user, floor);
@@ -589,38 +583,32 @@ impl Oracle {
     }
 
     /// Whether the channel was there at `at`.
-    #[must_use]
     pub fn has_channel(&self, name: &ChannelName, at: Index) -> bool {
         self.channels.get(name).is_some_and(|known| known.is_there(at))
     }
 
     /// Whether the channel was there at `at`, and was not removed later.
-    #[must_use]
     pub fn has_channel_since(&self, name: &ChannelName, at: Index) -> bool {
         let is_kept = |known: &Known| known.changes.iter().all(|(index, there)| *there || *index <= at);
         self.has_channel(name, at) && self.channels.get(name).is_some_and(is_kept)
     }
 
     /// Whether the message was there at `at`, and was not removed later.
-    #[must_use]
     pub fn has_message_since(&self, id: Timestamp, at: Index) -> bool {
         self.messages.get(&id).is_some_and(|posted| posted.index <= at && posted.removed.is_none())
     }
 
     /// Whether the message has expired.
-    #[must_use]
     pub fn is_removed(&self, id: Timestamp) -> bool {
         self.messages.get(&id).is_some_and(|posted| posted.removed.is_some())
     }
 
     /// Whether anybody ever posted to the channel.
-    #[must_use]
     pub fn has_messages(&self, channel: &ChannelName) -> bool {
         self.messages.values().any(|posted| posted.message.channel == *channel)
     }
 
     /// How many users ever starred the message.
-    #[must_use]
     pub fn starrers(&self, id: Timestamp) -> usize {
         let stars = self.messages.get(&id).into_iter().flat_map(|posted| posted.stars.values());
         stars.filter(|changes| changes.iter().any(|(_, starred)| *starred)).count()

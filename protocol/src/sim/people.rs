@@ -35,7 +35,6 @@ impl People {
     }
 
     /// Whether callers must prove their names after this entry.
-    #[must_use]
     pub fn is_closed(&self, at: Index) -> bool {
         self.closed.is_some_and(|closed| closed <= at)
     }
@@ -48,7 +47,6 @@ impl People {
     }
 
     /// Whether the user had an account after this entry.
-    #[must_use]
     pub fn has_account(&self, user: &UserName, at: Index) -> bool {
         self.accounts.get(user).is_some_and(|added| *added <= at)
     }
@@ -70,20 +68,17 @@ impl People {
     }
 
     /// The members after this entry, by name.
-    #[must_use]
     pub fn members(&self, channel: &ChannelName, at: Index) -> Vec<UserName> {
         let here = self.members.iter().filter(|((of, _), changes)| of == channel && holds(Some(changes), at));
         here.map(|((_, user), _)| user.clone()).collect()
     }
 
     /// Whether the user could see a channel after this entry.
-    #[must_use]
     pub fn sees(&self, channel: &ChannelName, user: &UserName, at: Index) -> bool {
         !channel.is_private() || holds(self.members.get(&(channel.clone(), user.clone())), at)
     }
 
     /// Whether the user was a member, and is none now.
-    #[must_use]
     pub fn is_former(&self, channel: &ChannelName, user: &UserName) -> bool {
         let changes = self.members.get(&(channel.clone(), user.clone()));
         changes.and_then(|changes| changes.last()).is_some_and(|(_, is)| !is)
@@ -99,19 +94,16 @@ impl People {
     }
 
     /// How often a member was removed, or left.
-    #[must_use]
     pub fn removals(&self) -> usize {
         self.members.values().flatten().filter(|(_, is)| !is).count()
     }
 
     /// Whether the user could not see the channel after this entry, or after some later one.
-    #[must_use]
     pub fn was_hidden_since(&self, channel: &ChannelName, user: &UserName, floor: Index) -> bool {
         self.has_changed_since(channel, user, floor, false)
     }
 
     /// Whether the user could see the channel after this entry, or after some later one.
-    #[must_use]
     pub fn was_seen_since(&self, channel: &ChannelName, user: &UserName, floor: Index) -> bool {
         self.has_changed_since(channel, user, floor, true)
     }
@@ -132,14 +124,12 @@ impl People {
     }
 
     /// The details of a channel after this entry. None if it never had any.
-    #[must_use]
     pub fn known_details(&self, channel: &ChannelName, at: Index) -> Option<Details> {
         let known = self.details.get(channel).into_iter().flatten();
         known.rev().find(|(index, _)| *index <= at).and_then(|(_, details)| details.clone())
     }
 
     /// Like `known_details`, with the default if there are none.
-    #[must_use]
     pub fn details(&self, channel: &ChannelName, at: Index) -> Details {
         self.known_details(channel, at).unwrap_or_default()
     }
@@ -151,7 +141,6 @@ impl People {
     }
 
     /// The answer to a query for one channel after this entry.
-    #[must_use]
     pub fn described(&self, channel: &Channel, at: Index) -> Found {
         self.with_details(Found::Channel(channel.clone()), [&channel.name], at)
     }
@@ -169,19 +158,16 @@ impl People {
     }
 
     /// Whether the user may change channels after this entry.
-    #[must_use]
     pub fn manages(&self, user: &UserName, at: Index) -> bool {
         !self.is_closed(at) || self.is_admin(user, at)
     }
 
     /// Whether the user was an admin after this entry. The first user is the only one.
-    #[must_use]
     pub fn is_admin(&self, user: &UserName, at: Index) -> bool {
         user.as_str() == "u0" && self.has_account(user, at)
     }
 
     /// Whether this refusal is justified in some state since `floor`.
-    #[must_use]
     pub fn explains(&self, refusal: &Refusal, caller: &Caller, floor: Index) -> bool {
         let Caller { user, proof } = caller;
         let was_missing = |name: &UserName| !self.has_account(name, floor);
@@ -202,7 +188,6 @@ impl People {
 }
 
 /// The private conversations of a run: a channel, and a direct conversation of the first two users.
-#[must_use]
 pub fn private_channels() -> [ChannelName; 2] {
     [ChannelName::of_private([7; 20]), ChannelName::of_direct([9; 20])]
 }
@@ -214,7 +199,6 @@ pub fn draw_channel(rng: &mut Rng) -> ChannelName {
 }
 
 /// A hidden channel looks like a missing one.
-#[must_use]
 pub fn hidden(channel: &ChannelName) -> OperationError {
     OperationError::ChannelNotFound { channel: channel.clone() }
 }

@@ -135,7 +135,6 @@ pub enum Fault {
 
 impl Fault {
     /// The affected nodes, if the plan names them.
-    #[must_use]
     pub fn places(&self) -> [Option<usize>; 2] {
         match *self {
             Self::Crash { node, .. }
@@ -300,7 +299,6 @@ pub struct Plan {
 }
 
 impl Plan {
-    #[must_use]
     pub fn new(seed: u64, shape: Shape) -> Self {
         let mut rng = Rng::with_seed(seed ^ 0x10c4_57e9_5eed_0001);
         let data = shape.data.unwrap_or_else(|| pick(&mut rng, &[1, 2, 2, 3, 3, 3, 3, 3, 4, 5])).clamp(1, 5);
@@ -367,13 +365,11 @@ impl Plan {
     }
 
     /// The number of data nodes and witnesses.
-    #[must_use]
     pub fn nodes(&self) -> usize {
         (self.data + self.witnesses) as usize
     }
 
     /// The heartbeat timeout. All waits of a run scale with it.
-    #[must_use]
     pub fn beat_us(&self) -> u64 {
         self.timing.heartbeat_timeout_ms * MS
     }

@@ -86,7 +86,6 @@ const TURNS_MAX: u32 = 20_000;
 
 impl Stage {
     /// The nodes have empty disks, and are not started. The first `seeds` peers are the seeds.
-    #[must_use]
     pub fn new(peers: Vec<Peer>, seeds: usize, timing: Timing, limits: Limits) -> Self {
         let mut addresses: Vec<Address> = peers.iter().take(seeds).map(|peer| peer.address.clone()).collect();
         addresses.sort();
@@ -105,23 +104,19 @@ impl Stage {
         }
     }
 
-    #[must_use]
     pub fn nodes(&self) -> &[Node] {
         &self.nodes
     }
 
     /// Microseconds since the beginning.
-    #[must_use]
     pub fn now(&self) -> u64 {
         self.now
     }
 
-    #[must_use]
     pub fn checker(&self) -> &Checker {
         &self.checker
     }
 
-    #[must_use]
     pub fn next_request(&self) -> RequestId {
         RequestId(self.last_request + 1)
     }
@@ -323,7 +318,6 @@ impl Stage {
     }
 
     /// When the next machine wants its tick, and at which node. Microseconds.
-    #[must_use]
     pub fn next_deadline(&self) -> Option<(u64, usize)> {
         let deadline = |(place, node): (usize, &Node)| {
             let process = node.process.as_ref()?;

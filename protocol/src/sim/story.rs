@@ -36,23 +36,19 @@ pub struct Trace {
 }
 
 impl Trace {
-    #[must_use]
     pub fn off() -> Self {
         Self::default()
     }
 
     /// All lines up to this weight go to `sink`.
-    #[must_use]
     pub fn to(most: Weight, sink: Sink) -> Self {
         Self { sink: Some(sink), most: Some(most) }
     }
 
-    #[must_use]
     pub fn is_on(&self) -> bool {
         self.most.is_some()
     }
 
-    #[must_use]
     pub fn is_full(&self) -> bool {
         self.most == Some(Weight::Full)
     }
@@ -120,7 +116,6 @@ impl Story {
     }
 
     /// The lines in order, with only the last `LETTERS_TOLD` peer messages.
-    #[must_use]
     pub fn told(self) -> Vec<String> {
         let letters = self.lines.iter().filter(|(weight, _)| *weight >= Weight::Letter).count();
         let mut left_out = letters.saturating_sub(LETTERS_TOLD);
@@ -137,7 +132,6 @@ impl Story {
 const RUNS_MAX: u32 = 500;
 
 /// A smaller plan that violates the same invariant.
-#[must_use]
 pub fn shorten(plan: &Plan, rule: Rule) -> (Plan, Option<Violation>) {
     let mut shortener = Shortener { best: plan.clone(), violation: None, rule, runs: 0 };
     shortener.calm_down();

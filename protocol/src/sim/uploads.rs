@@ -137,7 +137,6 @@ impl Uploads {
     }
 
     /// Whether this refusal is justified in some state since `floor`.
-    #[must_use]
     pub fn explain(&self, refusal: &Refusal, user: &UserName, floor: Index, people: &People) -> bool {
         let there = |id: &Timestamp| self.0.get(id).filter(|upload| upload.index <= floor);
         match refusal {

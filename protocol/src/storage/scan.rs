@@ -93,7 +93,6 @@ impl<K: lockstep_chat::kv::Kv> Storage<K> {
     }
 
     /// Whether its store is whole: not while a snapshot is being installed.
-    #[must_use]
     pub fn is_whole(&self) -> bool {
         !self.installing
     }

@@ -101,13 +101,11 @@ impl<K: Kv> Storage<K> {
     }
 
     /// The last applied entry.
-    #[must_use]
     pub fn applied(&self) -> (Index, Hash) {
         (self.state.index, self.state.hash)
     }
 
     /// The first and the last index of the log. In an empty log, the last is below the first.
-    #[must_use]
     pub fn log_span(&self) -> (Index, Index) {
         (self.slots.first(), self.slots.end())
     }

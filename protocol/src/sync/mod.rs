@@ -169,7 +169,6 @@ pub const SCRATCH_HASH: Hash = Hash([0xff; 32]);
 const SEED_SALT: u64 = 0x7379_6e63_0000;
 
 /// the checksum covers keys and values with their lengths.
-#[must_use]
 pub fn chunk_checksum(pairs: &[Pair]) -> Hash {
     let mut hasher = blake3::Hasher::new();
     for part in pairs.iter().flat_map(|(key, value)| [key, value]) {
@@ -195,7 +194,6 @@ pub struct Sync {
 
 impl Sync {
     /// The machine starts with its first `tick`.
-    #[must_use]
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         let mut rng = fastrand::Rng::with_seed(setup.seed ^ SEED_SALT);
         Self {

@@ -62,7 +62,6 @@ struct NameJson<'a> {
 
 impl Frame {
     /// The message that the event shows, if it shows one.
-    #[must_use]
     pub fn message(&self) -> Option<Timestamp> {
         if let Subject::Message(message, _) = &self.0.0.subject { Some(message.id) } else { None }
     }
@@ -75,22 +74,18 @@ impl Frame {
         Self::of(Told { id, event, subject })
     }
 
-    #[must_use]
     pub fn of(told: Told) -> Self {
         Self(Arc::new((told, OnceLock::new())))
     }
 
-    #[must_use]
     pub fn channel(&self) -> &ChannelName {
         self.0.0.event.change.channel()
     }
 
-    #[must_use]
     pub fn told(&self) -> &Told {
         &self.0.0
     }
 
-    #[must_use]
     pub fn change(&self) -> &Change {
         &self.0.0.event.change
     }
@@ -101,7 +96,6 @@ impl Frame {
     }
 
     /// The approximate memory use.
-    #[must_use]
     pub fn bytes(&self) -> usize {
         const BESIDE: usize = 600;
         let text = match &self.0.0.subject {
@@ -169,7 +163,6 @@ fn server_sent(id: &str, json: &[u8]) -> Bytes {
 
 impl Word {
     /// As a message of a web socket.
-    #[must_use]
     pub fn message(&self) -> ByteString {
         match self {
             Self::Event(frame) => frame.written().json.clone(),
@@ -183,7 +176,6 @@ impl Word {
     }
 
     /// As a part of a stream of server-sent events.
-    #[must_use]
     pub fn server_sent(&self) -> Bytes {
         match self {
             Self::Event(frame) => frame.written().stream.clone(),

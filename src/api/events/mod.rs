@@ -79,7 +79,6 @@ struct News {
 }
 
 impl Events {
-    #[must_use]
     pub fn new(gateway: Arc<dyn GatewayHandle>, streams_max: usize) -> Self {
         let begun = Instant::now();
         let buffer = Buffer::new(BufferLimits::default());
@@ -98,7 +97,6 @@ impl Events {
     }
 
     /// The number of open subscriptions.
-    #[must_use]
     pub fn streams(&self) -> usize {
         self.0.state().streams
     }

@@ -80,7 +80,6 @@ impl Subscription {
     }
 
     /// The client has all events up to this position.
-    #[must_use]
     pub fn position(&self) -> Position {
         self.follower.position()
     }

@@ -27,7 +27,6 @@ fn kind(channel: &ChannelName) -> &'static str {
 }
 
 /// The Slack events for one change. Most changes give one event.
-#[must_use]
 pub fn of(view: View<'_>, told: &Told) -> Vec<Value> {
     let (event, by) = (&told.event, slack::user_id(told.event.user.as_str()));
     let mut all = match (&event.change, &told.subject) {

@@ -75,7 +75,6 @@ impl Parameters {
     }
 
     /// An empty text counts as missing, because some clients send every parameter that they know.
-    #[must_use]
     pub fn text(&self, name: &str) -> Option<&str> {
         self.0.get(name)?.as_str().filter(|text| !text.is_empty())
     }
@@ -85,14 +84,12 @@ impl Parameters {
     }
 
     /// Whether something is switched on: `true` or `1`.
-    #[must_use]
     pub fn has(&self, name: &str) -> bool {
         matches!(self.text(name), Some("1" | "true" | "True"))
     }
 
     /// A list or an object, which a form holds as JSON text. None if it is missing, and `Some(None)` if it is invalid
     /// JSON.
-    #[must_use]
     pub fn json(&self, name: &str) -> Option<Option<Cow<'_, Value>>> {
         match self.0.get(name)? {
             Value::String(text) if text.is_empty() => None,

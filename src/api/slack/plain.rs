@@ -158,7 +158,6 @@ fn blocks<'v>(all: impl Iterator<Item = &'v Value>) -> String {
 }
 
 /// The text that people see. Blocks replace `text`, unless they are only its rich text version.
-#[must_use]
 pub fn shown(text: &str, all: &[Value], attachments: &[Value]) -> String {
     let are_shown = text.trim().is_empty() || all.iter().any(|block| string(block, "type") != "rich_text");
     let of_blocks = if are_shown { blocks(all.iter()) } else { String::new() };

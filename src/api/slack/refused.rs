@@ -17,12 +17,10 @@ pub struct Refused {
 }
 
 impl Refused {
-    #[must_use]
     pub fn new(code: &'static str) -> Self {
         Self { code, detail: None, retry_after_s: None }
     }
 
-    #[must_use]
     pub fn because(code: &'static str, detail: impl Into<String>) -> Self {
         Self { detail: Some(detail.into()), ..Self::new(code) }
     }
@@ -33,7 +31,6 @@ impl Refused {
         if self.code == code { Self { code: another, ..self } } else { self }
     }
 
-    #[must_use]
     pub fn response(&self) -> HttpResponse {
         let mut body = json!({ "ok": false, "error": self.code });
         if let Some(detail) = &self.detail {

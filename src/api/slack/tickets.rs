@@ -37,20 +37,17 @@ pub struct Tickets {
 }
 
 impl Tickets {
-    #[must_use]
     pub fn new(secret: &str) -> Self {
         Self { key: derive_key("lockstep 2026-12 tickets of web sockets", secret.as_bytes()), taken: Arc::default() }
     }
 
     /// None if the caller cannot be serialized.
-    #[must_use]
     pub fn issue(&self, caller: Caller, kind: Kind, now: Timestamp) -> Option<String> {
         let ticket = postcard::to_stdvec(&Ticket { caller, kind, ends_at: Timestamp(now.0 + LIFE_US) }).ok()?;
         Some(hex::encode(&[&ticket[..], keyed_hash(&self.key, &ticket).as_bytes()].concat()))
     }
 
     /// Redeems a ticket. None if it is invalid, expired or used.
-    #[must_use]
     pub fn take(&self, ticket: &str, now: Timestamp) -> Option<(Caller, Kind)> {
         let bytes = hex::decode(ticket)?;
         let (ticket, signature) = bytes.split_at_checked(bytes.len().checked_sub(OUT_LEN)?)?;

@@ -48,7 +48,6 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
 }
 
-#[must_use]
 pub fn refusal(refused: &Refused) -> HttpResponse {
     let (status, text) = match refused.code {
         "invalid_json" | "json_not_object" | "invalid_form_data" | "invalid_post_type" | "request_timeout" => {
