@@ -129,7 +129,9 @@ impl Mailboxes {
 mod tests {
     use super::*;
     use lockstep_protocol::ids::{Address, ViewNumber};
-    use lockstep_protocol::{lock, read, route};
+    use lockstep_protocol::lock;
+    use lockstep_protocol::machine::{Input, Note};
+    use lockstep_protocol::route::{self, MachineName};
 
     #[test]
     fn every_actor_has_its_place() {
@@ -169,10 +171,7 @@ mod tests {
         let keeper = Keeper(kept).start();
         let mailboxes = Mailboxes::new(std::array::from_fn(|_| keeper.clone().recipient()));
         let position = |at| {
-            let position = lockstep_protocol::machine::Note::LogPosition {
-                log_end: Index(at),
-                committed: (Index(at), Hash::default()),
-            };
+            let position = Note::LogPosition { log_end: Index(at), committed: (Index(at), Hash::default()) };
             route::note(position)
         };
         let heard_by_heartbeat = |at| position(at).remove(0);
@@ -180,7 +179,7 @@ mod tests {
         mailboxes.deliver_with_next(position(2));
         actix_rt::task::yield_now().await;
         assert_eq!(got.try_iter().count(), 0);
-        let serving = Delivery::Heartbeat(lockstep_protocol::heartbeat::Input::Serving { view: ViewNumber(1) });
+        let serving = MachineName::Heartbeat.gets(Input::Note(Note::Serving { view: ViewNumber(1) }));
         mailboxes.deliver_surely(vec![serving.clone()]);
         assert!(!mailboxes.deliver_states(ActorName::Heartbeat), "they are on their way");
         assert!(mailboxes.deliver_states(ActorName::Sync));
@@ -195,7 +194,7 @@ mod tests {
         let (kept, got) = std::sync::mpsc::channel();
         let keeper = Keeper(kept).start();
         let mailboxes = Mailboxes::new(std::array::from_fn(|_| keeper.clone().recipient()));
-        let serving = |n| vec![Delivery::Reads(read::Input::Serving { view: ViewNumber(n) })];
+        let serving = |n| vec![MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }))];
         // The actor does not run until this test awaits.
         let room =
             (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.deliver_if_room(serving(*n)).is_ok()).count();
@@ -211,8 +210,8 @@ mod tests {
     #[test]
     fn order_within_an_actor_is_kept() {
         let owner = lock::LockOwner::Read(lockstep_protocol::ids::RequestId(7));
-        let serving = |n| Delivery::Reads(read::Input::Serving { view: ViewNumber(n) });
-        let deliveries = vec![serving(1), Delivery::Locks(lock::Input::Release { owner }), serving(2)];
+        let serving = |n| MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }));
+        let deliveries = vec![serving(1), MachineName::Locks.gets(Input::Note(Note::Release { owner })), serving(2)];
         let groups = by_actor(deliveries);
         assert_eq!(groups[0], (ActorName::TransactionCoordinator, vec![serving(1), serving(2)]));
         assert_eq!(groups[1].0, ActorName::LockManager);

@@ -22,28 +22,20 @@ use crate::transaction_coordinator::TransactionCoordinator;
 use actix::{Actor, Addr};
 use actix_rt::ArbiterHandle;
 use lockstep_protocol::backup::{Copied, CopyFrom};
-use lockstep_protocol::bootstrap::Bootstrap;
-use lockstep_protocol::campaign::Campaign;
 use lockstep_protocol::change::Change;
-use lockstep_protocol::coordinator::Coordinator;
-use lockstep_protocol::election::Election;
 use lockstep_protocol::feed::{Feed, Position};
-use lockstep_protocol::heartbeat::Heartbeats;
 use lockstep_protocol::ids::{Address, Hash, Incarnation, Index, Millis, Peer, RequestId, ViewNumber, Voter};
-use lockstep_protocol::lock::LockTable;
 use lockstep_protocol::machine::{Limits, Note, Setup, Timing};
 use lockstep_protocol::message::Envelope;
+use lockstep_protocol::node::Machines;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::operator::OperatorCall;
-use lockstep_protocol::read::Reads;
-use lockstep_protocol::replica::Replica;
 use lockstep_protocol::route::{self, Delivery, Known, LetterRefused};
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::scan::{copy, scan};
 use lockstep_protocol::storage::{Recovered, StorageError, StorageEvent};
 use lockstep_protocol::store::VIEWS_MAX;
-use lockstep_protocol::sync::Sync;
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::NEWEST;
 use lockstep_protocol::view::View;
@@ -186,7 +178,7 @@ impl Opened {
             on_end,
         ));
         let _ = hears_storage.set(executor.clone()); // Cannot fail: `start` consumes `self`.
-        let shells = Shells::start(arbiters, &executor, &setup, &Arc::new(recovered));
+        let shells = Shells::start(arbiters, &executor, Machines::new(&setup, &recovered));
         Ok(Node { executor, shells, storage, frozen: Arc::default() })
     }
 }
@@ -202,25 +194,15 @@ struct Shells {
 }
 
 impl Shells {
-    fn start(arbiters: &Arbiters, executor: &Arc<Executor>, setup: &Setup, recovered: &Arc<Recovered>) -> Self {
-        let (s, r) = (setup.clone(), recovered.clone());
-        let coordinator = spawn(&arbiters.work, executor, move || TransactionCoordinator {
-            replica: Replica::new(&s, &r),
-            coordinator: Coordinator::new(&s),
-            reads: Reads::new(&s),
-        });
-        let locks = spawn(&arbiters.work, executor, move || LockManager { locks: LockTable::new() });
-        let (s, r) = (setup.clone(), recovered.clone());
-        let election = spawn(&arbiters.vital, executor, move || ElectionActor {
-            election: Election::new(&s),
-            campaign: Campaign::new(&s),
-            bootstrap: Bootstrap::new(&s, &r),
-        });
-        let s = setup.clone();
-        let heartbeat = spawn(&arbiters.vital, executor, move || HeartbeatActor { heartbeat: Heartbeats::new(&s) });
-        let (s, r) = (setup.clone(), recovered.clone());
-        let sync = spawn(&arbiters.bulk, executor, move || SyncActor { sync: Sync::new(&s, &r) });
-        let shells = Self { coordinator, locks, election, heartbeat, sync };
+    fn start(arbiters: &Arbiters, executor: &Arc<Executor>, machines: Machines) -> Self {
+        let Machines { replica, coordinator, locks, reads, heartbeat, election, campaign, sync, bootstrap } = machines;
+        let shells = Self {
+            coordinator: spawn(&arbiters.work, executor, TransactionCoordinator(replica, coordinator, reads)),
+            locks: spawn(&arbiters.work, executor, LockManager(locks)),
+            election: spawn(&arbiters.vital, executor, ElectionActor(election, campaign, bootstrap)),
+            heartbeat: spawn(&arbiters.vital, executor, HeartbeatActor(heartbeat)),
+            sync: spawn(&arbiters.bulk, executor, SyncActor(sync)),
+        };
         shells.begin(executor);
         shells
     }
@@ -254,13 +236,9 @@ impl Shells {
     }
 }
 
-fn spawn<H: Hosted>(
-    arbiter: &ArbiterHandle,
-    executor: &Arc<Executor>,
-    hosted: impl FnOnce() -> H + Send + 'static,
-) -> Addr<Shell<H>> {
+fn spawn<H: Hosted>(arbiter: &ArbiterHandle, executor: &Arc<Executor>, hosted: H) -> Addr<Shell<H>> {
     let executor = executor.clone();
-    Shell::start_in_arbiter(arbiter, move |_| Shell::new(hosted(), executor))
+    Shell::start_in_arbiter(arbiter, move |_| Shell::new(hosted, executor))
 }
 
 /// Runs `read` on a new thread. An error does not stop the node: it stops only when it needs the unreadable data

@@ -11,81 +11,19 @@
 use crate::executor::Executor;
 use crate::mailboxes::{ActorName, Deliver, MAILBOX_MESSAGES_MAX};
 use actix::{Actor, AsyncContext, Context, Handler, Message, MessageResult, SpawnHandle};
-use lockstep_protocol::ids::{Millis, Now};
-use lockstep_protocol::machine::Effects;
-use lockstep_protocol::route::Delivery;
+use lockstep_protocol::ids::Millis;
+use lockstep_protocol::machine::Machine;
+use lockstep_protocol::route::{Delivery, MachineName};
 use lockstep_protocol::status::NodeStatus;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The machines of one actor, combined.
-pub trait Hosted: Unpin + 'static {
+/// The machines of one actor.
+pub trait Hosted: Unpin + Send + 'static {
     const NAME: ActorName;
 
-    /// Passes the input to its machine.
-    fn step(&mut self, now: Now, delivery: Delivery) -> Effects;
-
-    /// The earliest deadline.
-    fn deadline(&self) -> Option<Millis>;
-
-    /// Ticks the machines whose deadline has come.
-    fn tick(&mut self, now: Now) -> Effects;
-
-    /// Fills in these machines' part of the status.
-    fn observe(&self, status: &mut NodeStatus);
-}
-
-/// Defines the machines of one actor: a struct with a field for each, and its [`Hosted`].
-macro_rules! hosted {
-    ($(#[$doc:meta])* $name:ident as $actor:ident { $($field:ident: $machine:ty, hears $delivery:ident;)+ }) => {
-        $(#[$doc])*
-        #[derive(Debug)]
-        pub struct $name {
-            $(pub(crate) $field: $machine,)+
-        }
-
-        impl $crate::shell::Hosted for $name {
-            const NAME: $crate::mailboxes::ActorName = $crate::mailboxes::ActorName::$actor;
-
-            fn step(
-                &mut self,
-                now: lockstep_protocol::ids::Now,
-                delivery: lockstep_protocol::route::Delivery,
-            ) -> lockstep_protocol::machine::Effects {
-                use lockstep_protocol::machine::Machine;
-                match delivery {
-                    $(lockstep_protocol::route::Delivery::$delivery(input) => self.$field.step(now, input),)+
-                    other => $crate::shell::misrouted(Self::NAME, &other),
-                }
-            }
-
-            fn deadline(&self) -> Option<lockstep_protocol::ids::Millis> {
-                use lockstep_protocol::machine::Machine;
-                [$(self.$field.deadline(),)+].into_iter().flatten().min()
-            }
-
-            fn tick(&mut self, now: lockstep_protocol::ids::Now) -> lockstep_protocol::machine::Effects {
-                use lockstep_protocol::machine::Machine;
-                let mut effects = lockstep_protocol::machine::Effects::none();
-                $(if self.$field.deadline().is_some_and(|at| at <= now.elapsed) {
-                    effects.append(self.$field.tick(now));
-                })+
-                effects
-            }
-
-            fn observe(&self, status: &mut lockstep_protocol::status::NodeStatus) {
-                $(self.$field.observe(status);)+
-            }
-        }
-    };
-}
-pub(crate) use hosted;
-
-/// `ActorName::hosting` and the actor's fields disagree. That is a bug, so the node halts before it loses more inputs.
-pub(crate) fn misrouted(actor: ActorName, delivery: &Delivery) -> Effects {
-    let mut effects = Effects::none();
-    effects.halt(format!("{actor:?} does not host {:?}", delivery.machine()));
-    effects
+    /// Must agree with [`ActorName::hosting`].
+    fn machines(&mut self) -> impl IntoIterator<Item = (MachineName, &mut dyn Machine)>;
 }
 
 /// Tells a shell that all other shells exist.
@@ -134,14 +72,18 @@ impl<H: Hosted> Shell<H> {
 
     fn tick(&mut self) {
         let now = self.executor.now();
-        let effects = self.hosted.tick(now);
-        self.executor.perform(effects);
+        for (_, machine) in self.hosted.machines() {
+            if machine.deadline().is_some_and(|at| at <= now.elapsed) {
+                self.executor.perform(machine.tick(now));
+            }
+        }
     }
 
     /// Sets the timer to the earliest deadline. An earlier timer stays, because one idle tick is cheaper than a new
     /// timer for each step.
     fn arm(&mut self, ctx: &mut Context<Self>, wait_min_ms: u64) {
-        let Some(at) = self.hosted.deadline() else { return };
+        let deadlines = self.hosted.machines().into_iter().filter_map(|(_, machine)| machine.deadline());
+        let Some(at) = deadlines.min() else { return };
         if self.armed.as_ref().is_some_and(|armed| armed.at <= at) {
             return;
         }
@@ -181,10 +123,10 @@ impl<H: Hosted> Handler<Deliver> for Shell<H> {
 
     fn handle(&mut self, Deliver(deliveries): Deliver, ctx: &mut Self::Context) {
         self.begin();
-        for delivery in deliveries {
-            let now = self.executor.now();
-            let effects = self.hosted.step(now, delivery);
-            self.executor.perform(effects);
+        for Delivery { to, input } in deliveries {
+            let hosted = self.hosted.machines().into_iter().find(|(name, _)| *name == to);
+            let (_, machine) = hosted.expect("an actor gets inputs only for its own machines");
+            self.executor.perform(machine.step(self.executor.now(), input));
         }
         self.arm(ctx, 0);
     }
@@ -211,7 +153,7 @@ impl<H: Hosted> Handler<Observe> for Shell<H> {
     type Result = MessageResult<Observe>;
 
     fn handle(&mut self, Observe(mut status): Observe, _: &mut Self::Context) -> Self::Result {
-        self.hosted.observe(&mut status);
+        self.hosted.machines().into_iter().for_each(|(_, machine)| machine.observe(&mut status));
         MessageResult(status)
     }
 }
@@ -220,9 +162,8 @@ impl<H: Hosted> Handler<Observe> for Shell<H> {
 mod tests {
     use super::*;
     use crate::executor::tests::{Probe, executor};
-    use lockstep_protocol::ids::{Address, ViewNumber};
-    use lockstep_protocol::machine::{Effect, Note};
-    use lockstep_protocol::read;
+    use lockstep_protocol::ids::{Address, Now, ViewNumber};
+    use lockstep_protocol::machine::{Effect, Effects, Input, Note};
     use std::sync::Mutex;
     use std::sync::mpsc;
 
@@ -243,8 +184,14 @@ mod tests {
     impl Hosted for Script {
         const NAME: ActorName = ActorName::TransactionCoordinator;
 
-        fn step(&mut self, _: Now, delivery: Delivery) -> Effects {
-            self.asked.send(Asked::Step(Box::new(delivery))).expect("the test listens");
+        fn machines(&mut self) -> impl IntoIterator<Item = (MachineName, &mut dyn Machine)> {
+            [(MachineName::Reads, self as _)]
+        }
+    }
+
+    impl Machine for Script {
+        fn step(&mut self, _: Now, input: Input) -> Effects {
+            self.asked.send(Asked::Step(Box::new(MachineName::Reads.gets(input)))).expect("the test listens");
             let mut effects = Effects::none();
             self.on_step.drain(..).for_each(|effect| effects.push(effect));
             effects
@@ -268,7 +215,7 @@ mod tests {
     }
 
     fn serving(n: u64) -> Delivery {
-        Delivery::Reads(read::Input::Serving { view: ViewNumber(n) })
+        MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }))
     }
 
     fn script(ticks_ms: &[u64], on_step: Vec<Effect>) -> (Script, mpsc::Receiver<Asked>) {

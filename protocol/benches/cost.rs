@@ -9,9 +9,9 @@
 
 use allocation_counter::{AllocationInfo, measure};
 use lockstep_protocol::ids::{Address, Incarnation, Millis, NodeId, Now, Peer, RequestId, Timestamp, Voter};
-use lockstep_protocol::lock::{self, LockOwner, LockTable, Mode, Resource};
+use lockstep_protocol::lock::{LockOwner, LockTable, Mode, Resource};
 use lockstep_protocol::log::{LogRecord, seal, unseal};
-use lockstep_protocol::machine::{Effect, Limits, Machine, Timing};
+use lockstep_protocol::machine::{Effect, Input, Limits, Machine, Note, Timing};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use lockstep_protocol::operation::{ChannelName, KeyOwner, Message, Operation, Page, Post, Query, Text, UserName};
 use lockstep_protocol::page::Messages;
@@ -193,8 +193,8 @@ fn locking(count: u64) -> Cost {
     let locks = || vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel()), Mode::Exclusive)];
     Cost::of(|| {
         let (owners, later) = ((0..count).map(LockOwner::Ticket), (0..count).map(LockOwner::Ticket));
-        owners.for_each(|owner| drop(table.step(now, lock::Input::Acquire { owner, locks: locks() })));
-        later.for_each(|owner| drop(table.step(now, lock::Input::Release { owner })));
+        owners.for_each(|owner| drop(table.step(now, Input::Note(Note::Acquire { owner, locks: locks() }))));
+        later.for_each(|owner| drop(table.step(now, Input::Note(Note::Release { owner }))));
     })
 }
 

@@ -16,8 +16,8 @@
 
 use crate::change::{Cause, Reason};
 use crate::ids::{Address, ClusterId, Millis, Now, Peer, ViewNumber, Voter};
-use crate::machine::{Effects, Machine, Note, Setup};
-use crate::message::PeerMessage;
+use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
+use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::NodeStatus;
 use crate::storage::Recovered;
 use crate::view::{Seat, View};
@@ -30,13 +30,6 @@ const ANSWER_ROUNDS_MAX: u64 = 3;
 const SEED_SALT: u64 = 0x6269_7274_6800;
 /// Likewise, for the number of the first round.
 const ROUND_SALT: u64 = 0x0050_4c1d;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    Hello { from: Peer, round: u64, seeds: Vec<Address> },
-    HelloAnswer { from: Peer, round: u64, seeds: Vec<Address>, view: Option<View> },
-    ViewChanged(Arc<View>),
-}
 
 /// The latest answer of a seed.
 #[derive(Clone, Debug)]
@@ -84,12 +77,6 @@ impl Bootstrap {
             answers: BTreeMap::new(),
             ask_at: Millis(0),
             waiting_for: String::new(),
-        }
-    }
-
-    pub fn observe(&self, status: &mut NodeStatus) {
-        if self.is_asking() {
-            status.waiting_for.clone_from(&self.waiting_for);
         }
     }
 
@@ -247,19 +234,20 @@ fn list<'a>(addresses: impl Iterator<Item = &'a Address>) -> String {
 }
 
 impl Machine for Bootstrap {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
         match input {
-            Input::Hello { from, round, seeds: _ } => self.on_hello(&from, round),
-            Input::HelloAnswer { from, round, seeds, view } => self.on_answer(now, from, round, seeds, view.is_some()),
-            Input::ViewChanged(view) => {
+            Input::Peer(from, P::Hello { round, seeds: _ }) => self.on_hello(&from, round),
+            Input::Peer(from, P::HelloAnswer { round, seeds, view }) => {
+                self.on_answer(now, from, round, seeds, view.is_some())
+            }
+            Input::Note(Note::ViewChanged { view }) => {
                 if self.view.as_ref().is_none_or(|known| known.number < view.number) {
                     self.view = Some(view);
                     self.answers.clear();
                 }
                 Effects::none()
             }
+            other => misrouted(&other),
         }
     }
 
@@ -269,6 +257,12 @@ impl Machine for Bootstrap {
 
     fn tick(&mut self, now: Now) -> Effects {
         if self.is_asking() && self.ask_at <= now.elapsed { self.ask(now) } else { Effects::none() }
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        if self.is_asking() {
+            status.waiting_for.clone_from(&self.waiting_for);
+        }
     }
 }
 
@@ -352,7 +346,7 @@ mod tests {
 
     fn answers(bootstrap: &mut Bootstrap, ms: u64, from: Peer, places: &[u32], view: Option<View>) -> Vec<String> {
         let round = bootstrap.rounds.1;
-        lines(bootstrap.step(at(ms), Input::HelloAnswer { from, round, seeds: seeds(places), view }))
+        lines(bootstrap.step(at(ms), Input::Peer(from, PeerMessage::HelloAnswer { round, seeds: seeds(places), view })))
     }
 
     fn waits_for(bootstrap: &Bootstrap) -> String {
@@ -381,9 +375,9 @@ mod tests {
         assert_eq!(told[1..], ["learnt 1 3 [3] 0 node 3 founded the cluster"]);
         assert_eq!((bootstrap.deadline(), waits_for(&bootstrap).as_str()), (None, ""));
         assert_eq!(answers(&mut bootstrap, 7, node(2, 2), &ALL, None), NONE, "once");
-        let hello = Input::Hello { from: node(1, 1), round: 1, seeds: seeds(&ALL) };
+        let hello = Input::Peer(node(1, 1), PeerMessage::Hello { round: 1, seeds: seeds(&ALL) });
         assert_eq!(lines(bootstrap.step(at(8), hello.clone())), ["answer n1 n1, n2, n3 None"], "not durable yet");
-        assert_eq!(lines(bootstrap.step(at(9), Input::ViewChanged(Arc::new(view(1))))), NONE);
+        assert_eq!(lines(bootstrap.step(at(9), Input::Note(Note::ViewChanged { view: Arc::new(view(1)) }))), NONE);
         assert_eq!(lines(bootstrap.step(at(9), hello)), ["answer n1 n1, n2, n3 Some(1)"]);
     }
 
@@ -421,7 +415,7 @@ mod tests {
         let told = answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
         assert!(!founds(&told));
         assert_eq!(waits_for(&bootstrap), "n2 belongs to a cluster, whose view is on its way");
-        drop(bootstrap.step(at(2), Input::ViewChanged(Arc::new(view(7)))));
+        drop(bootstrap.step(at(2), Input::Note(Note::ViewChanged { view: Arc::new(view(7)) })));
         assert_eq!((bootstrap.deadline(), waits_for(&bootstrap).as_str()), (None, ""));
     }
 
@@ -481,7 +475,7 @@ mod tests {
         answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
         assert!(!founds(&answers(&mut bootstrap, 1, node(2, 2), &ALL, None)));
         assert_eq!(waits_for(&bootstrap), "a view from any of n1, n2");
-        let hello = Input::Hello { from: node(1, 1), round: 1, seeds: seeds(&ALL) };
+        let hello = Input::Peer(node(1, 1), PeerMessage::Hello { round: 1, seeds: seeds(&ALL) });
         assert_eq!(lines(bootstrap.step(at(2), hello)), ["answer n1 n1, n2 None"]);
         let mut lost = self::bootstrap(&node(3, 3), &[2, 3]);
         drop(lost.tick(at(0)));
@@ -495,7 +489,8 @@ mod tests {
         drop(lost.tick(at(0)));
         let mut bootstrap = bootstrap_with(&node(2, 2), &[1, 2], None, 2);
         drop(bootstrap.tick(at(0)));
-        let late = |round| Input::HelloAnswer { from: node(1, 1), round, seeds: seeds(&[1, 2]), view: None };
+        let late =
+            |round| Input::Peer(node(1, 1), PeerMessage::HelloAnswer { round, seeds: seeds(&[1, 2]), view: None });
         assert!(!founds(&lines(bootstrap.step(at(1), late(lost.rounds.1)))), "it was empty before the disk was lost");
         assert!(!founds(&lines(bootstrap.step(at(1), late(bootstrap.rounds.1 + 1)))));
         let round = bootstrap.rounds.1;
@@ -515,10 +510,10 @@ mod tests {
     fn section_9_a_restarted_node_with_a_view_asks_nobody_and_tells_the_latest() {
         let mut bootstrap = bootstrap_with(&node(1, 1), &[1, 2], Some(view(4)), 1);
         assert_eq!((bootstrap.deadline(), lines(bootstrap.tick(at(0)))), (None, Vec::new()));
-        let hello = Input::Hello { from: witness(), round: 1, seeds: Vec::new() };
+        let hello = Input::Peer(witness(), PeerMessage::Hello { round: 1, seeds: Vec::new() });
         assert_eq!(lines(bootstrap.step(at(0), hello.clone())), ["answer w n1, n2 Some(4)"]);
-        drop(bootstrap.step(at(1), Input::ViewChanged(Arc::new(view(6)))));
-        drop(bootstrap.step(at(1), Input::ViewChanged(Arc::new(view(5)))));
+        drop(bootstrap.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(view(6)) })));
+        drop(bootstrap.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(view(5)) })));
         assert_eq!(lines(bootstrap.step(at(1), hello)), ["answer w n1, n2 Some(6)"]);
         assert_eq!(answers(&mut bootstrap, 2, node(2, 2), &[1, 2], None), NONE);
     }
@@ -558,7 +553,7 @@ mod tests {
         let first = bootstrap.rounds.1;
         drop(bootstrap.tick(at(500)));
         answers(&mut bootstrap, 501, node(1, 1), &ALL, Some(view(7)));
-        let late = Input::HelloAnswer { from: node(1, 1), round: first, seeds: seeds(&ALL), view: None };
+        let late = Input::Peer(node(1, 1), PeerMessage::HelloAnswer { round: first, seeds: seeds(&ALL), view: None });
         assert_eq!(lines(bootstrap.step(at(502), late)), NONE);
         assert!(!founds(&answers(&mut bootstrap, 503, node(2, 2), &ALL, None)), "node 1 belongs to a cluster since");
     }

@@ -19,81 +19,15 @@ mod goals;
 #[cfg(test)]
 mod tests;
 
-use crate::change::{Leave, Reason, Sign, Suspicion};
-use crate::ids::{Address, Ballot, Millis, NodeId, Now, Peer, ViewNumber, Voter};
-use crate::machine::{Effect, Effects, Machine, Note, Setup, Timing};
-use crate::message::{BallotAnswer, PeerMessage};
+use crate::ids::{Ballot, Millis, Now, Peer, ViewNumber, Voter};
+use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, Timing, misrouted};
+use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::NodeStatus;
 use crate::view::View;
 use account::{Account, Closed};
 use goals::Goals;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    /// From the election: stand as a candidate.
-    Campaign {
-        view: ViewNumber,
-        suspicion: Option<Suspicion>,
-    },
-    /// From the coordinator: leave voters out, or only finish a half-decided view.
-    SetOffline {
-        view: ViewNumber,
-        reasons: Vec<Reason>,
-    },
-    /// From the sync machine.
-    AddReplica {
-        view: ViewNumber,
-        peer: Peer,
-        locked_at: Millis,
-    },
-    /// From the heartbeat machine.
-    AddWitness {
-        view: ViewNumber,
-        peer: Peer,
-    },
-    /// From the coordinator: name another primary.
-    HandOverNow {
-        view: ViewNumber,
-        to: NodeId,
-        leaves: Option<Leave>,
-        since: Millis,
-    },
-    ///
-    TrialAnswer {
-        from: Peer,
-        view: ViewNumber,
-        campaign: u64,
-        willing: bool,
-        promised: Option<Ballot>,
-        sign: Option<Sign>,
-    },
-    ///
-    Promised {
-        from: Peer,
-        view: ViewNumber,
-        ballot: Ballot,
-        answer: BallotAnswer,
-    },
-    ///
-    Accepted {
-        from: Peer,
-        view: ViewNumber,
-        ballot: Ballot,
-        answer: BallotAnswer,
-    },
-    /// A connection was refused or reset.
-    Unreachable {
-        address: Address,
-    },
-    /// This node no longer serves. `can_lead` is false if it stepped down.
-    NotServing {
-        view: ViewNumber,
-        can_lead: bool,
-    },
-    ViewChanged(Arc<View>),
-}
 
 /// How often an outbid primary retries at once. The limit is low, because the rival has won its trial with a quorum.
 const OUTBID_TRIES_MAX: u32 = 3;
@@ -167,12 +101,6 @@ impl Campaign {
             outbid_tries: 0,
             decided: None,
             retry_at: None,
-        }
-    }
-
-    pub fn observe(&self, status: &mut NodeStatus) {
-        if self.run.is_some() && status.waiting_for.is_empty() {
-            "a quorum for the next view".clone_into(&mut status.waiting_for);
         }
     }
 
@@ -405,11 +333,9 @@ impl Campaign {
 }
 
 impl Machine for Campaign {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
         match input {
-            Input::Campaign { view, suspicion } => {
+            Input::Note(Note::Campaign { view, suspicion }) => {
                 let Some(known) = self.electorate(view) else { return Effects::none() };
                 if self.goals.as_primary || self.run.is_some() {
                     return Effects::none();
@@ -417,14 +343,14 @@ impl Machine for Campaign {
                 self.goals.stand(now, &known, &self.me, suspicion);
                 self.pursue(now)
             }
-            Input::SetOffline { view, reasons } => {
+            Input::Note(Note::SetOffline { view, reasons }) => {
                 if self.electorate(view).is_none() {
                     return Effects::none();
                 }
                 self.goals.set_offline(now, reasons);
                 self.pursue(now)
             }
-            Input::AddReplica { view, peer, locked_at } => {
+            Input::Note(Note::AddReplica { view, peer, locked_at }) => {
                 let known = self.electorate(view);
                 if known.is_none_or(|known| known.seat(&peer.voter).is_some()) {
                     return Effects::one(Effect::Tell(Note::AddFailed { view, peer }));
@@ -432,26 +358,31 @@ impl Machine for Campaign {
                 self.goals.add_replica(now, peer, locked_at);
                 self.pursue(now)
             }
-            Input::AddWitness { view, peer } => {
+            Input::Note(Note::AddWitness { view, peer }) => {
                 let Some(known) = self.electorate(view) else { return Effects::none() };
                 if !self.goals.add_witness(now, &known, peer) {
                     return Effects::none();
                 }
                 self.pursue(now)
             }
-            Input::HandOverNow { view, to, leaves, since } => {
+            Input::Note(Note::HandOverNow { view, to, leaves, since }) => {
                 let Some(known) = self.electorate(view) else { return Effects::none() };
                 self.goals.hand_over(now, (known.primary, to), leaves, since);
                 self.pursue(now)
             }
-            Input::TrialAnswer { from, view, campaign, willing, promised, sign } => {
+            Input::Peer(from, P::TrialAnswer { view, campaign, willing, promised, sign }) => {
                 self.on_trial_answer(now, &from, view, campaign, (willing, promised, sign))
             }
-            Input::Promised { from, view, ballot, answer } => self.on_promised(now, &from, view, ballot, answer),
-            Input::Accepted { from, view, ballot, answer } => self.on_accepted(now, &from, view, ballot, &answer),
+            Input::Peer(from, P::Promised { view, ballot, answer }) => {
+                self.on_promised(now, &from, view, ballot, answer)
+            }
+            Input::Peer(from, P::Accepted { view, ballot, answer }) => {
+                self.on_accepted(now, &from, view, ballot, &answer)
+            }
             Input::Unreachable { address } => self.on_unreachable(now, &address),
-            Input::NotServing { view, can_lead } => self.on_not_serving(view, can_lead),
-            Input::ViewChanged(view) => self.on_view_changed(now, &view),
+            Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead),
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, &view),
+            other => misrouted(&other),
         }
     }
 
@@ -482,5 +413,11 @@ impl Machine for Campaign {
             run.no.clear(); // An unreachable voter may be back.
         }
         self.ask(&view)
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        if self.run.is_some() && status.waiting_for.is_empty() {
+            "a quorum for the next view".clone_into(&mut status.waiting_for);
+        }
     }
 }

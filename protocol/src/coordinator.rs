@@ -29,24 +29,21 @@ mod slow;
 mod tests;
 mod upgrade;
 
-use crate::change::{Decision, Leave};
+use crate::change::Leave;
 use crate::ids::{
-    Address, Attempt, DIGITS_MAX, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp,
-    ViewNumber, Voter,
+    Attempt, DIGITS_MAX, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp, ViewNumber, Voter,
 };
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
-use crate::machine::{Effect, Effects, Limits, Machine, Note, Setup, Timing};
-use crate::member::Members;
-use crate::message::Refusal;
+use crate::machine::{Effect, Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
+use crate::message::PeerMessage as P;
 use crate::operation::{
     Action, Answer, KeyOwner, LoggedOperation, Operation, OperationError, Outcome, Proof, Receipt, RichPost, With,
 };
-use crate::operator::OperatorCall;
 use crate::status::{NodeStatus, Role};
-use crate::storage::{StorageRequest, Verdict};
+use crate::storage::{StorageEvent, StorageRequest, Verdict};
 use crate::tally::Tally;
-use crate::version::{Speakers, UNQUOTED_SINCE};
+use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
 use course::Courses;
 use flight::{Flight, Own, Stage};
@@ -58,110 +55,6 @@ use slow::Laggard;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use upgrade::Upgrade;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    /// A client's write.
-    Submit {
-        request: RequestId,
-        operation: Operation,
-    },
-    /// A ticket's or an inherited entry's locks are held.
-    Granted {
-        owner: LockOwner,
-    },
-    /// The store's verdicts on waiting operations.
-    Examined {
-        round: u64,
-        verdicts: Vec<Verdict>,
-        keys_at: Timestamp,
-    },
-    ///
-    Vote {
-        from: Peer,
-        view: ViewNumber,
-        attempt: Attempt,
-        index: Index,
-        refusal: Option<Refusal>,
-    },
-    ///
-    Committed {
-        from: Peer,
-        view: ViewNumber,
-        attempt: Attempt,
-        index: Index,
-    },
-    /// The local store was asked to apply the committed entries up to this index.
-    Applying {
-        index: Index,
-    },
-    /// The entry is applied here.
-    Applied {
-        index: Index,
-        outcomes: Vec<Outcome>,
-    },
-    ViewChanged(Arc<View>),
-    /// The view names this node as primary.
-    Lead {
-        view: Arc<View>,
-        tail: Vec<Arc<Entry>>,
-        committed: (Index, Hash),
-        last_timestamp: Timestamp,
-    },
-    /// A voter was silent too long.
-    Silent {
-        view: ViewNumber,
-        voter: Voter,
-        ms: u64,
-    },
-    /// A connection was refused or reset, so the process at this address has crashed.
-    Unreachable {
-        address: Address,
-    },
-    /// The requested view was not decided.
-    CampaignFailed {
-        view: ViewNumber,
-        no_quorum: bool,
-        reason: String,
-    },
-    /// How a view was decided, by this node's campaign or another's.
-    Decided {
-        view: ViewNumber,
-        decision: Decision,
-    },
-    ///
-    HandOver {
-        to: Option<NodeId>,
-    },
-    ///
-    TakeOver {
-        from: Peer,
-        view: ViewNumber,
-    },
-    ///
-    Pace {
-        delay_ms: u64,
-    },
-    /// an operator's call.
-    Operator {
-        request: RequestId,
-        call: OperatorCall,
-    },
-    ///
-    LetMeGo {
-        from: Peer,
-        view: ViewNumber,
-    },
-    ///
-    Members(Members),
-    /// the cluster version.
-    Version(u16),
-    /// raise the cluster version. `speakers` are the processes that this node heard from recently.
-    Upgrade {
-        request: Option<RequestId>,
-        speakers: Speakers,
-    },
-}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
@@ -251,19 +144,6 @@ impl Coordinator {
             leaving: Leaving::default(),
             upgrade: Upgrade::default(),
         }
-    }
-
-    pub fn observe(&self, status: &mut NodeStatus) {
-        if let Phase::Serving | Phase::HandingOver { .. } = self.phase {
-            status.serving = Some(self.number());
-            status.role = Role::Primary;
-        }
-        status.members = self.leaving.members.clone();
-        status.replicas_min = self.limits.replicas_min;
-        let in_flight = self.committing.iter().chain(&self.flight).filter_map(|flight| flight.own.as_ref());
-        let sent = in_flight.map(|own| own.picked.operations.len()).sum::<usize>();
-        status.writes_waiting = (self.queue.len() + sent) as u64;
-        status.tally.clone_from(&self.tally);
     }
 
     fn number(&self) -> ViewNumber {
@@ -528,50 +408,53 @@ fn fail_or(requests: impl Iterator<Item = RequestId>, answer: &Answer) -> Effect
 }
 
 impl Machine for Coordinator {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
         match input {
-            Input::Submit { request, operation } => self.on_submit(request, operation),
-            Input::Granted { owner } => self.on_granted(now, owner),
-            Input::Examined { round, verdicts, keys_at } => self.on_examined(now, round, verdicts, keys_at),
-            Input::Vote { from, view, attempt, index, refusal } => {
+            Input::Write { request, operation } => self.on_submit(request, operation),
+            Input::Note(Note::Granted { owner }) => self.on_granted(now, owner),
+            Input::Storage(StorageEvent::Examined { round, verdicts, keys_at }) => {
+                self.on_examined(now, round, verdicts, keys_at)
+            }
+            Input::Peer(from, P::Vote { view, attempt, index, refusal }) => {
                 let asked = |flight: &&Flight| (flight.attempt, flight.entry.index) == (attempt, index);
                 let is_asked = self.flight.iter().any(|flight| flight.stage == Stage::Voting && asked(&flight));
                 let id = self.answers(&from, view).filter(|_| is_asked);
                 id.map_or_else(Effects::none, |id| self.on_vote(now, id, refusal))
             }
-            Input::Committed { from, view, attempt, index } => {
+            Input::Peer(from, P::Committed { view, attempt, index }) => {
                 let id = self.answers(&from, view);
                 id.map_or_else(Effects::none, |id| self.on_committed(now, id, (attempt, index)))
             }
-            Input::Applying { index } => self.on_applying(now, index),
-            Input::Applied { index, outcomes } => self.on_applied(now, index, outcomes),
-            Input::ViewChanged(view) => self.on_view_changed(now, view),
-            Input::Lead { view, tail, committed, last_timestamp } => {
+            Input::Note(Note::Applying { index }) => self.on_applying(now, index),
+            Input::Storage(StorageEvent::Applied { index, outcomes }) => self.on_applied(now, index, outcomes),
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
+            Input::Note(Note::Lead { view, tail, committed, last_timestamp }) => {
                 self.on_lead(now, &view, tail, committed, last_timestamp)
             }
-            Input::Silent { view, voter, ms } => self.on_silent(now, view, voter, ms),
+            Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms),
             Input::Unreachable { address } => self.on_unreachable(now, &address),
-            Input::CampaignFailed { view, no_quorum, reason } => self.on_campaign_failed(now, view, no_quorum, &reason),
-            Input::Decided { view, decision } => {
+            Input::Note(Note::CampaignFailed { view, no_quorum, reason }) => {
+                self.on_campaign_failed(now, view, no_quorum, &reason)
+            }
+            Input::Note(Note::Decided { view, decision }) => {
                 self.courses.decided(now.elapsed, view, decision);
                 Effects::none()
             }
-            Input::HandOver { to } => self.on_hand_over(now, to),
-            Input::TakeOver { from, view } => self.on_take_over(now, &from, view),
-            Input::Pace { delay_ms } => {
+            Input::Note(Note::HandOver { to }) => self.on_hand_over(now, to),
+            Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view),
+            Input::Note(Note::Pace { delay_ms }) => {
                 self.pace_ms = delay_ms;
                 Effects::none()
             }
             Input::Operator { request, call } => self.on_operator(now, request, call),
-            Input::LetMeGo { from, view } => self.on_let_me_go(now, &from, view),
-            Input::Members(members) => self.on_members(now, members),
-            Input::Version(version) => {
+            Input::Peer(from, P::LetMeGo { view }) => self.on_let_me_go(now, &from, view),
+            Input::Note(Note::Members { members }) => self.on_members(now, members),
+            Input::Note(Note::Version { version }) => {
                 self.upgrade.version = version;
                 Effects::none()
             }
             Input::Upgrade { request, speakers } => self.on_upgrade(now, request, &speakers),
+            other => misrouted(&other),
         }
     }
 
@@ -601,5 +484,18 @@ impl Machine for Coordinator {
         effects.append(self.next(now));
         effects.append(self.see_off_again(now));
         effects
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        if let Phase::Serving | Phase::HandingOver { .. } = self.phase {
+            status.serving = Some(self.number());
+            status.role = Role::Primary;
+        }
+        status.members = self.leaving.members.clone();
+        status.replicas_min = self.limits.replicas_min;
+        let in_flight = self.committing.iter().chain(&self.flight).filter_map(|flight| flight.own.as_ref());
+        let sent = in_flight.map(|own| own.picked.operations.len()).sum::<usize>();
+        status.writes_waiting = (self.queue.len() + sent) as u64;
+        status.tally.clone_from(&self.tally);
     }
 }

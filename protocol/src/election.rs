@@ -13,65 +13,12 @@ mod tests;
 
 use crate::change::Suspicion;
 use crate::ids::{Address, Millis, NodeId, Now, Peer, ViewNumber, Voter};
-use crate::machine::{Effects, Machine, Note, Setup, Timing};
-use crate::message::PeerMessage;
+use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
+use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::NodeStatus;
 use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    /// The primary is suspected.
-    Suspected {
-        view: ViewNumber,
-        suspicion: Suspicion,
-    },
-    /// The primary is no longer suspected.
-    Trusted {
-        view: ViewNumber,
-    },
-    /// A lower replica stands.
-    Election {
-        from: Peer,
-        view: View,
-    },
-    /// A higher replica lives.
-    Alive {
-        from: Peer,
-        view: ViewNumber,
-        can_lead: bool,
-    },
-    /// The sender announces a decided view.
-    Victory {
-        from: Peer,
-        view: View,
-    },
-    /// A node answered `AskView`: it can be reached, and knows this view.
-    Reached {
-        from: Peer,
-        view: ViewNumber,
-    },
-    /// A connection was refused or reset.
-    Unreachable {
-        address: Address,
-    },
-    ViewChanged(Arc<View>),
-    Serving {
-        view: ViewNumber,
-    },
-    /// This node no longer serves. `can_lead` says whether it may stand again at once.
-    NotServing {
-        view: ViewNumber,
-        can_lead: bool,
-    },
-    /// A campaign of this node's own ended without its view.
-    CampaignFailed {
-        view: ViewNumber,
-        no_quorum: bool,
-        reason: String,
-    },
-}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
@@ -135,12 +82,6 @@ impl Election {
             cannot_lead_until: Millis(0),
             take_over: None,
             last_take_over: None,
-        }
-    }
-
-    pub fn observe(&self, status: &mut NodeStatus) {
-        if let (Some(suspicion), true) = (&self.suspected, status.waiting_for.is_empty()) {
-            status.waiting_for = format!("a primary: the last one is suspected ({})", suspicion.sign);
         }
     }
 
@@ -371,30 +312,29 @@ impl Election {
 }
 
 impl Machine for Election {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
         match input {
-            Input::Suspected { view, suspicion } => self.on_suspected(now, view, suspicion),
-            Input::Trusted { view } => {
+            Input::Note(Note::Suspected { view, suspicion }) => self.on_suspected(now, view, suspicion),
+            Input::Note(Note::Trusted { view }) => {
                 self.on_trusted(view);
                 Effects::none()
             }
-            Input::Election { from, view } => self.on_election(now, &from, view.number),
-            Input::Alive { from, view, can_lead } => self.on_alive(now, &from, view, can_lead),
-            Input::Victory { from, view } => self.on_victory(now, &from, &view),
-            Input::Reached { from, view } => self.on_reached(&from, view),
+            Input::Peer(from, P::Election { view }) => self.on_election(now, &from, view.number),
+            Input::Peer(from, P::Alive { view, can_lead }) => self.on_alive(now, &from, view, can_lead),
+            Input::Peer(from, P::Victory { view, .. }) => self.on_victory(now, &from, &view),
+            Input::Peer(from, P::ViewIs { view }) => self.on_reached(&from, view.number),
             Input::Unreachable { address } => self.on_unreachable(now, &address),
-            Input::ViewChanged(view) => self.on_view_changed(now, view),
-            Input::Serving { view } => {
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
+            Input::Note(Note::Serving { view }) => {
                 self.on_trusted(view);
                 Effects::none()
             }
-            Input::NotServing { view, can_lead } => {
+            Input::Note(Note::NotServing { view, can_lead }) => {
                 self.on_not_serving(now, view, can_lead);
                 Effects::none()
             }
-            Input::CampaignFailed { view, no_quorum, .. } => self.on_campaign_failed(now, view, no_quorum),
+            Input::Note(Note::CampaignFailed { view, no_quorum, .. }) => self.on_campaign_failed(now, view, no_quorum),
+            other => misrouted(&other),
         }
     }
 
@@ -429,5 +369,11 @@ impl Machine for Election {
             | Phase::Resting { .. } => Effects::none(),
         });
         effects
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        if let (Some(suspicion), true) = (&self.suspected, status.waiting_for.is_empty()) {
+            status.waiting_for = format!("a primary: the last one is suspected ({})", suspicion.sign);
+        }
     }
 }

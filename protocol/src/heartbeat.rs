@@ -13,68 +13,14 @@
 mod tests;
 
 use crate::change::{Sign, Suspicion};
-use crate::ids::{Address, Hash, Incarnation, Index, Millis, Now, Peer, ViewNumber, Voter};
-use crate::machine::{Effect, Effects, Machine, Note, Setup, Timing};
+use crate::ids::{Address, Hash, Index, Millis, Now, Peer, ViewNumber, Voter};
+use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::member::{Members, Turns};
-use crate::message::PeerMessage;
+use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, PeerStatus};
 use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    Heartbeat {
-        from: Peer,
-        view: ViewNumber,
-        beat: u64,
-        log_end: Index,
-        commit_index: Index,
-        hash: Hash,
-        is_answered: bool,
-    },
-    /// The primary's answer.
-    HeartbeatAnswer {
-        from: Peer,
-        view: ViewNumber,
-        beat: u64,
-        serving: Option<(Index, Hash)>,
-    },
-    /// The request kept open at the primary ended.
-    WatchEnded {
-        address: Address,
-    },
-    /// A connection was refused or reset.
-    Unreachable {
-        address: Address,
-    },
-    ViewChanged(Arc<View>),
-    LogPosition {
-        log_end: Index,
-        committed: (Index, Hash),
-    },
-    Serving {
-        view: ViewNumber,
-    },
-    NotServing {
-        view: ViewNumber,
-    },
-    /// R-24, a witness asks to be listed.
-    ListMe {
-        from: Peer,
-        view: ViewNumber,
-    },
-    /// R-25, a primary says that this disk was removed.
-    Removed {
-        incarnation: Incarnation,
-    },
-    ///
-    Members(Members),
-    ///
-    Draining {
-        on: bool,
-    },
-}
 
 /// A node was frozen if it notices a silence late by `heartbeat_interval_ms / LATE_PART`.
 const LATE_PART: u64 = 20;
@@ -138,12 +84,6 @@ impl Heartbeats {
             told: Turns::default(),
             serving: None,
             draining: false,
-        }
-    }
-
-    pub fn observe(&self, status: &mut NodeStatus) {
-        if self.leading {
-            status.peers.clone_from(&self.heard);
         }
     }
 
@@ -412,29 +352,29 @@ impl Heartbeats {
 }
 
 impl Machine for Heartbeats {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
         match input {
-            Input::Heartbeat { from, view, beat, log_end, commit_index, hash: _, is_answered } => {
+            Input::Peer(from, P::Heartbeat { view, beat, log_end, commit_index, hash: _, is_answered }) => {
                 let status = PeerStatus { log_end, commit_index, heard_at: now.elapsed };
                 self.on_heartbeat(now, &from, (view, beat), is_answered, status)
             }
-            Input::HeartbeatAnswer { from, view, beat, serving } => self.on_answer(now, &from, view, beat, serving),
+            Input::Peer(from, P::HeartbeatAnswer { view, beat, serving }) => {
+                self.on_answer(now, &from, view, beat, serving)
+            }
             Input::WatchEnded { address } => self.on_lost(now, &address, true),
             Input::Unreachable { address } => self.on_lost(now, &address, false),
-            Input::ViewChanged(view) => self.on_view_changed(now, view),
-            Input::LogPosition { log_end, committed } => {
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
+            Input::Note(Note::LogPosition { log_end, committed }) => {
                 self.log_end = log_end;
                 self.committed = committed;
                 Effects::none()
             }
-            Input::Serving { view } => {
+            Input::Note(Note::Serving { view }) => {
                 self.lost_at = None; // It leads since the view began.
                 self.serving = Some(view);
                 Effects::none()
             }
-            Input::NotServing { view } => {
+            Input::Note(Note::NotServing { view, .. }) => {
                 if self.view.as_ref().is_none_or(|known| known.number != view) {
                     return Effects::none();
                 }
@@ -442,14 +382,15 @@ impl Machine for Heartbeats {
                 self.serving = None;
                 self.suspect(now, Sign::Restarted)
             }
-            Input::ListMe { from, view } => self.on_list_me(&from, view),
-            Input::Removed { incarnation } if incarnation == self.me.incarnation => self.retire(),
-            Input::Removed { .. } => Effects::none(), // Meant for an earlier incarnation.
-            Input::Members(members) => {
+            Input::Peer(from, P::ListMe { view }) => self.on_list_me(&from, view),
+            Input::Peer(_, P::Removed { incarnation }) if incarnation == self.me.incarnation => self.retire(),
+            Input::Peer(_, P::Removed { .. }) => Effects::none(), // Meant for an earlier incarnation.
+            Input::Note(Note::Members { members }) => {
                 self.members = members;
                 Effects::none()
             }
-            Input::Draining { on } => self.on_draining(now, on),
+            Input::Note(Note::Draining { on }) => self.on_draining(now, on),
+            other => misrouted(&other),
         }
     }
 
@@ -471,5 +412,11 @@ impl Machine for Heartbeats {
             effects.append(if self.leading { self.tell_outside(now) } else { self.beat(now) });
         }
         effects
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        if self.leading {
+            status.peers.clone_from(&self.heard);
+        }
     }
 }

@@ -18,7 +18,7 @@
 //! 1976.
 
 use crate::ids::{Millis, Now, RequestId};
-use crate::machine::{Effects, Machine, Note};
+use crate::machine::{Effects, Input, Machine, Note, misrouted};
 use crate::operation::ChannelName;
 use crate::status::NodeStatus;
 use serde::{Deserialize, Serialize};
@@ -80,15 +80,6 @@ pub enum LockOwner {
     Read(RequestId),
     /// The primary: the last round of a join. Numbered like `Slot`.
     Join(u64),
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    /// Takes the locks in canonical order. A repeated request adds new locks, and gets `Granted` again once all are
-    /// held.
-    Acquire { owner: LockOwner, locks: Vec<(Resource, Mode)> },
-    /// Releases the owner's locks, and cancels its waiting request.
-    Release { owner: LockOwner },
 }
 
 /// How many of each mode there are.
@@ -247,11 +238,6 @@ impl LockTable {
         Self::default()
     }
 
-    pub fn observe(&self, status: &mut NodeStatus) {
-        status.locks_held = self.claims.values().map(|claim| claim.held.len() as u64).sum();
-        status.locks_waiting = self.claims.values().filter(|claim| claim.waits.is_some()).count() as u64;
-    }
-
     fn acquire(&mut self, owner: LockOwner, locks: Vec<(Resource, Mode)>) -> Effects {
         if locks.is_empty() && !self.claims.contains_key(&owner) {
             return granted(owner); // An abort or a view entry needs no locks and no claim.
@@ -328,12 +314,11 @@ fn granted(owner: LockOwner) -> Effects {
 }
 
 impl Machine for LockTable {
-    type Input = Input;
-
     fn step(&mut self, _now: Now, input: Input) -> Effects {
         match input {
-            Input::Acquire { owner, locks } => self.acquire(owner, locks),
-            Input::Release { owner } => self.release(owner),
+            Input::Note(Note::Acquire { owner, locks }) => self.acquire(owner, locks),
+            Input::Note(Note::Release { owner }) => self.release(owner),
+            other => misrouted(&other),
         }
     }
 
@@ -344,6 +329,11 @@ impl Machine for LockTable {
 
     fn tick(&mut self, _now: Now) -> Effects {
         Effects::none()
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        status.locks_held = self.claims.values().map(|claim| claim.held.len() as u64).sum();
+        status.locks_waiting = self.claims.values().filter(|claim| claim.waits.is_some()).count() as u64;
     }
 }
 
@@ -377,11 +367,11 @@ mod tests {
 
     impl Table {
         fn acquire(&mut self, n: u64, locks: &[(Resource, Mode)]) -> Vec<u64> {
-            owners(self.0.step(Now::default(), Input::Acquire { owner: owner(n), locks: locks.to_vec() }))
+            owners(self.0.step(Now::default(), Input::Note(Note::Acquire { owner: owner(n), locks: locks.to_vec() })))
         }
 
         fn release(&mut self, n: u64) -> Vec<u64> {
-            owners(self.0.step(Now::default(), Input::Release { owner: owner(n) }))
+            owners(self.0.step(Now::default(), Input::Note(Note::Release { owner: owner(n) })))
         }
 
         fn write(&mut self, n: u64, name: &str) -> Vec<u64> {
@@ -562,18 +552,18 @@ mod tests {
                         .collect();
                     let store = if locks.iter().any(|(_, mode)| *mode == X) { IX } else { IS };
                     locks.push((Resource::Store, if rng.u32(..20) == 0 { S } else { store }));
-                    drop(table.step(Now::default(), Input::Acquire { owner: owner(n), locks }));
+                    drop(table.step(Now::default(), Input::Note(Note::Acquire { owner: owner(n), locks })));
                     live.push(n);
                 } else {
                     let gone = live.swap_remove(rng.usize(..live.len()));
-                    drop(table.step(Now::default(), Input::Release { owner: owner(gone) }));
+                    drop(table.step(Now::default(), Input::Note(Note::Release { owner: owner(gone) })));
                 }
                 check(&table);
             }
             while !live.is_empty() {
                 let done = live.iter().position(|n| table.claims[&owner(*n)].is_complete());
                 let done = done.expect("somebody can always go: there is no circle");
-                drop(table.step(Now::default(), Input::Release { owner: owner(live.swap_remove(done)) }));
+                drop(table.step(Now::default(), Input::Note(Note::Release { owner: owner(live.swap_remove(done)) })));
                 check(&table);
             }
             assert!(table.claims.is_empty() && table.queues.is_empty());
@@ -589,14 +579,14 @@ mod tests {
                 let owner = owner(rng.u64(..8));
                 let resource = [Resource::Store, channel("a"), channel("b")][rng.usize(..3)].clone();
                 let input = match rng.u32(..3) {
-                    0 => Input::Release { owner },
-                    _ => Input::Acquire { owner, locks: vec![(resource, Mode::ALL[rng.usize(..4)])] },
+                    0 => Input::Note(Note::Release { owner }),
+                    _ => Input::Note(Note::Acquire { owner, locks: vec![(resource, Mode::ALL[rng.usize(..4)])] }),
                 };
                 drop(table.step(Now::default(), input));
                 check(&table);
             }
             for n in 0..8 {
-                drop(table.step(Now::default(), Input::Release { owner: owner(n) }));
+                drop(table.step(Now::default(), Input::Note(Note::Release { owner: owner(n) })));
             }
             assert!(table.claims.is_empty() && table.queues.is_empty());
         }

@@ -11,23 +11,59 @@ use crate::lock::{LockOwner, Mode, Resource};
 use crate::log::Entry;
 use crate::member::Members;
 use crate::message::{PeerMessage, SyncFrom};
-use crate::operation::Answer;
-use crate::storage::StorageRequest;
+use crate::operation::{Answer, Operation, Query};
+use crate::operator::OperatorCall;
+use crate::status::NodeStatus;
+use crate::storage::{StorageEvent, StorageRequest};
+use crate::version::Speakers;
 use crate::view::View;
 use std::sync::Arc;
 
 /// A state machine that decides one thing.
 pub trait Machine {
-    type Input;
-
     /// Takes one input. Never panics on anything that came from outside.
-    fn step(&mut self, now: Now, input: Self::Input) -> Effects;
+    fn step(&mut self, now: Now, input: Input) -> Effects;
 
     /// When [`Machine::tick`] is due, if at all.
     fn deadline(&self) -> Option<Millis>;
 
     /// Called at its deadline or later. Called too early, it does nothing.
     fn tick(&mut self, now: Now) -> Effects;
+
+    /// Fills in this machine's part of the node's status.
+    fn observe(&self, status: &mut NodeStatus);
+}
+
+/// An event for a machine. `route.rs` lists the machines that get each kind.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Input {
+    /// A peer message and its sender, which may be this node.
+    Peer(Peer, PeerMessage),
+    /// A message from another machine of this node.
+    Note(Note),
+    /// An answer of the storage.
+    Storage(StorageEvent),
+    /// A client's write.
+    Write { request: RequestId, operation: Operation },
+    /// A client's query.
+    Read { request: RequestId, query: Query },
+    /// a removal or a drain.
+    Operator { request: RequestId, call: OperatorCall },
+    /// raise the cluster version. `speakers` are the processes that this node heard from recently. The founder of
+    /// a new cluster has no `request`.
+    Upgrade { request: Option<RequestId>, speakers: Speakers },
+    /// Section 11: the sender of a peer message knows another view than this node.
+    Heard { from: Peer, view: ViewNumber },
+    /// A connection to this address was refused or reset. A message that only timed out counts as lost instead.
+    Unreachable { address: Address },
+    /// The request that [`Effect::Watch`] kept open has ended.
+    WatchEnded { address: Address },
+}
+
+/// `route.rs` and a machine disagree. That is a bug, which the simulator finds at the first such input.
+#[track_caller]
+pub(crate) fn misrouted(input: &Input) -> ! {
+    unreachable!("a machine gets only the inputs that it handles, not {input:?}")
 }
 
 #[derive(Clone, Debug, PartialEq)]

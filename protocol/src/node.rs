@@ -46,59 +46,49 @@ impl Machines {
         }
     }
 
-    pub fn step(&mut self, now: Now, delivery: Delivery) -> Effects {
-        match delivery {
-            Delivery::Replica(input) => self.replica.step(now, input),
-            Delivery::Coordinator(input) => self.coordinator.step(now, input),
-            Delivery::Locks(input) => self.locks.step(now, input),
-            Delivery::Reads(input) => self.reads.step(now, input),
-            Delivery::Heartbeat(input) => self.heartbeat.step(now, input),
-            Delivery::Election(input) => self.election.step(now, input),
-            Delivery::Campaign(input) => self.campaign.step(now, input),
-            Delivery::Sync(input) => self.sync.step(now, input),
-            Delivery::Bootstrap(input) => self.bootstrap.step(now, input),
+    fn get(&self, name: MachineName) -> &dyn Machine {
+        match name {
+            MachineName::Replica => &self.replica,
+            MachineName::Coordinator => &self.coordinator,
+            MachineName::Locks => &self.locks,
+            MachineName::Reads => &self.reads,
+            MachineName::Heartbeat => &self.heartbeat,
+            MachineName::Election => &self.election,
+            MachineName::Campaign => &self.campaign,
+            MachineName::Sync => &self.sync,
+            MachineName::Bootstrap => &self.bootstrap,
         }
+    }
+
+    fn get_mut(&mut self, name: MachineName) -> &mut dyn Machine {
+        match name {
+            MachineName::Replica => &mut self.replica,
+            MachineName::Coordinator => &mut self.coordinator,
+            MachineName::Locks => &mut self.locks,
+            MachineName::Reads => &mut self.reads,
+            MachineName::Heartbeat => &mut self.heartbeat,
+            MachineName::Election => &mut self.election,
+            MachineName::Campaign => &mut self.campaign,
+            MachineName::Sync => &mut self.sync,
+            MachineName::Bootstrap => &mut self.bootstrap,
+        }
+    }
+
+    pub fn step(&mut self, now: Now, delivery: Delivery) -> Effects {
+        self.get_mut(delivery.to).step(now, delivery.input)
     }
 
     pub fn deadline(&self, machine: MachineName) -> Option<Millis> {
-        match machine {
-            MachineName::Replica => self.replica.deadline(),
-            MachineName::Coordinator => self.coordinator.deadline(),
-            MachineName::Locks => self.locks.deadline(),
-            MachineName::Reads => self.reads.deadline(),
-            MachineName::Heartbeat => self.heartbeat.deadline(),
-            MachineName::Election => self.election.deadline(),
-            MachineName::Campaign => self.campaign.deadline(),
-            MachineName::Sync => self.sync.deadline(),
-            MachineName::Bootstrap => self.bootstrap.deadline(),
-        }
+        self.get(machine).deadline()
     }
 
     pub fn tick(&mut self, now: Now, machine: MachineName) -> Effects {
-        match machine {
-            MachineName::Replica => self.replica.tick(now),
-            MachineName::Coordinator => self.coordinator.tick(now),
-            MachineName::Locks => self.locks.tick(now),
-            MachineName::Reads => self.reads.tick(now),
-            MachineName::Heartbeat => self.heartbeat.tick(now),
-            MachineName::Election => self.election.tick(now),
-            MachineName::Campaign => self.campaign.tick(now),
-            MachineName::Sync => self.sync.tick(now),
-            MachineName::Bootstrap => self.bootstrap.tick(now),
-        }
+        self.get_mut(machine).tick(now)
     }
 
     pub fn status(&self) -> NodeStatus {
         let mut status = NodeStatus::default();
-        self.replica.observe(&mut status);
-        self.coordinator.observe(&mut status);
-        self.locks.observe(&mut status);
-        self.reads.observe(&mut status);
-        self.heartbeat.observe(&mut status);
-        self.election.observe(&mut status);
-        self.campaign.observe(&mut status);
-        self.sync.observe(&mut status);
-        self.bootstrap.observe(&mut status);
+        MachineName::ALL.into_iter().for_each(|name| self.get(name).observe(&mut status));
         status
     }
 }
@@ -106,7 +96,8 @@ impl Machines {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lock::{self, LockOwner, Mode, Resource};
+    use crate::lock::{LockOwner, Mode, Resource};
+    use crate::machine::{Input, Note};
     use crate::status::Role;
     use crate::testing::{at, node, recovered, setup, view};
 
@@ -124,7 +115,7 @@ mod tests {
         let last = view(4, 1, &[1, 3], 1);
         let mut restarted = Machines::new(&setup, &recovered(&me, Some(last.clone())));
         let (owner, locks) = (LockOwner::Slot(1), vec![(Resource::Store, Mode::Shared)]);
-        let _granted = restarted.step(at(0), Delivery::Locks(lock::Input::Acquire { owner, locks }));
+        let _granted = restarted.step(at(0), MachineName::Locks.gets(Input::Note(Note::Acquire { owner, locks })));
         let status = restarted.status();
         assert_eq!((status.role, status.view.as_deref(), status.locks_held), (Role::Replica, Some(&last), 1));
     }

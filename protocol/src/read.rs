@@ -19,57 +19,14 @@
 use crate::change::Reason;
 use crate::ids::{Index, Millis, Now, Peer, RequestId, ViewNumber, Voter};
 use crate::lock::{LockOwner, Mode, Resource};
-use crate::machine::{Effects, Machine, Note, Setup};
-use crate::message::{PeerMessage, Refusal};
+use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
+use crate::message::{PeerMessage, PeerMessage as P, Refusal};
 use crate::operation::{Answer, ChannelName, Found, OperationError, Query, Receipt};
 use crate::status::NodeStatus;
-use crate::storage::StorageRequest;
+use crate::storage::{StorageEvent, StorageRequest};
 use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    Read {
-        request: RequestId,
-        query: Query,
-    },
-    /// The channel of the requested message.
-    Located {
-        request: RequestId,
-        channel: Option<ChannelName>,
-    },
-    /// The read's locks are held.
-    Granted {
-        owner: LockOwner,
-    },
-    /// A voter's answer to `Confirm`.
-    Confirmed {
-        from: Peer,
-        view: ViewNumber,
-        round: u64,
-        refusal: Option<Refusal>,
-    },
-    /// The store's result.
-    Queried {
-        request: RequestId,
-        found: Result<Found, OperationError>,
-        index: Index,
-    },
-    /// A view is in force; till `Serving` this node answers `not_primary`.
-    ViewChanged(Arc<View>),
-    Serving {
-        view: ViewNumber,
-    },
-    NotServing {
-        view: ViewNumber,
-    },
-    /// Answer this once a confirmation that begins from now on succeeds.
-    AnswerWhenConfirmed {
-        request: RequestId,
-        answer: Answer,
-    },
-}
 
 #[derive(Clone, Debug)]
 enum Stage {
@@ -137,10 +94,6 @@ impl Reads {
             round_count: 0,
             asked_to_end: None,
         }
-    }
-
-    pub fn observe(&self, status: &mut NodeStatus) {
-        status.reads_waiting = self.reads.len() as u64;
     }
 
     fn serving_view(&self) -> Option<&Arc<View>> {
@@ -480,24 +433,27 @@ fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
 }
 
 impl Machine for Reads {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
         match input {
             Input::Read { request, query } => self.on_read(now, request, query),
-            Input::Located { request, channel } => self.on_located(now, request, channel),
-            Input::Granted { owner } => self.on_granted(now, owner),
-            Input::Confirmed { from, view, round, refusal } => self.on_confirmed(now, &from, view, round, refusal),
-            Input::Queried { request, found, index } => self.on_queried(request, found, index),
-            Input::ViewChanged(view) => self.on_view_changed(view),
-            Input::Serving { view } => {
+            Input::Storage(StorageEvent::Located { request, channel }) => self.on_located(now, request, channel),
+            Input::Note(Note::Granted { owner }) => self.on_granted(now, owner),
+            Input::Peer(from, P::Confirmed { view, round, refusal }) => {
+                self.on_confirmed(now, &from, view, round, refusal)
+            }
+            Input::Storage(StorageEvent::Queried { request, found, index }) => self.on_queried(request, found, index),
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(view),
+            Input::Note(Note::Serving { view }) => {
                 if self.view.as_ref().is_some_and(|known| known.number == view && known.is_primary(&self.setup.me)) {
                     self.serving = Some(view);
                 }
                 Effects::none()
             }
-            Input::NotServing { view } => self.on_not_serving(view),
-            Input::AnswerWhenConfirmed { request, answer } => self.on_answer_when_confirmed(now, request, answer),
+            Input::Note(Note::NotServing { view, .. }) => self.on_not_serving(view),
+            Input::Note(Note::AnswerWhenConfirmed { request, answer }) => {
+                self.on_answer_when_confirmed(now, request, answer)
+            }
+            other => misrouted(&other),
         }
     }
 
@@ -514,6 +470,10 @@ impl Machine for Reads {
             self.ask(now, &mut effects);
         }
         effects
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        status.reads_waiting = self.reads.len() as u64;
     }
 }
 

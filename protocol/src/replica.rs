@@ -18,112 +18,18 @@ mod tests;
 mod voting;
 
 use crate::change::Sign;
-use crate::ids::{Address, Attempt, Ballot, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
-use crate::lock::LockOwner;
+use crate::ids::{Address, Attempt, Ballot, Index, Millis, Now, Peer, SessionId, ViewNumber, WriteId};
 use crate::log::Entry;
-use crate::machine::{Effect, Effects, Machine, Note, Setup};
+use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, misrouted};
 use crate::member::Members;
-use crate::message::{PeerMessage, SyncFrom};
+use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, Role};
-use crate::storage::{Recovered, StorageRequest, VoteRecord};
+use crate::storage::{Recovered, StorageEvent, StorageRequest, VoteRecord};
 use crate::view::View;
 use slots::Slots;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use voting::Waiting;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    /// R-4, from the primary, this node's own coordinator included.
-    Prepare {
-        from: Peer,
-        view: ViewNumber,
-        attempt: Attempt,
-        entry: Arc<Entry>,
-        commit_index: Index,
-    },
-    /// R-6, from the primary.
-    Commit {
-        from: Peer,
-        view: ViewNumber,
-        attempt: Attempt,
-        index: Index,
-        hash: Hash,
-    },
-    /// Section 6, from the primary.
-    Confirm {
-        from: Peer,
-        view: ViewNumber,
-        round: u64,
-    },
-    /// R-13, from a candidate.
-    Trial {
-        from: Peer,
-        view: ViewNumber,
-        campaign: u64,
-    },
-    /// R-13, phase 1.
-    Promise {
-        from: Peer,
-        view: ViewNumber,
-        ballot: Ballot,
-    },
-    /// R-14, phase 2.
-    Accept {
-        from: Peer,
-        view: ViewNumber,
-        ballot: Ballot,
-        proposal: View,
-    },
-    /// Section 11: the sender asks for the last decided view.
-    AskView {
-        from: Peer,
-    },
-    /// Section 11: the sender of a peer message knows another view than this node.
-    Heard {
-        from: Peer,
-        view: ViewNumber,
-    },
-    /// A decided view, from any source.
-    Learnt {
-        view: View,
-    },
-    Durable {
-        write: WriteId,
-    },
-    Applied {
-        index: Index,
-    },
-    /// The locks of the entry in doubt are held.
-    Granted {
-        owner: LockOwner,
-    },
-    /// Whether this node suspects the primary of that view, and why.
-    Suspects {
-        view: ViewNumber,
-        sign: Option<Sign>,
-    },
-    /// The primary says that this is committed.
-    CommitSeen {
-        index: Index,
-        hash: Hash,
-    },
-    /// R-18, source: has a view after this one been accepted? Answered by `Fenced`.
-    Fence {
-        view: ViewNumber,
-        session: SessionId,
-    },
-    /// A sync session began, and dropped the entries above the commit index.
-    SyncBegan {
-        from: SyncFrom,
-    },
-    /// The sync session has advanced the log to this entry.
-    Synced {
-        index: Index,
-        hash: Hash,
-        last_timestamp: Timestamp,
-    },
-}
+use voting::{Ask, Waiting};
 
 /// The limit on held messages of a later view. Further messages are dropped, and their senders retry.
 const HELD_LETTERS_MAX: usize = 32;
@@ -194,19 +100,6 @@ impl Replica {
             last_write: WriteId(0),
             held: Vec::new(),
         }
-    }
-
-    pub fn observe(&self, status: &mut NodeStatus) {
-        status.view.clone_from(&self.view);
-        status.log_end = self.slots.end().0;
-        status.commit_index = self.slots.committed.0;
-        status.applied = self.slots.applied;
-        status.role = match &self.view {
-            _ if self.me.voter.node().is_none() => Role::Witness,
-            None => Role::Waiting,
-            Some(view) if view.lists(&self.me) => Role::Replica,
-            Some(_) => Role::Syncing,
-        };
     }
 
     fn number(&self) -> ViewNumber {
@@ -293,15 +186,19 @@ impl Replica {
         effects
     }
 
-    /// Holds back a message of a later view. Returns any other message.
-    fn hold(&mut self, view: ViewNumber, input: Input) -> Option<Input> {
-        if view <= self.number() {
-            return Some(input);
-        }
+    /// Holds back a message of a later view.
+    fn hold(&mut self, input: Input) -> Effects {
         if self.held.len() < HELD_LETTERS_MAX && !self.held.contains(&input) {
             self.held.push(input);
         }
-        None
+        Effects::none()
+    }
+
+    fn suspect(&mut self, view: ViewNumber, sign: Option<Sign>) -> Effects {
+        if view == self.number() {
+            self.suspects = sign;
+        }
+        Effects::none()
     }
 
     /// Section 11: sends the view to a peer that is behind, or asks a peer that is ahead.
@@ -380,39 +277,39 @@ fn describe(view: &View) -> String {
 }
 
 impl Machine for Replica {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
-        if let Input::Prepare { view, .. } | Input::Commit { view, .. } | Input::Confirm { view, .. } = &input {
-            return match self.hold(*view, input) {
-                Some(input) => self.on_primary(now, input),
-                None => Effects::none(),
-            };
-        }
         match input {
-            Input::Prepare { .. } | Input::Commit { .. } | Input::Confirm { .. } => Effects::none(), // Taken above.
-            Input::Trial { from, view, campaign } => self.on_trial(&from, view, campaign),
-            Input::Promise { from, view, ballot } => self.on_promise(&from, view, ballot),
-            Input::Accept { from, view, ballot, proposal } => self.on_accept(&from, view, ballot, proposal),
-            Input::AskView { from } => self.on_ask_view(&from),
+            Input::Peer(_, P::Prepare { view, .. } | P::Commit { view, .. } | P::Confirm { view, .. })
+                if view > self.number() =>
+            {
+                self.hold(input)
+            }
+            Input::Peer(from, P::Prepare { view, attempt, entry, commit_index }) => {
+                self.on_prepare(now, Ask { from, view, attempt, entry, commit_index })
+            }
+            Input::Peer(from, P::Commit { view, attempt, index, hash }) => {
+                self.on_commit(now, &from.address, (view, attempt, index), hash)
+            }
+            Input::Peer(from, P::Confirm { view, round }) => self.on_confirm(&from, view, round),
+            Input::Peer(from, P::Trial { view, campaign }) => self.on_trial(&from, view, campaign),
+            Input::Peer(from, P::Promise { view, ballot }) => self.on_promise(&from, view, ballot),
+            Input::Peer(from, P::Accept { view, ballot, proposal }) => self.on_accept(&from, view, ballot, proposal),
+            Input::Peer(from, P::AskView) => self.on_ask_view(&from),
             Input::Heard { from, view } => self.on_heard(&from, view),
-            Input::Learnt { view } => self.on_learnt(view),
-            Input::Durable { write } => self.on_durable(now, write),
-            Input::Applied { index } => {
+            Input::Note(Note::Learnt { view }) => self.on_learnt(view),
+            Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write),
+            Input::Storage(StorageEvent::Applied { index, .. }) => {
                 self.slots.applied = self.slots.applied.max(index);
                 Effects::none()
             }
-            Input::Granted { owner } => self.on_granted(owner),
-            Input::Suspects { view, sign } => {
-                if view == self.number() {
-                    self.suspects = sign;
-                }
-                Effects::none()
-            }
-            Input::CommitSeen { index, hash } => self.on_commit_seen(now, index, hash),
-            Input::Fence { view, session } => self.on_fence(view, session),
-            Input::SyncBegan { from } => self.on_sync_began(from),
-            Input::Synced { index, hash, last_timestamp } => self.on_synced((index, hash), last_timestamp),
+            Input::Note(Note::Granted { owner }) => self.on_granted(owner),
+            Input::Note(Note::Suspected { view, suspicion }) => self.suspect(view, Some(suspicion.sign)),
+            Input::Note(Note::Trusted { view }) => self.suspect(view, None),
+            Input::Note(Note::CommitSeen { index, hash }) => self.on_commit_seen(now, index, hash),
+            Input::Note(Note::Fence { view, session }) => self.on_fence(view, session),
+            Input::Note(Note::SyncBegan { from }) => self.on_sync_began(from),
+            Input::Note(Note::Synced { index, hash, last_timestamp }) => self.on_synced((index, hash), last_timestamp),
+            other => misrouted(&other),
         }
     }
 
@@ -432,5 +329,18 @@ impl Machine for Replica {
         let mut effects = self.on_apply_deadline(now);
         effects.append(self.on_lock_deadline(now));
         effects
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        status.view.clone_from(&self.view);
+        status.log_end = self.slots.end().0;
+        status.commit_index = self.slots.committed.0;
+        status.applied = self.slots.applied;
+        status.role = match &self.view {
+            _ if self.me.voter.node().is_none() => Role::Witness,
+            None => Role::Waiting,
+            Some(view) if view.lists(&self.me) => Role::Replica,
+            Some(_) => Role::Syncing,
+        };
     }
 }

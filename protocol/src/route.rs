@@ -5,31 +5,22 @@
 //!
 //! Not here: any other decision of the protocol.
 
-use crate::change::Decision;
-use crate::ids::{Address, ClusterId, Peer, RequestId, ViewNumber};
-use crate::machine::Note;
-use crate::member::Members;
-use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage, PeerMessage as P};
+use crate::ids::{Address, ClusterId, RequestId, ViewNumber};
+use crate::lock::LockOwner;
+use crate::machine::{Input, Note};
+use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage as P};
 use crate::operation::{Operation, Query};
 use crate::operator::OperatorCall;
 use crate::storage::{StorageEvent, Writer};
 use crate::version::Speakers;
 use crate::view::View;
-use crate::{bootstrap, campaign, coordinator, election, heartbeat, lock, read, replica, sync};
-use std::sync::Arc;
+use MachineName::{Bootstrap, Campaign, Coordinator, Election, Heartbeat, Locks, Reads, Replica, Sync};
 
 /// An input for one machine.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Delivery {
-    Replica(replica::Input),
-    Coordinator(coordinator::Input),
-    Locks(lock::Input),
-    Reads(read::Input),
-    Heartbeat(heartbeat::Input),
-    Election(election::Input),
-    Campaign(campaign::Input),
-    Sync(sync::Input),
-    Bootstrap(bootstrap::Input),
+pub struct Delivery {
+    pub to: MachineName,
+    pub input: Input,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -46,17 +37,11 @@ pub enum MachineName {
 }
 
 impl MachineName {
-    pub const ALL: [Self; 9] = [
-        Self::Replica,
-        Self::Coordinator,
-        Self::Locks,
-        Self::Reads,
-        Self::Heartbeat,
-        Self::Election,
-        Self::Campaign,
-        Self::Sync,
-        Self::Bootstrap,
-    ];
+    pub const ALL: [Self; 9] = [Replica, Coordinator, Locks, Reads, Heartbeat, Election, Campaign, Sync, Bootstrap];
+
+    pub fn gets(self, input: Input) -> Delivery {
+        Delivery { to: self, input }
+    }
 }
 
 /// The actors that host a node's machines. An actor carries out all effects of a step before its next step. Other
@@ -76,28 +61,18 @@ impl ActorName {
 
     pub fn hosting(machine: MachineName) -> Self {
         match machine {
-            MachineName::Replica | MachineName::Coordinator | MachineName::Reads => Self::TransactionCoordinator,
-            MachineName::Locks => Self::LockManager,
-            MachineName::Heartbeat => Self::Heartbeat,
-            MachineName::Election | MachineName::Campaign | MachineName::Bootstrap => Self::Election,
-            MachineName::Sync => Self::Sync,
+            Replica | Coordinator | Reads => Self::TransactionCoordinator,
+            Locks => Self::LockManager,
+            Heartbeat => Self::Heartbeat,
+            Election | Campaign | Bootstrap => Self::Election,
+            Sync => Self::Sync,
         }
     }
 }
 
 impl Delivery {
     pub fn machine(&self) -> MachineName {
-        match self {
-            Self::Replica(_) => MachineName::Replica,
-            Self::Coordinator(_) => MachineName::Coordinator,
-            Self::Locks(_) => MachineName::Locks,
-            Self::Reads(_) => MachineName::Reads,
-            Self::Heartbeat(_) => MachineName::Heartbeat,
-            Self::Election(_) => MachineName::Election,
-            Self::Campaign(_) => MachineName::Campaign,
-            Self::Sync(_) => MachineName::Sync,
-            Self::Bootstrap(_) => MachineName::Bootstrap,
-        }
+        self.to
     }
 }
 
@@ -149,22 +124,20 @@ fn refusal(known: &Known, envelope: &Envelope) -> Option<LetterRefused> {
     if envelope.version != PROTOCOL_VERSION {
         return Some(LetterRefused::Version { theirs: envelope.version });
     }
-    let is_hello = matches!(envelope.message, PeerMessage::Hello { .. } | PeerMessage::HelloAnswer { .. });
+    let is_hello = matches!(envelope.message, P::Hello { .. } | P::HelloAnswer { .. });
     match (known.cluster, envelope.cluster) {
         (Some(ours), Some(theirs)) if ours != theirs => return Some(LetterRefused::Cluster { theirs, ours }),
         (None, _) | (_, None) if !is_hello => return Some(LetterRefused::NoCluster),
         (Some(_) | None, Some(_) | None) => {}
     }
-    if let PeerMessage::Victory { decision: Some(decision), .. } = &envelope.message
+    if let P::Victory { decision: Some(decision), .. } = &envelope.message
         && !decision.is_well_formed()
     {
         return Some(LetterRefused::Malformed);
     }
     let view = match &envelope.message {
-        PeerMessage::Election { view } | PeerMessage::Victory { view, .. } | PeerMessage::ViewIs { view } => Some(view),
-        PeerMessage::HelloAnswer { view, .. } => view.as_ref(),
-        PeerMessage::Accept { proposal, .. } => Some(proposal),
-        _ => None, // No other message carries a view that would be acted on.
+        P::Accept { proposal, .. } => Some(proposal),
+        message => decided_view(message),
     };
     match (view, known.cluster) {
         (Some(view), _) if !view.is_well_formed() => Some(LetterRefused::Malformed),
@@ -187,267 +160,115 @@ pub fn letter(known: &Known, envelope: Envelope) -> Result<Vec<Delivery>, Letter
         _ => false, // No other message does.
     };
     if sender_view != known.view && !is_about_it && known.cluster.is_some() && cluster.is_some() {
-        deliveries.push(Delivery::Replica(replica::Input::Heard { from: from.clone(), view: sender_view }));
+        deliveries.push(Replica.gets(Input::Heard { from: from.clone(), view: sender_view }));
     }
-    open(from, message, &mut deliveries);
+    if let Some(view) = decided_view(&message) {
+        deliveries.push(Replica.gets(Input::Note(Note::Learnt { view: view.clone() })));
+    }
+    if let P::Victory { view, decision: Some(decision) } = &message {
+        deliveries.push(Coordinator.gets(Input::Note(Note::Decided { view: view.number, decision: decision.clone() })));
+    }
+    deliveries.push(receiver(&message).gets(Input::Peer(from, message)));
     Ok(deliveries)
 }
 
-fn open(from: Peer, message: PeerMessage, to: &mut Vec<Delivery>) {
-    use Delivery::{Bootstrap, Campaign, Coordinator, Election, Heartbeat, Reads, Replica, Sync};
-    let learnt = |view| Replica(replica::Input::Learnt { view });
-    let delivery = match message {
-        P::Prepare { view, attempt, entry, commit_index } => {
-            Replica(replica::Input::Prepare { from, view, attempt, entry, commit_index })
-        }
-        P::Vote { view, attempt, index, refusal } => {
-            Coordinator(coordinator::Input::Vote { from, view, attempt, index, refusal })
-        }
-        P::Commit { view, attempt, index, hash } => {
-            Replica(replica::Input::Commit { from, view, attempt, index, hash })
-        }
-        P::Committed { view, attempt, index } => {
-            Coordinator(coordinator::Input::Committed { from, view, attempt, index })
-        }
-        P::Confirm { view, round } => Replica(replica::Input::Confirm { from, view, round }),
-        P::Confirmed { view, round, refusal } => Reads(read::Input::Confirmed { from, view, round, refusal }),
-        P::Heartbeat { view, beat, log_end, commit_index, hash, is_answered } => {
-            Heartbeat(heartbeat::Input::Heartbeat { from, view, beat, log_end, commit_index, hash, is_answered })
-        }
-        P::HeartbeatAnswer { view, beat, serving } => {
-            Heartbeat(heartbeat::Input::HeartbeatAnswer { from, view, beat, serving })
-        }
-        P::Election { view } => {
-            to.push(learnt(view.clone()));
-            Election(election::Input::Election { from, view })
-        }
-        P::Alive { view, can_lead } => Election(election::Input::Alive { from, view, can_lead }),
-        P::Victory { view, decision } => victory(from, view, decision, to),
-        P::TakeOver { view } => Coordinator(coordinator::Input::TakeOver { from, view }),
-        P::Trial { view, campaign } => Replica(replica::Input::Trial { from, view, campaign }),
-        P::TrialAnswer { view, campaign, willing, promised, sign } => {
-            Campaign(campaign::Input::TrialAnswer { from, view, campaign, willing, promised, sign })
-        }
-        P::Promise { view, ballot } => Replica(replica::Input::Promise { from, view, ballot }),
-        P::Promised { view, ballot, answer } => Campaign(campaign::Input::Promised { from, view, ballot, answer }),
-        P::Accept { view, ballot, proposal } => Replica(replica::Input::Accept { from, view, ballot, proposal }),
-        P::Accepted { view, ballot, answer } => Campaign(campaign::Input::Accepted { from, view, ballot, answer }),
-        P::AskView => Replica(replica::Input::AskView { from }),
-        P::ViewIs { view } => {
-            to.push(Election(election::Input::Reached { from, view: view.number }));
-            learnt(view)
-        }
-        P::BeginSync { nonce, commit_index, hash } => Sync(sync::Input::BeginSync { from, nonce, commit_index, hash }),
-        P::SyncOk { nonce, view, session, from: start } => {
-            Sync(sync::Input::SyncOk { from, nonce, view, session, start })
-        }
-        P::SyncRefused { session, reason } => Sync(sync::Input::SyncRefused { from, session, reason }),
-        P::GiveMeAllData { session, cursor } => Sync(sync::Input::GiveMeAllData { from, session, cursor }),
-        P::Chunk { session, cursor, pairs, checksum, last } => {
-            Sync(sync::Input::Chunk { from, session, cursor, pairs, checksum, last })
-        }
-        P::GiveEntries { session, after } => Sync(sync::Input::GiveEntries { from, session, after }),
-        P::Entries { session, after, entries, last } => {
-            Sync(sync::Input::Entries { from, session, after, entries, last })
-        }
-        P::EndSync { session, index, hash } => Sync(sync::Input::EndSync { from, session, index, hash }),
-        P::ListMe { view } => Heartbeat(heartbeat::Input::ListMe { from, view }),
-        P::Removed { incarnation } => Heartbeat(heartbeat::Input::Removed { incarnation }),
-        P::LetMeGo { view } => Coordinator(coordinator::Input::LetMeGo { from, view }),
-        P::Hello { round, seeds } => Bootstrap(bootstrap::Input::Hello { from, round, seeds }),
-        P::HelloAnswer { round, seeds, view } => {
-            to.extend(view.clone().map(learnt));
-            Bootstrap(bootstrap::Input::HelloAnswer { from, round, seeds, view })
-        }
-    };
-    to.push(delivery);
+fn decided_view(message: &P) -> Option<&View> {
+    match message {
+        P::Election { view } | P::Victory { view, .. } | P::ViewIs { view } => Some(view),
+        P::HelloAnswer { view, .. } => view.as_ref(),
+        _ => None, // No other message carries one.
+    }
 }
 
-/// Routes a decided view, and the facts of its decision if they are included.
-fn victory(from: Peer, view: View, decision: Option<Decision>, to: &mut Vec<Delivery>) -> Delivery {
-    to.push(Delivery::Replica(replica::Input::Learnt { view: view.clone() }));
-    let decided = |decision| coordinator::Input::Decided { view: view.number, decision };
-    to.extend(decision.map(decided).map(Delivery::Coordinator));
-    Delivery::Election(election::Input::Victory { from, view })
+fn receiver(message: &P) -> MachineName {
+    match message {
+        P::Prepare { .. } | P::Commit { .. } | P::Confirm { .. } => Replica,
+        P::Vote { .. } | P::Committed { .. } | P::TakeOver { .. } | P::LetMeGo { .. } => Coordinator,
+        P::Confirmed { .. } => Reads,
+        P::Heartbeat { .. } | P::HeartbeatAnswer { .. } | P::ListMe { .. } | P::Removed { .. } => Heartbeat,
+        P::Election { .. } | P::Alive { .. } | P::Victory { .. } | P::ViewIs { .. } => Election,
+        P::Trial { .. } | P::Promise { .. } | P::Accept { .. } | P::AskView => Replica,
+        P::TrialAnswer { .. } | P::Promised { .. } | P::Accepted { .. } => Campaign,
+        P::BeginSync { .. } | P::GiveMeAllData { .. } | P::GiveEntries { .. } | P::EndSync { .. } => Sync,
+        P::SyncOk { .. } | P::SyncRefused { .. } | P::Chunk { .. } | P::Entries { .. } => Sync,
+        P::Hello { .. } | P::HelloAnswer { .. } => Bootstrap,
+    }
 }
 
-/// Routes a note.
+/// Routes a note. The machines get it in the listed order.
 pub fn note(note: Note) -> Vec<Delivery> {
-    use Delivery::{Campaign, Coordinator, Election, Heartbeat, Locks, Reads, Replica, Sync};
-    match note {
-        Note::ViewChanged { view } => view_changed(&view),
-        Note::Lead { view, tail, committed, last_timestamp } => {
-            vec![Coordinator(coordinator::Input::Lead { view, tail, committed, last_timestamp })]
-        }
-        Note::Serving { view } => vec![
-            Reads(read::Input::Serving { view }),
-            Heartbeat(heartbeat::Input::Serving { view }),
-            Election(election::Input::Serving { view }),
-            Sync(sync::Input::Serving { view }),
-        ],
-        Note::NotServing { view, can_lead } => not_serving(view, can_lead),
-        Note::Suspected { view, suspicion } => vec![
-            Replica(replica::Input::Suspects { view, sign: Some(suspicion.sign) }),
-            Election(election::Input::Suspected { view, suspicion }),
-        ],
-        Note::Trusted { view } => {
-            vec![Replica(replica::Input::Suspects { view, sign: None }), Election(election::Input::Trusted { view })]
-        }
-        Note::Silent { view, voter, ms } => vec![Coordinator(coordinator::Input::Silent { view, voter, ms })],
-        Note::Campaign { view, suspicion } => vec![Campaign(campaign::Input::Campaign { view, suspicion })],
-        Note::SetOffline { view, reasons } => vec![Campaign(campaign::Input::SetOffline { view, reasons })],
-        Note::AddReplica { view, peer, locked_at } => {
-            vec![Campaign(campaign::Input::AddReplica { view, peer, locked_at })]
-        }
-        Note::AddFailed { view, peer } => vec![Sync(sync::Input::AddFailed { view, peer })],
-        Note::AddWitness { view, peer } => vec![Campaign(campaign::Input::AddWitness { view, peer })],
-        Note::HandOver { to } => vec![Coordinator(coordinator::Input::HandOver { to })],
-        Note::HandOverNow { view, to, leaves, since } => {
-            vec![Campaign(campaign::Input::HandOverNow { view, to, leaves, since })]
-        }
-        Note::Decided { view, decision } => vec![Coordinator(coordinator::Input::Decided { view, decision })],
-        Note::CampaignFailed { view, no_quorum, reason } => vec![
-            Coordinator(coordinator::Input::CampaignFailed { view, no_quorum, reason: reason.clone() }),
-            Election(election::Input::CampaignFailed { view, no_quorum, reason }),
-        ],
-        Note::Learnt { view } => vec![Replica(replica::Input::Learnt { view })],
-        Note::Acquire { owner, locks } => vec![Locks(lock::Input::Acquire { owner, locks })],
-        Note::Release { owner } => vec![Locks(lock::Input::Release { owner })],
-        Note::Granted { owner } => vec![granted(owner)],
-        Note::CommitSeen { index, hash } => vec![Replica(replica::Input::CommitSeen { index, hash })],
-        Note::Applying { index } => vec![Coordinator(coordinator::Input::Applying { index })],
-        Note::LogPosition { log_end, committed } => vec![
-            Heartbeat(heartbeat::Input::LogPosition { log_end, committed }),
-            Sync(sync::Input::LogPosition { log_end, committed }),
-        ],
-        Note::Fence { view, session } => vec![Replica(replica::Input::Fence { view, session })],
-        Note::Fenced { view, session, accepted } => vec![Sync(sync::Input::Fenced { view, session, accepted })],
-        Note::SyncBegan { from } => vec![Replica(replica::Input::SyncBegan { from })],
-        Note::Synced { index, hash, last_timestamp } => {
-            vec![Replica(replica::Input::Synced { index, hash, last_timestamp })]
-        }
-        Note::Pace { delay_ms } => vec![Coordinator(coordinator::Input::Pace { delay_ms })],
-        Note::AnswerWhenConfirmed { request, answer } => {
-            vec![Reads(read::Input::AnswerWhenConfirmed { request, answer })]
-        }
-        Note::Diverged => vec![Sync(sync::Input::Diverged)],
-        Note::Members { members } => self::members(members),
-        Note::Version { version } => vec![Coordinator(coordinator::Input::Version(version))],
-        Note::Draining { on } => {
-            vec![Heartbeat(heartbeat::Input::Draining { on }), Sync(sync::Input::Draining { on })]
-        }
-    }
+    let machines: &[MachineName] = match note {
+        // The election comes before the heartbeat. Otherwise it would still count as primary, and drop a suspicion.
+        Note::ViewChanged { .. } => &[Coordinator, Reads, Election, Campaign, Bootstrap, Heartbeat, Sync],
+        Note::NotServing { .. } => &[Reads, Election, Campaign, Heartbeat, Sync],
+        // The machines that admit nodes come first, so they never admit a node that the coordinator knows as removed.
+        Note::Members { .. } => &[Sync, Heartbeat, Coordinator],
+        Note::Serving { .. } => &[Reads, Heartbeat, Election, Sync],
+        Note::Suspected { .. } | Note::Trusted { .. } => &[Replica, Election],
+        Note::CampaignFailed { .. } => &[Coordinator, Election],
+        Note::LogPosition { .. } | Note::Draining { .. } => &[Heartbeat, Sync],
+        Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],
+        Note::Applying { .. } | Note::Pace { .. } | Note::Version { .. } => &[Coordinator],
+        Note::Campaign { .. } | Note::SetOffline { .. } | Note::HandOverNow { .. } => &[Campaign],
+        Note::AddReplica { .. } | Note::AddWitness { .. } => &[Campaign],
+        Note::Learnt { .. } | Note::CommitSeen { .. } => &[Replica],
+        Note::Fence { .. } | Note::SyncBegan { .. } | Note::Synced { .. } => &[Replica],
+        Note::AddFailed { .. } | Note::Fenced { .. } | Note::Diverged => &[Sync],
+        Note::AnswerWhenConfirmed { .. } => &[Reads],
+        Note::Acquire { .. } | Note::Release { .. } => &[Locks],
+        Note::Granted { owner: LockOwner::Ticket(_) } => &[Coordinator],
+        Note::Granted { owner: LockOwner::Slot(_) } => &[Replica],
+        Note::Granted { owner: LockOwner::Read(_) } => &[Reads],
+        Note::Granted { owner: LockOwner::Join(_) } => &[Sync],
+    };
+    to_each(machines, Input::Note(note))
 }
 
-/// The election must learn this before the heartbeat. Otherwise it would still count as primary, and drop the
-/// heartbeat's suspicion.
-fn not_serving(view: ViewNumber, can_lead: bool) -> Vec<Delivery> {
-    vec![
-        Delivery::Reads(read::Input::NotServing { view }),
-        Delivery::Election(election::Input::NotServing { view, can_lead }),
-        Delivery::Campaign(campaign::Input::NotServing { view, can_lead }),
-        Delivery::Heartbeat(heartbeat::Input::NotServing { view }),
-        Delivery::Sync(sync::Input::NotServing { view }),
-    ]
-}
-
-/// A new view goes to all machines but the lock table, whose owners release their own locks. The election again comes
-/// before the heartbeat.
-fn view_changed(view: &Arc<View>) -> Vec<Delivery> {
-    vec![
-        Delivery::Coordinator(coordinator::Input::ViewChanged(view.clone())),
-        Delivery::Reads(read::Input::ViewChanged(view.clone())),
-        Delivery::Election(election::Input::ViewChanged(view.clone())),
-        Delivery::Campaign(campaign::Input::ViewChanged(view.clone())),
-        Delivery::Bootstrap(bootstrap::Input::ViewChanged(view.clone())),
-        Delivery::Heartbeat(heartbeat::Input::ViewChanged(view.clone())),
-        Delivery::Sync(sync::Input::ViewChanged(view.clone())),
-    ]
-}
-
-fn granted(owner: lock::LockOwner) -> Delivery {
-    use lock::LockOwner;
-    match owner {
-        LockOwner::Ticket(_) => Delivery::Coordinator(coordinator::Input::Granted { owner }),
-        LockOwner::Slot(_) => Delivery::Replica(replica::Input::Granted { owner }),
-        LockOwner::Read(_) => Delivery::Reads(read::Input::Granted { owner }),
-        LockOwner::Join(_) => Delivery::Sync(sync::Input::Granted { owner }),
-    }
+/// The last machine gets the original, so an input for one machine is never cloned.
+fn to_each(machines: &[MachineName], input: Input) -> Vec<Delivery> {
+    std::iter::repeat_n(input, machines.len()).zip(machines).map(|(input, machine)| machine.gets(input)).collect()
 }
 
 /// Routes an answer of the storage.
 pub fn storage(event: StorageEvent) -> Vec<Delivery> {
-    use Delivery::{Coordinator, Reads, Replica, Sync};
-    match event {
-        StorageEvent::Durable { write, by: Writer::Replica } => vec![Replica(replica::Input::Durable { write })],
-        StorageEvent::Durable { write, by: Writer::Sync } => vec![Sync(sync::Input::Durable { write })],
-        StorageEvent::Applied { index, outcomes } => vec![
-            Replica(replica::Input::Applied { index }),
-            Coordinator(coordinator::Input::Applied { index, outcomes }),
-        ],
-        // Request ids are unique in a node, so a machine can ignore those that it does not know.
-        StorageEvent::Located { request, channel } => vec![Reads(read::Input::Located { request, channel })],
-        StorageEvent::Examined { round, verdicts, keys_at } => {
-            vec![Coordinator(coordinator::Input::Examined { round, verdicts, keys_at })]
+    let machine = match event {
+        StorageEvent::Durable { by: Writer::Replica, .. } => Replica,
+        StorageEvent::Durable { by: Writer::Sync, .. } | StorageEvent::Mismatch { .. } => Sync,
+        StorageEvent::Pinned { .. } | StorageEvent::ChunkRead { .. } | StorageEvent::LogRead { .. } => Sync,
+        StorageEvent::Located { .. } | StorageEvent::Queried { .. } => Reads,
+        StorageEvent::Examined { .. } => Coordinator,
+        StorageEvent::Applied { index, .. } => {
+            let index_only = StorageEvent::Applied { index, outcomes: Vec::new() }; // Saves a copy of each outcome.
+            return vec![Replica.gets(Input::Storage(index_only)), Coordinator.gets(Input::Storage(event))];
         }
-        StorageEvent::Queried { request, found, index } => vec![Reads(read::Input::Queried { request, found, index })],
-        StorageEvent::Pinned { session, index, hash, bytes, last_timestamp } => {
-            vec![Sync(sync::Input::Pinned { session, index, hash, bytes, last_timestamp })]
-        }
-        StorageEvent::ChunkRead { session, cursor, chunk } => {
-            vec![Sync(sync::Input::ChunkRead { session, cursor, chunk })]
-        }
-        StorageEvent::LogRead { session, after, hash, entries, applied } => {
-            vec![Sync(sync::Input::LogRead { session, after, hash, entries, applied })]
-        }
-        StorageEvent::Members { members } => self::members(members),
-        StorageEvent::Version { version } => vec![Coordinator(coordinator::Input::Version(version))],
-        StorageEvent::Mismatch { write } => vec![Sync(sync::Input::Mismatch { write })],
-    }
+        StorageEvent::Members { members } => return note(Note::Members { members }),
+        StorageEvent::Version { version } => return note(Note::Version { version }),
+    };
+    vec![machine.gets(Input::Storage(event))]
 }
 
-/// A client's write.
 pub fn submit(request: RequestId, operation: Operation) -> Delivery {
-    Delivery::Coordinator(coordinator::Input::Submit { request, operation })
+    Coordinator.gets(Input::Write { request, operation })
 }
 
-/// The machines that admit nodes come first, so they never admit a node that the coordinator knows as removed.
-fn members(members: Members) -> Vec<Delivery> {
-    vec![
-        Delivery::Sync(sync::Input::Members(members.clone())),
-        Delivery::Heartbeat(heartbeat::Input::Members(members.clone())),
-        Delivery::Coordinator(coordinator::Input::Members(members)),
-    ]
-}
-
-/// The operator wants the cluster version raised; or, without a request, the founder of a new cluster does.
-pub fn upgrade(request: Option<RequestId>, speakers: Speakers) -> Delivery {
-    Delivery::Coordinator(coordinator::Input::Upgrade { request, speakers })
+pub fn query(request: RequestId, query: Query) -> Delivery {
+    Reads.gets(Input::Read { request, query })
 }
 
 pub fn operator(request: RequestId, call: OperatorCall) -> Delivery {
-    Delivery::Coordinator(coordinator::Input::Operator { request, call })
+    Coordinator.gets(Input::Operator { request, call })
 }
 
-/// A client's query.
-pub fn query(request: RequestId, query: Query) -> Delivery {
-    Delivery::Reads(read::Input::Read { request, query })
+pub fn upgrade(request: Option<RequestId>, speakers: Speakers) -> Delivery {
+    Coordinator.gets(Input::Upgrade { request, speakers })
 }
 
-/// A connection to this address was refused or reset. A message that only timed out counts as lost instead.
 pub fn unreachable(address: &Address) -> Vec<Delivery> {
-    vec![
-        Delivery::Heartbeat(heartbeat::Input::Unreachable { address: address.clone() }),
-        Delivery::Election(election::Input::Unreachable { address: address.clone() }),
-        Delivery::Campaign(campaign::Input::Unreachable { address: address.clone() }),
-        Delivery::Coordinator(coordinator::Input::Unreachable { address: address.clone() }),
-        Delivery::Sync(sync::Input::Unreachable { address: address.clone() }),
-    ]
+    to_each(&[Heartbeat, Election, Campaign, Coordinator, Sync], Input::Unreachable { address: address.clone() })
 }
 
-/// The request kept open at this address ended.
 pub fn watch_ended(address: &Address) -> Vec<Delivery> {
-    vec![Delivery::Heartbeat(heartbeat::Input::WatchEnded { address: address.clone() })]
+    vec![Heartbeat.gets(Input::WatchEnded { address: address.clone() })]
 }
 
 #[cfg(test)]
@@ -456,6 +277,7 @@ mod tests {
     use crate::change::LIST_MAX;
     use crate::ids::{Ballot, NodeId};
     use crate::testing::{decision, node, view};
+    use std::sync::Arc;
 
     /// Inboxes are filled in this order, and the heartbeat may react before the last one is filled.
     #[test]
@@ -546,8 +368,9 @@ mod tests {
             let victory = P::Victory { view: view(2, 3, &[1, 2, 3], 1), decision: Some(decision) };
             letter(&known(1), envelope(1, victory))
         };
-        let is_told =
-            |delivery: &Delivery| matches!(delivery, Delivery::Coordinator(coordinator::Input::Decided { .. }));
+        let is_told = |delivery: &Delivery| {
+            matches!(delivery, Delivery { to: Coordinator, input: Input::Note(Note::Decided { .. }) })
+        };
         assert!(told(3).is_ok_and(|deliveries| deliveries.iter().any(is_told)));
         assert_eq!(told(LIST_MAX + 1), Err(LetterRefused::Malformed));
     }
@@ -572,7 +395,7 @@ mod tests {
         ];
         for (ours, theirs, message, is_heard, why) in table {
             let deliveries = letter(&known(ours), envelope(theirs, message)).expect("taken");
-            let heard = Delivery::Replica(replica::Input::Heard { from: node(1), view: ViewNumber(theirs) });
+            let heard = Replica.gets(Input::Heard { from: node(1), view: ViewNumber(theirs) });
             assert_eq!(deliveries.contains(&heard), is_heard, "{why}");
             assert!(deliveries.len() > usize::from(is_heard), "and is opened: {why}");
         }

@@ -1,37 +1,42 @@
 //! at the candidate.
 
 use super::*;
-use crate::change::{Fault, Leave, Reason};
+use crate::change::{Fault, Leave, Reason, Sign, Suspicion};
+use crate::ids::NodeId;
+use crate::message::BallotAnswer;
 use crate::testing::{all_letters, at, node, notes, observed, setup, suspicion, view, witness};
 
 /// Node 3 in view 1 of {1, 2, 3} and w1, w2.
 fn machine() -> Campaign {
     let mut campaign = Campaign::new(&setup(&node(3)));
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 2))));
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 2)) }));
     campaign
 }
 
 const V1: ViewNumber = ViewNumber(1);
 
 fn stand(campaign: &mut Campaign) -> Effects {
-    campaign.step(at(0), Input::Campaign { view: V1, suspicion: Some(suspicion()) })
+    campaign.step(at(0), Input::Note(Note::Campaign { view: V1, suspicion: Some(suspicion()) }))
 }
 
 fn set_offline(campaign: &mut Campaign, who: u32) -> Effects {
     let reasons = vec![Reason::SetOffline { voter: node(who).voter, fault: Fault::Storage }];
-    campaign.step(at(0), Input::SetOffline { view: V1, reasons })
+    campaign.step(at(0), Input::Note(Note::SetOffline { view: V1, reasons }))
 }
 
 fn trial_answer(campaign: &mut Campaign, from: &Peer, willing: bool) -> Effects {
     let number = campaign.campaigns;
     let (from, sign) = (from.clone(), willing.then_some(Sign::Reset));
-    campaign.step(at(1), Input::TrialAnswer { from, view: V1, campaign: number, willing, promised: None, sign })
+    campaign.step(
+        at(1),
+        Input::Peer(from, PeerMessage::TrialAnswer { view: V1, campaign: number, willing, promised: None, sign }),
+    )
 }
 
 fn promised(campaign: &mut Campaign, from: &Peer, accepted: Option<(Ballot, View)>) -> Effects {
     let ballot = campaign.run.as_ref().expect("a campaign").ballot;
     let answer = BallotAnswer::Yes(accepted);
-    campaign.step(at(1), Input::Promised { from: from.clone(), view: V1, ballot, answer })
+    campaign.step(at(1), Input::Peer(from.clone(), PeerMessage::Promised { view: V1, ballot, answer }))
 }
 
 fn all_but_node_2_promise(campaign: &mut Campaign) {
@@ -42,7 +47,10 @@ fn all_but_node_2_promise(campaign: &mut Campaign) {
 
 fn accepted(campaign: &mut Campaign, from: &Peer) -> Effects {
     let ballot = campaign.run.as_ref().expect("a campaign").ballot;
-    campaign.step(at(1), Input::Accepted { from: from.clone(), view: V1, ballot, answer: BallotAnswer::Yes(None) })
+    campaign.step(
+        at(1),
+        Input::Peer(from.clone(), PeerMessage::Accepted { view: V1, ballot, answer: BallotAnswer::Yes(None) }),
+    )
 }
 
 fn addressed(effects: &Effects) -> Vec<String> {
@@ -86,8 +94,10 @@ fn r12_a_candidate_whose_trial_came_too_early_can_still_lead() {
             let _ = trial_answer(&mut campaign, &from, true);
         }
         let (view, number) = (V1, campaign.campaigns);
-        let own =
-            Input::TrialAnswer { from: node(3), view, campaign: number, willing: false, promised: None, sign: own };
+        let own = Input::Peer(
+            node(3),
+            PeerMessage::TrialAnswer { view, campaign: number, willing: false, promised: None, sign: own },
+        );
         let effects = campaign.step(at(2), own);
         let [Note::CampaignFailed { no_quorum, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
         no_quorum
@@ -105,7 +115,8 @@ fn r13_the_own_answer_to_the_trial_is_awaited_so_that_no_ballot_is_used_twice() 
     }
     let before_the_restart = Ballot { round: 8, node: NodeId(3) };
     let promised = Some(before_the_restart);
-    let answer = Input::TrialAnswer { from: node(3), view: V1, campaign: 1, willing: true, promised, sign: None };
+    let answer =
+        Input::Peer(node(3), PeerMessage::TrialAnswer { view: V1, campaign: 1, willing: true, promised, sign: None });
     let effects = campaign.step(at(1), answer);
     let ballot = Ballot { round: 9, node: NodeId(3) };
     assert_eq!(all_letters(&effects), [("3".to_owned(), PeerMessage::Promise { view: V1, ballot })]);
@@ -142,7 +153,7 @@ fn r14_a_quorum_is_enough_when_votes_are_waited_for_no_longer_than_promises() {
     let mut setup = setup(&node(3));
     setup.timing.vote_timeout_ms = setup.timing.gather_timeout_ms / 2;
     let mut campaign = Campaign::new(&setup);
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 2))));
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 2)) }));
     let _ = primary_gathers(&mut campaign, 1);
     let _ = promised(&mut campaign, &witness(1), None);
     let _ = promised(&mut campaign, &witness(2), None);
@@ -166,7 +177,7 @@ fn r13_a_voter_to_be_set_offline_may_still_be_needed_for_the_quorum() {
     let reason = |voter| Reason::SetOffline { voter, fault: Fault::Storage };
     let others = [node(1), node(2), witness(1), witness(2)];
     let reasons = others.iter().map(|peer| reason(peer.voter.clone())).collect();
-    let _ = campaign.step(at(0), Input::SetOffline { view: V1, reasons });
+    let _ = campaign.step(at(0), Input::Note(Note::SetOffline { view: V1, reasons }));
     let _ = trial_answer(&mut campaign, &node(3), true);
     let effects = promised(&mut campaign, &node(3), None);
     assert!(notes(&effects).is_empty(), "nobody was asked yet: {effects:?}");
@@ -214,7 +225,7 @@ fn r14_an_acceptance_of_another_ballot_or_stranger_counts_for_nothing() {
     let ballot = Ballot { round: 77, node: NodeId(3) };
     let answer = BallotAnswer::Yes(None);
     for from in [witness(1), witness(2), node(2)] {
-        let late = Input::Accepted { from, view: V1, ballot, answer: answer.clone() };
+        let late = Input::Peer(from, PeerMessage::Accepted { view: V1, ballot, answer: answer.clone() });
         assert!(campaign.step(at(2), late).as_slice().is_empty());
     }
     for from in [node(5), Peer { incarnation: crate::ids::Incarnation(9), ..node(2) }, witness(3)] {
@@ -228,7 +239,7 @@ fn r14_outbid_a_candidate_gives_up_and_a_primary_tries_higher() {
     let _ = primary_gathers(&mut campaign, 1);
     let ballot = campaign.run.as_ref().expect("a campaign").ballot;
     let answer = BallotAnswer::Outbid(Ballot { round: 6, node: NodeId(2) });
-    let effects = campaign.step(at(1), Input::Promised { from: node(2), view: V1, ballot, answer });
+    let effects = campaign.step(at(1), Input::Peer(node(2), PeerMessage::Promised { view: V1, ballot, answer }));
     assert!(effects.as_slice().is_empty());
     let again = campaign.tick(at(campaign.deadline().expect("a try").0));
     assert_eq!(addressed(&again), ["3"]);
@@ -250,13 +261,15 @@ fn r15_a_voter_that_is_set_offline_is_left_out_even_if_it_promises() {
 #[test]
 fn r17_a_hand_over_names_the_other_or_fails() {
     let mut campaign = machine();
-    let _ = campaign.step(at(0), Input::HandOverNow { view: V1, to: NodeId(2), leaves: None, since: Millis(0) });
+    let _ = campaign
+        .step(at(0), Input::Note(Note::HandOverNow { view: V1, to: NodeId(2), leaves: None, since: Millis(0) }));
     let _ = trial_answer(&mut campaign, &node(3), true);
     all_but_node_2_promise(&mut campaign);
     assert_eq!(proposal(&promised(&mut campaign, &node(2), None)).primary, NodeId(2));
 
     let mut campaign = machine();
-    let _ = campaign.step(at(0), Input::HandOverNow { view: V1, to: NodeId(2), leaves: None, since: Millis(0) });
+    let _ = campaign
+        .step(at(0), Input::Note(Note::HandOverNow { view: V1, to: NodeId(2), leaves: None, since: Millis(0) }));
     let _ = trial_answer(&mut campaign, &node(3), true);
     all_but_node_2_promise(&mut campaign);
     let effects = campaign.step(at(1), Input::Unreachable { address: node(2).address });
@@ -266,8 +279,10 @@ fn r17_a_hand_over_names_the_other_or_fails() {
 #[test]
 fn r17_a_stopping_primary_leaves_the_view() {
     let mut campaign = machine();
-    let _ = campaign
-        .step(at(0), Input::HandOverNow { view: V1, to: NodeId(2), leaves: Some(Leave::Stops), since: Millis(0) });
+    let _ = campaign.step(
+        at(0),
+        Input::Note(Note::HandOverNow { view: V1, to: NodeId(2), leaves: Some(Leave::Stops), since: Millis(0) }),
+    );
     let _ = trial_answer(&mut campaign, &node(3), true);
     all_but_node_2_promise(&mut campaign);
     let next = proposal(&promised(&mut campaign, &node(2), None));
@@ -280,7 +295,7 @@ fn r17_a_stopping_primary_leaves_the_view() {
 fn r17_the_view_records_only_the_last_of_two_hand_overs() {
     let mut campaign = machine();
     for to in [NodeId(1), NodeId(2)] {
-        let _ = campaign.step(at(0), Input::HandOverNow { view: V1, to, leaves: None, since: Millis(0) });
+        let _ = campaign.step(at(0), Input::Note(Note::HandOverNow { view: V1, to, leaves: None, since: Millis(0) }));
     }
     let _ = trial_answer(&mut campaign, &node(3), true);
     all_but_node_2_promise(&mut campaign);
@@ -291,11 +306,11 @@ fn r17_the_view_records_only_the_last_of_two_hand_overs() {
 #[test]
 fn r22_a_join_counts_only_in_the_view_of_its_lock() {
     let mut campaign = machine();
-    let _ = campaign.step(at(0), Input::AddReplica { view: V1, peer: node(4), locked_at: Millis(0) });
+    let _ = campaign.step(at(0), Input::Note(Note::AddReplica { view: V1, peer: node(4), locked_at: Millis(0) }));
     assert!(campaign.run.is_some());
-    let effects = campaign.step(at(1), Input::ViewChanged(Arc::new(view(2, 3, &[2, 3], 1))));
+    let effects = campaign.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 3, &[2, 3], 1)) }));
     assert!(effects.as_slice().is_empty() && campaign.run.is_none(), "{effects:?}");
-    let effects = campaign.step(at(2), Input::AddReplica { view: V1, peer: node(4), locked_at: Millis(0) });
+    let effects = campaign.step(at(2), Input::Note(Note::AddReplica { view: V1, peer: node(4), locked_at: Millis(0) }));
     assert_eq!(notes(&effects), [Note::AddFailed { view: V1, peer: node(4) }]);
 }
 
@@ -303,7 +318,8 @@ fn r22_a_join_counts_only_in_the_view_of_its_lock() {
 fn r22_d17_a_listed_id_is_not_added_again() {
     let mut campaign = machine();
     let wiped = Peer { incarnation: crate::ids::Incarnation(99), ..node(2) };
-    let effects = campaign.step(at(0), Input::AddReplica { view: V1, peer: wiped.clone(), locked_at: Millis(0) });
+    let effects =
+        campaign.step(at(0), Input::Note(Note::AddReplica { view: V1, peer: wiped.clone(), locked_at: Millis(0) }));
     assert_eq!(notes(&effects), [Note::AddFailed { view: V1, peer: wiped }]);
     assert!(campaign.run.is_none());
 }
@@ -311,7 +327,7 @@ fn r22_d17_a_listed_id_is_not_added_again() {
 #[test]
 fn r22_a_join_that_comes_to_nothing_is_told_and_forgotten() {
     let mut campaign = machine();
-    let _ = campaign.step(at(0), Input::AddReplica { view: V1, peer: node(4), locked_at: Millis(0) });
+    let _ = campaign.step(at(0), Input::Note(Note::AddReplica { view: V1, peer: node(4), locked_at: Millis(0) }));
     let _ = trial_answer(&mut campaign, &node(3), true);
     let _ = promised(&mut campaign, &node(3), None);
     let effects = campaign.tick(at(10 * setup(&node(3)).timing.gather_timeout_ms));
@@ -327,11 +343,11 @@ fn r22_a_join_that_comes_to_nothing_is_told_and_forgotten() {
 #[test]
 fn r24_a_witness_is_listed_when_there_is_room() {
     let mut campaign = machine();
-    let _ = campaign.step(at(0), Input::AddWitness { view: V1, peer: witness(3) });
+    let _ = campaign.step(at(0), Input::Note(Note::AddWitness { view: V1, peer: witness(3) }));
     assert!(campaign.run.is_none(), "two witnesses are as many as three replicas allow");
     let mut campaign = Campaign::new(&setup(&node(3)));
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 1))));
-    let _ = campaign.step(at(0), Input::AddWitness { view: V1, peer: witness(3) });
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 1)) }));
+    let _ = campaign.step(at(0), Input::Note(Note::AddWitness { view: V1, peer: witness(3) }));
     assert!(campaign.run.is_some());
 }
 
@@ -340,9 +356,9 @@ fn r24_a_witness_is_listed_when_there_is_room() {
 #[test]
 fn r24_nobody_is_left_out_for_a_witness() {
     let mut campaign = Campaign::new(&setup(&node(3)));
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 1))));
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 1)) }));
     let begin = |campaign: &mut Campaign| {
-        let _ = campaign.step(at(0), Input::AddWitness { view: V1, peer: witness(3) });
+        let _ = campaign.step(at(0), Input::Note(Note::AddWitness { view: V1, peer: witness(3) }));
         let _ = trial_answer(campaign, &node(3), true);
         for from in [node(3), node(2), witness(1)] {
             let _ = promised(campaign, &from, None);
@@ -359,7 +375,7 @@ fn r24_nobody_is_left_out_for_a_witness() {
 #[test]
 fn r13_only_a_replica_of_the_view_stands() {
     let mut campaign = Campaign::new(&setup(&node(4)));
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 2))));
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 2)) }));
     assert!(stand(&mut campaign).as_slice().is_empty());
     assert!(set_offline(&mut campaign, 1).as_slice().is_empty());
 }
@@ -376,7 +392,7 @@ fn r14_nothing_is_begun_between_a_decision_and_its_view() {
     let effects = accepted(&mut campaign, &witness(2));
     assert!(matches!(notes(&effects)[..], [Note::Learnt { .. }]));
     assert!(set_offline(&mut campaign, 2).as_slice().is_empty(), "it would fail, and the primary step down");
-    let effects = campaign.step(at(9), Input::ViewChanged(Arc::new(view(2, 3, &[2, 3], 1))));
+    let effects = campaign.step(at(9), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 3, &[2, 3], 1)) }));
     assert_eq!(addressed(&effects), ["3"], "what is still wanted goes on in the next view");
 }
 
@@ -394,7 +410,7 @@ fn r13_a_slow_disk_is_waited_for_as_long_as_for_a_vote() {
 #[test]
 fn alone_in_its_view_it_needs_nobody() {
     let mut campaign = Campaign::new(&setup(&node(3)));
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[3], 0))));
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[3], 0)) }));
     let _ = stand(&mut campaign);
     let _ = trial_answer(&mut campaign, &node(3), true);
     let next = proposal(&promised(&mut campaign, &node(3), None));
@@ -405,19 +421,19 @@ fn alone_in_its_view_it_needs_nobody() {
 #[test]
 fn section_12_the_cause_lists_what_each_voter_saw_and_the_decision_who_voted() {
     let mut campaign = Campaign::new(&setup(&node(2)));
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 2))));
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 2)) }));
     let suspicion = Suspicion { sign: Sign::Reset, served_at: Millis(40), noticed_at: Millis(40) };
-    let _ = campaign.step(at(50), Input::Campaign { view: V1, suspicion: Some(suspicion) });
+    let _ = campaign.step(at(50), Input::Note(Note::Campaign { view: V1, suspicion: Some(suspicion) }));
     let trial = |from: Peer, ms: Option<u64>| {
         let sign = Some(ms.map_or(Sign::Reset, |ms| Sign::Silent { ms }));
-        Input::TrialAnswer { from, view: V1, campaign: 1, willing: true, promised: None, sign }
+        Input::Peer(from, PeerMessage::TrialAnswer { view: V1, campaign: 1, willing: true, promised: None, sign })
     };
     let _ = campaign.step(at(60), trial(node(2), None));
     let _ = campaign.step(at(60), trial(node(1), None));
     let _ = campaign.step(at(61), trial(witness(1), Some(3_000)));
     let _ = campaign.step(at(62), trial(witness(2), None));
     let ballot = campaign.run.as_ref().expect("a campaign").ballot;
-    let promise = |from| Input::Promised { from, view: V1, ballot, answer: BallotAnswer::Yes(None) };
+    let promise = |from| Input::Peer(from, PeerMessage::Promised { view: V1, ballot, answer: BallotAnswer::Yes(None) });
     let _ = campaign.step(at(70), Input::Unreachable { address: node(3).address });
     let _ = campaign.step(at(70), promise(node(2)));
     let _ = campaign.step(at(70), Input::Unreachable { address: node(3).address });
@@ -428,18 +444,20 @@ fn section_12_the_cause_lists_what_each_voter_saw_and_the_decision_who_voted() {
     let seen = "connection reset, seen by 1, 2, w2; no answer for 3000 ms, seen by w1";
     assert_eq!(next.cause.to_string(), format!("node 3 died ({seen})"));
     assert_eq!((next.cause.asked_by, next.cause.at), (NodeId(2), at(40).wall), "when it was noticed");
-    let accept = |from| Input::Accepted { from, view: V1, ballot, answer: BallotAnswer::Yes(None) };
+    let accept = |from| Input::Peer(from, PeerMessage::Accepted { view: V1, ballot, answer: BallotAnswer::Yes(None) });
     let _ = campaign.step(at(81), accept(node(2)));
     let _ = campaign.step(at(82), accept(node(1)));
     let _ = campaign.step(at(85), accept(witness(1)));
     let other = Ballot { round: 9, ..ballot };
-    let of_another = Input::Accepted { from: node(3), view: V1, ballot: other, answer: BallotAnswer::Yes(None) };
+    let of_another =
+        Input::Peer(node(3), PeerMessage::Accepted { view: V1, ballot: other, answer: BallotAnswer::Yes(None) });
     let _ = campaign.step(at(85), of_another);
-    let of_the_next = Input::Accepted { from: node(3), view: V1.next(), ballot, answer: BallotAnswer::Yes(None) };
+    let of_the_next =
+        Input::Peer(node(3), PeerMessage::Accepted { view: V1.next(), ballot, answer: BallotAnswer::Yes(None) });
     let _ = campaign.step(at(85), of_the_next);
     let _ = campaign.step(at(85), accept(node(9)));
     let _ = campaign.step(at(86), accept(witness(2)));
-    let effects = campaign.step(at(90), Input::ViewChanged(Arc::new(next)));
+    let effects = campaign.step(at(90), Input::Note(Note::ViewChanged { view: Arc::new(next) }));
     let [Note::Decided { view: ViewNumber(2), decision }] = &notes(&effects)[..] else { panic!("{effects:?}") };
     let phases = [decision.suspect_ms, decision.trial_ms, decision.promise_ms, decision.accept_ms, decision.stalled_ms];
     assert_eq!(phases, [0, 21, 19, 5, 50], "till 40, 61, 80, 85; and told at 90");
@@ -453,17 +471,21 @@ fn section_12_a_recovery_is_recorded_by_the_first_view_that_serves() {
     let reason = Reason::Recovered { from: ViewNumber(7), made: ViewNumber(1_007) };
     made.cause = crate::change::Cause::new(crate::ids::Timestamp(1), NodeId(3), vec![reason]).into();
     let number = made.number;
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(made)));
-    let _ = campaign.step(at(0), Input::Campaign { view: number, suspicion: Some(suspicion()) });
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(made) }));
+    let _ = campaign.step(at(0), Input::Note(Note::Campaign { view: number, suspicion: Some(suspicion()) }));
     let sign = Some(Sign::Restarted);
-    let answer = Input::TrialAnswer { from: node(3), view: number, campaign: 1, willing: true, promised: None, sign };
+    let answer = Input::Peer(
+        node(3),
+        PeerMessage::TrialAnswer { view: number, campaign: 1, willing: true, promised: None, sign },
+    );
     let _ = campaign.step(at(1), answer);
     let ballot = campaign.run.as_ref().expect("a campaign").ballot;
     let answer = BallotAnswer::Yes(None);
-    let next = proposal(&campaign.step(at(1), Input::Promised { from: node(3), view: number, ballot, answer }));
+    let next =
+        proposal(&campaign.step(at(1), Input::Peer(node(3), PeerMessage::Promised { view: number, ballot, answer })));
     assert_eq!(next.cause.to_string(), "an operator recovered node 3 from view 7");
-    let _ = campaign.step(at(2), Input::ViewChanged(Arc::new(next.clone())));
-    let _ = campaign.step(at(3), Input::Campaign { view: next.number, suspicion: Some(suspicion()) });
+    let _ = campaign.step(at(2), Input::Note(Note::ViewChanged { view: Arc::new(next.clone()) }));
+    let _ = campaign.step(at(3), Input::Note(Note::Campaign { view: next.number, suspicion: Some(suspicion()) }));
     let cause = campaign.goals.cause(&next, &node(3), &BTreeSet::new(), &Default::default());
     assert!(cause.to_string().starts_with("node 3 restarted"), "once: {cause}");
 }
@@ -493,8 +515,8 @@ fn r24_where_there_is_room_for_one_witness_the_one_that_is_listed_stays() {
     let mut known = view(1, 3, &[1, 2, 3], 2);
     known.witnesses.remove(&crate::ids::WitnessName::new("w1"));
     let mut campaign = Campaign::new(&setup(&node(3)));
-    let _ = campaign.step(at(0), Input::ViewChanged(Arc::new(known)));
-    let _ = campaign.step(at(0), Input::AddWitness { view: V1, peer: witness(1) });
+    let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(known) }));
+    let _ = campaign.step(at(0), Input::Note(Note::AddWitness { view: V1, peer: witness(1) }));
     let _ = set_offline(&mut campaign, 1);
     let _ = trial_answer(&mut campaign, &node(3), true);
     let mut effects = promised(&mut campaign, &node(3), None);
@@ -511,9 +533,12 @@ fn r15_a_voter_that_is_still_listed_is_set_offline_in_the_next_view_for_its_firs
     let _ = set_offline(&mut campaign, 1);
     let voter = node(1).voter;
     let again = Reason::SetOffline { voter: voter.clone(), fault: Fault::Reset };
-    let _ = campaign.step(at(0), Input::SetOffline { view: V1, reasons: vec![again] });
+    let _ = campaign.step(at(0), Input::Note(Note::SetOffline { view: V1, reasons: vec![again] }));
     let next = view(2, 3, &[1, 2, 3], 2);
-    assert_eq!(addressed(&campaign.step(at(1), Input::ViewChanged(Arc::new(next.clone())))), ["3"]);
+    assert_eq!(
+        addressed(&campaign.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(next.clone()) }))),
+        ["3"]
+    );
     let cause = campaign.goals.cause(&next, &node(3), &BTreeSet::new(), &Default::default());
     assert_eq!(cause.reasons, [Reason::SetOffline { voter, fault: Fault::Storage }]);
 }
@@ -522,7 +547,7 @@ fn r15_a_voter_that_is_still_listed_is_set_offline_in_the_next_view_for_its_firs
 fn r15_the_goals_of_a_primary_end_with_its_lead() {
     let mut campaign = machine();
     let _ = set_offline(&mut campaign, 1);
-    let effects = campaign.step(at(1), Input::ViewChanged(Arc::new(view(2, 2, &[1, 2, 3], 2))));
+    let effects = campaign.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 2, &[1, 2, 3], 2)) }));
     assert!(effects.as_slice().is_empty() && campaign.run.is_none(), "{effects:?}");
 }
 

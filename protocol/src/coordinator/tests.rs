@@ -10,7 +10,7 @@ use crate::change::{Fault, Leave, Reason};
 use crate::ids::Hash;
 use crate::ids::Peer;
 use crate::machine::Effect;
-use crate::message::PeerMessage;
+use crate::message::{PeerMessage, Refusal};
 use crate::operation::{Action, ChannelName, CreateChannel, KeyOwner, Message, Post, Star};
 use crate::status::{NodeStatus, Role};
 use crate::testing::{all_letters, at, entry, letters, node, notes, observed, post, requests, setup, view};
@@ -54,8 +54,9 @@ impl Primary {
 
     fn leading(mut machine: Coordinator, view: View, tail: Vec<Arc<Entry>>, committed: (Index, Hash)) -> Self {
         let known = Arc::new(view.clone());
-        let _ = machine.step(at(0), Input::ViewChanged(known.clone()));
-        let _ = machine.step(at(0), Input::Lead { view: known, tail, committed, last_timestamp: Timestamp(0) });
+        let _ = machine.step(at(0), Input::Note(Note::ViewChanged { view: known.clone() }));
+        let _ =
+            machine.step(at(0), Input::Note(Note::Lead { view: known, tail, committed, last_timestamp: Timestamp(0) }));
         Self { machine, view }
     }
 
@@ -83,13 +84,14 @@ impl Primary {
     fn vote(&mut self, from: u32, refusal: Option<Refusal>) -> Effects {
         let (attempt, entry) = self.flight();
         let view = self.view.number;
-        self.machine.step(at(10), Input::Vote { from: node(from), view, attempt, index: entry.index, refusal })
+        self.machine
+            .step(at(10), Input::Peer(node(from), PeerMessage::Vote { view, attempt, index: entry.index, refusal }))
     }
 
     fn acknowledge(&mut self, from: u32) -> Effects {
         let (attempt, entry) = self.committing();
         let view = self.view.number;
-        self.machine.step(at(10), Input::Committed { from: node(from), view, attempt, index: entry.index })
+        self.machine.step(at(10), Input::Peer(node(from), PeerMessage::Committed { view, attempt, index: entry.index }))
     }
 
     fn replicas(&self) -> Vec<u32> {
@@ -99,7 +101,7 @@ impl Primary {
     fn vote_all(&mut self) -> Effects {
         let mut effects = Effects::none();
         if let Some(owner) = self.machine.flight.as_ref().and_then(|flight| flight.inherited_lock) {
-            effects.append(self.machine.step(at(10), Input::Granted { owner }));
+            effects.append(self.machine.step(at(10), Input::Note(Note::Granted { owner })));
         }
         for id in self.replicas() {
             effects.append(self.vote(id, None));
@@ -120,7 +122,7 @@ impl Primary {
     /// Reports that the store was asked to apply the entry, which releases its locks.
     fn order(&mut self) -> Effects {
         let index = self.committing().1.index;
-        self.machine.step(at(10), Input::Applying { index })
+        self.machine.step(at(10), Input::Note(Note::Applying { index }))
     }
 
     fn apply(&mut self) -> Effects {
@@ -137,32 +139,32 @@ impl Primary {
                 Vec::new()
             }
         };
-        self.machine.step(at(10), Input::Applied { index: entry.index, outcomes })
+        self.machine.step(at(10), Input::Storage(StorageEvent::Applied { index: entry.index, outcomes }))
     }
 
     /// The store applied an entry of an earlier view.
     fn applied_late(&mut self, entry: &Entry) -> Effects {
         let Batch::Operations { operations, .. } = &entry.batch else { panic!("only posts here") };
         let outcomes = operations.iter().map(outcome).collect();
-        self.machine.step(at(20), Input::Applied { index: entry.index, outcomes })
+        self.machine.step(at(20), Input::Storage(StorageEvent::Applied { index: entry.index, outcomes }))
     }
 
     /// Submits a write, validates it and grants its locks.
     fn submit(&mut self, request: u64, operation: Operation) -> Effects {
-        let effects = self.machine.step(at(10), Input::Submit { request: RequestId(request), operation });
+        let effects = self.machine.step(at(10), Input::Write { request: RequestId(request), operation });
         self.settle(effects)
     }
 
     /// Submits a write, and returns the round of its validation.
     fn look(&mut self, operation: Operation) -> u64 {
-        let asked = self.machine.step(at(10), Input::Submit { request: RequestId(1), operation });
+        let asked = self.machine.step(at(10), Input::Write { request: RequestId(1), operation });
         let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         round
     }
 
     /// Submits and validates a write, and returns the owner that requests its locks.
     fn wait_for_locks(&mut self, ms: u64, request: u64, operation: Operation) -> LockOwner {
-        let asked = self.machine.step(at(ms), Input::Submit { request: RequestId(request), operation });
+        let asked = self.machine.step(at(ms), Input::Write { request: RequestId(request), operation });
         let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         let seen = self.machine.step(at(ms), examined(round, asked_about(&asked).iter().map(valid).collect()));
         let [Note::Acquire { owner, .. }] = notes(&seen)[..] else { panic!("{seen:?}") };
@@ -175,7 +177,7 @@ impl Primary {
         let mut queue: VecDeque<Effect> = effects.into_iter().collect();
         while let Some(effect) = queue.pop_front() {
             let input = match &effect {
-                Effect::Tell(Note::Acquire { owner, .. }) => Some(Input::Granted { owner: *owner }),
+                Effect::Tell(Note::Acquire { owner, .. }) => Some(Input::Note(Note::Granted { owner: *owner })),
                 Effect::Storage(StorageRequest::Examine { round, operations }) => {
                     Some(examined(*round, operations.iter().map(valid).collect()))
                 }
@@ -192,22 +194,22 @@ impl Primary {
         for n in 1..=COMMITTING_MAX as u64 {
             assert!(!prepares(&self.submit(n, post(&n.to_string()))).is_empty(), "{n}");
             let _ = self.vote_all();
-            let _ = self.machine.step(at(10), Input::Applying { index: self.machine.end.0 });
+            let _ = self.machine.step(at(10), Input::Note(Note::Applying { index: self.machine.end.0 }));
         }
     }
 
     fn next_view(&mut self, next: View, tail: Vec<Arc<Entry>>, committed: (Index, Hash)) -> Effects {
         let known = Arc::new(next.clone());
         self.view = next;
-        let mut effects = self.machine.step(at(20), Input::ViewChanged(known.clone()));
-        let lead = Input::Lead { view: known, tail, committed, last_timestamp: Timestamp(0) };
+        let mut effects = self.machine.step(at(20), Input::Note(Note::ViewChanged { view: known.clone() }));
+        let lead = Input::Note(Note::Lead { view: known, tail, committed, last_timestamp: Timestamp(0) });
         effects.append(self.machine.step(at(20), lead));
         effects
     }
 }
 
 fn examined(round: u64, verdicts: Vec<Verdict>) -> Input {
-    Input::Examined { round, verdicts, keys_at: Timestamp(0) }
+    Input::Storage(StorageEvent::Examined { round, verdicts, keys_at: Timestamp(0) })
 }
 
 fn valid(operation: &Operation) -> Verdict {
@@ -331,7 +333,7 @@ fn r2_the_store_is_asked_about_the_next_batch_while_the_last_one_is_out_for_vote
     let owner = primary.wait_for_locks(10, 2, post("b"));
     let _ = primary.vote_all();
     let _ = primary.order();
-    let sent = primary.machine.step(at(10), Input::Granted { owner });
+    let sent = primary.machine.step(at(10), Input::Note(Note::Granted { owner }));
     assert_eq!((prepares(&sent).len(), asked_about(&sent).len()), (2, 0), "and not once more");
 }
 
@@ -340,7 +342,7 @@ fn r2_writes_that_arrive_during_a_validation_are_validated_together() {
     let mut primary = Primary::new(&[1, 3]);
     let round = primary.look(post("a"));
     for (request, text) in [(2, "b"), (3, "c")] {
-        let submitted = Input::Submit { request: RequestId(request), operation: post(text) };
+        let submitted = Input::Write { request: RequestId(request), operation: post(text) };
         assert!(primary.machine.step(at(10), submitted).as_slice().is_empty());
     }
     let seen = primary.machine.step(at(10), examined(round, vec![valid(&post("a"))]));
@@ -354,7 +356,7 @@ fn r3_timestamps_rise_through_clock_jumps() {
     let first = primary.flight().1.last_timestamp();
     let _ = primary.complete();
     let back = Now { elapsed: Millis(11), wall: Timestamp(5) };
-    let asked = primary.machine.step(back, Input::Submit { request: RequestId(2), operation: post("b") });
+    let asked = primary.machine.step(back, Input::Write { request: RequestId(2), operation: post("b") });
     let _ = primary.settle(asked);
     assert!(primary.flight().1.last_timestamp() > first);
 }
@@ -444,14 +446,15 @@ fn r9_votes_count_only_for_the_last_attempt_sent() {
     let _ = primary.submit(1, post("a"));
     let (attempt, e) = primary.flight();
     let _ = primary.vote(2, Some(Refusal::LockTimeout));
-    let late = |id| Input::Vote { from: node(id), view: ViewNumber(1), attempt, index: e.index, refusal: None };
+    let late =
+        |id| Input::Peer(node(id), PeerMessage::Vote { view: ViewNumber(1), attempt, index: e.index, refusal: None });
     for id in 1..=3 {
         assert_eq!(commits(&primary.machine.step(at(11), late(id))), 0, "a vote for another attempt");
     }
     let other_life = Peer { incarnation: crate::ids::Incarnation(77), ..node(1) };
     let (attempt, e) = primary.flight();
     for from in [node(4), other_life] {
-        let vote = Input::Vote { from, view: ViewNumber(1), attempt, index: e.index, refusal: None };
+        let vote = Input::Peer(from, PeerMessage::Vote { view: ViewNumber(1), attempt, index: e.index, refusal: None });
         let _ = primary.machine.step(at(11), vote);
     }
     assert!(primary.machine.flight.as_ref().is_some_and(|flight| flight.heard.is_empty()));
@@ -463,7 +466,7 @@ fn r9_d5_an_inherited_entry_is_never_aborted() {
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary = Primary::leading(machine, view(4, 3, &[1, 3], 0), vec![e.clone()], (Index(0), Hash::default()));
     let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its locks");
-    assert_eq!(prepares(&primary.machine.step(at(1), Input::Granted { owner })).len(), 2);
+    assert_eq!(prepares(&primary.machine.step(at(1), Input::Note(Note::Granted { owner }))).len(), 2);
     let _ = primary.vote(1, Some(Refusal::LockTimeout));
     assert_eq!(primary.flight().1, e, "asked again, not aborted");
     let effects = primary.vote(1, Some(Refusal::Malformed));
@@ -479,7 +482,7 @@ fn r9_d5_a_batch_cannot_be_aborted_after_another_node_was_primary() {
     let effects = primary.next_view(view(3, 3, &[1, 3], 0), vec![e], committed);
     assert_eq!(answers(&effects), [(RequestId(1), Answer::Failed(OperationError::OutcomeUnknown))]);
     let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("found in the log");
-    let _ = primary.machine.step(at(21), Input::Granted { owner });
+    let _ = primary.machine.step(at(21), Input::Note(Note::Granted { owner }));
     assert!(!primary.machine.may_abort());
 }
 
@@ -503,7 +506,7 @@ fn r10_without_a_quorum_it_stops_being_primary() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("sent"));
     let _ = primary.submit(2, post("waits"));
-    let failed = Input::CampaignFailed { view: ViewNumber(1), no_quorum: true, reason: "alone".to_owned() };
+    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: true, reason: "alone".to_owned() });
     let effects = primary.machine.step(at(12), failed);
     let told = answers(&effects);
     assert!(told.contains(&(RequestId(1), Answer::Failed(OperationError::OutcomeUnknown))), "{told:?}");
@@ -544,7 +547,7 @@ fn r16_r9_an_abort_of_its_own_goes_on_though_its_log_still_holds_the_batch() {
 fn r17_a_hand_over_finishes_what_is_in_flight_first() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
-    let effects = primary.machine.step(at(11), Input::HandOver { to: None });
+    let effects = primary.machine.step(at(11), Input::Note(Note::HandOver { to: None }));
     assert!(!notes(&effects).iter().any(|note| matches!(note, Note::HandOverNow { .. })));
     let refused = answers(&primary.submit(2, post("b")));
     assert!(matches!(refused[..], [(_, Answer::Failed(OperationError::NotPrimary { .. }))]));
@@ -565,7 +568,7 @@ fn r17_a_hand_over_finishes_what_is_in_flight_first() {
 fn r17_a_hand_over_refuses_writes_that_are_being_validated() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let round = primary.look(post("a"));
-    let effects = primary.machine.step(at(11), Input::HandOver { to: None });
+    let effects = primary.machine.step(at(11), Input::Note(Note::HandOver { to: None }));
     assert!(matches!(answers(&effects)[..], [(_, Answer::Failed(OperationError::NotPrimary { .. }))]));
     assert_eq!(handed_over(&effects), Some((NodeId(2), Some(Leave::Stops))));
     assert!(primary.machine.step(at(12), examined(round, vec![valid(&post("a"))])).as_slice().is_empty());
@@ -576,7 +579,7 @@ fn r12_r17_only_a_replica_of_the_view_in_force_takes_over() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let wiped = Peer { incarnation: node(1).incarnation.next(), ..node(1) };
     let mut asked = |from: Peer, view: u64| {
-        handed_over(&primary.machine.step(at(11), Input::TakeOver { from, view: ViewNumber(view) }))
+        handed_over(&primary.machine.step(at(11), Input::Peer(from, PeerMessage::TakeOver { view: ViewNumber(view) })))
     };
     assert_eq!((asked(node(1), 0), asked(wiped, 1), asked(node(4), 1)), (None, None, None));
     assert_eq!(asked(node(1), 1), Some((NodeId(1), None)), "not the highest other: the one that asked");
@@ -586,9 +589,11 @@ fn r12_r17_only_a_replica_of_the_view_in_force_takes_over() {
 fn r17_a_witness_that_is_not_listed_stops_no_hand_over() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
-    let _ = primary.machine.step(at(11), Input::HandOver { to: None });
+    let _ = primary.machine.step(at(11), Input::Note(Note::HandOver { to: None }));
     let reason = "a witness is listed once everybody answers".to_owned();
-    let _ = primary.machine.step(at(12), Input::CampaignFailed { view: ViewNumber(1), no_quorum: false, reason });
+    let _ = primary
+        .machine
+        .step(at(12), Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: false, reason }));
     let effects = primary.complete();
     assert!(notes(&effects).iter().any(|note| matches!(note, Note::HandOverNow { .. })));
 }
@@ -725,7 +730,7 @@ fn r16_no_client_holds_locks_before_the_primary_serves() {
     let e = entry(1, Hash::default(), "found");
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary = Primary::leading(machine, view(4, 3, &[3], 0), vec![e], (Index(0), Hash::default()));
-    let asked = primary.machine.step(at(10), Input::Submit { request: RequestId(1), operation: post("a") });
+    let asked = primary.machine.step(at(10), Input::Write { request: RequestId(1), operation: post("a") });
     assert!(asked.as_slice().is_empty(), "{asked:?}");
     let asks = |note: &Note| matches!(note, Note::Acquire { .. });
     let found = primary.complete();
@@ -739,7 +744,7 @@ fn r16_no_client_holds_locks_before_the_primary_serves() {
 fn r16_nothing_is_sent_between_a_view_and_its_lead() {
     let mut primary = Primary::new(&[1, 3]);
     let round = primary.look(post("a"));
-    let _ = primary.machine.step(at(11), Input::ViewChanged(Arc::new(view(2, 3, &[1, 3], 0))));
+    let _ = primary.machine.step(at(11), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 3, &[1, 3], 0)) }));
     let late = primary.machine.step(at(12), examined(round, vec![valid(&post("a"))]));
     assert!(late.as_slice().is_empty(), "an attempt of the ended view, in the new one: {late:?}");
 }
@@ -748,7 +753,7 @@ fn r16_nothing_is_sent_between_a_view_and_its_lead() {
 fn r16_nothing_is_sent_again_between_a_view_and_its_lead() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
-    let _ = primary.machine.step(at(11), Input::ViewChanged(Arc::new(view(2, 3, &[1, 3], 0))));
+    let _ = primary.machine.step(at(11), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 3, &[1, 3], 0)) }));
     assert_eq!(primary.machine.deadline(), None);
     let late = primary.machine.tick(at(10 + setup(&node(3)).timing.resend_ms));
     assert!(late.as_slice().is_empty(), "an attempt of the ended view, in the new one: {late:?}");
@@ -757,7 +762,7 @@ fn r16_nothing_is_sent_again_between_a_view_and_its_lead() {
 #[test]
 fn r20_a_paced_batch_that_waited_through_a_view_change_has_a_timer() {
     let mut primary = Primary::new(&[3]);
-    let _ = primary.machine.step(at(10), Input::Pace { delay_ms: 50 });
+    let _ = primary.machine.step(at(10), Input::Note(Note::Pace { delay_ms: 50 }));
     let _ = primary.submit(1, post("a"));
     let _ = primary.complete();
     assert!(prepares(&primary.submit(2, post("b"))).is_empty(), "it is granted, and waits for its turn");
@@ -775,13 +780,15 @@ fn section_4_keys_grow_old_by_the_time_that_primaries_lead_and_by_no_wall_clock(
     let mut write = |request: u64, elapsed: u64, days_ahead: u64, applied: u64| {
         let wall = Timestamp(at(elapsed).wall.0 + days_ahead * DAY_MS * 1_000);
         let now = Now { elapsed: Millis(elapsed), wall };
-        let submitted = Input::Submit { request: RequestId(request), operation: post(&request.to_string()) };
+        let submitted = Input::Write { request: RequestId(request), operation: post(&request.to_string()) };
         let asked = primary.machine.step(now, submitted);
         let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         let verdicts = asked_about(&asked).iter().map(valid).collect();
-        let seen = primary.machine.step(now, Input::Examined { round, verdicts, keys_at: Timestamp(applied) });
+        let seen = primary
+            .machine
+            .step(now, Input::Storage(StorageEvent::Examined { round, verdicts, keys_at: Timestamp(applied) }));
         let [Note::Acquire { owner, .. }] = notes(&seen)[..] else { panic!("{seen:?}") };
-        drop(primary.machine.step(now, Input::Granted { owner }));
+        drop(primary.machine.step(now, Input::Note(Note::Granted { owner })));
         let entry = primary.flight().1;
         drop(primary.complete());
         let Batch::Operations { keys_at, expire_keys_before, .. } = entry.batch.clone() else { panic!("{entry:?}") };
@@ -823,7 +830,8 @@ fn set_offline_while_late(mut primary: Primary, others: &[u32], late: u32) -> Ve
         let (attempt, entry) = primary.flight();
         let view = primary.view.number;
         let ms = 1_000 + n * 100;
-        let vote = |id: u32| Input::Vote { from: node(id), view, attempt, index: entry.index, refusal: None };
+        let vote =
+            |id: u32| Input::Peer(node(id), PeerMessage::Vote { view, attempt, index: entry.index, refusal: None });
         for id in others {
             let _ = primary.machine.step(at(ms), vote(*id));
         }
@@ -892,7 +900,7 @@ fn section_12_a_primary_says_that_it_serves_and_how_much_waits() {
     assert_eq!((after.writes_waiting, after.tally.committed), (0, 2));
     assert_eq!((after.tally.operations.sum(), after.tally.bytes.sum()), (3, 3), "a byte of text each");
     assert_eq!(after.tally.attempts, before.tally.attempts + 2);
-    let _ = primary.machine.step(at(20), Input::ViewChanged(Arc::new(view(2, 1, &[1, 3], 0))));
+    let _ = primary.machine.step(at(20), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 1, &[1, 3], 0)) }));
     assert_eq!((status(&primary).role, status(&primary).serving), (NodeStatus::default().role, None));
 }
 
@@ -902,7 +910,7 @@ fn r2_another_request_under_a_key_that_still_waits_is_not_judged() {
     let _ = primary.submit(1, post("a"));
     let _ = primary.submit(2, post("b"));
     let other = Operation::new(post("b").owner, post("c").action);
-    let effects = primary.machine.step(at(10), Input::Submit { request: RequestId(3), operation: other });
+    let effects = primary.machine.step(at(10), Input::Write { request: RequestId(3), operation: other });
     assert_eq!(answers(&effects), [(RequestId(3), Answer::Failed(OperationError::OutcomeUnknown))]);
     assert!(notes(&effects).is_empty(), "the store was not asked which of the two it knows");
 }
@@ -932,7 +940,7 @@ fn r2_the_answer_to_another_validation_round_is_ignored() {
 #[test]
 fn r10_a_campaign_of_another_view_that_failed_deposes_nobody() {
     let mut primary = Primary::new(&[1, 2, 3]);
-    let failed = Input::CampaignFailed { view: ViewNumber(9), no_quorum: true, reason: "late".into() };
+    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(9), no_quorum: true, reason: "late".into() });
     assert!(primary.machine.step(at(11), failed).as_slice().is_empty());
     assert_eq!(primary.machine.phase, Phase::Serving);
 }
@@ -951,7 +959,7 @@ fn r16_a_batch_that_was_in_no_log_yet_goes_on_in_the_next_view() {
 fn r16_the_next_time_too_no_client_holds_locks_before_the_primary_serves() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.next_view(view(2, 3, &[1, 3], 0), Vec::new(), primary.machine.end);
-    let effects = primary.machine.step(at(21), Input::Submit { request: RequestId(1), operation: post("a") });
+    let effects = primary.machine.step(at(21), Input::Write { request: RequestId(1), operation: post("a") });
     assert!(effects.as_slice().is_empty(), "{effects:?}");
     assert_eq!(asked_about(&primary.complete()), [post("a")], "it serves");
 }
@@ -978,9 +986,9 @@ fn r16_an_inherited_entry_waits_for_its_own_lock_and_no_other() {
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary = Primary::leading(machine, view(2, 3, &[1, 3], 0), tail, (Index(0), Hash::default()));
     let another = LockOwner::Ticket(1_000);
-    assert!(primary.machine.step(at(1), Input::Granted { owner: another }).as_slice().is_empty());
+    assert!(primary.machine.step(at(1), Input::Note(Note::Granted { owner: another })).as_slice().is_empty());
     let own = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its lock");
-    assert_eq!(prepares(&primary.machine.step(at(1), Input::Granted { owner: own })).len(), 2);
+    assert_eq!(prepares(&primary.machine.step(at(1), Input::Note(Note::Granted { owner: own }))).len(), 2);
 }
 
 #[test]
@@ -991,7 +999,7 @@ fn r9_votes_of_another_view_or_disk_do_not_count() {
     let wiped = Peer { incarnation: node(1).incarnation.next(), ..node(1) };
     let _ = primary.vote(3, None);
     for (from, view) in [(node(1), ViewNumber(2)), (wiped, ViewNumber(1)), (node(2), ViewNumber(1))] {
-        let vote = Input::Vote { from, view, attempt, index: entry.index, refusal: None };
+        let vote = Input::Peer(from, PeerMessage::Vote { view, attempt, index: entry.index, refusal: None });
         assert!(primary.machine.step(at(10), vote).as_slice().is_empty());
     }
     assert_eq!(commits(&primary.vote(1, None)), 2);
@@ -1001,7 +1009,7 @@ fn r9_votes_of_another_view_or_disk_do_not_count() {
 fn r11_only_another_voter_of_its_view_is_set_offline_for_silence() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let mut told = |n: u32, view: u64| {
-        let silent = Input::Silent { view: ViewNumber(view), voter: node(n).voter, ms: 3_000 };
+        let silent = Input::Note(Note::Silent { view: ViewNumber(view), voter: node(n).voter, ms: 3_000 });
         notes(&primary.machine.step(at(10), silent)).len()
     };
     assert_eq!((told(9, 1), told(3, 1), told(2, 7)), (0, 0, 0));
@@ -1016,7 +1024,7 @@ fn section_6_time_behind_a_batch_in_flight_does_not_count_for_the_lock_timeout()
     let _ = primary.wait_for_locks(10, 2, post("b"));
     let _ = primary.vote_all();
     let ordered_ms = 10 + lock_timeout_ms;
-    let _ = primary.machine.step(at(ordered_ms), Input::Applying { index: primary.machine.end.0 });
+    let _ = primary.machine.step(at(ordered_ms), Input::Note(Note::Applying { index: primary.machine.end.0 }));
     assert!(answers(&primary.machine.tick(at(ordered_ms))).is_empty(), "its time would be over");
     assert_eq!(primary.machine.queue.deadline(), Some(Millis(ordered_ms + lock_timeout_ms)));
 }

@@ -8,12 +8,12 @@ const V1: ViewNumber = ViewNumber(1);
 /// Node `id` in view 1 of {1, 2, 3, 4}, whose primary is 4.
 fn machine(id: u32) -> Election {
     let mut election = Election::new(&setup(&node(id)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 4, &[1, 2, 3, 4], 0))));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 4, &[1, 2, 3, 4], 0)) }));
     election
 }
 
 fn suspect(election: &mut Election) -> Effects {
-    election.step(at(1), Input::Suspected { view: V1, suspicion: crate::testing::suspicion() })
+    election.step(at(1), Input::Note(Note::Suspected { view: V1, suspicion: crate::testing::suspicion() }))
 }
 
 fn campaigns(effects: &Effects) -> bool {
@@ -21,7 +21,7 @@ fn campaigns(effects: &Effects) -> bool {
 }
 
 fn alive(from: u32, can_lead: bool) -> Input {
-    Input::Alive { from: node(from), view: V1, can_lead }
+    Input::Peer(node(from), PeerMessage::Alive { view: V1, can_lead })
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn r12_2_r11_processes_that_are_gone_are_not_waited_for() {
 #[test]
 fn r12_2_the_highest_stands_at_once() {
     let mut election = Election::new(&setup(&node(4)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3, 4], 0))));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3, 4], 0)) }));
     assert!(campaigns(&suspect(&mut election)));
 }
 
@@ -69,14 +69,14 @@ fn r12_3_an_alive_is_given_time_for_its_victory() {
 #[test]
 fn r12_4_a_lower_one_gets_alive_and_an_election_begins() {
     let mut election = machine(3);
-    let from_lower = Input::Election { from: node(1), view: view(1, 4, &[1, 2, 3, 4], 0) };
+    let from_lower = Input::Peer(node(1), PeerMessage::Election { view: view(1, 4, &[1, 2, 3, 4], 0) });
     let effects = election.step(at(1), from_lower.clone());
     assert_eq!(letters(&effects, &node(1)), [PeerMessage::Alive { view: V1, can_lead: true }]);
     assert_eq!(letters(&effects, &node(4)).len(), 1);
-    let _ = election.step(at(1), Input::ViewChanged(Arc::new(view(2, 3, &[1, 2, 3], 0))));
-    let _ = election.step(at(1), Input::Serving { view: ViewNumber(2) });
+    let _ = election.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 3, &[1, 2, 3], 0)) }));
+    let _ = election.step(at(1), Input::Note(Note::Serving { view: ViewNumber(2) }));
     let known = view(2, 3, &[1, 2, 3], 0);
-    let effects = election.step(at(2), Input::Election { from: node(1), view: known.clone() });
+    let effects = election.step(at(2), Input::Peer(node(1), PeerMessage::Election { view: known.clone() }));
     assert_eq!(
         all_letters(&effects),
         [("1".to_owned(), PeerMessage::Victory { view: known, decision: None })],
@@ -93,10 +93,11 @@ fn stands_back_ms() -> u64 {
 fn r12_4_d12_a_node_that_reached_no_quorum_cannot_lead_for_a_while() {
     let mut election = machine(3);
     let _ = suspect(&mut election);
-    let failed = Input::CampaignFailed { view: V1, no_quorum: true, reason: String::new() };
+    let failed = Input::Note(Note::CampaignFailed { view: V1, no_quorum: true, reason: String::new() });
     let _ = election.step(at(10), failed);
     let can_lead = |election: &mut Election, ms| {
-        let effects = election.step(at(ms), Input::Election { from: node(1), view: view(1, 4, &[1, 2, 3, 4], 0) });
+        let effects =
+            election.step(at(ms), Input::Peer(node(1), PeerMessage::Election { view: view(1, 4, &[1, 2, 3, 4], 0) }));
         matches!(letters(&effects, &node(1))[..], [PeerMessage::Alive { can_lead: true, .. }])
     };
     assert!(!can_lead(&mut election, 11));
@@ -115,12 +116,12 @@ fn r12_4_answers_of_nodes_that_cannot_lead_do_not_block() {
 #[test]
 fn r12_5_d13_a_higher_one_takes_over_only_when_it_reaches_everyone_and_once_per_backoff() {
     let mut election = Election::new(&setup(&node(3)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 2, &[1, 2, 3], 1))));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 2, &[1, 2, 3], 1)) }));
     let timing = setup(&node(3)).timing;
     let due = timing.election_victory_timeout_ms;
     let asked: Vec<String> = all_letters(&election.tick(at(due))).into_iter().map(|(to, _)| to).collect();
     assert_eq!(asked, ["1", "2", "w1"]);
-    let reached = |from| Input::Reached { from, view: V1 };
+    let reached = |from| Input::Peer(from, PeerMessage::ViewIs { view: view(1, 1, &[1], 0) });
     assert!(election.step(at(due), reached(node(2))).as_slice().is_empty(), "1 is not reached");
     assert!(election.step(at(due), reached(node(1))).as_slice().is_empty(), "nor is w1, whom it would set offline");
     let effects = election.step(at(due), reached(witness(1)));
@@ -134,17 +135,17 @@ fn r12_5_d13_a_higher_one_takes_over_only_when_it_reaches_everyone_and_once_per_
 #[test]
 fn r12_5_a_node_that_just_joined_takes_over_only_after_the_backoff() {
     let mut election = Election::new(&setup(&node(3)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 2, &[1, 2], 0))));
-    let _ = election.step(at(100), Input::ViewChanged(Arc::new(view(2, 2, &[1, 2, 3], 0))));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 2, &[1, 2], 0)) }));
+    let _ = election.step(at(100), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 2, &[1, 2, 3], 0)) }));
     assert_eq!(election.deadline(), Some(Millis(100 + setup(&node(3)).timing.takeover_backoff_ms)));
 }
 
 #[test]
 fn r12_a_node_outside_the_view_neither_stands_nor_answers() {
     let mut election = Election::new(&setup(&node(5)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 4, &[1, 2, 3, 4], 0))));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 4, &[1, 2, 3, 4], 0)) }));
     assert!(suspect(&mut election).as_slice().is_empty());
-    let from_lower = Input::Election { from: node(1), view: view(1, 4, &[1, 2, 3, 4], 0) };
+    let from_lower = Input::Peer(node(1), PeerMessage::Election { view: view(1, 4, &[1, 2, 3, 4], 0) });
     assert!(election.step(at(1), from_lower).as_slice().is_empty());
 }
 
@@ -153,7 +154,7 @@ fn r14_failed_campaigns_wait_at_random_and_longer_each_time() {
     let mut election = machine(4);
     let mut waits = Vec::new();
     for _ in 0..6 {
-        let failed = Input::CampaignFailed { view: V1, no_quorum: false, reason: String::new() };
+        let failed = Input::Note(Note::CampaignFailed { view: V1, no_quorum: false, reason: String::new() });
         let _ = election.step(at(0), failed);
         waits.push(election.deadline().expect("it rests").0);
     }
@@ -165,8 +166,8 @@ fn r14_failed_campaigns_wait_at_random_and_longer_each_time() {
 fn r12_4_a_primary_that_still_finishes_its_log_does_not_campaign_against_itself() {
     let mut election = Election::new(&setup(&node(3)));
     let known = view(1, 3, &[1, 2, 3], 0);
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(known.clone())));
-    let effects = election.step(at(1), Input::Election { from: node(1), view: known.clone() });
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(known.clone()) }));
+    let effects = election.step(at(1), Input::Peer(node(1), PeerMessage::Election { view: known.clone() }));
     assert_eq!(all_letters(&effects), [("1".to_owned(), PeerMessage::Victory { view: known, decision: None })]);
     assert!(notes(&effects).is_empty());
 }
@@ -174,8 +175,8 @@ fn r12_4_a_primary_that_still_finishes_its_log_does_not_campaign_against_itself(
 #[test]
 fn r12_4_a_node_that_stepped_down_lets_others_stand_first() {
     let mut election = Election::new(&setup(&node(3)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 0))));
-    let _ = election.step(at(10), Input::NotServing { view: V1, can_lead: false });
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 0)) }));
+    let _ = election.step(at(10), Input::Note(Note::NotServing { view: V1, can_lead: false }));
     assert!(!campaigns(&suspect(&mut election)), "it would win, and step down again, for ever");
     let again = election.deadline().expect("it rests");
     assert_eq!(
@@ -190,7 +191,7 @@ fn r12_4_a_node_that_stepped_down_lets_others_stand_first() {
 fn trust_ends_an_election() {
     let mut election = machine(2);
     let _ = suspect(&mut election);
-    let _ = election.step(at(2), Input::Trusted { view: V1 });
+    let _ = election.step(at(2), Input::Note(Note::Trusted { view: V1 }));
     assert!(!campaigns(&election.tick(at(100_000))));
 }
 
@@ -199,7 +200,10 @@ fn r12_a_victory_of_another_view_or_of_a_stranger_changes_nothing() {
     let victory = |from: u32, number: u64| {
         let mut election = machine(2);
         let _ = suspect(&mut election);
-        let heard = Input::Victory { from: node(from), view: view(number, from, &[1, 2, 3, 4], 0) };
+        let heard = Input::Peer(
+            node(from),
+            PeerMessage::Victory { view: view(number, from, &[1, 2, 3, 4], 0), decision: None },
+        );
         let _ = election.step(at(2), heard);
         matches!(election.phase, Phase::Resting { .. })
     };
@@ -211,10 +215,12 @@ fn r12_a_victory_of_another_view_or_of_a_stranger_changes_nothing() {
 #[test]
 fn r12_5_d13_only_voters_of_the_view_that_say_the_same_view_are_reached() {
     let mut election = Election::new(&setup(&node(3)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 2, &[1, 2, 3], 0))));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 2, &[1, 2, 3], 0)) }));
     let due = setup(&node(3)).timing.election_victory_timeout_ms;
     let _ = election.tick(at(due));
-    let mut reached = |from, view| election.step(at(due), Input::Reached { from, view });
+    let mut reached = |from, number: ViewNumber| {
+        election.step(at(due), Input::Peer(from, PeerMessage::ViewIs { view: view(number.0, 1, &[1], 0) }))
+    };
     assert!(reached(node(1), V1).as_slice().is_empty());
     assert!(reached(node(2), ViewNumber(2)).as_slice().is_empty(), "it knows of another view");
     let wiped = Peer { incarnation: node(2).incarnation.next(), ..node(2) };
@@ -237,7 +243,7 @@ fn section_12_a_replica_without_a_primary_says_what_it_waits_for() {
 #[test]
 fn r12_an_election_restarts_if_its_campaign_never_reports() {
     let mut election = Election::new(&setup(&node(4)));
-    let _ = election.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3, 4], 0))));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3, 4], 0)) }));
     let effects = suspect(&mut election);
     let is_told = |effect: &crate::machine::Effect| matches!(effect, crate::machine::Effect::Announce(_));
     assert!(campaigns(&effects) && effects.as_slice().iter().any(is_told), "{effects:?}");
@@ -250,7 +256,7 @@ fn r12_an_election_restarts_if_its_campaign_never_reports() {
 #[test]
 fn r12_a_suspicion_of_another_view_or_of_oneself_begins_nothing() {
     let mut election = machine(2);
-    let other = Input::Suspected { view: ViewNumber(9), suspicion: crate::testing::suspicion() };
+    let other = Input::Note(Note::Suspected { view: ViewNumber(9), suspicion: crate::testing::suspicion() });
     assert!(election.step(at(1), other).as_slice().is_empty());
     let mut primary = machine(4);
     assert!(suspect(&mut primary).as_slice().is_empty());

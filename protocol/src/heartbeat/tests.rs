@@ -8,13 +8,13 @@ const V1: ViewNumber = ViewNumber(1);
 
 fn machine(me: &Peer) -> (Heartbeats, Effects) {
     let mut heartbeats = Heartbeats::new(&setup(me));
-    let effects = heartbeats.step(at(0), Input::ViewChanged(Arc::new(view(1, 3, &[1, 2, 3], 1))));
+    let effects = heartbeats.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 1)) }));
     (heartbeats, effects)
 }
 
 fn answer(beat: u64, leads: bool) -> Input {
     let serving = leads.then_some((Index(4), Hash([4; 32])));
-    Input::HeartbeatAnswer { from: node(3), view: V1, beat, serving }
+    Input::Peer(node(3), PeerMessage::HeartbeatAnswer { view: V1, beat, serving })
 }
 
 fn suspicion(effects: &Effects) -> bool {
@@ -84,20 +84,24 @@ fn r10_d12_not_primary_is_a_suspicion() {
 #[test]
 fn r10_a_former_primary_answers_not_primary_and_suspects_itself() {
     let (mut heartbeats, _) = machine(&node(3));
-    let beat = || Input::Heartbeat {
-        from: node(1),
-        view: V1,
-        beat: 7,
-        log_end: Index(1),
-        commit_index: Index(1),
-        hash: Hash::default(),
-        is_answered: true,
+    let beat = || {
+        Input::Peer(
+            node(1),
+            PeerMessage::Heartbeat {
+                view: V1,
+                beat: 7,
+                log_end: Index(1),
+                commit_index: Index(1),
+                hash: Hash::default(),
+                is_answered: true,
+            },
+        )
     };
     let leads = |effects: &Effects| {
         matches!(letters(effects, &node(1))[..], [PeerMessage::HeartbeatAnswer { beat: 7, serving: Some(_), .. }])
     };
     assert!(leads(&heartbeats.step(at(1), beat())), "from the view's beginning on");
-    assert!(suspicion(&heartbeats.step(at(2), Input::NotServing { view: V1 })));
+    assert!(suspicion(&heartbeats.step(at(2), Input::Note(Note::NotServing { view: V1, can_lead: false }))));
     assert!(!leads(&heartbeats.step(at(3), beat())));
 }
 
@@ -116,7 +120,10 @@ fn r11_the_primary_reports_silent_voters() {
     for from in [node(1), witness(1)] {
         let (commit_index, hash) = (Index(0), Hash::default());
         let log_end = Index(0);
-        let beat = Input::Heartbeat { from, view: V1, beat: 1, log_end, commit_index, hash, is_answered: true };
+        let beat = Input::Peer(
+            from,
+            PeerMessage::Heartbeat { view: V1, beat: 1, log_end, commit_index, hash, is_answered: true },
+        );
         let _ = heartbeats.step(at(10), beat);
     }
     let effects = heartbeats.tick(at(timeout));
@@ -151,7 +158,8 @@ fn r11_a_voter_that_gets_no_answers_is_set_offline_despite_its_heartbeats() {
                 continue;
             };
             let from = witness(1);
-            let beat = Input::Heartbeat { from, view, beat, log_end, commit_index, hash, is_answered };
+            let beat =
+                Input::Peer(from, PeerMessage::Heartbeat { view, beat, log_end, commit_index, hash, is_answered });
             let _lost = primary.step(at(now), beat);
         }
         silent.extend(notes(&primary.tick(at(now))));
@@ -166,14 +174,17 @@ fn r24_a_witness_that_is_not_listed_asks_to_be_and_the_primary_passes_it_on() {
     let [PeerMessage::Heartbeat { view, beat, .. }] = letters(&effects, &node(3))[..] else { panic!("{effects:?}") };
     let (mut primary, _) = machine(&node(3));
     let serving = Some((Index(0), Hash::default()));
-    let answer = Input::HeartbeatAnswer { from: node(3), view, beat, serving };
+    let answer = Input::Peer(node(3), PeerMessage::HeartbeatAnswer { view, beat, serving });
     let effects = heartbeats.step(at(1), answer);
     assert_eq!(letters(&effects, &node(3)), [PeerMessage::ListMe { view: V1 }]);
     assert!(!suspicion(&heartbeats.tick(at(100_000))), "who does not vote suspects nobody");
-    let effects = primary.step(at(1), Input::ListMe { from: witness(2), view: V1 });
+    let effects = primary.step(at(1), Input::Peer(witness(2), PeerMessage::ListMe { view: V1 }));
     assert_eq!(notes(&effects), [Note::AddWitness { view: V1, peer: witness(2) }]);
-    assert!(notes(&primary.step(at(1), Input::ListMe { from: witness(1), view: V1 })).is_empty(), "it is listed");
-    let behind = Input::ListMe { from: witness(2), view: ViewNumber(0) };
+    assert!(
+        notes(&primary.step(at(1), Input::Peer(witness(1), PeerMessage::ListMe { view: V1 }))).is_empty(),
+        "it is listed"
+    );
+    let behind = Input::Peer(witness(2), PeerMessage::ListMe { view: ViewNumber(0) });
     assert!(notes(&primary.step(at(1), behind)).is_empty(), "it does not keep up with views");
 }
 
@@ -185,7 +196,7 @@ fn r24_a_witness_that_the_primary_never_answers_does_not_ask_to_be_listed() {
     let interval_ms = setup(&node(3)).timing.heartbeat_interval_ms;
     for (beats, number) in (1..20).zip(2..) {
         let now = at(beats * interval_ms);
-        let known = Input::ViewChanged(Arc::new(view(number, 3, &[1, 2, 3], 1)));
+        let known = Input::Note(Note::ViewChanged { view: Arc::new(view(number, 3, &[1, 2, 3], 1)) });
         let mut effects = heartbeats.step(now, known);
         effects.append(heartbeats.tick(now));
         let letters = letters(&effects, &node(3));
@@ -214,11 +225,11 @@ fn section_12_a_silence_lasts_through_views_whose_primary_never_answered() {
         notes(effects).iter().find_map(suspicion)
     };
     assert_eq!(told(&heartbeats.tick(at(100 + timeout))), Some((Sign::Silent { ms: timeout }, 100)));
-    let _ = heartbeats.step(at(5_000), Input::ViewChanged(Arc::new(view(2, 2, &[1, 2], 1))));
+    let _ = heartbeats.step(at(5_000), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 2, &[1, 2], 1)) }));
     let effects = heartbeats.step(at(5_100), Input::WatchEnded { address: node(2).address });
     assert_eq!(told(&effects), Some((Sign::Reset, 100)), "2 never said that it leads");
     let (from, view, beat, serving) = (node(2), ViewNumber(2), heartbeats.beats, Some(Default::default()));
-    let answers = Input::HeartbeatAnswer { from, view, beat, serving };
+    let answers = Input::Peer(from, PeerMessage::HeartbeatAnswer { view, beat, serving });
     let _ = heartbeats.step(at(5_200), answers);
     let effects = heartbeats.step(at(5_300), Input::WatchEnded { address: node(2).address });
     assert_eq!(told(&effects), Some((Sign::Reset, 5_300)));
@@ -226,23 +237,23 @@ fn section_12_a_silence_lasts_through_views_whose_primary_never_answered() {
 
 fn removed(peer: &Peer) -> Input {
     let member = crate::member::Member { peer: peer.clone(), removed: true };
-    Input::Members(crate::member::Members::new(vec![member]))
+    Input::Note(Note::Members { members: crate::member::Members::new(vec![member]) })
 }
 
 #[test]
 fn r25_a_removed_witness_is_told_by_a_primary_that_serves_and_never_listed() {
     let (mut primary, _) = machine(&node(3));
     let _ = primary.step(at(1), removed(&witness(2)));
-    let asks = || Input::ListMe { from: witness(2), view: V1 };
+    let asks = || Input::Peer(witness(2), PeerMessage::ListMe { view: V1 });
     let effects = primary.step(at(1), asks());
     assert!(notes(&effects).is_empty() && all_letters(&effects).is_empty(), "it does not serve yet");
-    let _ = primary.step(at(2), Input::Serving { view: V1 });
+    let _ = primary.step(at(2), Input::Note(Note::Serving { view: V1 }));
     let effects = primary.step(at(2), asks());
     let told = PeerMessage::Removed { incarnation: witness(2).incarnation };
     assert_eq!(letters(&effects, &witness(2)), [told]);
     assert!(notes(&effects).is_empty());
     let emptied = Peer { incarnation: witness(2).incarnation.next(), ..witness(2) };
-    let effects = primary.step(at(3), Input::ListMe { from: emptied.clone(), view: V1 });
+    let effects = primary.step(at(3), Input::Peer(emptied.clone(), PeerMessage::ListMe { view: V1 }));
     assert_eq!(notes(&effects), [Note::AddWitness { view: V1, peer: emptied }], "another disk may come");
 }
 
@@ -255,12 +266,16 @@ fn r25_removed_ends_the_process_unless_it_is_listed_or_another_incarnation() {
             !retires(&heartbeats.step(at(1), removed(&me))),
             "its own store is no reason: it may be the only one that knows"
         );
-        assert!(!retires(&heartbeats.step(at(1), Input::Removed { incarnation: me.incarnation.next() })));
-        assert!(retires(&heartbeats.step(at(1), Input::Removed { incarnation: me.incarnation })));
+        assert!(!retires(
+            &heartbeats.step(at(1), Input::Peer(node(3), PeerMessage::Removed { incarnation: me.incarnation.next() }))
+        ));
+        assert!(retires(
+            &heartbeats.step(at(1), Input::Peer(node(3), PeerMessage::Removed { incarnation: me.incarnation }))
+        ));
     }
     let (mut listed, _) = machine(&node(1));
     assert!(
-        !retires(&listed.step(at(1), Input::Removed { incarnation: node(1).incarnation })),
+        !retires(&listed.step(at(1), Input::Peer(node(3), PeerMessage::Removed { incarnation: node(1).incarnation }))),
         "it votes, till it is left out"
     );
 }
@@ -268,20 +283,23 @@ fn r25_removed_ends_the_process_unless_it_is_listed_or_another_incarnation() {
 #[test]
 fn r26_a_drained_replica_asks_to_be_let_go_with_each_beat_and_outside_asks_on() {
     let (mut heartbeats, _) = machine(&node(1));
-    let effects = heartbeats.step(at(1), Input::Draining { on: true });
+    let effects = heartbeats.step(at(1), Input::Note(Note::Draining { on: true }));
     let asks = |effects: &Effects, view| letters(effects, &node(3)).contains(&PeerMessage::LetMeGo { view });
     assert!(asks(&effects, V1), "at once");
     let interval = setup(&node(1)).timing.heartbeat_interval_ms;
     assert!(asks(&heartbeats.tick(at(1 + interval)), V1));
     let without = Arc::new(view(2, 3, &[2, 3], 1));
     assert!(
-        asks(&heartbeats.step(at(1_500), Input::ViewChanged(without)), ViewNumber(2)),
+        asks(&heartbeats.step(at(1_500), Input::Note(Note::ViewChanged { view: without })), ViewNumber(2)),
         "so it hears of later views"
     );
-    let _ = heartbeats.step(at(1_600), Input::Draining { on: false });
+    let _ = heartbeats.step(at(1_600), Input::Note(Note::Draining { on: false }));
     assert!(!asks(&heartbeats.tick(at(10_000)), ViewNumber(2)));
     let (mut primary, _) = machine(&node(3));
-    assert!(all_letters(&primary.step(at(1), Input::Draining { on: true })).is_empty(), "a primary hands over");
+    assert!(
+        all_letters(&primary.step(at(1), Input::Note(Note::Draining { on: true }))).is_empty(),
+        "a primary hands over"
+    );
 }
 
 #[test]
@@ -289,7 +307,9 @@ fn r11_the_primary_alone_says_how_the_others_stand() {
     let told = |heartbeats: &Heartbeats| observed(|status| heartbeats.observe(status)).peers;
     let (mut primary, _) = machine(&node(3));
     let (log_end, commit_index, hash) = (Index(9), Index(8), Hash::default());
-    let beat = |from, view| Input::Heartbeat { from, view, beat: 1, log_end, commit_index, hash, is_answered: true };
+    let beat = |from, view| {
+        Input::Peer(from, PeerMessage::Heartbeat { view, beat: 1, log_end, commit_index, hash, is_answered: true })
+    };
     let _ = primary.step(at(10), beat(node(1), V1));
     let _ = primary.step(at(11), beat(node(2), ViewNumber(2)));
     let _ = primary.step(at(11), beat(witness(2), V1));
@@ -313,8 +333,8 @@ fn r11_an_answer_to_a_beat_of_another_life_says_nothing() {
 #[test]
 fn r26_the_end_of_a_drain_waits_for_the_next_beat() {
     let (mut heartbeats, _) = machine(&node(1));
-    let _ = heartbeats.step(at(1), Input::Draining { on: true });
-    assert!(all_letters(&heartbeats.step(at(2), Input::Draining { on: false })).is_empty());
+    let _ = heartbeats.step(at(1), Input::Note(Note::Draining { on: true }));
+    assert!(all_letters(&heartbeats.step(at(2), Input::Note(Note::Draining { on: false }))).is_empty());
     let interval = setup(&node(1)).timing.heartbeat_interval_ms;
     let next = heartbeats.tick(at(1 + interval));
     assert!(matches!(letters(&next, &node(3))[..], [PeerMessage::Heartbeat { .. }]), "and asks for nothing: {next:?}");
@@ -337,10 +357,10 @@ fn r18_a_primary_sends_its_view_to_unlisted_members() {
         told.collect::<Vec<_>>()
     };
     let mut primary = Heartbeats::new(&setup(&node(3)));
-    let _ = primary.step(at(0), Input::ViewChanged(view.clone()));
-    let _ = primary.step(at(0), Input::Members(members));
+    let _ = primary.step(at(0), Input::Note(Note::ViewChanged { view: view.clone() }));
+    let _ = primary.step(at(0), Input::Note(Note::Members { members }));
     assert!(told(&mut primary, 1).is_empty(), "it does not serve yet");
-    let _ = primary.step(at(interval), Input::Serving { view: view.number });
+    let _ = primary.step(at(interval), Input::Note(Note::Serving { view: view.number }));
     assert_eq!(primary.deadline(), Some(Millis(2 * interval)));
     let all: Vec<_> = (2..=5).flat_map(|beat| told(&mut primary, beat)).collect();
     assert_eq!(
@@ -349,7 +369,7 @@ fn r18_a_primary_sends_its_view_to_unlisted_members() {
         "one an interval, in turns"
     );
     assert_eq!(primary.deadline(), Some(Millis(6 * interval)));
-    let _ = primary.step(at(5 * interval), Input::NotServing { view: view.number });
+    let _ = primary.step(at(5 * interval), Input::Note(Note::NotServing { view: view.number, can_lead: false }));
     let effects = primary.tick(at(6 * interval));
     assert!(!all_letters(&effects).iter().any(|(_, letter)| matches!(letter, PeerMessage::ViewIs { .. })));
 }

@@ -96,8 +96,8 @@ impl Story {
     /// Node 3 serves in `view`.
     fn serving(view: &Arc<View>) -> Self {
         let mut story = Self(Reads::new(&setup(3)));
-        assert!(story.hears(0, Input::ViewChanged(view.clone())).is_empty());
-        assert!(story.hears(0, Input::Serving { view: view.number }).is_empty());
+        assert!(story.hears(0, Input::Note(Note::ViewChanged { view: view.clone() })).is_empty());
+        assert!(story.hears(0, Input::Note(Note::Serving { view: view.number })).is_empty());
         story
     }
 
@@ -115,15 +115,18 @@ impl Story {
     }
 
     fn granted(&mut self, ms: u64, request: u64) -> Vec<String> {
-        self.hears(ms, Input::Granted { owner: LockOwner::Read(RequestId(request)) })
+        self.hears(ms, Input::Note(Note::Granted { owner: LockOwner::Read(RequestId(request)) }))
     }
 
     fn says(&mut self, ms: u64, from: Peer, round: u64, refusal: Option<Refusal>) -> Vec<String> {
-        self.hears(ms, Input::Confirmed { from, view: ViewNumber(5), round, refusal })
+        self.hears(ms, Input::Peer(from, PeerMessage::Confirmed { view: ViewNumber(5), round, refusal }))
     }
 
     fn queried(&mut self, ms: u64, request: u64) -> Vec<String> {
-        self.hears(ms, Input::Queried { request: RequestId(request), found: Ok(found()), index: Index(42) })
+        self.hears(
+            ms,
+            Input::Storage(StorageEvent::Queried { request: RequestId(request), found: Ok(found()), index: Index(42) }),
+        )
     }
 
     fn waiting(&self) -> u64 {
@@ -189,7 +192,7 @@ fn section_11_an_answer_counts_for_its_view_round_and_voter_only() {
     story.read(0, 1, history("a"));
     story.granted(0, 1);
     assert_eq!(story.says(0, peer(3), 2, None), NONE, "a round that never was");
-    let other = Input::Confirmed { from: peer(3), view: ViewNumber(4), round: 1, refusal: None };
+    let other = Input::Peer(peer(3), PeerMessage::Confirmed { view: ViewNumber(4), round: 1, refusal: None });
     assert_eq!(story.hears(0, other), NONE, "another view");
     let wiped = Peer { incarnation: Incarnation(99), ..peer(3) };
     assert_eq!(story.says(0, wiped, 1, None), NONE, "another disk");
@@ -255,7 +258,7 @@ fn r5_accepted_has_the_half_decided_view_brought_to_its_end_once() {
     assert_eq!(story.says(0, peer(2), 1, accepted.clone()), ["end view 5"]);
     assert_eq!(story.says(0, peer(1), 1, accepted), NONE, "once a view");
     assert_eq!(story.says(0, peer(3), 1, None), NONE, "no quorum");
-    let changed = story.hears(5, Input::ViewChanged(view(6, 3, &[1, 2, 3], &[])));
+    let changed = story.hears(5, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3], &[]) }));
     assert_eq!(changed, ["release 1", "answer 1: not primary of 6, ask nobody"]);
 }
 
@@ -273,13 +276,16 @@ fn section_6_accepted_by_a_minority_does_not_hinder_the_others() {
 fn section_6_a_node_that_does_not_serve_names_the_primary() {
     let mut story = Story(Reads::new(&setup(3)));
     assert_eq!(story.read(0, 1, history("a")), ["answer 1: not primary of 0, ask nobody"]);
-    story.hears(0, Input::ViewChanged(view(5, 2, &[2, 3], &[])));
+    story.hears(0, Input::Note(Note::ViewChanged { view: view(5, 2, &[2, 3], &[]) }));
     assert_eq!(story.read(0, 2, history("a")), ["answer 2: not primary of 5, ask 2"]);
-    story.hears(0, Input::Serving { view: ViewNumber(5) });
+    story.hears(0, Input::Note(Note::Serving { view: ViewNumber(5) }));
     assert_eq!(story.read(0, 3, history("a")), ["answer 3: not primary of 5, ask 2"], "a note of another life");
-    story.hears(0, Input::ViewChanged(view(6, 3, &[2, 3], &[])));
+    story.hears(0, Input::Note(Note::ViewChanged { view: view(6, 3, &[2, 3], &[]) }));
     assert_eq!(story.read(0, 4, history("a")), ["answer 4: not primary of 6, ask nobody"], "named, not serving yet");
-    let late = Input::AnswerWhenConfirmed { request: RequestId(5), answer: Answer::Failed(OperationError::Aborted) };
+    let late = Input::Note(Note::AnswerWhenConfirmed {
+        request: RequestId(5),
+        answer: Answer::Failed(OperationError::Aborted),
+    });
     assert_eq!(story.hears(0, late), ["answer 5: not primary of 6, ask nobody"]);
 }
 
@@ -292,10 +298,12 @@ fn section_6_a_deposed_primary_answers_nothing_and_lets_go() {
     story.granted(0, 1);
     story.says(0, peer(3), 1, None);
     story.granted(0, 2);
-    let confirmed =
-        Input::AnswerWhenConfirmed { request: RequestId(4), answer: Answer::Failed(OperationError::Aborted) };
+    let confirmed = Input::Note(Note::AnswerWhenConfirmed {
+        request: RequestId(4),
+        answer: Answer::Failed(OperationError::Aborted),
+    });
     assert_eq!(story.hears(0, confirmed), NONE, "round 2 runs");
-    let told = story.hears(1, Input::ViewChanged(view(6, 2, &[2, 3], &[])));
+    let told = story.hears(1, Input::Note(Note::ViewChanged { view: view(6, 2, &[2, 3], &[]) }));
     let answer = |n: u64| [format!("release {n}"), format!("answer {n}: not primary of 6, ask 2")];
     let all = [answer(1), answer(2), answer(3)].concat();
     assert_eq!(told, [all, vec!["answer 4: not primary of 6, ask 2".to_owned()]].concat());
@@ -309,8 +317,12 @@ fn section_6_a_deposed_primary_answers_nothing_and_lets_go() {
 fn r10_a_primary_that_stops_serving_answers_not_primary() {
     let mut story = Story::serving(&view(5, 3, &[2, 3], &[]));
     story.read(0, 1, history("a"));
-    assert_eq!(story.hears(1, Input::NotServing { view: ViewNumber(4) }), NONE, "an older one");
-    let told = story.hears(1, Input::NotServing { view: ViewNumber(5) });
+    assert_eq!(
+        story.hears(1, Input::Note(Note::NotServing { view: ViewNumber(4), can_lead: false })),
+        NONE,
+        "an older one"
+    );
+    let told = story.hears(1, Input::Note(Note::NotServing { view: ViewNumber(5), can_lead: false }));
     assert_eq!(told, ["release 1", "answer 1: not primary of 5, ask nobody"]);
     assert_eq!(story.read(2, 2, history("a")), ["answer 2: not primary of 5, ask nobody"]);
 }
@@ -320,10 +332,10 @@ fn section_6_a_message_is_located_and_its_absence_is_confirmed_too() {
     let mut story = Story::serving(&view(5, 3, &[3], &[]));
     let query = Query::Message { id: Timestamp(77) };
     assert_eq!(story.read(0, 1, query.clone()), ["locate 1 77"]);
-    let located = Input::Located { request: RequestId(1), channel: Some(name("b")) };
+    let located = Input::Storage(StorageEvent::Located { request: RequestId(1), channel: Some(name("b")) });
     assert_eq!(story.hears(0, located), ["acquire 1: store IntentShared, b Shared"]);
     assert_eq!(story.read(0, 2, query), ["locate 2 77"]);
-    let located = Input::Located { request: RequestId(2), channel: None };
+    let located = Input::Storage(StorageEvent::Located { request: RequestId(2), channel: None });
     assert_eq!(
         story.hears(0, located.clone()),
         ["acquire 2: store IntentShared"],
@@ -332,7 +344,7 @@ fn section_6_a_message_is_located_and_its_absence_is_confirmed_too() {
     assert_eq!(story.hears(0, located), NONE, "told twice");
     assert_eq!(story.granted(0, 2), ["confirm n3 view 5 round 1"]);
     assert_eq!(story.says(0, peer(3), 1, None), ["query 2"]);
-    let others = Input::Located { request: RequestId(9), channel: None };
+    let others = Input::Storage(StorageEvent::Located { request: RequestId(9), channel: None });
     assert_eq!(story.hears(0, others), NONE, "the coordinator's");
 }
 
@@ -351,7 +363,7 @@ fn section_6_an_error_of_the_store_is_an_answer() {
     story.granted(0, 1);
     story.says(0, peer(3), 1, None);
     let found = Err(OperationError::ChannelNotFound { channel: name("a") });
-    let told = story.hears(0, Input::Queried { request: RequestId(1), found, index: Index(1) });
+    let told = story.hears(0, Input::Storage(StorageEvent::Queried { request: RequestId(1), found, index: Index(1) }));
     assert_eq!(told, ["release 1", "answer 1: there is no channel a"]);
 }
 
@@ -361,7 +373,7 @@ fn r2_an_answer_from_the_store_waits_for_a_confirmation_that_begins_later() {
     story.read(0, 1, history("a"));
     story.granted(0, 1);
     let answer = Answer::Failed(OperationError::KeyReused);
-    assert_eq!(story.hears(0, Input::AnswerWhenConfirmed { request: RequestId(2), answer }), NONE);
+    assert_eq!(story.hears(0, Input::Note(Note::AnswerWhenConfirmed { request: RequestId(2), answer })), NONE);
     assert_eq!(story.says(0, peer(3), 1, None), ["query 1", "confirm n3 view 5 round 2"]);
     let told = story.says(0, peer(3), 2, None);
     assert_eq!(told, ["answer 2: this idempotency key was used for a different request"]);
@@ -405,8 +417,8 @@ fn section_6_too_many_reads_are_refused() {
 fn section_11_a_late_older_view_changes_nothing() {
     let mut story = Story::serving(&view(5, 3, &[3], &[]));
     story.read(0, 1, history("a"));
-    assert_eq!(story.hears(0, Input::ViewChanged(view(4, 2, &[2, 3], &[]))), NONE);
-    assert_eq!(story.hears(0, Input::ViewChanged(view(5, 3, &[3], &[]))), NONE);
+    assert_eq!(story.hears(0, Input::Note(Note::ViewChanged { view: view(4, 2, &[2, 3], &[]) })), NONE);
+    assert_eq!(story.hears(0, Input::Note(Note::ViewChanged { view: view(5, 3, &[3], &[]) })), NONE);
     assert_eq!(story.granted(0, 1), ["confirm n3 view 5 round 1"]);
 }
 
@@ -420,10 +432,10 @@ fn r5_a_half_decided_view_is_asked_about_again_after_a_while_and_in_a_later_view
     assert_eq!(story.says(0, peer(2), 1, accepted()), ["end view 5"]);
     assert_eq!(story.says(timeout - 1, peer(2), 1, accepted()), NONE);
     assert_eq!(story.says(timeout, peer(2), 1, accepted()), ["end view 5"], "the campaign may have been outbid");
-    story.hears(timeout, Input::ViewChanged(view(6, 3, &[1, 2, 3], &[])));
-    story.hears(timeout, Input::Serving { view: ViewNumber(6) });
+    story.hears(timeout, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3], &[]) }));
+    story.hears(timeout, Input::Note(Note::Serving { view: ViewNumber(6) }));
     story.read(timeout, 2, history("a"));
     assert_eq!(story.granted(timeout, 2)[0], "confirm n1 view 6 round 2");
-    let no = Input::Confirmed { from: peer(2), view: ViewNumber(6), round: 2, refusal: accepted() };
+    let no = Input::Peer(peer(2), PeerMessage::Confirmed { view: ViewNumber(6), round: 2, refusal: accepted() });
     assert_eq!(story.hears(timeout + 1, no), ["end view 6"]);
 }

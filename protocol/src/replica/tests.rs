@@ -1,8 +1,10 @@
 //! and section 2, at one voter.
 
 use super::*;
-use crate::ids::{ClusterId, NodeId};
-use crate::message::{BallotAnswer, Refusal};
+use crate::ids::{ClusterId, Hash, NodeId, Timestamp};
+use crate::lock::LockOwner;
+use crate::message::{BallotAnswer, Refusal, SyncFrom};
+use crate::storage::Writer;
 use crate::testing::{
     all_letters, at, entry, letters, node, notes, observed, recovered, requests, setup, view, witness,
 };
@@ -16,7 +18,7 @@ fn replica() -> Replica {
 
 fn prepare(view: u64, attempt: u64, entry: &Arc<Entry>) -> Input {
     let (view, attempt) = (ViewNumber(view), Attempt(attempt));
-    Input::Prepare { from: node(3), view, attempt, entry: entry.clone(), commit_index: Index(0) }
+    Input::Peer(node(3), PeerMessage::Prepare { view, attempt, entry: entry.clone(), commit_index: Index(0) })
 }
 
 /// Grants the replica's lock and disk requests at once, and returns the peer messages that it sends.
@@ -29,10 +31,12 @@ fn run(replica: &mut Replica, input: Input) -> Vec<(String, PeerMessage)> {
         for effect in effects {
             match effect {
                 Effect::Storage(StorageRequest::WriteLog { write, .. } | StorageRequest::WriteVote { write, .. }) => {
-                    inputs.push(Input::Durable { write });
+                    inputs.push(Input::Storage(StorageEvent::Durable { write, by: Writer::Replica }));
                 }
-                Effect::Storage(StorageRequest::Apply { entry }) => inputs.push(Input::Applied { index: entry.index }),
-                Effect::Tell(Note::Acquire { owner, .. }) => inputs.push(Input::Granted { owner }),
+                Effect::Storage(StorageRequest::Apply { entry }) => {
+                    inputs.push(Input::Storage(StorageEvent::Applied { index: entry.index, outcomes: Vec::new() }))
+                }
+                Effect::Tell(Note::Acquire { owner, .. }) => inputs.push(Input::Note(Note::Granted { owner })),
                 _ => {}
             }
         }
@@ -56,11 +60,11 @@ fn r5_a_vote_waits_for_locks_and_then_for_the_disk() {
     assert!(all_letters(&effects).is_empty() && requests(&effects).is_empty(), "{effects:?}");
     let [Note::Acquire { owner, locks }] = &notes(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(*locks, e.locks());
-    let effects = replica.step(at(2), Input::Granted { owner: *owner });
+    let effects = replica.step(at(2), Input::Note(Note::Granted { owner: *owner }));
     assert!(all_letters(&effects).is_empty(), "a vote before the flush could be taken back by a crash");
     let [StorageRequest::WriteLog { write, record }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!((record.view, record.attempt), (ViewNumber(1), Attempt(1)));
-    let effects = replica.step(at(3), Input::Durable { write: *write });
+    let effects = replica.step(at(3), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica }));
     assert_eq!(letters(&effects, &node(3)), [vote(1, 1, 1, None)]);
 }
 
@@ -74,8 +78,10 @@ fn r5_d1_d2_a_late_copy_of_an_earlier_attempt_replaces_nothing() {
     assert_eq!(run(&mut replica, prepare(1, 1, &e)), [("3".to_owned(), refused.clone())]);
     assert_eq!(replica.slots.end(), (Index(1), f.hash));
     // The late copy is refused after the commit, too.
-    let commit =
-        Input::Commit { from: node(3), view: ViewNumber(1), attempt: Attempt(2), index: Index(1), hash: f.hash };
+    let commit = Input::Peer(
+        node(3),
+        PeerMessage::Commit { view: ViewNumber(1), attempt: Attempt(2), index: Index(1), hash: f.hash },
+    );
     assert_eq!(run(&mut replica, commit).len(), 1);
     assert_eq!(run(&mut replica, prepare(1, 1, &e)), [("3".to_owned(), refused)]);
 }
@@ -89,7 +95,7 @@ fn r5_d3_a_repeated_yes_takes_over_the_new_attempt_durably() {
     assert!(all_letters(&effects).is_empty(), "the new attempt is not durable yet");
     let [StorageRequest::WriteLog { record, write }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(record.attempt, Attempt(2));
-    let effects = replica.step(at(3), Input::Durable { write: *write });
+    let effects = replica.step(at(3), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica }));
     assert_eq!(letters(&effects, &node(3)), [vote(1, 2, 1, None)]);
 }
 
@@ -120,8 +126,10 @@ fn r5_says_no_with_the_reason() {
     let wrong = Arc::new(Entry { hash: Hash([1; 32]), ..e.as_ref().clone() });
     assert_eq!(run(&mut replica, prepare(1, 3, &wrong))[0].1, vote(1, 3, 1, Some(Refusal::Malformed)));
     assert_eq!(run(&mut replica, prepare(0, 1, &e))[0].1, vote(0, 1, 1, Some(Refusal::StaleView)));
-    let not_the_primary =
-        Input::Prepare { from: node(2), view: ViewNumber(1), attempt: Attempt(9), entry: e, commit_index: Index(0) };
+    let not_the_primary = Input::Peer(
+        node(2),
+        PeerMessage::Prepare { view: ViewNumber(1), attempt: Attempt(9), entry: e, commit_index: Index(0) },
+    );
     assert!(run(&mut replica, not_the_primary).is_empty());
 }
 
@@ -144,7 +152,10 @@ fn r5_a_grant_of_an_entry_that_was_given_up_locks_nothing_else() {
     let [Note::Acquire { owner: first, .. }] = first[..] else { panic!("{first:?}") };
     let second = replica.step(at(2), prepare(1, 2, &entry(1, Hash::default(), "f")));
     assert!(matches!(notes(&second)[..], [Note::Release { owner }, Note::Acquire { .. }] if owner == first));
-    assert!(replica.step(at(3), Input::Granted { owner: first }).as_slice().is_empty(), "that grant was given back");
+    assert!(
+        replica.step(at(3), Input::Note(Note::Granted { owner: first })).as_slice().is_empty(),
+        "that grant was given back"
+    );
 }
 
 #[test]
@@ -152,8 +163,9 @@ fn r6_d4_a_commit_needs_the_hash_and_is_acknowledged_at_once() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     let _ = run(&mut replica, prepare(1, 1, &e));
-    let commit =
-        |hash| Input::Commit { from: node(3), view: ViewNumber(1), attempt: Attempt(1), index: Index(1), hash };
+    let commit = |hash| {
+        Input::Peer(node(3), PeerMessage::Commit { view: ViewNumber(1), attempt: Attempt(1), index: Index(1), hash })
+    };
     assert!(replica.step(at(2), commit(Hash([4; 32]))).as_slice().is_empty(), "a bare index commits nothing");
     let effects = replica.step(at(2), commit(e.hash));
     assert!(notes(&effects).iter().any(|note| matches!(note, Note::Release { .. })));
@@ -167,7 +179,8 @@ fn committed(e: &Arc<Entry>) -> Replica {
     let mut replica = replica();
     let _ = run(&mut replica, prepare(1, 1, e));
     let (from, view, attempt) = (node(3), ViewNumber(1), Attempt(1));
-    let effects = replica.step(at(2), Input::Commit { from, view, attempt, index: e.index, hash: e.hash });
+    let effects =
+        replica.step(at(2), Input::Peer(from, PeerMessage::Commit { view, attempt, index: e.index, hash: e.hash }));
     assert!(requests(&effects).is_empty());
     replica
 }
@@ -178,7 +191,7 @@ fn r6_the_next_entry_is_written_before_the_last_one_is_applied() {
     let mut replica = committed(&e);
     let waits = replica.step(at(3), prepare(1, 2, &entry(2, e.hash, "f")));
     let [Note::Acquire { owner, .. }] = notes(&waits)[..] else { panic!("{waits:?}") };
-    let asked = requests(&replica.step(at(3), Input::Granted { owner }));
+    let asked = requests(&replica.step(at(3), Input::Note(Note::Granted { owner })));
     assert!(matches!(&asked[..], [StorageRequest::WriteLog { .. }, StorageRequest::Apply { entry }] if *entry == e));
 }
 
@@ -196,9 +209,9 @@ fn r6_a_committed_entry_is_applied_at_once_when_idle_and_before_the_next_view() 
     let by = replica.deadline().expect("it has a timer");
     assert_eq!((by, requests(&replica.tick(at(by.0)))), (Millis(12), applies.to_vec()), "and not for ever");
     let mut replica = committed(&e);
-    let learnt = requests(&replica.step(at(3), Input::Learnt { view: view(2, 1, &[1, 2], 1) }));
+    let learnt = requests(&replica.step(at(3), Input::Note(Note::Learnt { view: view(2, 1, &[1, 2], 1) })));
     let [StorageRequest::WriteVote { write, .. }] = learnt[..] else { panic!("{learnt:?}") };
-    let effects = replica.step(at(4), Input::Durable { write });
+    let effects = replica.step(at(4), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica }));
     assert_eq!(requests(&effects), applies);
     assert!(matches!(effects.as_slice()[0], Effect::Storage(_)), "whoever hears of the view asks a store that has it");
 }
@@ -210,7 +223,7 @@ fn section_4_a_prepare_carries_what_is_committed_before_it() {
     let _ = run(&mut replica, prepare(1, 1, &e));
     let f = entry(2, e.hash, "f");
     let (from, view, attempt, commit_index) = (node(3), ViewNumber(1), Attempt(2), Index(1));
-    let sent = run(&mut replica, Input::Prepare { from, view, attempt, entry: f, commit_index });
+    let sent = run(&mut replica, Input::Peer(from, PeerMessage::Prepare { view, attempt, entry: f, commit_index }));
     assert_eq!(sent, [("3".to_owned(), vote(1, 2, 2, None))]);
     assert_eq!(replica.slots.committed, (Index(1), e.hash));
 }
@@ -221,20 +234,24 @@ fn r14_a_voter_that_accepted_a_next_view_neither_votes_nor_confirms() {
     let e = entry(1, Hash::default(), "e");
     let effects = replica.step(at(1), prepare(1, 1, &e));
     let [Note::Acquire { owner, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
-    let logging = requests(&replica.step(at(1), Input::Granted { owner }));
+    let logging = requests(&replica.step(at(1), Input::Note(Note::Granted { owner })));
     let [StorageRequest::WriteLog { write: logged, .. }] = logging[..] else { panic!("{logging:?}") };
     let next = view(2, 2, &[1, 2], 1);
-    let accept = Input::Accept { from: node(2), view: ViewNumber(1), ballot: ballot(1, 2), proposal: next };
+    let accept =
+        Input::Peer(node(2), PeerMessage::Accept { view: ViewNumber(1), ballot: ballot(1, 2), proposal: next });
     let accepting = requests(&replica.step(at(2), accept));
     assert!(matches!(accepting[..], [StorageRequest::WriteVote { .. }]));
     let accepted = Some(Refusal::Accepted(ballot(1, 2)));
     // This holds for an entry that was already being written, and before the acceptance is durable.
     assert_eq!(
-        letters(&replica.step(at(3), Input::Durable { write: logged }), &node(3)),
+        letters(
+            &replica.step(at(3), Input::Storage(StorageEvent::Durable { write: logged, by: Writer::Replica })),
+            &node(3)
+        ),
         [vote(1, 1, 1, accepted.clone())]
     );
     assert_eq!(run(&mut replica, prepare(1, 1, &e))[0].1, vote(1, 1, 1, accepted.clone()));
-    let confirm = Input::Confirm { from: node(3), view: ViewNumber(1), round: 4 };
+    let confirm = Input::Peer(node(3), PeerMessage::Confirm { view: ViewNumber(1), round: 4 });
     let refused = PeerMessage::Confirmed { view: ViewNumber(1), round: 4, refusal: accepted };
     assert_eq!(letters(&replica.step(at(4), confirm), &node(3)), [refused]);
 }
@@ -242,12 +259,16 @@ fn r14_a_voter_that_accepted_a_next_view_neither_votes_nor_confirms() {
 #[test]
 fn r13_a_promise_is_durable_before_it_is_said_and_outbids_lower_ballots() {
     let mut replica = replica();
-    let promise = |round, id| Input::Promise { from: node(id), view: ViewNumber(1), ballot: ballot(round, id) };
+    let promise =
+        |round, id| Input::Peer(node(id), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(round, id) });
     let effects = replica.step(at(1), promise(2, 2));
     assert!(all_letters(&effects).is_empty());
     let [StorageRequest::WriteVote { write, vote }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(vote.promised, Some(ballot(2, 2)));
-    let sent = letters(&replica.step(at(2), Input::Durable { write: *write }), &node(2));
+    let sent = letters(
+        &replica.step(at(2), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica })),
+        &node(2),
+    );
     let yes = BallotAnswer::Yes(None);
     assert_eq!(sent, [PeerMessage::Promised { view: ViewNumber(1), ballot: ballot(2, 2), answer: yes }]);
     let outbid = BallotAnswer::Outbid(ballot(2, 2));
@@ -259,11 +280,12 @@ fn r13_a_promise_is_durable_before_it_is_said_and_outbids_lower_ballots() {
 #[test]
 fn r14_a_promise_that_a_hung_disk_does_not_keep_outbids_nobody() {
     let mut replica = replica();
-    let lower = Input::Promise { from: node(3), view: ViewNumber(1), ballot: ballot(1, 3) };
-    let _ = replica.step(at(1), Input::Promise { from: node(2), view: ViewNumber(1), ballot: ballot(2, 2) });
+    let lower = Input::Peer(node(3), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(1, 3) });
+    let _ =
+        replica.step(at(1), Input::Peer(node(2), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(2, 2) }));
     assert!(all_letters(&replica.step(at(2), lower)).is_empty());
     let proposal = view(2, 3, &[1, 3], 1);
-    let accept = Input::Accept { from: node(3), view: ViewNumber(1), ballot: ballot(1, 3), proposal };
+    let accept = Input::Peer(node(3), PeerMessage::Accept { view: ViewNumber(1), ballot: ballot(1, 3), proposal });
     assert!(all_letters(&replica.step(at(3), accept)).is_empty());
 }
 
@@ -271,9 +293,11 @@ fn r14_a_promise_that_a_hung_disk_does_not_keep_outbids_nobody() {
 fn r13_a_promise_tells_what_was_accepted() {
     let mut replica = replica();
     let next = view(2, 2, &[1, 2], 1);
-    let accept = Input::Accept { from: node(2), view: ViewNumber(1), ballot: ballot(1, 2), proposal: next.clone() };
+    let accept =
+        Input::Peer(node(2), PeerMessage::Accept { view: ViewNumber(1), ballot: ballot(1, 2), proposal: next.clone() });
     assert_eq!(run(&mut replica, accept).len(), 1);
-    let sent = run(&mut replica, Input::Promise { from: node(3), view: ViewNumber(1), ballot: ballot(2, 3) });
+    let sent =
+        run(&mut replica, Input::Peer(node(3), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(2, 3) }));
     let answer = BallotAnswer::Yes(Some((ballot(1, 2), next)));
     assert_eq!(sent, [("3".to_owned(), PeerMessage::Promised { view: ViewNumber(1), ballot: ballot(2, 3), answer })]);
 }
@@ -283,19 +307,20 @@ fn r13_voters_refuse_a_candidate_that_is_no_replica_of_the_view() {
     let mut replica = replica();
     for from in [node(4), witness(1), Peer { incarnation: crate::ids::Incarnation(99), ..node(2) }] {
         let ballot = ballot(5, from.voter.node().map_or(2, |id| id.0));
-        let promise = Input::Promise { from: from.clone(), view: ViewNumber(1), ballot };
+        let promise = Input::Peer(from.clone(), PeerMessage::Promise { view: ViewNumber(1), ballot });
         assert!(replica.step(at(1), promise).as_slice().is_empty(), "{from:?} was heard");
     }
-    let for_another = Input::Promise { from: node(2), view: ViewNumber(1), ballot: ballot(5, 3) };
+    let for_another = Input::Peer(node(2), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(5, 3) });
     assert!(replica.step(at(1), for_another).as_slice().is_empty());
 }
 
 #[test]
 fn r13_only_voters_of_the_last_view_that_they_know_answer_a_ballot() {
     let mut replica = replica();
-    let promise = |view: u64| Input::Promise { from: node(2), view: ViewNumber(view), ballot: ballot(1, 2) };
+    let promise =
+        |view: u64| Input::Peer(node(2), PeerMessage::Promise { view: ViewNumber(view), ballot: ballot(1, 2) });
     assert!(run(&mut replica, promise(0)).is_empty() && run(&mut replica, promise(2)).is_empty());
-    let _ = replica.step(at(1), Input::Learnt { view: view(2, 3, &[1, 2, 3], 2) });
+    let _ = replica.step(at(1), Input::Note(Note::Learnt { view: view(2, 3, &[1, 2, 3], 2) }));
     let late = replica.step(at(2), promise(1));
     assert!(late.as_slice().is_empty(), "the view that is being written would be written over: {late:?}");
 }
@@ -303,11 +328,12 @@ fn r13_only_voters_of_the_last_view_that_they_know_answer_a_ballot() {
 #[test]
 fn r13_d14_a_voter_that_trusts_the_primary_refuses_trials_of_other_nodes() {
     let mut replica = replica();
-    let trial = |from: u32| Input::Trial { from: node(from), view: ViewNumber(1), campaign: 1 };
+    let trial = |from: u32| Input::Peer(node(from), PeerMessage::Trial { view: ViewNumber(1), campaign: 1 });
     let willing = |sent: Vec<PeerMessage>| matches!(sent[..], [PeerMessage::TrialAnswer { willing: true, .. }]);
     assert!(!willing(letters(&replica.step(at(1), trial(2)), &node(2))));
     assert!(willing(letters(&replica.step(at(1), trial(3)), &node(3))));
-    let _ = replica.step(at(1), Input::Suspects { view: ViewNumber(1), sign: Some(crate::change::Sign::Reset) });
+    let _ = replica
+        .step(at(1), Input::Note(Note::Suspected { view: ViewNumber(1), suspicion: crate::testing::suspicion() }));
     assert!(willing(letters(&replica.step(at(1), trial(2)), &node(2))));
 }
 
@@ -315,7 +341,7 @@ fn r13_d14_a_voter_that_trusts_the_primary_refuses_trials_of_other_nodes() {
 fn section_2_a_decided_view_is_durable_before_it_is_acted_on() {
     let mut replica = replica();
     let next = view(2, 1, &[1, 2], 1);
-    let effects = replica.step(at(1), Input::Learnt { view: next.clone() });
+    let effects = replica.step(at(1), Input::Note(Note::Learnt { view: next.clone() }));
     assert!(notes(&effects).is_empty());
     let [StorageRequest::WriteVote { write, vote: record }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(record.view, next);
@@ -324,7 +350,8 @@ fn section_2_a_decided_view_is_durable_before_it_is_acted_on() {
         run(&mut replica, prepare(1, 1, &entry(1, Hash::default(), "e")))[0].1,
         vote(1, 1, 1, Some(Refusal::StaleView))
     );
-    let told = notes(&replica.step(at(2), Input::Durable { write: *write }));
+    let told =
+        notes(&replica.step(at(2), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica })));
     assert!(matches!(&told[0], Note::ViewChanged { view } if **view == next));
     assert!(matches!(told.last(), Some(Note::Lead { .. })), "it names this node: {told:?}");
 }
@@ -336,8 +363,11 @@ fn section_2_a_pending_vote_is_dropped_once_a_later_view_is_known() {
     let _ = run(&mut replica, prepare(1, 1, &e));
     let logging = requests(&replica.step(at(2), prepare(1, 2, &e)));
     let [StorageRequest::WriteLog { write, .. }] = logging[..] else { panic!("{logging:?}") };
-    let _ = replica.step(at(3), Input::Learnt { view: view(2, 2, &[1, 2], 1) });
-    assert!(all_letters(&replica.step(at(4), Input::Durable { write })).is_empty());
+    let _ = replica.step(at(3), Input::Note(Note::Learnt { view: view(2, 2, &[1, 2], 1) }));
+    assert!(
+        all_letters(&replica.step(at(4), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica })))
+            .is_empty()
+    );
 }
 
 #[test]
@@ -351,17 +381,17 @@ fn section_2_d6_being_primary_is_not_durable() {
 #[test]
 fn section_2_two_views_of_one_number_stop_the_node() {
     let mut replica = replica();
-    let effects = replica.step(at(1), Input::Learnt { view: view(1, 2, &[1, 2, 3], 2) });
+    let effects = replica.step(at(1), Input::Note(Note::Learnt { view: view(1, 2, &[1, 2, 3], 2) }));
     assert!(matches!(effects.as_slice(), [Effect::Halt(_)]));
-    assert!(replica.step(at(1), Input::Learnt { view: view(1, 3, &[1, 2, 3], 2) }).as_slice().is_empty());
+    assert!(replica.step(at(1), Input::Note(Note::Learnt { view: view(1, 3, &[1, 2, 3], 2) })).as_slice().is_empty());
 }
 
 #[test]
 fn section_2_a_view_of_another_cluster_is_never_its_own() {
     let mut replica = replica();
     let stray = View { cluster: ClusterId(8), ..view(2, 3, &[1, 3], 1) };
-    assert!(replica.step(at(1), Input::Learnt { view: stray }).as_slice().is_empty());
-    assert!(!replica.step(at(1), Input::Learnt { view: view(2, 3, &[1, 3], 1) }).as_slice().is_empty());
+    assert!(replica.step(at(1), Input::Note(Note::Learnt { view: stray })).as_slice().is_empty());
+    assert!(!replica.step(at(1), Input::Note(Note::Learnt { view: view(2, 3, &[1, 3], 1) })).as_slice().is_empty());
 }
 
 #[test]
@@ -369,7 +399,7 @@ fn section_11_a_message_of_a_later_view_waits_for_that_view() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     assert!(run(&mut replica, prepare(2, 1, &e)).is_empty());
-    let sent = run(&mut replica, Input::Learnt { view: view(2, 3, &[1, 3], 1) });
+    let sent = run(&mut replica, Input::Note(Note::Learnt { view: view(2, 3, &[1, 3], 1) }));
     assert_eq!(sent, [("3".to_owned(), vote(2, 1, 1, None))]);
 }
 
@@ -388,23 +418,26 @@ fn r11_another_history_under_the_same_index_refuses_to_serve() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     let _ = run(&mut replica, prepare(1, 1, &e));
-    let _ = replica.step(at(2), Input::CommitSeen { index: Index(1), hash: e.hash });
-    let effects = replica.step(at(3), Input::CommitSeen { index: Index(1), hash: Hash([3; 32]) });
+    let _ = replica.step(at(2), Input::Note(Note::CommitSeen { index: Index(1), hash: e.hash }));
+    let effects = replica.step(at(3), Input::Note(Note::CommitSeen { index: Index(1), hash: Hash([3; 32]) }));
     assert!(matches!(effects.as_slice(), [Effect::Announce(_)]));
     let refused = run(&mut replica, prepare(1, 2, &entry(2, e.hash, "f")));
     assert_eq!(refused[0].1, vote(1, 2, 2, Some(Refusal::Storage)));
     // D16: it joins from scratch, but only once it is set offline.
-    let effects = replica.step(at(4), Input::Learnt { view: view(2, 3, &[2, 3], 1) });
+    let effects = replica.step(at(4), Input::Note(Note::Learnt { view: view(2, 3, &[2, 3], 1) }));
     let [StorageRequest::WriteVote { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
-    assert!(notes(&replica.step(at(5), Input::Durable { write })).contains(&Note::Diverged));
+    assert!(
+        notes(&replica.step(at(5), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica })))
+            .contains(&Note::Diverged)
+    );
 }
 
 #[test]
 fn r17_a_node_that_is_left_out_no_longer_votes() {
     let mut replica = replica();
-    let _ = run(&mut replica, Input::Learnt { view: view(2, 3, &[2, 3], 1) });
+    let _ = run(&mut replica, Input::Note(Note::Learnt { view: view(2, 3, &[2, 3], 1) }));
     assert!(run(&mut replica, prepare(2, 1, &entry(1, Hash::default(), "e"))).is_empty());
-    let promise = Input::Promise { from: node(2), view: ViewNumber(2), ballot: ballot(1, 2) };
+    let promise = Input::Peer(node(2), PeerMessage::Promise { view: ViewNumber(2), ballot: ballot(1, 2) });
     assert!(run(&mut replica, promise).is_empty());
 }
 
@@ -413,7 +446,7 @@ fn r21_a_late_synced_changes_nothing_in_a_replica_that_has_voted_since() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     let _ = run(&mut replica, prepare(1, 1, &e));
-    let late = Input::Synced { index: Index(0), hash: Hash::default(), last_timestamp: Timestamp(0) };
+    let late = Input::Note(Note::Synced { index: Index(0), hash: Hash::default(), last_timestamp: Timestamp(0) });
     assert!(replica.step(at(2), late).as_slice().is_empty());
     assert_eq!(replica.slots.end(), (Index(1), e.hash));
 }
@@ -424,9 +457,9 @@ fn a_witness_has_a_vote_and_no_log() {
     let mut replica = Replica::new(&setup(&me), &recovered(&me, Some(view(1, 3, &[1, 2, 3], 2))));
     let _ = replica.tick(at(0));
     assert!(run(&mut replica, prepare(1, 1, &entry(1, Hash::default(), "e"))).is_empty());
-    let promise = Input::Promise { from: node(2), view: ViewNumber(1), ballot: ballot(1, 2) };
+    let promise = Input::Peer(node(2), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(1, 2) });
     assert_eq!(run(&mut replica, promise).len(), 1);
-    let confirm = Input::Confirm { from: node(3), view: ViewNumber(1), round: 1 };
+    let confirm = Input::Peer(node(3), PeerMessage::Confirm { view: ViewNumber(1), round: 1 });
     assert!(matches!(run(&mut replica, confirm)[0].1, PeerMessage::Confirmed { refusal: None, .. }));
 }
 
@@ -435,9 +468,9 @@ fn r3_a_session_never_takes_instants_back() {
     let mut replica = Replica::new(&setup(&node(1)), &recovered(&node(1), Some(view(1, 3, &[2, 3], 1))));
     let _ = replica.tick(at(0));
     let e = entry(9, Hash::default(), "a"); // Its timestamp is 9. A session without new posts reports 0.
-    let synced = |at| Input::Synced { index: Index(9), hash: e.hash, last_timestamp: Timestamp(at) };
+    let synced = |at| Input::Note(Note::Synced { index: Index(9), hash: e.hash, last_timestamp: Timestamp(at) });
     let _ = replica.step(at(1), synced(9));
-    let _ = replica.step(at(2), Input::SyncBegan { from: SyncFrom::Log(Index(9)) });
+    let _ = replica.step(at(2), Input::Note(Note::SyncBegan { from: SyncFrom::Log(Index(9)) }));
     let _ = replica.step(at(3), synced(0));
     assert_eq!(replica.slots.last_timestamp, Timestamp(9));
 }
@@ -449,7 +482,7 @@ fn r6_the_commit_index_of_an_entry_that_does_not_follow_commits_nothing() {
     let _ = run(&mut replica, prepare(1, 1, &left_over));
     let (attempt, commit_index) = (Attempt(3), Index(1));
     let next = entry(2, decided.hash, "next");
-    let ask = Input::Prepare { from: node(3), view: ViewNumber(1), attempt, entry: next, commit_index };
+    let ask = Input::Peer(node(3), PeerMessage::Prepare { view: ViewNumber(1), attempt, entry: next, commit_index });
     assert_eq!(run(&mut replica, ask), [("3".to_owned(), vote(1, 3, 2, Some(Refusal::Gap(Index(0)))))]);
     assert_eq!(replica.slots.committed, (Index(0), Hash::default()), "another entry is decided at that index");
 }
@@ -461,7 +494,10 @@ fn r6_a_prepare_commits_only_entries_before_its_own() {
     let (e, f) = (entry(1, Hash::default(), "e"), entry(1, Hash::default(), "f"));
     let _ = run(&mut replica, prepare(1, 1, &e));
     let (view, attempt) = (ViewNumber(1), Attempt(2));
-    let _ = run(&mut replica, Input::Prepare { from: node(3), view, attempt, entry: f, commit_index: Index(1) });
+    let _ = run(
+        &mut replica,
+        Input::Peer(node(3), PeerMessage::Prepare { view, attempt, entry: f, commit_index: Index(1) }),
+    );
     assert_eq!(replica.slots.committed.0, Index(0));
 }
 
@@ -469,7 +505,8 @@ fn r6_a_prepare_commits_only_entries_before_its_own() {
 fn r14_only_the_very_next_view_of_its_own_cluster_is_accepted() {
     let next = view(2, 2, &[1, 2], 1);
     let accepted = |proposal: &View, ballot| {
-        let accept = Input::Accept { from: node(2), view: ViewNumber(1), ballot, proposal: proposal.clone() };
+        let accept =
+            Input::Peer(node(2), PeerMessage::Accept { view: ViewNumber(1), ballot, proposal: proposal.clone() });
         !run(&mut replica(), accept).is_empty()
     };
     assert!(accepted(&next, ballot(1, 2)));
@@ -484,12 +521,13 @@ fn r13_a_diverged_node_does_not_lead_but_may_follow() {
         let mut replica = replica();
         let e = entry(1, Hash::default(), "e");
         let _ = run(&mut replica, prepare(1, 1, &e));
-        let _ = replica.step(at(2), Input::CommitSeen { index: Index(1), hash: e.hash });
+        let _ = replica.step(at(2), Input::Note(Note::CommitSeen { index: Index(1), hash: e.hash }));
         if diverged {
-            let _ = replica.step(at(3), Input::CommitSeen { index: Index(1), hash: Hash([3; 32]) });
+            let _ = replica.step(at(3), Input::Note(Note::CommitSeen { index: Index(1), hash: Hash([3; 32]) }));
         }
-        let _ = replica.step(at(4), Input::Suspects { view: ViewNumber(1), sign: Some(Sign::Reset) });
-        let trial = Input::Trial { from: from.clone(), view: ViewNumber(1), campaign: 1 };
+        let _ = replica
+            .step(at(4), Input::Note(Note::Suspected { view: ViewNumber(1), suspicion: crate::testing::suspicion() }));
+        let trial = Input::Peer(from.clone(), PeerMessage::Trial { view: ViewNumber(1), campaign: 1 });
         let answered = letters(&replica.step(at(5), trial), from);
         let [PeerMessage::TrialAnswer { willing, .. }] = answered[..] else { panic!("{answered:?}") };
         willing
@@ -506,7 +544,7 @@ fn section_12_a_node_reports_its_role() {
     };
     let mut replica = replica();
     assert_eq!(role(&replica), (Role::Replica, Some(1)));
-    let _ = run(&mut replica, Input::Learnt { view: view(2, 3, &[2, 3], 1) });
+    let _ = run(&mut replica, Input::Note(Note::Learnt { view: view(2, 3, &[2, 3], 1) }));
     assert_eq!(role(&replica), (Role::Syncing, Some(2)));
     let me = witness(1);
     let known = Some(view(1, 3, &[1, 2, 3], 2));
@@ -519,14 +557,14 @@ fn section_11_a_repeated_message_of_a_later_view_is_held_once() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "e");
     (0..3).for_each(|_| assert!(run(&mut replica, prepare(2, 1, &e)).is_empty()));
-    let sent = run(&mut replica, Input::Learnt { view: view(2, 3, &[1, 3], 1) });
+    let sent = run(&mut replica, Input::Note(Note::Learnt { view: view(2, 3, &[1, 3], 1) }));
     assert_eq!(sent, [("3".to_owned(), vote(2, 1, 1, None))]);
 }
 
 #[test]
 fn section_11_a_view_that_is_being_written_is_not_asked_for() {
     let mut replica = replica();
-    let _ = replica.step(at(1), Input::Learnt { view: view(2, 3, &[1, 3], 1) });
+    let _ = replica.step(at(1), Input::Note(Note::Learnt { view: view(2, 3, &[1, 3], 1) }));
     let mut asks = |view: u64| {
         let effects = replica.step(at(2), Input::Heard { from: node(3), view: ViewNumber(view) });
         letters(&effects, &node(3)).contains(&PeerMessage::AskView)
@@ -541,7 +579,7 @@ fn r6_a_late_commit_of_an_old_entry_is_acknowledged_again() {
     let f = entry(2, e.hash, "f");
     let commit = |attempt, index, hash| {
         let (view, attempt) = (ViewNumber(1), Attempt(attempt));
-        Input::Commit { from: node(3), view, attempt, index: Index(index), hash }
+        Input::Peer(node(3), PeerMessage::Commit { view, attempt, index: Index(index), hash })
     };
     for (attempt, entry) in [(1, &e), (2, &f)] {
         let _ = run(&mut replica, prepare(1, attempt, entry));
@@ -556,7 +594,7 @@ fn r6_a_late_commit_of_an_old_entry_is_acknowledged_again() {
 fn r11_an_entry_in_doubt_may_differ_from_the_committed_one() {
     let mut replica = replica();
     let _ = run(&mut replica, prepare(1, 1, &entry(1, Hash::default(), "e")));
-    let seen = Input::CommitSeen { index: Index(1), hash: entry(1, Hash::default(), "f").hash };
+    let seen = Input::Note(Note::CommitSeen { index: Index(1), hash: entry(1, Hash::default(), "f").hash });
     assert!(replica.step(at(2), seen).as_slice().is_empty(), "its own was never committed: no history is wrong");
 }
 
@@ -564,7 +602,7 @@ fn r11_an_entry_in_doubt_may_differ_from_the_committed_one() {
 fn section_6_only_the_primary_is_told_that_its_view_is_in_force() {
     let mut replica = replica();
     let refusal = |replica: &mut Replica, from: u32, view: u64| {
-        let confirm = Input::Confirm { from: node(from), view: ViewNumber(view), round: 4 };
+        let confirm = Input::Peer(node(from), PeerMessage::Confirm { view: ViewNumber(view), round: 4 });
         match letters(&replica.step(at(2), confirm), &node(from)).pop() {
             Some(PeerMessage::Confirmed { refusal, round: 4, .. }) => Some(refusal),
             _ => None,
@@ -572,10 +610,10 @@ fn section_6_only_the_primary_is_told_that_its_view_is_in_force() {
     };
     assert_eq!(refusal(&mut replica, 3, 1), Some(None));
     assert_eq!(refusal(&mut replica, 2, 1), None, "it leads nothing");
-    let effects = replica.step(at(1), Input::Learnt { view: view(2, 1, &[1, 2], 1) });
+    let effects = replica.step(at(1), Input::Note(Note::Learnt { view: view(2, 1, &[1, 2], 1) }));
     assert_eq!(refusal(&mut replica, 3, 1), Some(Some(Refusal::StaleView)), "already while that is being written");
     let [StorageRequest::WriteVote { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
-    let _ = replica.step(at(2), Input::Durable { write });
+    let _ = replica.step(at(2), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica }));
     assert_eq!(refusal(&mut replica, 3, 1), Some(Some(Refusal::StaleView)));
 }
 
@@ -584,7 +622,7 @@ fn r18_a_session_begins_where_the_log_is_committed_and_nothing_in_doubt_stays() 
     let mut replica = replica();
     let _ = run(&mut replica, prepare(1, 1, &entry(1, Hash::default(), "e")));
     assert_eq!(replica.slots.end().0, Index(1));
-    let effects = replica.step(at(2), Input::SyncBegan { from: SyncFrom::Log(Index(0)) });
+    let effects = replica.step(at(2), Input::Note(Note::SyncBegan { from: SyncFrom::Log(Index(0)) }));
     assert_eq!(replica.slots.end().0, Index(0));
     let told = notes(&effects);
     assert!(matches!(told[..], [Note::Release { .. }, Note::LogPosition { log_end: Index(0), .. }]), "{told:?}");
@@ -596,9 +634,9 @@ fn section_6_only_a_listed_replica_locks_its_entries_in_doubt() {
         let mut replica = replica();
         let e = entry(1, Hash::default(), "e");
         let _ = run(&mut replica, prepare(1, 1, &e));
-        let effects = replica.step(at(2), Input::Learnt { view: view(2, 3, replicas, 0) });
+        let effects = replica.step(at(2), Input::Note(Note::Learnt { view: view(2, 3, replicas, 0) }));
         let [StorageRequest::WriteVote { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
-        let told = notes(&replica.step(at(3), Input::Durable { write }));
+        let told = notes(&replica.step(at(3), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica })));
         let released: Vec<LockOwner> = told.iter().filter_map(released).collect();
         let taken: Vec<LockOwner> = told.iter().filter_map(taken).collect();
         assert!(released.len() == 1 && !taken.contains(&released[0]), "each time another owner: {told:?}");

@@ -6,7 +6,7 @@
 //! Not here: which entry may fill a slot (`slots.rs`).
 
 use super::slots::{Judgement, Slot};
-use super::{AfterWrite, Input, Replica};
+use super::{AfterWrite, Replica};
 use crate::ids::{Address, Attempt, Hash, Index, Millis, Now, Peer, Timestamp, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Entry, LogRecord};
@@ -22,11 +22,11 @@ const APPLY_WITHIN_MS: u64 = 10;
 /// A vote request.
 #[derive(Clone, Debug)]
 pub(super) struct Ask {
-    from: Peer,
-    view: ViewNumber,
-    attempt: Attempt,
-    entry: Arc<Entry>,
-    commit_index: Index,
+    pub from: Peer,
+    pub view: ViewNumber,
+    pub attempt: Attempt,
+    pub entry: Arc<Entry>,
+    pub commit_index: Index,
 }
 
 /// An entry whose locks this node waits for; nothing in the log has changed for it yet.
@@ -40,20 +40,6 @@ pub(super) struct Waiting {
 }
 
 impl Replica {
-    /// Handles a message from the primary of this view or an earlier one.
-    pub(super) fn on_primary(&mut self, now: Now, input: Input) -> Effects {
-        match input {
-            Input::Prepare { from, view, attempt, entry, commit_index } => {
-                self.on_prepare(now, Ask { from, view, attempt, entry, commit_index })
-            }
-            Input::Commit { from, view, attempt, index, hash } => {
-                self.on_commit(now, &from.address, (view, attempt, index), hash)
-            }
-            Input::Confirm { from, view, round } => self.on_confirm(&from, view, round),
-            _ => Effects::none(), // `step` sends nothing else here.
-        }
-    }
-
     /// the reasons to vote no that do not depend on the log. The outer `None` drops the message.
     fn refusal(&self, ask: &Ask) -> Option<Option<Refusal>> {
         let known = self.view.as_ref()?;
@@ -72,7 +58,7 @@ impl Replica {
         Some((ask.from != self.me && !ask.entry.is_intact()).then_some(Refusal::Malformed))
     }
 
-    fn on_prepare(&mut self, now: Now, ask: Ask) -> Effects {
+    pub(super) fn on_prepare(&mut self, now: Now, ask: Ask) -> Effects {
         match self.refusal(&ask) {
             None => return Effects::none(),
             Some(Some(refusal)) => return vote(&ask, Some(refusal)),
@@ -267,7 +253,13 @@ impl Replica {
 
     /// a commit is final, but applies only if the hash matches. The commit of an unknown entry is not
     /// acknowledged.
-    fn on_commit(&mut self, now: Now, to: &Address, asked: (ViewNumber, Attempt, Index), hash: Hash) -> Effects {
+    pub(super) fn on_commit(
+        &mut self,
+        now: Now,
+        to: &Address,
+        asked: (ViewNumber, Attempt, Index),
+        hash: Hash,
+    ) -> Effects {
         let (view, attempt, index) = asked;
         if self.slots.hash_at(index) != Some(hash) {
             return Effects::none();
@@ -330,7 +322,7 @@ impl Replica {
     }
 
     /// Section 6: is this still the view, and is no next one accepted?
-    fn on_confirm(&self, from: &Peer, view: ViewNumber, round: u64) -> Effects {
+    pub(super) fn on_confirm(&self, from: &Peer, view: ViewNumber, round: u64) -> Effects {
         let mut effects = Effects::none();
         let Some(known) = &self.view else { return effects };
         if known.number == view && !known.is_primary(from) {

@@ -20,147 +20,15 @@ mod source;
 #[cfg(test)]
 mod tests;
 
-use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
-use crate::lock::LockOwner;
-use crate::log::Entry;
-use crate::machine::{Effects, Machine, Setup};
-use crate::member::Members;
-use crate::message::{Pair, SyncFrom, SyncRefusal};
+use crate::ids::{Hash, Millis, Now};
+use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
+use crate::message::{Pair, PeerMessage as P, SyncFrom};
 use crate::status::NodeStatus;
-use crate::storage::Recovered;
+use crate::storage::{Recovered, StorageEvent};
 use crate::view::View;
 use joiner::Joiner;
 use source::Source;
 use std::sync::Arc;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Input {
-    /// R-18, source.
-    BeginSync {
-        from: Peer,
-        nonce: u64,
-        commit_index: Index,
-        hash: Hash,
-    },
-    /// R-18, joiner.
-    SyncOk {
-        from: Peer,
-        nonce: u64,
-        view: ViewNumber,
-        session: SessionId,
-        start: SyncFrom,
-    },
-    /// R-18, joiner.
-    SyncRefused {
-        from: Peer,
-        session: Option<SessionId>,
-        reason: SyncRefusal,
-    },
-    /// R-19, source.
-    GiveMeAllData {
-        from: Peer,
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-    },
-    /// R-19, joiner.
-    Chunk {
-        from: Peer,
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-        pairs: Vec<Pair>,
-        checksum: Hash,
-        last: bool,
-    },
-    /// R-20, source.
-    GiveEntries {
-        from: Peer,
-        session: SessionId,
-        after: Index,
-    },
-    /// R-20, joiner.
-    Entries {
-        from: Peer,
-        session: SessionId,
-        after: Index,
-        entries: Vec<Arc<Entry>>,
-        last: bool,
-    },
-    /// R-21, source.
-    EndSync {
-        from: Peer,
-        session: SessionId,
-        index: Index,
-        hash: Hash,
-    },
-    /// Source: the snapshot is pinned.
-    Pinned {
-        session: SessionId,
-        index: Index,
-        hash: Hash,
-        bytes: u64,
-        last_timestamp: Timestamp,
-    },
-    /// Source: a chunk of the snapshot.
-    ChunkRead {
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-        chunk: Option<(Vec<Pair>, bool)>,
-    },
-    /// Source: entries.
-    LogRead {
-        session: SessionId,
-        after: Index,
-        hash: Option<Hash>,
-        entries: Vec<Arc<Entry>>,
-        applied: Index,
-    },
-    /// Joiner: its write is durable.
-    Durable {
-        write: WriteId,
-    },
-    /// Joiner: the storage rejected the snapshot or the entries.
-    Mismatch {
-        write: WriteId,
-    },
-    /// Source: the store is locked.
-    Granted {
-        owner: LockOwner,
-    },
-    /// Source: the campaign to add the joiner failed, and has given it up.
-    AddFailed {
-        view: ViewNumber,
-        peer: Peer,
-    },
-    /// Source: whether this node has accepted a next view.
-    Fenced {
-        view: ViewNumber,
-        session: SessionId,
-        accepted: bool,
-    },
-    ViewChanged(Arc<View>),
-    Serving {
-        view: ViewNumber,
-    },
-    NotServing {
-        view: ViewNumber,
-    },
-    LogPosition {
-        log_end: Index,
-        committed: (Index, Hash),
-    },
-    /// This node's history is not the primary's: once left out, join from scratch.
-    Diverged,
-    ///
-    Members(Members),
-    ///
-    Draining {
-        on: bool,
-    },
-    /// A connection was refused or reset.
-    Unreachable {
-        address: Address,
-    },
-}
 
 /// A hash that no log has. With index 0 it requests a snapshot, even if the source's log would suffice.
 pub const SCRATCH_HASH: Hash = Hash([0xff; 32]);
@@ -205,77 +73,34 @@ impl Sync {
         }
     }
 
-    pub fn observe(&self, status: &mut NodeStatus) {
-        self.source.observe(status);
-        self.joiner.observe(status);
-    }
-
     fn on_view(&mut self, now: Now, view: &Arc<View>) -> Effects {
         let mut effects = self.source.on_view(now, view);
         effects.append(self.joiner.on_view(now, view));
         effects
     }
-
-    /// Passes an input to the source. A witness needs no special case: it never serves, so the source refuses.
-    fn give(&mut self, now: Now, input: Input) -> Effects {
-        let source = &mut self.source;
-        match input {
-            Input::BeginSync { from, nonce, commit_index, hash } => {
-                source.on_begin(now, from, nonce, (commit_index, hash))
-            }
-            Input::GiveMeAllData { from, session, cursor } => source.on_give_data(now, &from, session, cursor),
-            Input::GiveEntries { from, session, after } => source.on_give_entries(now, &from, session, after),
-            Input::EndSync { from, session, index, hash } => source.on_end(now, &from, session, (index, hash)),
-            Input::Pinned { session, index, hash, bytes, last_timestamp } => {
-                source.on_pinned(session, SyncFrom::Snapshot { index, hash, last_timestamp }, bytes)
-            }
-            Input::ChunkRead { session, cursor, chunk } => source.on_chunk_read(now, session, cursor, chunk),
-            Input::LogRead { session, after, hash, entries, applied } => {
-                source.on_log_read(now, session, source::Read { after, hash, entries, applied })
-            }
-            Input::Granted { owner } => source.on_granted(now, owner),
-            Input::AddFailed { view, peer } => source.on_add_failed(now, view, &peer),
-            Input::Fenced { view, session, accepted } => source.on_fenced(now, view, session, accepted),
-            Input::Serving { view } => source.on_serving(now, view),
-            Input::NotServing { view } => source.on_not_serving(view),
-            Input::SyncOk { .. }
-            | Input::SyncRefused { .. }
-            | Input::Chunk { .. }
-            | Input::Entries { .. }
-            | Input::Durable { .. }
-            | Input::Mismatch { .. }
-            | Input::ViewChanged(_)
-            | Input::LogPosition { .. }
-            | Input::Diverged
-            | Input::Draining { .. }
-            | Input::Members(_)
-            | Input::Unreachable { .. } => Effects::none(),
-        }
-    }
 }
 
 impl Machine for Sync {
-    type Input = Input;
-
     fn step(&mut self, now: Now, input: Input) -> Effects {
-        let joiner = &mut self.joiner;
+        // A witness needs no special case: it never serves, so the source refuses.
+        let Self { source, joiner, .. } = self;
         match input {
-            Input::SyncOk { from, nonce, view, session, start } => {
+            Input::Peer(from, P::SyncOk { nonce, view, session, from: start }) => {
                 joiner.on_sync_ok(now, from, nonce, view, (session, start))
             }
-            Input::SyncRefused { from, session, reason } => joiner.on_refused(now, &from, session, reason),
-            Input::Chunk { from, session, cursor, pairs, checksum, last } => {
+            Input::Peer(from, P::SyncRefused { session, reason }) => joiner.on_refused(now, &from, session, reason),
+            Input::Peer(from, P::Chunk { session, cursor, pairs, checksum, last }) => {
                 joiner.on_chunk(now, &from, session, joiner::Chunk { cursor, pairs, checksum, last })
             }
-            Input::Entries { from, session, after, entries, last } => {
+            Input::Peer(from, P::Entries { session, after, entries, last }) => {
                 joiner.on_entries(now, &from, session, joiner::Entries { after, entries, last })
             }
-            Input::Durable { write } => joiner.on_durable(now, write),
-            Input::Mismatch { write } => joiner.on_mismatch(now, write),
-            Input::LogPosition { log_end: _, committed } => joiner.on_log_position(committed),
-            Input::Diverged => joiner.on_diverged(now),
-            Input::Draining { on } => joiner.on_draining(now, on),
-            Input::Members(members) => {
+            Input::Storage(StorageEvent::Durable { write, .. }) => joiner.on_durable(now, write),
+            Input::Storage(StorageEvent::Mismatch { write }) => joiner.on_mismatch(now, write),
+            Input::Note(Note::LogPosition { log_end: _, committed }) => joiner.on_log_position(committed),
+            Input::Note(Note::Diverged) => joiner.on_diverged(now),
+            Input::Note(Note::Draining { on }) => joiner.on_draining(now, on),
+            Input::Note(Note::Members { members }) => {
                 joiner.on_members(members.clone());
                 self.source.on_members(members)
             }
@@ -284,19 +109,28 @@ impl Machine for Sync {
                 effects.append(self.joiner.on_unreachable(&address));
                 effects
             }
-            Input::ViewChanged(view) => self.on_view(now, &view),
-            input @ (Input::BeginSync { .. }
-            | Input::GiveMeAllData { .. }
-            | Input::GiveEntries { .. }
-            | Input::EndSync { .. }
-            | Input::Pinned { .. }
-            | Input::ChunkRead { .. }
-            | Input::LogRead { .. }
-            | Input::Granted { .. }
-            | Input::AddFailed { .. }
-            | Input::Fenced { .. }
-            | Input::Serving { .. }
-            | Input::NotServing { .. }) => self.give(now, input),
+            Input::Note(Note::ViewChanged { view }) => self.on_view(now, &view),
+            Input::Peer(from, P::BeginSync { nonce, commit_index, hash }) => {
+                source.on_begin(now, from, nonce, (commit_index, hash))
+            }
+            Input::Peer(from, P::GiveMeAllData { session, cursor }) => source.on_give_data(now, &from, session, cursor),
+            Input::Peer(from, P::GiveEntries { session, after }) => source.on_give_entries(now, &from, session, after),
+            Input::Peer(from, P::EndSync { session, index, hash }) => source.on_end(now, &from, session, (index, hash)),
+            Input::Storage(StorageEvent::Pinned { session, index, hash, bytes, last_timestamp }) => {
+                source.on_pinned(session, SyncFrom::Snapshot { index, hash, last_timestamp }, bytes)
+            }
+            Input::Storage(StorageEvent::ChunkRead { session, cursor, chunk }) => {
+                source.on_chunk_read(now, session, cursor, chunk)
+            }
+            Input::Storage(StorageEvent::LogRead { session, after, hash, entries, applied }) => {
+                source.on_log_read(now, session, source::Read { after, hash, entries, applied })
+            }
+            Input::Note(Note::Granted { owner }) => source.on_granted(now, owner),
+            Input::Note(Note::AddFailed { view, peer }) => source.on_add_failed(now, view, &peer),
+            Input::Note(Note::Fenced { view, session, accepted }) => source.on_fenced(now, view, session, accepted),
+            Input::Note(Note::Serving { view }) => source.on_serving(now, view),
+            Input::Note(Note::NotServing { view, .. }) => source.on_not_serving(view),
+            other => misrouted(&other),
         }
     }
 
@@ -314,5 +148,10 @@ impl Machine for Sync {
         effects.append(self.source.tick(now));
         effects.append(self.joiner.tick(now));
         effects
+    }
+
+    fn observe(&self, status: &mut NodeStatus) {
+        self.source.observe(status);
+        self.joiner.observe(status);
     }
 }

@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::change::{Cause, Reason};
-use crate::ids::{ClusterId, Incarnation, NodeId, Voter, WitnessName};
-use crate::lock::{Mode, Resource};
-use crate::log::Batch;
+use crate::ids::{Address, ClusterId, Incarnation, Index, NodeId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
+use crate::lock::{LockOwner, Mode, Resource};
+use crate::log::{Batch, Entry};
 use crate::machine::{Effect, Limits, Note, Timing};
 use crate::member::Member;
 use crate::message::PeerMessage;

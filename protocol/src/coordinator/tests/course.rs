@@ -24,7 +24,7 @@ fn told(primary: &Primary) -> Option<Vec<Course>> {
 #[test]
 fn section_12_the_course_is_logged_when_the_primary_is_idle() {
     let mut machine = Coordinator::new(&setup(&node(3)));
-    let _ = machine.step(at(0), Input::Decided { view: ViewNumber(2), decision: decision(40) });
+    let _ = machine.step(at(0), Input::Note(Note::Decided { view: ViewNumber(2), decision: decision(40) }));
     let mut primary = Primary::leading(machine, view(2, 3, &[1, 3], 0), Vec::new(), (Index(0), Hash::default()));
     let _ = primary.complete();
     assert_eq!((primary.machine.deadline(), told(&primary)), (Some(Millis(due())), None), "not at once");
@@ -72,11 +72,11 @@ fn section_12_the_course_is_logged_even_under_constant_load() {
     let timing = setup(&node(3)).timing;
     let late = at(10 + 10 * timing.resend_ms);
     let _ = primary.submit(1, post("a"));
-    let asked = primary.machine.step(at(11), Input::Submit { request: RequestId(2), operation: post("b") });
+    let asked = primary.machine.step(at(11), Input::Write { request: RequestId(2), operation: post("b") });
     let _ = primary.settle(asked);
     let effects = primary.vote_all();
     assert!(answers(&effects).is_empty());
-    let _ = primary.machine.step(late, Input::Applying { index: primary.committing().1.index });
+    let _ = primary.machine.step(late, Input::Note(Note::Applying { index: primary.committing().1.index }));
     assert!(told(&primary).is_some(), "the second write waits for one entry");
     assert!(is_written(&answers(&primary.complete()), 1));
     let effects = primary.complete();
@@ -107,7 +107,7 @@ fn section_12_r16_a_course_that_another_primary_told_is_committed_again_and_neve
     let mut primary =
         Primary::leading(machine, view(2, 3, &[1, 3], 0), vec![found.clone()], (Index(0), Hash::default()));
     let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its lock");
-    assert_eq!(prepares(&primary.machine.step(at(1), Input::Granted { owner })).len(), 2);
+    assert_eq!(prepares(&primary.machine.step(at(1), Input::Note(Note::Granted { owner }))).len(), 2);
     let _ = primary.vote(1, Some(Refusal::LockTimeout));
     assert_eq!(primary.flight().1, found, "asked again");
 }
@@ -117,7 +117,7 @@ fn section_12_r17_a_hand_over_does_not_wait_for_a_course_that_waits_for_a_join()
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.machine.tick(at(due()));
     assert!(told(&primary).is_some(), "it waits for its lock");
-    let effects = primary.machine.step(at(due()), Input::HandOver { to: None });
+    let effects = primary.machine.step(at(due()), Input::Note(Note::HandOver { to: None }));
     assert!(notes(&effects).iter().any(|note| matches!(note, Note::Release { .. })));
     assert!(notes(&effects).iter().any(|note| matches!(note, Note::HandOverNow { .. })), "{effects:?}");
 }
@@ -127,8 +127,8 @@ fn section_12_r17_a_hand_over_waits_for_a_course_that_is_out_for_votes() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.machine.tick(at(due()));
     let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its lock");
-    assert_eq!(prepares(&primary.machine.step(at(due()), Input::Granted { owner })).len(), 3);
-    assert_eq!(handed_over(&primary.machine.step(at(due()), Input::HandOver { to: None })), None);
+    assert_eq!(prepares(&primary.machine.step(at(due()), Input::Note(Note::Granted { owner }))).len(), 3);
+    assert_eq!(handed_over(&primary.machine.step(at(due()), Input::Note(Note::HandOver { to: None }))), None);
     assert!(told(&primary).is_some(), "a replica may hold it already");
     assert_eq!(handed_over(&primary.complete()), Some((NodeId(2), Some(Leave::Stops))));
 }
@@ -140,7 +140,7 @@ fn section_12_the_time_without_service_begins_with_the_batch_that_the_view_chang
     let (_, sent) = primary.flight();
     let committed = primary.machine.end;
     let next = view(2, 3, &[1, 3], 0);
-    let _ = primary.machine.step(at(19), Input::Decided { view: ViewNumber(2), decision: decision(2) });
+    let _ = primary.machine.step(at(19), Input::Note(Note::Decided { view: ViewNumber(2), decision: decision(2) }));
     let _ = primary.next_view(next, vec![sent], committed);
     // `complete` always answers at 10 ms, so the view entry gets its answers below, at later times.
     let _ = primary.complete();
@@ -148,13 +148,16 @@ fn section_12_the_time_without_service_begins_with_the_batch_that_the_view_chang
     assert!(attempt > Attempt(0));
     let index = primary.flight().1.index;
     for id in [1, 3] {
-        let _ = primary
-            .machine
-            .step(at(25), Input::Vote { from: node(id), view: ViewNumber(2), attempt, index, refusal: None });
+        let _ = primary.machine.step(
+            at(25),
+            Input::Peer(node(id), PeerMessage::Vote { view: ViewNumber(2), attempt, index, refusal: None }),
+        );
     }
     let _ = primary.apply();
     for id in [1, 3] {
-        let _ = primary.machine.step(at(30), Input::Committed { from: node(id), view: ViewNumber(2), attempt, index });
+        let _ = primary
+            .machine
+            .step(at(30), Input::Peer(node(id), PeerMessage::Committed { view: ViewNumber(2), attempt, index }));
     }
     let _ = primary.machine.tick(at(30 + setup(&node(3)).timing.resend_ms));
     let courses = told(&primary).expect("both views");

@@ -3,7 +3,7 @@
 use super::*;
 use crate::lock::{Mode, Resource};
 use crate::member::{Member, Members};
-use crate::operator::{OperatorAnswer, OperatorRefusal};
+use crate::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};
 use crate::testing::witness;
 
 fn voter(n: u32) -> Voter {
@@ -14,7 +14,7 @@ fn voter(n: u32) -> Voter {
 fn members(removed: &[Voter]) -> Input {
     let all = (1..=4).map(node).chain([witness(1)]);
     let member = |peer: Peer| Member { removed: removed.contains(&peer.voter), peer };
-    Input::Members(Members::new(all.map(member).collect()))
+    Input::Note(Note::Members { members: Members::new(all.map(member).collect()) })
 }
 
 fn primary_of(replicas: &[u32], copies_min: u32) -> Primary {
@@ -204,7 +204,8 @@ fn remove_input(voter: Voter) -> Input {
 fn r25_a_deposed_primary_does_not_know() {
     let mut primary = primary_of(&[1, 2, 3], 1);
     let _ = remove(&mut primary, 1, voter(1));
-    let effects = primary.machine.step(at(20), Input::ViewChanged(Arc::new(view(2, 2, &[1, 2], 0))));
+    let effects =
+        primary.machine.step(at(20), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 2, &[1, 2], 0)) }));
     assert_eq!(answers(&effects), [(RequestId(1), Answer::Failed(OperationError::OutcomeUnknown))]);
     let effects = remove(&mut primary, 2, voter(1));
     assert!(matches!(answer(&effects), Some(Answer::Failed(OperationError::NotPrimary { .. }))));
@@ -214,9 +215,9 @@ fn r25_a_deposed_primary_does_not_know() {
 fn r25_r18_a_hand_over_drops_a_removal_that_waits_for_its_lock() {
     let mut primary = primary_of(&[1, 2, 3], 1);
     let _ = remove(&mut primary, 1, voter(1));
-    let effects = primary.machine.step(at(11), Input::HandOver { to: None });
+    let effects = primary.machine.step(at(11), Input::Note(Note::HandOver { to: None }));
     assert_eq!(handed_over(&effects), Some((NodeId(2), Some(Leave::Stops))), "a join may hold the store");
-    let failed = Input::CampaignFailed { view: ViewNumber(1), no_quorum: false, reason: "outbid".into() };
+    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: false, reason: "outbid".into() });
     let _ = primary.machine.step(at(20), failed);
     assert_eq!(primary.flight().1.batch, Batch::Remove(voter(1)), "and is taken up again when that fails");
 }
@@ -224,7 +225,7 @@ fn r25_r18_a_hand_over_drops_a_removal_that_waits_for_its_lock() {
 #[test]
 fn r26_a_drained_primary_hands_over_and_a_drained_replica_is_let_go() {
     let mut primary = primary_of(&[1, 2, 3], 1);
-    let asks = |n: u32, view: u64| Input::LetMeGo { from: node(n), view: ViewNumber(view) };
+    let asks = |n: u32, view: u64| Input::Peer(node(n), PeerMessage::LetMeGo { view: ViewNumber(view) });
     assert!(left_out(&primary.machine.step(at(10), asks(1, 9))).is_empty(), "of another view");
     assert!(left_out(&primary.machine.step(at(10), asks(4, 1))).is_empty(), "not a replica");
     assert_eq!(left_out(&primary.machine.step(at(10), asks(1, 1))), [(voter(1), Leave::Drained)]);
@@ -248,7 +249,7 @@ fn r26_a_drained_primary_hands_over_and_a_drained_replica_is_let_go() {
 fn r26_a_primary_that_steps_down_during_a_hand_over_keeps_no_timer() {
     let mut primary = primary_of(&[1, 2, 3], 1);
     let _ = drain(&mut primary, true);
-    let failed = Input::CampaignFailed { view: ViewNumber(1), no_quorum: true, reason: "no quorum".into() };
+    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: true, reason: "no quorum".into() });
     let _ = primary.machine.step(at(20), failed);
     let due = primary.machine.deadline().unwrap_or(Millis(0));
     let _ = primary.machine.tick(at(due.0 + 60_000));
@@ -282,7 +283,7 @@ fn r25_a_removal_by_an_earlier_primary_is_answered_without_an_entry() {
 #[test]
 fn r26_a_drained_replica_that_is_still_listed_is_seen_off_again() {
     let mut primary = primary_of(&[1, 2, 3], 1);
-    let _ = primary.machine.step(at(10), Input::LetMeGo { from: node(1), view: ViewNumber(1) });
+    let _ = primary.machine.step(at(10), Input::Peer(node(1), PeerMessage::LetMeGo { view: ViewNumber(1) }));
     let again = primary.machine.leaving.deadline().expect("it is seen to");
     assert!(left_out(&primary.machine.tick(at(again.0 - 1))).is_empty());
     assert_eq!(left_out(&primary.machine.tick(at(again.0))), [(voter(1), Leave::Drained)]);
@@ -299,7 +300,7 @@ fn r25_a_drained_node_that_is_out_of_the_view_is_told_that_it_was_removed() {
     let mut primary = primary_of(&[2, 3], 1);
     let _ = primary.machine.step(at(10), members(&[voter(1)]));
     let mut asks = |n: u32| {
-        let effects = primary.machine.step(at(11), Input::LetMeGo { from: node(n), view: ViewNumber(1) });
+        let effects = primary.machine.step(at(11), Input::Peer(node(n), PeerMessage::LetMeGo { view: ViewNumber(1) }));
         letters(&effects, &node(n))
     };
     assert_eq!(asks(1), [PeerMessage::Removed { incarnation: node(1).incarnation }]);

@@ -12,7 +12,7 @@ fn primary() -> Primary {
     let mut primary = Primary::new(&[1, 2, 3]);
     let member = |peer: Peer| Member { removed: peer.voter == node(4).voter, peer };
     let members = (1..=4).map(node).chain([witness(1)]).map(member).collect();
-    let _ = primary.machine.step(at(10), Input::Members(Members::new(members)));
+    let _ = primary.machine.step(at(10), Input::Note(Note::Members { members: Members::new(members) }));
     primary
 }
 
@@ -93,7 +93,7 @@ fn r27_a_deposed_primary_reports_an_unknown_outcome() {
     let mut primary = primary();
     let _ = upgrade(&mut primary, 1, all());
     let next = Arc::new(view(2, 1, &[1, 2, 3], 0));
-    let effects = primary.machine.step(at(20), Input::ViewChanged(next));
+    let effects = primary.machine.step(at(20), Input::Note(Note::ViewChanged { view: next }));
     assert_eq!(answers(&effects), [(RequestId(1), Answer::Failed(OperationError::OutcomeUnknown))]);
     let effects = upgrade(&mut primary, 2, all());
     assert!(matches!(answers(&effects)[..], [(_, Answer::Failed(OperationError::NotPrimary { .. }))]));
@@ -105,8 +105,8 @@ fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
     let quoted = || Operation { owner: KeyOwner::new("ada", "\"k\"").expect("a key"), ..post("k") };
     for (version, expected) in [(FIRST, "\"k\""), (NEWEST, "k")] {
         let mut primary = primary();
-        let _ = primary.machine.step(at(10), Input::Version(version));
-        let effects = primary.machine.step(at(10), Input::Submit { request: RequestId(1), operation: quoted() });
+        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
+        let effects = primary.machine.step(at(10), Input::Write { request: RequestId(1), operation: quoted() });
         let asked = effects.as_slice().iter().find_map(|effect| match effect {
             Effect::Storage(StorageRequest::Examine { operations, .. }) => operations.first().cloned(),
             _ => None,
@@ -122,7 +122,7 @@ fn r3_a_message_keeps_its_true_time_while_ids_are_ahead_of_the_clock() {
     let hour = 3_600 * 1_000_000;
     for (version, is_dated) in [(FIRST, false), (NEWEST, true)] {
         let mut primary = primary();
-        let _ = primary.machine.step(at(10), Input::Version(version));
+        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
         primary.machine.last_timestamp = Timestamp(at(10).wall.0 + hour);
         let _ = primary.submit(1, post("late"));
         let Batch::Operations { operations, .. } = &primary.flight().1.batch else { panic!("a post is in flight") };
@@ -137,7 +137,7 @@ fn r3_a_message_keeps_its_true_time_while_ids_are_ahead_of_the_clock() {
 #[test]
 fn r3_a_time_that_came_with_a_message_stays() {
     let mut primary = primary();
-    let _ = primary.machine.step(at(10), Input::Version(NEWEST));
+    let _ = primary.machine.step(at(10), Input::Note(Note::Version { version: NEWEST }));
     primary.machine.last_timestamp = Timestamp(at(10).wall.0 + 3_600 * 1_000_000);
     let plain = post("dated");
     let Action::Post(posted) = plain.action else { panic!("a post") };

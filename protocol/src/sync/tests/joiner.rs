@@ -1,7 +1,11 @@
 //! The joiner: node 1 is not listed by view 5, whose primary is node 3.
 
 use super::*;
+use crate::ids::{SessionId, WriteId};
+use crate::member::Members;
+use crate::message::SyncRefusal;
 use crate::status::Role;
+use crate::storage::Writer;
 
 const SESSION: SessionId = SessionId(77);
 
@@ -17,32 +21,38 @@ fn node(commit: u64) -> Machine1 {
 impl Machine1 {
     /// Delivers the view. Returns the nonce of the `BeginSync`, and the effects.
     fn left_out(&mut self, ms: u64, view: Arc<View>) -> (u64, Vec<String>) {
-        let effects = self.0.step(at(ms), Input::ViewChanged(view));
+        let effects = self.0.step(at(ms), Input::Note(Note::ViewChanged { view }));
         (nonce(&effects), lines(effects))
     }
 
     fn ok(&mut self, ms: u64, nonce: u64, start: SyncFrom) -> Vec<String> {
-        self.hears(ms, Input::SyncOk { from: peer(3), nonce, view: ViewNumber(5), session: SESSION, start })
+        self.hears(
+            ms,
+            Input::Peer(peer(3), PeerMessage::SyncOk { nonce, view: ViewNumber(5), session: SESSION, from: start }),
+        )
     }
 
     fn chunk(&mut self, ms: u64, cursor: Option<u8>, keys: &[u8], last: bool) -> Vec<String> {
         let pairs: Vec<Pair> = keys.iter().map(|key| pair(*key)).collect();
         let checksum = chunk_checksum(&pairs);
         let cursor = cursor.map(|key| vec![key]);
-        self.hears(ms, Input::Chunk { from: peer(3), session: SESSION, cursor, pairs, checksum, last })
+        self.hears(ms, Input::Peer(peer(3), PeerMessage::Chunk { session: SESSION, cursor, pairs, checksum, last }))
     }
 
     fn given(&mut self, ms: u64, after: u64, to: u64, last: bool) -> Vec<String> {
         let entries = entries(after, to);
-        self.hears(ms, Input::Entries { from: peer(3), session: SESSION, after: Index(after), entries, last })
+        self.hears(
+            ms,
+            Input::Peer(peer(3), PeerMessage::Entries { session: SESSION, after: Index(after), entries, last }),
+        )
     }
 
     fn durable(&mut self, ms: u64, write: u64) -> Vec<String> {
-        self.hears(ms, Input::Durable { write: WriteId(write) })
+        self.hears(ms, Input::Storage(StorageEvent::Durable { write: WriteId(write), by: Writer::Sync }))
     }
 
     fn refused(&mut self, ms: u64, session: Option<SessionId>, reason: SyncRefusal) -> Vec<String> {
-        self.hears(ms, Input::SyncRefused { from: peer(3), session, reason })
+        self.hears(ms, Input::Peer(peer(3), PeerMessage::SyncRefused { session, reason }))
     }
 }
 
@@ -107,12 +117,12 @@ fn seen(joiner: &Machine1, role: Role) -> (Role, String) {
 #[test]
 fn r17_a_node_that_is_left_out_asks_the_primary() {
     let mut joiner = node(40);
-    assert_eq!(joiner.hears(0, Input::ViewChanged(view(4, 3, &[1, 3]))), NONE, "listed");
-    assert_eq!(joiner.hears(1, Input::LogPosition { log_end: Index(45), committed: position(42) }), NONE);
+    assert_eq!(joiner.hears(0, Input::Note(Note::ViewChanged { view: view(4, 3, &[1, 3]) })), NONE, "listed");
+    assert_eq!(joiner.hears(1, Input::Note(Note::LogPosition { log_end: Index(45), committed: position(42) })), NONE);
     assert_eq!(joiner.left_out(2, five()).1, ["n3: begin 42"]);
     assert_eq!(joiner.left_out(3, five()).1, NONE, "told twice");
     assert_eq!(
-        joiner.hears(4, Input::ViewChanged(view_of(6, 3, &[peer(3), wiped(1)]))),
+        joiner.hears(4, Input::Note(Note::ViewChanged { view: view_of(6, 3, &[peer(3), wiped(1)]) })),
         ["n3: begin 42"],
         "another disk's seat"
     );
@@ -165,14 +175,17 @@ fn d9_nothing_is_dropped_before_the_answer_to_this_very_question() {
     let (first, _) = joiner.left_out(0, five());
     let start = SyncFrom::Log(Index(40));
     assert_eq!(joiner.ok(1, first + 1, start), NONE, "another question's");
-    let ok = |from, view| Input::SyncOk { from, nonce: first, view: ViewNumber(view), session: SESSION, start };
+    let ok = |from, view| {
+        Input::Peer(from, PeerMessage::SyncOk { nonce: first, view: ViewNumber(view), session: SESSION, from: start })
+    };
     assert_eq!(joiner.hears(1, ok(peer(2), 5)), NONE, "not from the primary");
     assert_eq!(joiner.hears(1, ok(wiped(3), 5)), NONE, "not from the primary's disk");
     assert_eq!(joiner.hears(1, ok(peer(3), 4)), NONE, "from a primary that is behind");
     let (second, _) = joiner.left_out(2, view(6, 3, &[3]));
     assert_ne!(first, second);
     assert_eq!(joiner.hears(3, ok(peer(3), 6)), NONE, "late");
-    let good = Input::SyncOk { from: peer(3), nonce: second, view: ViewNumber(6), session: SESSION, start };
+    let good =
+        Input::Peer(peer(3), PeerMessage::SyncOk { nonce: second, view: ViewNumber(6), session: SESSION, from: start });
     assert_eq!(joiner.hears(4, good.clone()), ["began log 40", "drop tail", "n3: give 40"]);
     assert_eq!(joiner.hears(5, good), NONE, "repeated: it drops once");
 }
@@ -183,7 +196,11 @@ fn d9_after_end_sync_a_late_answer_drops_nothing() {
     let told = joiner.tick(10_003);
     assert_eq!(told, ["n3: begin 50"], "silent too long: it asks again, and has dropped nothing");
     assert_eq!(joiner.ok(10_004, 1, snapshot(60)), NONE, "an answer of long ago");
-    assert_eq!(joiner.hears(10_005, Input::ViewChanged(view(6, 3, &[1, 2, 3]))), NONE, "listed, with all of it");
+    assert_eq!(
+        joiner.hears(10_005, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3]) })),
+        NONE,
+        "listed, with all of it"
+    );
     assert_eq!(joiner.0.deadline(), None);
 }
 
@@ -200,7 +217,7 @@ fn r20_r21_entries_are_durable_before_the_next_are_asked_for() {
     assert_eq!(joiner.sync_status(), Some((1, "entries".to_owned(), 0, 45)));
     assert_eq!(joiner.durable(306, 2), ["synced 50 50", "n3: end 50"]);
     assert_eq!(joiner.tick(606), ["n3: end 50"], "until it learns a view");
-    let told = joiner.hears(700, Input::ViewChanged(view(6, 3, &[1, 2, 3])));
+    let told = joiner.hears(700, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3]) }));
     assert_eq!((told, joiner.0.deadline(), joiner.sync_status()), (Vec::new(), None, None));
 }
 
@@ -213,7 +230,11 @@ fn r21_a_node_that_lacks_nothing_ends_at_once() {
 #[test]
 fn r22_entries_after_end_sync_repeat_r20() {
     let mut joiner = ending();
-    assert_eq!(joiner.hears(4, Input::ViewChanged(view(6, 3, &[3]))), NONE, "the same primary: the session goes on");
+    assert_eq!(
+        joiner.hears(4, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) })),
+        NONE,
+        "the same primary: the session goes on"
+    );
     assert_eq!(joiner.given(5, 50, 52, true), ["write 2: entries 51..52"]);
     assert_eq!(joiner.durable(6, 2), ["synced 52 52", "n3: end 52"]);
 }
@@ -270,7 +291,8 @@ fn r19_a_broken_chunk_is_asked_for_again_from_its_cursor() {
     let mut joiner = installing();
     joiner.chunk(2, None, &[1, 2], false);
     let (session, cursor, pairs) = (SESSION, Some(vec![2]), vec![pair(3)]);
-    let broken = Input::Chunk { from: peer(3), session, cursor, pairs, checksum: Hash([1; 32]), last: false };
+    let broken =
+        Input::Peer(peer(3), PeerMessage::Chunk { session, cursor, pairs, checksum: Hash([1; 32]), last: false });
     assert_eq!(joiner.hears(3, broken), NONE);
     assert_eq!(joiner.chunk(3, Some(2), &[2, 3], false), NONE, "goes back");
     assert_eq!(joiner.chunk(3, Some(2), &[4, 3], false), NONE, "out of order");
@@ -284,26 +306,31 @@ fn r18_half_a_snapshot_is_no_base() {
     joiner.chunk(2, None, &[1], false);
     let (nonce, told) = joiner.left_out(3, view(6, 2, &[2]));
     assert_eq!(told, ["n2: begin 0 from scratch"]);
-    let ok = |start| Input::SyncOk { from: peer(2), nonce, view: ViewNumber(6), session: SESSION, start };
+    let ok =
+        |start| Input::Peer(peer(2), PeerMessage::SyncOk { nonce, view: ViewNumber(6), session: SESSION, from: start });
     assert_eq!(joiner.hears(4, ok(SyncFrom::Log(Index(0)))), ["n2: begin 0 from scratch"], "a log will not do");
     let mut joiner = installing();
-    assert_eq!(joiner.hears(3, Input::ViewChanged(view(6, 3, &[1, 3]))), ["halt"], "it cannot be a replica");
+    assert_eq!(
+        joiner.hears(3, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 3]) })),
+        ["halt"],
+        "it cannot be a replica"
+    );
 }
 
 #[test]
 fn r19_a_snapshot_that_ends_elsewhere_is_fetched_again() {
     let mut joiner = installing();
     assert_eq!(joiner.chunk(2, None, &[1], true), ["write 1: 1 pairs", "write 2: whole at 50"]);
-    assert_eq!(joiner.hears(3, Input::Mismatch { write: WriteId(1) }), NONE, "another write's");
-    assert_eq!(joiner.hears(3, Input::Mismatch { write: WriteId(2) }), NONE);
+    assert_eq!(joiner.hears(3, Input::Storage(StorageEvent::Mismatch { write: WriteId(1) })), NONE, "another write's");
+    assert_eq!(joiner.hears(3, Input::Storage(StorageEvent::Mismatch { write: WriteId(2) })), NONE);
     assert_eq!(joiner.tick(503), ["n3: begin 0 from scratch"]);
 }
 
 #[test]
 fn d16_a_diverged_node_joins_from_scratch_once_it_is_left_out() {
     let mut joiner = node(40);
-    joiner.hears(0, Input::ViewChanged(view(4, 3, &[1, 3])));
-    assert_eq!(joiner.hears(1, Input::Diverged), NONE, "its log and vote still count");
+    joiner.hears(0, Input::Note(Note::ViewChanged { view: view(4, 3, &[1, 3]) }));
+    assert_eq!(joiner.hears(1, Input::Note(Note::Diverged)), NONE, "its log and vote still count");
     let (nonce, told) = joiner.left_out(2, five());
     assert_eq!(told, ["n3: begin 0 from scratch"]);
     assert_eq!(joiner.ok(3, nonce, snapshot(50)), ["began snapshot 50", "install", "n3: give data None"]);
@@ -318,7 +345,7 @@ fn r18_entries_that_do_not_follow_mean_another_history() {
     let strange = Entry::new(Index(41), Hash([9; 32]), other.pop().expect("one").batch.clone());
     let given = |entry: Entry| {
         let (from, after) = (peer(3), Index(40));
-        Input::Entries { from, session: SESSION, after, entries: vec![Arc::new(entry)], last: true }
+        Input::Peer(from, PeerMessage::Entries { session: SESSION, after, entries: vec![Arc::new(entry)], last: true })
     };
     let torn = Entry { hash: Hash([1; 32]), ..strange.clone() };
     assert_eq!(joiner.hears(2, given(torn)), NONE, "broken on its way");
@@ -330,8 +357,8 @@ fn r18_entries_that_do_not_follow_mean_another_history() {
 fn r18_entries_that_the_storage_rejects_mean_another_history() {
     let mut joiner = taking();
     joiner.given(2, 40, 45, false);
-    assert_eq!(joiner.hears(3, Input::Mismatch { write: WriteId(9) }), NONE, "another write's");
-    assert_eq!(joiner.hears(3, Input::Mismatch { write: WriteId(1) }), NONE);
+    assert_eq!(joiner.hears(3, Input::Storage(StorageEvent::Mismatch { write: WriteId(9) })), NONE, "another write's");
+    assert_eq!(joiner.hears(3, Input::Storage(StorageEvent::Mismatch { write: WriteId(1) })), NONE);
     assert_eq!(joiner.tick(503), ["n3: begin 0 from scratch"]);
 }
 
@@ -345,7 +372,7 @@ fn r17_a_node_that_flaps_waits_longer_each_time() {
         let begins = joiner.left_out(ms, view(number, 3, &[2, 3])).1;
         let asks_at = if begins.is_empty() { joiner.0.deadline().expect("it seeks").0 } else { ms };
         delays.push(asks_at - ms);
-        joiner.hears(asks_at, Input::ViewChanged(view(number + 1, 3, &[1, 2, 3])));
+        joiner.hears(asks_at, Input::Note(Note::ViewChanged { view: view(number + 1, 3, &[1, 2, 3]) }));
         ms = asks_at + 1_000;
     }
     assert_eq!(delays, [0, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]);
@@ -356,12 +383,17 @@ fn r17_a_node_that_flaps_waits_longer_each_time() {
 #[test]
 fn r18_the_reason_for_waiting_is_logged_once() {
     let mut joiner = node(40);
-    assert_eq!(joiner.says(0, Input::ViewChanged(five())), ["not listed in view 5: asks to join"], "at once");
-    let busy = Input::SyncRefused { from: peer(3), session: None, reason: SyncRefusal::Busy };
+    assert_eq!(
+        joiner.says(0, Input::Note(Note::ViewChanged { view: five() })),
+        ["not listed in view 5: asks to join"],
+        "at once"
+    );
+    let busy = Input::Peer(peer(3), PeerMessage::SyncRefused { session: None, reason: SyncRefusal::Busy });
     assert_eq!(joiner.says(1, busy.clone()), ["node 3 says: another node is joining"]);
     assert_eq!(joiner.says(501, busy), NONE, "nothing new");
     let mut joiner = taking();
-    let ended = Input::SyncRefused { from: peer(3), session: Some(SESSION), reason: SyncRefusal::NoSession };
+    let ended =
+        Input::Peer(peer(3), PeerMessage::SyncRefused { session: Some(SESSION), reason: SyncRefusal::NoSession });
     let line = "node 3 says: the session has ended: asks to join, in 500 ms";
     assert_eq!(joiner.says(2, ended), [line]);
     assert_eq!(seen(&joiner, Role::Syncing), (Role::Syncing, line.to_owned()));
@@ -372,7 +404,7 @@ fn r20_only_entries_of_this_source_and_session_are_written() {
     let mut joiner = taking();
     let given = |from, session| {
         let after = Index(40);
-        Input::Entries { from, session, after, entries: entries(40, 45), last: false }
+        Input::Peer(from, PeerMessage::Entries { session, after, entries: entries(40, 45), last: false })
     };
     assert_eq!(joiner.hears(2, given(peer(3), SessionId(78))), NONE, "another session's");
     assert_eq!(joiner.hears(2, given(peer(2), SESSION)), NONE, "another node's");
@@ -421,7 +453,10 @@ fn r19_of_two_chunks_on_their_way_the_first_makes_room_for_one_more() {
 
 #[test]
 fn r23_the_result_of_a_write_from_an_earlier_session_is_ignored() {
-    let (durable, mismatch) = (Input::Durable { write: WriteId(1) }, Input::Mismatch { write: WriteId(1) });
+    let (durable, mismatch) = (
+        Input::Storage(StorageEvent::Durable { write: WriteId(1), by: Writer::Sync }),
+        Input::Storage(StorageEvent::Mismatch { write: WriteId(1) }),
+    );
     let mut joiner = again(SyncFrom::Log(Index(40)));
     assert_eq!(joiner.given(505, 40, 45, false), ["write 2: entries 41..45"]);
     assert_eq!(joiner.hears(506, durable.clone()), NONE);
@@ -444,14 +479,17 @@ fn r21_the_size_and_duration_of_the_transfer_are_logged() {
     joiner.given(2, 40, 45, false);
     joiner.durable(3, 1);
     joiner.given(4, 45, 50, true);
-    let told = joiner.says(6, Input::Durable { write: WriteId(2) });
+    let told = joiner.says(6, Input::Storage(StorageEvent::Durable { write: WriteId(2), by: Writer::Sync }));
     assert_eq!(told, ["all up to 50 is durable after 5 ms: 0 bytes, 10 entries"]);
     let mut joiner = installing();
     joiner.chunk(2, None, &[1], false);
     joiner.chunk(3, Some(1), &[2], true);
-    assert_eq!(joiner.says(4, Input::Durable { write: WriteId(3) }), ["the snapshot at entry 50 is installed"]);
+    assert_eq!(
+        joiner.says(4, Input::Storage(StorageEvent::Durable { write: WriteId(3), by: Writer::Sync })),
+        ["the snapshot at entry 50 is installed"]
+    );
     joiner.given(5, 50, 52, true);
-    let told = joiner.says(9, Input::Durable { write: WriteId(4) });
+    let told = joiner.says(9, Input::Storage(StorageEvent::Durable { write: WriteId(4), by: Writer::Sync }));
     assert_eq!(told, ["all up to 52 is durable after 8 ms: 22 bytes, 2 entries"]);
 }
 
@@ -459,7 +497,7 @@ fn r21_the_size_and_duration_of_the_transfer_are_logged() {
 fn r25_members_that_neither_view_nor_seeds_name_are_asked_for_the_view_too() {
     let mut joiner = node(40);
     let member = |id, removed| Member { peer: peer(id), removed };
-    joiner.hears(0, Input::Members(Members::new(vec![member(8, true), member(9, false)])));
+    joiner.hears(0, Input::Note(Note::Members { members: Members::new(vec![member(8, true), member(9, false)]) }));
     joiner.left_out(0, five());
     let mut asked = joiner.run_to(2_000);
     asked.retain(|line| line.ends_with("ask view"));
@@ -469,25 +507,25 @@ fn r25_members_that_neither_view_nor_seeds_name_are_asked_for_the_view_too() {
 #[test]
 fn r26_a_drained_node_stays_out_and_says_so() {
     let mut joiner = node(40);
-    joiner.hears(0, Input::ViewChanged(view(4, 3, &[1, 3])));
-    assert_eq!(joiner.hears(1, Input::Draining { on: true }), NONE, "listed: it is let go first");
+    joiner.hears(0, Input::Note(Note::ViewChanged { view: view(4, 3, &[1, 3]) }));
+    assert_eq!(joiner.hears(1, Input::Note(Note::Draining { on: true })), NONE, "listed: it is let go first");
     assert_eq!(seen(&joiner, Role::Replica), (Role::Replica, String::new()));
     assert_eq!(joiner.left_out(2, five()).1, NONE);
     let waits = "the end of its drain, or a restart".to_owned();
     assert_eq!(seen(&joiner, Role::Syncing), (Role::Drained, waits));
     assert_eq!(joiner.0.deadline(), None);
-    assert_eq!(joiner.hears(3, Input::Draining { on: false }), ["n3: begin 40"]);
+    assert_eq!(joiner.hears(3, Input::Note(Note::Draining { on: false })), ["n3: begin 40"]);
     assert_eq!(seen(&joiner, Role::Syncing), (Role::Syncing, "the drain has ended: asks to join".to_owned()));
 }
 
 #[test]
 fn r26_a_join_that_is_under_way_is_left_when_the_node_is_drained() {
     let mut joiner = taking();
-    assert_eq!(joiner.hears(2, Input::Draining { on: false }), NONE, "there was no drain");
+    assert_eq!(joiner.hears(2, Input::Note(Note::Draining { on: false })), NONE, "there was no drain");
     assert_eq!(joiner.given(3, 40, 45, false), ["write 1: entries 41..45"], "so the session goes on");
-    assert_eq!(joiner.hears(4, Input::Draining { on: true }), NONE);
+    assert_eq!(joiner.hears(4, Input::Note(Note::Draining { on: true })), NONE);
     assert_eq!(joiner.durable(5, 1), NONE);
     assert_eq!((joiner.sync_status(), joiner.0.deadline()), (None, None));
-    assert_eq!(joiner.hears(6, Input::Draining { on: true }), NONE, "told twice");
-    assert_eq!(joiner.hears(7, Input::Draining { on: false }), ["n3: begin 40"]);
+    assert_eq!(joiner.hears(6, Input::Note(Note::Draining { on: true })), NONE, "told twice");
+    assert_eq!(joiner.hears(7, Input::Note(Note::Draining { on: false })), ["n3: begin 40"]);
 }

@@ -2,20 +2,22 @@
 
 use super::*;
 use crate::change::{Fault, Reason};
+use crate::ids::SessionId;
+use crate::member::Members;
 
 /// Node 3 serves in view 5 with node 2.
 fn serving() -> Machine1 {
     let me = peer(3);
     let mut source = Machine1(Sync::new(&setup(me.clone()), &recovered(&me, position(50), None)), None);
     assert_eq!(source.tick(0), NONE);
-    assert_eq!(source.hears(0, Input::ViewChanged(view(5, 3, &[2, 3]))), NONE);
-    assert_eq!(source.hears(0, Input::Serving { view: ViewNumber(5) }), NONE);
+    assert_eq!(source.hears(0, Input::Note(Note::ViewChanged { view: view(5, 3, &[2, 3]) })), NONE);
+    assert_eq!(source.hears(0, Input::Note(Note::Serving { view: ViewNumber(5) })), NONE);
     source
 }
 
 impl Machine1 {
     fn begin(&mut self, ms: u64, from: Peer, nonce: u64, (commit_index, hash): (Index, Hash)) -> Vec<String> {
-        self.hears(ms, Input::BeginSync { from, nonce, commit_index, hash })
+        self.hears(ms, Input::Peer(from, PeerMessage::BeginSync { nonce, commit_index, hash }))
     }
 
     fn id(&self) -> SessionId {
@@ -25,34 +27,40 @@ impl Machine1 {
     fn log_read(&mut self, ms: u64, after: u64, to: u64, applied: u64) -> Vec<String> {
         let hash = Some(position(after).1);
         let (session, after, applied) = (self.id(), Index(after), Index(applied));
-        self.hears(ms, Input::LogRead { session, after, hash, entries: entries(after.0, to), applied })
+        self.hears(
+            ms,
+            Input::Storage(StorageEvent::LogRead { session, after, hash, entries: entries(after.0, to), applied }),
+        )
     }
 
     /// Like `log_read`, but returns the announcements.
     fn log_read_says(&mut self, ms: u64, after: u64, to: u64) -> Vec<String> {
         let hash = Some(position(after).1);
         let (session, after, applied) = (self.id(), Index(after), Index(to));
-        self.says(ms, Input::LogRead { session, after, hash, entries: entries(after.0, to), applied })
+        self.says(
+            ms,
+            Input::Storage(StorageEvent::LogRead { session, after, hash, entries: entries(after.0, to), applied }),
+        )
     }
 
     fn fenced(&mut self, ms: u64, accepted: bool) -> Vec<String> {
         let session = self.id();
-        self.hears(ms, Input::Fenced { view: ViewNumber(5), session, accepted })
+        self.hears(ms, Input::Note(Note::Fenced { view: ViewNumber(5), session, accepted }))
     }
 
     fn give(&mut self, ms: u64, after: u64) -> Vec<String> {
         let session = self.id();
-        self.hears(ms, Input::GiveEntries { from: peer(1), session, after: Index(after) })
+        self.hears(ms, Input::Peer(peer(1), PeerMessage::GiveEntries { session, after: Index(after) }))
     }
 
     fn end(&mut self, ms: u64, at: u64) -> Vec<String> {
         let (session, (index, hash)) = (self.id(), position(at));
-        self.hears(ms, Input::EndSync { from: peer(1), session, index, hash })
+        self.hears(ms, Input::Peer(peer(1), PeerMessage::EndSync { session, index, hash }))
     }
 
     fn granted(&mut self, ms: u64) -> Vec<String> {
         let owner = self.1.expect("it asked for the lock");
-        self.hears(ms, Input::Granted { owner })
+        self.hears(ms, Input::Note(Note::Granted { owner }))
     }
 }
 
@@ -106,10 +114,12 @@ fn r18_another_history_or_a_short_log_needs_a_snapshot() {
         let mut source = serving();
         source.begin(0, peer(1), 7, position(40));
         let (session, after, applied) = (source.id(), Index(40), Index(50));
-        let told = source.hears(0, Input::LogRead { session, after, hash, entries: Vec::new(), applied });
+        let told = source
+            .hears(0, Input::Storage(StorageEvent::LogRead { session, after, hash, entries: Vec::new(), applied }));
         assert_eq!(told, ["pin"]);
         let (index, hash) = position(50);
-        let pinned = Input::Pinned { session, index, hash, bytes: 100, last_timestamp: Timestamp(50) };
+        let pinned =
+            Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 100, last_timestamp: Timestamp(50) });
         assert_eq!(source.hears(0, pinned), ["fence 5"]);
         assert_eq!(source.fenced(0, false), ["n1: ok to 7 in 5: snapshot 50"]);
     }
@@ -130,12 +140,12 @@ fn r18_only_a_serving_primary_is_a_source() {
     let mut source = Machine1(Sync::new(&setup(me.clone()), &recovered(&me, position(50), None)), None);
     let refused = ["n1: refused begin: NotPrimary"];
     assert_eq!(source.begin(0, peer(1), 7, position(0)), refused, "knows no view");
-    source.hears(0, Input::ViewChanged(view(5, 3, &[2, 3])));
+    source.hears(0, Input::Note(Note::ViewChanged { view: view(5, 3, &[2, 3]) }));
     assert_eq!(source.begin(0, peer(1), 7, position(0)), refused, "does not serve yet");
-    source.hears(0, Input::Serving { view: ViewNumber(4) });
+    source.hears(0, Input::Note(Note::Serving { view: ViewNumber(4) }));
     assert_eq!(source.begin(0, peer(1), 7, position(0)), refused, "served in another view");
     let mut voter = Machine1(Sync::new(&setup(witness()), &recovered(&witness(), position(0), None)), None);
-    voter.hears(0, Input::ViewChanged(view(5, 3, &[2, 3])));
+    voter.hears(0, Input::Note(Note::ViewChanged { view: view(5, 3, &[2, 3]) }));
     assert_eq!(voter.0.deadline(), None);
     assert_eq!(voter.begin(0, peer(1), 7, position(0)), refused);
 }
@@ -146,7 +156,7 @@ fn d9_sync_ok_comes_only_from_a_source_that_accepted_no_next_view() {
     source.begin(0, peer(1), 7, position(40));
     source.log_read(0, 40, 41, 50);
     let (session, view) = (source.id(), ViewNumber(4));
-    assert_eq!(source.hears(0, Input::Fenced { view, session, accepted: false }), NONE, "of another view");
+    assert_eq!(source.hears(0, Input::Note(Note::Fenced { view, session, accepted: false })), NONE, "of another view");
     assert_eq!(source.fenced(0, true), ["n1: refused session: NotPrimary", "end view 5"]);
     assert_eq!(source.sync_status(), None);
 }
@@ -157,7 +167,7 @@ fn r18_one_at_a_time_the_second_is_told_busy() {
     assert_eq!(source.begin(1, peer(4), 1, position(0)), ["n4: refused begin: Busy"]);
     assert_eq!(source.begin(1, peer(1), 8, position(40)), ["read log 40 1"], "the same node begins again");
     let old = SessionId(1);
-    let told = source.hears(1, Input::GiveEntries { from: peer(1), session: old, after: Index(40) });
+    let told = source.hears(1, Input::Peer(peer(1), PeerMessage::GiveEntries { session: old, after: Index(40) }));
     assert_eq!(told, ["n1: refused session: NoSession"], "the earlier one is forgotten");
 }
 
@@ -179,7 +189,10 @@ fn open_with_a_snapshot() -> Machine1 {
     let mut source = serving();
     source.begin(0, peer(1), 7, (Index(0), SCRATCH_HASH));
     let (session, (index, hash)) = (source.id(), position(50));
-    source.hears(0, Input::Pinned { session, index, hash, bytes: 22, last_timestamp: Timestamp(50) });
+    source.hears(
+        0,
+        Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 22, last_timestamp: Timestamp(50) }),
+    );
     source.fenced(0, false);
     source
 }
@@ -188,10 +201,10 @@ fn open_with_a_snapshot() -> Machine1 {
 fn r19_chunks_carry_their_checksum_and_are_read_once_at_a_time() {
     let mut source = open_with_a_snapshot();
     let session = source.id();
-    let give = |cursor| Input::GiveMeAllData { from: peer(1), session, cursor };
+    let give = |cursor| Input::Peer(peer(1), PeerMessage::GiveMeAllData { session, cursor });
     assert_eq!(source.hears(1, give(None)), ["read chunk None 1000"]);
     assert_eq!(source.hears(2, give(None)), NONE, "repeated while it is read");
-    let read = |cursor, chunk| Input::ChunkRead { session, cursor, chunk };
+    let read = |cursor, chunk| Input::Storage(StorageEvent::ChunkRead { session, cursor, chunk });
     let effects = source.0.step(at(3), read(None, Some((vec![pair(1), pair(2)], false))));
     let sent = effects.as_slice().iter().find_map(|effect| match effect {
         Effect::Send { message: PeerMessage::Chunk { pairs, checksum, .. }, .. } => Some((pairs.clone(), *checksum)),
@@ -218,15 +231,19 @@ fn r19_a_chunk_is_not_asked_for_again_once_the_joiner_takes_entries() {
     let mut source = open_with_a_snapshot();
     let session = source.id();
     assert_eq!(source.give(1, 50), ["read log 50 1000"]);
-    assert_eq!(source.hears(2, Input::GiveMeAllData { from: peer(1), session, cursor: None }), NONE, "it came late");
+    assert_eq!(
+        source.hears(2, Input::Peer(peer(1), PeerMessage::GiveMeAllData { session, cursor: None })),
+        NONE,
+        "it came late"
+    );
 }
 
 #[test]
 fn r19_a_chunk_that_is_on_its_way_is_not_sent_again_at_once() {
     let mut source = open_with_a_snapshot();
     let session = source.id();
-    let give = |cursor| Input::GiveMeAllData { from: peer(1), session, cursor };
-    let read = |cursor, chunk| Input::ChunkRead { session, cursor, chunk };
+    let give = |cursor| Input::Peer(peer(1), PeerMessage::GiveMeAllData { session, cursor });
+    let read = |cursor, chunk| Input::Storage(StorageEvent::ChunkRead { session, cursor, chunk });
     source.hears(1, give(None));
     source.hears(2, read(None, Some((vec![pair(2)], false))));
     let mut answered = Vec::new();
@@ -280,8 +297,8 @@ fn r21_the_store_is_not_locked_for_a_joiner_that_is_still_busy_with_the_last_rou
     source.give(1_010, 49);
     assert_eq!(source.log_read(1_010, 49, 49, 49), ["acquire"], "nothing is written");
     let mut source = busy();
-    source.hears(102, Input::ViewChanged(view(6, 3, &[3])));
-    source.hears(102, Input::Serving { view: ViewNumber(6) });
+    source.hears(102, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) }));
+    source.hears(102, Input::Note(Note::Serving { view: ViewNumber(6) }));
     assert_eq!(slowly(&mut source, 203, 41), ["n1: entries 41 42..42 false"]);
     assert_eq!(
         slowly(&mut source, 304, 42),
@@ -339,7 +356,7 @@ fn r21_a_late_grant_of_a_lock_that_was_given_up_is_no_grant_of_the_next() {
     assert_eq!(source.log_read(1_001, 40, 50, 50), ["n1: entries 40 41..50 false"]);
     source.give(2_000, 50);
     assert_eq!(source.log_read(2_000, 50, 50, 50), ["acquire"]);
-    assert_eq!(source.hears(2_001, Input::Granted { owner }), ["release"], "it was on its way for long");
+    assert_eq!(source.hears(2_001, Input::Note(Note::Granted { owner })), ["release"], "it was on its way for long");
     assert_eq!(source.granted(2_002), ["read log 50 1000"]);
 }
 
@@ -361,7 +378,7 @@ fn r21_a_joiner_that_does_not_end_lets_writes_go_on() {
 fn r22_the_joiner_is_added_when_all_is_there_and_the_lock_goes_with_the_view() {
     let mut source = adding();
     assert_eq!(source.end(3, 50), NONE, "once");
-    let told = source.hears(4, Input::ViewChanged(view(6, 3, &[1, 2, 3])));
+    let told = source.hears(4, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3]) }));
     assert_eq!(told, ["release"]);
     assert_eq!(source.sync_status(), None);
     assert_eq!(source.0.deadline(), None);
@@ -375,17 +392,33 @@ fn r22_the_lock_is_kept_while_the_campaign_may_list_the_joiner() {
     assert_eq!(told, ["n1: refused session: NoSession", "end view 5"], "not when it is silent (R-23)");
     assert_eq!(source.begin(10_003, peer(1), 9, position(30)), ["n1: refused begin: Busy"], "it must drop nothing");
     assert_eq!(source.begin(10_003, peer(4), 9, position(30)), ["n4: refused begin: Busy"]);
-    assert_eq!(source.hears(10_004, Input::NotServing { view: ViewNumber(5) }), NONE, "nor with the end of serving");
-    assert_eq!(source.hears(10_005, Input::AddFailed { view: ViewNumber(4), peer: peer(1) }), NONE, "of another view");
-    assert_eq!(source.hears(10_005, Input::AddFailed { view: ViewNumber(5), peer: peer(4) }), NONE, "of another node");
-    assert_eq!(source.hears(10_005, Input::AddFailed { view: ViewNumber(5), peer: peer(1) }), ["release"]);
-    assert_eq!(source.hears(10_006, Input::AddFailed { view: ViewNumber(5), peer: peer(1) }), NONE, "told twice");
+    assert_eq!(
+        source.hears(10_004, Input::Note(Note::NotServing { view: ViewNumber(5), can_lead: false })),
+        NONE,
+        "nor with the end of serving"
+    );
+    assert_eq!(
+        source.hears(10_005, Input::Note(Note::AddFailed { view: ViewNumber(4), peer: peer(1) })),
+        NONE,
+        "of another view"
+    );
+    assert_eq!(
+        source.hears(10_005, Input::Note(Note::AddFailed { view: ViewNumber(5), peer: peer(4) })),
+        NONE,
+        "of another node"
+    );
+    assert_eq!(source.hears(10_005, Input::Note(Note::AddFailed { view: ViewNumber(5), peer: peer(1) })), ["release"]);
+    assert_eq!(
+        source.hears(10_006, Input::Note(Note::AddFailed { view: ViewNumber(5), peer: peer(1) })),
+        NONE,
+        "told twice"
+    );
 }
 
 #[test]
 fn r22_after_a_failed_campaign_the_session_goes_on_from_r20() {
     let mut source = adding();
-    assert_eq!(source.hears(3, Input::AddFailed { view: ViewNumber(5), peer: peer(1) }), ["release"]);
+    assert_eq!(source.hears(3, Input::Note(Note::AddFailed { view: ViewNumber(5), peer: peer(1) })), ["release"]);
     assert_eq!(source.end(4, 50), ["read log 50 1000"]);
     assert_eq!(source.log_read(4, 50, 55, 55), ["n1: entries 50 51..55 false"], "writes went on");
     assert_eq!(source.give(1_100, 55), ["read log 55 1000"]);
@@ -400,9 +433,9 @@ fn r22_after_a_failed_campaign_the_session_goes_on_from_r20() {
 fn d9_end_sync_counts_in_the_view_in_which_the_lock_was_taken() {
     let mut source = open(40);
     locked(&mut source, 1);
-    assert_eq!(source.hears(2, Input::ViewChanged(view(6, 3, &[3]))), ["release"]);
+    assert_eq!(source.hears(2, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) })), ["release"]);
     assert_eq!(source.end(3, 50), NONE, "does not serve yet");
-    source.hears(4, Input::Serving { view: ViewNumber(6) });
+    source.hears(4, Input::Note(Note::Serving { view: ViewNumber(6) }));
     assert_eq!(source.end(5, 50), ["read log 50 1000"]);
     assert_eq!(source.log_read(5, 50, 51, 51), ["acquire"], "R-20 and R-21 again");
     assert_eq!(source.granted(6), ["read log 50 1000"]);
@@ -414,10 +447,10 @@ fn d9_end_sync_counts_in_the_view_in_which_the_lock_was_taken() {
 #[test]
 fn r22_a_view_changed_while_adding_without_the_joiner_ends_only_the_adding() {
     let mut source = adding();
-    assert_eq!(source.hears(3, Input::ViewChanged(view(6, 3, &[3]))), ["release"], "once");
-    source.hears(4, Input::Serving { view: ViewNumber(6) });
+    assert_eq!(source.hears(3, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) })), ["release"], "once");
+    source.hears(4, Input::Note(Note::Serving { view: ViewNumber(6) }));
     assert_eq!(source.end(5, 50), ["read log 50 1000"]);
-    assert_eq!(source.hears(6, Input::AddFailed { view: ViewNumber(5), peer: peer(1) }), NONE, "late");
+    assert_eq!(source.hears(6, Input::Note(Note::AddFailed { view: ViewNumber(5), peer: peer(1) })), NONE, "late");
 }
 
 #[test]
@@ -428,7 +461,7 @@ fn r22_a_joiner_whose_log_differs_is_not_added() {
     assert_eq!(source.log_read(2, 48, 50, 50), ["n1: entries 48 49..50 true"], "something is missing: sent again");
     let session = source.id();
     let other = Hash([9; 32]);
-    source.hears(3, Input::EndSync { from: peer(1), session, index: Index(50), hash: other });
+    source.hears(3, Input::Peer(peer(1), PeerMessage::EndSync { session, index: Index(50), hash: other }));
     let told = source.log_read(3, 50, 50, 50);
     assert_eq!(told, ["n1: refused session: NoSession", "release"], "another history");
 }
@@ -450,7 +483,7 @@ fn r23_silence_ends_the_session_and_its_lock_and_its_snapshot() {
 fn r23_a_joiner_that_writes_for_ever_is_silent() {
     let mut source = open_with_a_snapshot();
     let session = source.id();
-    source.hears(1, Input::GiveMeAllData { from: peer(1), session, cursor: None });
+    source.hears(1, Input::Peer(peer(1), PeerMessage::GiveMeAllData { session, cursor: None }));
     let timeout_ms = setup(peer(3)).timing.sync_timeout_ms;
     let still_writes = |source: &mut Machine1, ms| {
         source.begin(ms, peer(1), 7, (Index(0), SCRATCH_HASH));
@@ -465,14 +498,14 @@ fn r23_a_joiner_that_writes_for_ever_is_silent() {
 fn r18_a_deposed_primary_drops_everything() {
     let mut source = open(40);
     locked(&mut source, 1);
-    let told = source.hears(2, Input::ViewChanged(view(6, 2, &[2, 3])));
+    let told = source.hears(2, Input::Note(Note::ViewChanged { view: view(6, 2, &[2, 3]) }));
     assert_eq!(told, ["release", "n1: refused session: NotPrimary"]);
     let mut source = open(40);
     locked(&mut source, 1);
-    let told = source.hears(2, Input::NotServing { view: ViewNumber(5) });
+    let told = source.hears(2, Input::Note(Note::NotServing { view: ViewNumber(5), can_lead: false }));
     assert_eq!(told, ["n1: refused session: NotPrimary", "release"]);
     let mut source = open(40);
-    let told = source.hears(2, Input::ViewChanged(view_of(6, 3, &[peer(3), wiped(1)])));
+    let told = source.hears(2, Input::Note(Note::ViewChanged { view: view_of(6, 3, &[peer(3), wiped(1)]) }));
     assert_eq!(told, ["n1: refused session: Listed"], "the id is taken");
 }
 
@@ -489,9 +522,13 @@ fn r20_rounds_in_vain_pace_the_batches_more_and_more_till_the_end() {
     assert_eq!(round(&mut source, 1), NONE, "and ten again: in vain");
     assert_eq!(round(&mut source, 2), ["pace 5"], "sync.rounds_max is 2");
     assert_eq!(round(&mut source, 3), ["pace 10"]);
-    assert_eq!(source.hears(2, Input::ViewChanged(view(6, 3, &[3]))), NONE);
-    assert_eq!(source.hears(2, Input::Serving { view: ViewNumber(6) }), ["pace 10"], "in the next view too");
-    assert_eq!(source.hears(3, Input::ViewChanged(view(7, 3, &[1, 3]))), ["pace 0"]);
+    assert_eq!(source.hears(2, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) })), NONE);
+    assert_eq!(
+        source.hears(2, Input::Note(Note::Serving { view: ViewNumber(6) })),
+        ["pace 10"],
+        "in the next view too"
+    );
+    assert_eq!(source.hears(3, Input::Note(Note::ViewChanged { view: view(7, 3, &[1, 3]) })), ["pace 0"]);
 }
 
 #[test]
@@ -524,7 +561,13 @@ fn r18_a_log_that_was_cut_meanwhile_ends_the_session() {
     let mut source = open(40);
     source.give(1, 40);
     let session = source.id();
-    let cut = Input::LogRead { session, after: Index(40), hash: None, entries: Vec::new(), applied: Index(50) };
+    let cut = Input::Storage(StorageEvent::LogRead {
+        session,
+        after: Index(40),
+        hash: None,
+        entries: Vec::new(),
+        applied: Index(50),
+    });
     assert_eq!(source.hears(1, cut), ["n1: refused session: NoSession"]);
 }
 
@@ -535,12 +578,12 @@ fn r21_a_node_that_was_left_out_as_too_slow_shows_first_that_it_is_not() {
     let fault = Fault::Late { limit_ms: 50, ms: 3_000 };
     let reasons = vec![Reason::SetOffline { voter: peer(1).voter, fault }];
     without.cause = Cause::new(Timestamp(0), NodeId(3), reasons).into();
-    source.hears(0, Input::ViewChanged(Arc::new(without)));
-    source.hears(0, Input::Serving { view: ViewNumber(6) });
+    source.hears(0, Input::Note(Note::ViewChanged { view: Arc::new(without) }));
+    source.hears(0, Input::Note(Note::Serving { view: ViewNumber(6) }));
     source.begin(0, peer(1), 1, position(40));
     source.log_read(0, 40, 41, 50);
     let session = source.id();
-    source.hears(0, Input::Fenced { view: ViewNumber(6), session, accepted: false });
+    source.hears(0, Input::Note(Note::Fenced { view: ViewNumber(6), session, accepted: false }));
     source.give(0, 40);
     assert_eq!(source.log_read(0, 40, 50, 50), ["n1: entries 40 41..50 false"], "any other would lock the store now");
     for n in 1..9 {
@@ -560,7 +603,7 @@ fn r18_only_messages_of_the_open_session_are_answered() {
     assert_eq!(source.give(1, 40), ["n1: refused session: NoSession"], "it is not told yet that it is open");
     source.fenced(1, false);
     let session = source.id();
-    let give = |from, session| Input::GiveEntries { from, session, after: Index(40) };
+    let give = |from, session| Input::Peer(from, PeerMessage::GiveEntries { session, after: Index(40) });
     let other = SessionId(session.0 ^ 1);
     assert_eq!(source.hears(2, give(peer(1), other)), ["n1: refused session: NoSession"], "an earlier one's");
     assert_eq!(source.hears(2, give(wiped(1), session)), ["n1: refused session: NoSession"], "another disk's");
@@ -573,9 +616,13 @@ fn r18_a_session_that_is_not_open_ends_with_the_view() {
     let mut source = serving();
     source.begin(0, peer(1), 7, position(40));
     assert_eq!(source.log_read(0, 40, 41, 50), ["fence 5"]);
-    assert_eq!(source.says(1, Input::ViewChanged(view(6, 3, &[3]))), NONE, "nobody was told that it joins");
+    assert_eq!(
+        source.says(1, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) })),
+        NONE,
+        "nobody was told that it joins"
+    );
     assert_eq!((source.sync_status(), source.0.deadline()), (None, None));
-    assert_eq!(source.hears(2, Input::Serving { view: ViewNumber(6) }), NONE);
+    assert_eq!(source.hears(2, Input::Note(Note::Serving { view: ViewNumber(6) })), NONE);
     assert_eq!(source.begin(3, peer(1), 7, position(40)), ["read log 40 1"], "it is no repeated question now");
     assert_eq!(source.log_read(3, 40, 41, 50), ["fence 6"], "the replica is asked about this view");
 }
@@ -588,7 +635,9 @@ fn r18_a_snapshot_that_was_pinned_for_an_earlier_session_is_not_given() {
     let old = source.id();
     assert_eq!(source.begin(1, peer(1), 8, scratch), ["unpin", "pin"], "it begins again");
     let (index, hash) = position(50);
-    let pinned = |session| Input::Pinned { session, index, hash, bytes: 22, last_timestamp: Timestamp(50) };
+    let pinned = |session| {
+        Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 22, last_timestamp: Timestamp(50) })
+    };
     let session = source.id();
     assert_eq!(source.hears(2, pinned(old)), NONE);
     assert_eq!(source.hears(3, pinned(session)), ["fence 5"]);
@@ -601,13 +650,13 @@ fn r18_a_snapshot_that_was_pinned_for_an_earlier_session_is_not_given() {
 #[test]
 fn d9_a_primary_serves_only_in_the_view_in_force_and_only_if_it_leads_that() {
     let mut source = open(40);
-    source.hears(1, Input::ViewChanged(view(6, 3, &[3])));
-    assert_eq!(source.hears(2, Input::Serving { view: ViewNumber(5) }), NONE, "late");
+    source.hears(1, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) }));
+    assert_eq!(source.hears(2, Input::Note(Note::Serving { view: ViewNumber(5) })), NONE, "late");
     assert_eq!(source.give(3, 40), NONE, "so it does not serve, and the joiner repeats its letter");
-    assert_eq!(source.hears(4, Input::Serving { view: ViewNumber(6) }), NONE, "no writes are paced");
+    assert_eq!(source.hears(4, Input::Note(Note::Serving { view: ViewNumber(6) })), NONE, "no writes are paced");
     assert_eq!(source.give(5, 40), ["read log 40 1000"]);
-    source.hears(6, Input::ViewChanged(view(7, 2, &[2, 3])));
-    assert_eq!(source.hears(7, Input::Serving { view: ViewNumber(7) }), NONE);
+    source.hears(6, Input::Note(Note::ViewChanged { view: view(7, 2, &[2, 3]) }));
+    assert_eq!(source.hears(7, Input::Note(Note::Serving { view: ViewNumber(7) })), NONE);
     assert_eq!(source.begin(8, peer(1), 8, position(40)), ["n1: refused begin: NotPrimary"]);
 }
 
@@ -616,12 +665,18 @@ fn r19_progress_is_logged_each_tenth_of_a_snapshot_and_at_least_every_five_secon
     let mut source = serving();
     source.begin(0, peer(1), 7, (Index(0), SCRATCH_HASH));
     let (session, (index, hash)) = (source.id(), position(50));
-    source.hears(0, Input::Pinned { session, index, hash, bytes: 220, last_timestamp: Timestamp(50) });
+    source.hears(
+        0,
+        Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 220, last_timestamp: Timestamp(50) }),
+    );
     source.fenced(0, false);
     let mut chunk = |ms: u64, key: u8| {
         let cursor = Some(vec![key]);
-        source.hears(ms, Input::GiveMeAllData { from: peer(1), session, cursor: cursor.clone() });
-        source.says(ms, Input::ChunkRead { session, cursor, chunk: Some((vec![pair(key + 1)], false)) })
+        source.hears(ms, Input::Peer(peer(1), PeerMessage::GiveMeAllData { session, cursor: cursor.clone() }));
+        source.says(
+            ms,
+            Input::Storage(StorageEvent::ChunkRead { session, cursor, chunk: Some((vec![pair(key + 1)], false)) }),
+        )
     };
     let so_far = |bytes: u64| [format!("joining node 1: {bytes} of about 220 bytes of snapshot, 0 entries so far")];
     assert_eq!(chunk(1, 0), NONE, "11 bytes are half a tenth");
@@ -654,14 +709,15 @@ fn r22_the_pause_in_writes_is_measured_from_the_grant_of_the_lock() {
     assert_eq!(source.log_read(5, 40, 50, 50), ["n1: entries 40 41..50 true"]);
     source.end(7, 50);
     let (session, (after, hash)) = (source.id(), position(50));
-    let read = Input::LogRead { session, after, hash: Some(hash), entries: Vec::new(), applied: after };
+    let read =
+        Input::Storage(StorageEvent::LogRead { session, after, hash: Some(hash), entries: Vec::new(), applied: after });
     let effects = source.0.step(at(8), read);
     let locked_at = effects.as_slice().iter().find_map(|effect| match effect {
         Effect::Tell(Note::AddReplica { locked_at, .. }) => Some(*locked_at),
         _ => None,
     });
     assert_eq!(locked_at, Some(Millis(4)), "not since it was asked for, nor since EndSync");
-    let told = source.says(20, Input::ViewChanged(view(6, 3, &[1, 2, 3])));
+    let told = source.says(20, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3]) }));
     let line = "node 1 has joined in view 6, after 20 ms: 0 bytes of snapshot, 10 entries; writes waited 16 ms for it";
     assert_eq!(told, [line]);
 }
@@ -681,7 +737,11 @@ fn r22_while_the_joiner_may_be_listed_a_grant_told_twice_lets_no_write_through()
     source.end(2_002, 50);
     assert_eq!(source.log_read(2_002, 50, 50, 50), ["add node 1 in 5"]);
     assert_eq!(source.granted(2_003), NONE);
-    assert_eq!(source.hears(2_003, Input::Granted { owner: given_up }), ["release"], "that one is of no use");
+    assert_eq!(
+        source.hears(2_003, Input::Note(Note::Granted { owner: given_up })),
+        ["release"],
+        "that one is of no use"
+    );
     assert_eq!(source.tick(12_002), ["n1: refused session: NoSession", "end view 5"], "silent");
     assert_eq!(source.granted(12_003), NONE, "the session is gone, and the lock is kept");
 }
@@ -696,8 +756,8 @@ fn r22_an_end_sync_that_was_read_after_the_lock_was_let_go_does_not_count() {
     let mut source = open(40);
     locked(&mut source, 1);
     source.end(2, 50);
-    assert_eq!(source.hears(3, Input::ViewChanged(view(6, 3, &[3]))), ["release"]);
-    source.hears(3, Input::Serving { view: ViewNumber(6) });
+    assert_eq!(source.hears(3, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) })), ["release"]);
+    source.hears(3, Input::Note(Note::Serving { view: ViewNumber(6) }));
     assert_eq!(source.log_read(4, 50, 50, 50), ["acquire"], "R-21 again, in the next view");
 }
 
@@ -707,7 +767,13 @@ fn r22_a_joiner_whose_end_the_log_does_not_hold_is_not_added() {
     locked(&mut source, 1);
     source.end(2, 50);
     let (session, index) = (source.id(), Index(50));
-    let cut = Input::LogRead { session, after: index, hash: None, entries: Vec::new(), applied: index };
+    let cut = Input::Storage(StorageEvent::LogRead {
+        session,
+        after: index,
+        hash: None,
+        entries: Vec::new(),
+        applied: index,
+    });
     assert_eq!(source.hears(3, cut), ["n1: refused session: NoSession", "release"], "nobody knows whether it agrees");
 }
 
@@ -736,7 +802,8 @@ fn r23_the_lock_is_held_for_two_vote_timeouts_without_end_sync() {
 fn r25_a_joiner_that_is_removed_meanwhile_is_not_let_in() {
     let mut source = open(40);
     locked(&mut source, 1);
-    let members = |removed| Input::Members(Members::new(vec![Member { peer: peer(1), removed }]));
+    let members =
+        |removed| Input::Note(Note::Members { members: Members::new(vec![Member { peer: peer(1), removed }]) });
     assert_eq!(source.hears(2, members(false)), NONE);
     assert_eq!(source.hears(3, members(true)), ["n1: removed", "release"]);
     assert_eq!(source.begin(4, peer(1), 8, position(40)), ["n1: removed"]);

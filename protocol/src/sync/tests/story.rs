@@ -2,6 +2,7 @@
 //! the new replica must hold the same data as the primary.
 
 use super::*;
+use crate::ids::SessionId;
 use std::collections::BTreeSet;
 
 type Store = BTreeMap<Vec<u8>, Vec<u8>>;
@@ -104,6 +105,7 @@ struct Node {
 }
 
 /// A scheduled event.
+#[expect(clippy::large_enum_variant, reason = "nearly all events are inputs")]
 enum Coming {
     Input(usize, Input),
     /// The writes that held the lock are done.
@@ -150,13 +152,13 @@ impl World {
 
     fn serve(&mut self) {
         self.nodes[SOURCE].serving = true;
-        self.coming.push((self.now + 5, Coming::Input(SOURCE, Input::Serving { view: self.view.number })));
+        self.coming.push((self.now + 5, Coming::Input(SOURCE, Input::Note(Note::Serving { view: self.view.number }))));
     }
 
     fn change_view(&mut self, view: Arc<View>) {
         self.view = view.clone();
         for node in [SOURCE, JOINER] {
-            self.step(node, Input::ViewChanged(view.clone()));
+            self.step(node, Input::Note(Note::ViewChanged { view: view.clone() }));
         }
         self.serve();
     }
@@ -186,7 +188,7 @@ impl World {
     /// The storage answers in order.
     fn storage(&mut self, node: usize, event: StorageEvent) {
         for delivery in crate::route::storage(event) {
-            if let crate::route::Delivery::Sync(input) = delivery {
+            if let crate::route::Delivery { to: crate::route::MachineName::Sync, input } = delivery {
                 self.coming.push((self.now + 3, Coming::Input(node, input)));
             }
         }
@@ -211,7 +213,7 @@ impl World {
             let arrives =
                 self.now + self.rng.u64(1..40) + if !self.is_calm && self.rng.u32(..50) == 0 { 3_000 } else { 0 };
             for delivery in crate::route::letter(&known, envelope).expect("well formed") {
-                if let crate::route::Delivery::Sync(input) = delivery {
+                if let crate::route::Delivery { to: crate::route::MachineName::Sync, input } = delivery {
                     self.coming.push((arrives, Coming::Input(receiver, input)));
                 }
             }
@@ -232,7 +234,8 @@ impl World {
                 self.nodes[node].lock.take_if(|held| *held == owner);
             }
             Note::Fence { view, session } => {
-                self.coming.push((soon, Coming::Input(node, Input::Fenced { view, session, accepted: false })));
+                self.coming
+                    .push((soon, Coming::Input(node, Input::Note(Note::Fenced { view, session, accepted: false }))));
             }
             Note::AddReplica { view, peer, .. } => {
                 assert!(self.nodes[SOURCE].lock.is_some(), "R-22: the store is locked");
@@ -251,7 +254,7 @@ impl World {
         if source.asks == Some(owner) {
             source.lock = source.asks.take();
             let soon = self.now + self.rng.u64(1..10);
-            self.coming.push((soon, Coming::Input(SOURCE, Input::Granted { owner })));
+            self.coming.push((soon, Coming::Input(SOURCE, Input::Note(Note::Granted { owner }))));
         }
     }
 
@@ -260,7 +263,7 @@ impl World {
             return; // Another view was decided instead.
         }
         if !is_decided {
-            return self.step(SOURCE, Input::AddFailed { view, peer });
+            return self.step(SOURCE, Input::Note(Note::AddFailed { view, peer }));
         }
         let [source, joiner] = &self.nodes[..] else { panic!("two nodes") };
         assert_eq!(joiner.synced, Some(source.disk.end()), "the replica of the next view was told where its log ends");
