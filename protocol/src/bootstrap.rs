@@ -89,39 +89,43 @@ impl Bootstrap {
     }
 
     /// A node without a view answers too, because the founder must know that it has none.
-    fn on_hello(&self, from: &Peer, round: u64) -> Effects {
-        let mut effects = Effects::none();
+    fn on_hello(&self, from: &Peer, round: u64, out: &mut Effects) {
         let view = self.view.as_ref().map(|view| View::clone(view));
         let seeds = self.seeds.iter().cloned().collect();
-        effects.send(&from.address, PeerMessage::HelloAnswer { round, seeds, view });
-        effects
+        out.send(&from.address, PeerMessage::HelloAnswer { round, seeds, view });
     }
 
     /// The replica machine gets the answer's view separately. Here a view only prevents founding.
-    fn on_answer(&mut self, now: Now, from: Peer, round: u64, seeds: Vec<Address>, knows_view: bool) -> Effects {
+    fn on_answer(
+        &mut self,
+        now: Now,
+        from: Peer,
+        round: u64,
+        seeds: Vec<Address>,
+        knows_view: bool,
+        out: &mut Effects,
+    ) {
         if !self.is_asking() || from.address == self.setup.me.address || !self.seeds.contains(&from.address) {
-            return Effects::none();
+            return;
         }
         let first = self.answers.get(&from.address).map_or(self.rounds.0, |answer| answer.round);
         if round < first || round > self.rounds.1 {
-            return Effects::none();
+            return;
         }
         let seeds = seeds.into_iter().collect();
         let answer = SeedAnswer { voter: from.voter, seeds, knows_view, round, at: now.elapsed };
         self.answers.insert(from.address, answer);
-        self.judge(now)
+        self.judge(now, out)
     }
 
-    fn judge(&mut self, now: Now) -> Effects {
+    fn judge(&mut self, now: Now, out: &mut Effects) {
         match self.verdict() {
-            Verdict::Found => self.found(now),
+            Verdict::Found => self.found(now, out),
             Verdict::Wait(reason) => {
-                let mut effects = Effects::none();
                 if reason != self.waiting_for {
-                    effects.announce(format!("no cluster yet: {reason}"));
+                    out.announce(format!("no cluster yet: {reason}"));
                     self.waiting_for = reason;
                 }
-                effects
             }
         }
     }
@@ -193,9 +197,8 @@ impl Bootstrap {
         (*highest > self.setup.me.voter).then(|| format!("{highest}, which has the highest id, to found the cluster"))
     }
 
-    fn found(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        let Some(id) = self.setup.me.voter.node() else { return effects };
+    fn found(&mut self, now: Now, out: &mut Effects) {
+        let Some(id) = self.setup.me.voter.node() else { return };
         assert!(self.is_asking(), "a node that knows a view founds no cluster");
         self.founded = true;
         let mut rng = fastrand::Rng::with_seed(self.setup.seed ^ SEED_SALT ^ now.wall.0);
@@ -209,23 +212,20 @@ impl Bootstrap {
             cause: Cause::new(now.wall, id, vec![Reason::Founded]).into(),
         };
         debug_assert!(view.is_well_formed());
-        effects.announce(format!("founded cluster {}: all seeds answered, and none knew of one", view.cluster));
-        effects.tell(Note::Learnt { view });
-        effects
+        out.announce(format!("founded cluster {}: all seeds answered, and none knew of one", view.cluster));
+        out.tell(Note::Learnt { view });
     }
 
-    fn ask(&mut self, now: Now) -> Effects {
+    fn ask(&mut self, now: Now, out: &mut Effects) {
         let interval = self.setup.timing.seek_interval_ms;
         self.ask_at = now.elapsed.plus(interval);
         self.answers.retain(|_, answer| now.elapsed.since(answer.at) <= interval * ANSWER_ROUNDS_MAX);
         self.rounds.1 += 1;
-        let mut effects = Effects::none();
         for seed in self.other_seeds() {
             let seeds = self.seeds.iter().cloned().collect();
-            effects.send(seed, PeerMessage::Hello { round: self.rounds.1, seeds });
+            out.send(seed, PeerMessage::Hello { round: self.rounds.1, seeds });
         }
-        effects.append(self.judge(now));
-        effects
+        self.judge(now, out);
     }
 }
 
@@ -234,18 +234,17 @@ fn list<'a>(addresses: impl Iterator<Item = &'a Address>) -> String {
 }
 
 impl Machine for Bootstrap {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Peer(from, P::Hello { round, seeds: _ }) => self.on_hello(&from, round),
+            Input::Peer(from, P::Hello { round, seeds: _ }) => self.on_hello(&from, round, out),
             Input::Peer(from, P::HelloAnswer { round, seeds, view }) => {
-                self.on_answer(now, from, round, seeds, view.is_some())
+                self.on_answer(now, from, round, seeds, view.is_some(), out)
             }
             Input::Note(Note::ViewChanged { view }) => {
                 if self.view.as_ref().is_none_or(|known| known.number < view.number) {
                     self.view = Some(view);
                     self.answers.clear();
                 }
-                Effects::none()
             }
             other => misrouted(&other),
         }
@@ -255,8 +254,10 @@ impl Machine for Bootstrap {
         self.is_asking().then_some(self.ask_at)
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
-        if self.is_asking() && self.ask_at <= now.elapsed { self.ask(now) } else { Effects::none() }
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
+        if self.is_asking() && self.ask_at <= now.elapsed {
+            self.ask(now, out)
+        }
     }
 
     fn observe(&self, status: &mut NodeStatus) {

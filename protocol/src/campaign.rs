@@ -20,7 +20,7 @@ mod goals;
 mod tests;
 
 use crate::ids::{Ballot, Millis, Now, Peer, ViewNumber, Voter};
-use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, Timing, misrouted};
+use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::NodeStatus;
 use crate::view::View;
@@ -110,19 +110,19 @@ impl Campaign {
     }
 
     /// Acts on a new goal: begins a campaign, or updates one that has not proposed yet.
-    fn pursue(&mut self, now: Now) -> Effects {
+    fn pursue(&mut self, now: Now, out: &mut Effects) {
         match &self.run {
-            None if self.retry_at.is_none() && self.decided.is_none() => self.begin(now),
-            Some(run) if run.stage == Stage::Promise => self.advance(now),
-            None | Some(_) => Effects::none(),
+            None if self.retry_at.is_none() && self.decided.is_none() => self.begin(now, out),
+            Some(run) if run.stage == Stage::Promise => self.advance(now, out),
+            None | Some(_) => {}
         }
     }
 
-    fn begin(&mut self, now: Now) -> Effects {
-        let Some(view) = self.view.clone() else { return Effects::none() };
+    fn begin(&mut self, now: Now, out: &mut Effects) {
+        let Some(view) = self.view.clone() else { return };
         self.retry_at = None;
         self.campaigns += 1;
-        let Voter::Replica(node) = self.me.voter else { return Effects::none() };
+        let Voter::Replica(node) = self.me.voter else { return };
         self.run = Some(Run {
             campaign: self.campaigns,
             stage: Stage::Trial,
@@ -138,15 +138,15 @@ impl Campaign {
             deadline: Millis(0),
             account: Account::default(),
         });
-        self.enter(now, &view, Stage::Trial)
+        self.enter(now, &view, Stage::Trial, out)
     }
 
-    fn enter(&mut self, now: Now, view: &View, stage: Stage) -> Effects {
+    fn enter(&mut self, now: Now, view: &View, stage: Stage, out: &mut Effects) {
         // Stages that need a disk get the vote timeout. A candidate's trial is cheap to repeat.
         let only_asks = stage == Stage::Trial && !self.goals.as_primary;
         let patience_ms = if only_asks { self.timing.gather_timeout_ms } else { self.timing.vote_timeout_ms };
         let resend_ms = (self.timing.gather_timeout_ms / 3).max(1);
-        let Some(run) = &mut self.run else { return Effects::none() };
+        let Some(run) = &mut self.run else { return };
         let keep_own = matches!(stage, Stage::Promise | Stage::Accept);
         run.stage = stage;
         run.account.entered(now.elapsed, stage);
@@ -156,15 +156,13 @@ impl Campaign {
         run.gather_until = now.elapsed.plus(self.timing.gather_timeout_ms);
         run.deadline = now.elapsed.plus(patience_ms);
         run.resend_at = now.elapsed.plus(resend_ms);
-        let mut effects = self.ask(view);
-        effects.append(self.advance(now)); // The only voter of a view is done already.
-        effects
+        self.ask(view, out);
+        self.advance(now, out); // The only voter of a view is done already.
     }
 
     /// Sends the stage's request to the voters that have not answered.
-    fn ask(&self, view: &View) -> Effects {
-        let mut effects = Effects::none();
-        let Some(run) = &self.run else { return effects };
+    fn ask(&self, view: &View, out: &mut Effects) {
+        let Some(run) = &self.run else { return };
         for peer in view.voters().filter(|peer| self.is_asked(run, &peer.voter)) {
             if run.yes.contains(&peer.voter) || run.no.contains(&peer.voter) {
                 continue;
@@ -176,11 +174,10 @@ impl Campaign {
                 (Stage::AcceptSelf | Stage::Accept, Some(proposal)) => {
                     PeerMessage::Accept { view, ballot, proposal: proposal.clone() }
                 }
-                (Stage::AcceptSelf | Stage::Accept, None) => return effects, // Cannot happen.
+                (Stage::AcceptSelf | Stage::Accept, None) => return, // Cannot happen.
             };
-            effects.send(&peer.address, letter);
+            out.send(&peer.address, letter);
         }
-        effects
     }
 
     /// Whether this stage asks the voter. This node's own vote must be durable first. A primary needs no permission to
@@ -194,8 +191,8 @@ impl Campaign {
     }
 
     /// Moves on if this stage has enough answers, or gives up.
-    fn advance(&mut self, now: Now) -> Effects {
-        let (Some(view), Some(run)) = (self.view.clone(), &self.run) else { return Effects::none() };
+    fn advance(&mut self, now: Now, out: &mut Effects) {
+        let (Some(view), Some(run)) = (self.view.clone(), &self.run) else { return };
         let timed_out = run.deadline <= now.elapsed;
         let gathered = run.gather_until <= now.elapsed;
         let own = run.yes.contains(&self.me.voter);
@@ -205,63 +202,63 @@ impl Campaign {
         let all = view.voters().all(|peer| heard(&peer) || self.goals.offline.contains(&peer.voter));
         let quorum = view.is_quorum(&run.yes);
         match run.stage {
-            Stage::Trial if own && (quorum || self.goals.as_primary) => self.ask_own_promise(now, &view),
-            Stage::PromiseSelf if own => self.enter(now, &view, Stage::Promise),
-            Stage::Promise if (all || gathered || timed_out) && quorum => self.propose(now, &view),
-            Stage::AcceptSelf if own => self.enter(now, &view, Stage::Accept),
-            Stage::Accept if quorum => self.decide(now, &view),
+            Stage::Trial if own && (quorum || self.goals.as_primary) => self.ask_own_promise(now, &view, out),
+            Stage::PromiseSelf if own => self.enter(now, &view, Stage::Promise, out),
+            Stage::Promise if (all || gathered || timed_out) && quorum => self.propose(now, &view, out),
+            Stage::AcceptSelf if own => self.enter(now, &view, Stage::Accept, out),
+            Stage::Accept if quorum => self.decide(now, &view, out),
             Stage::Trial | Stage::PromiseSelf | Stage::Promise | Stage::AcceptSelf | Stage::Accept => {
                 // Without a quorum, also wait for voters that will be set offline. They may be alive.
                 let hopeless = view.voters().all(|peer| heard(&peer)) && run.stage != Stage::Accept;
-                if hopeless || timed_out { self.give_up(&view) } else { Effects::none() }
+                if hopeless || timed_out {
+                    self.give_up(&view, out)
+                }
             }
         }
     }
 
-    fn ask_own_promise(&mut self, now: Now, view: &View) -> Effects {
+    fn ask_own_promise(&mut self, now: Now, view: &View, out: &mut Effects) {
         self.round = self.round.saturating_add(1);
         let round = self.round;
         if let Some(run) = &mut self.run {
             run.ballot.round = round;
         }
-        self.enter(now, view, Stage::PromiseSelf)
+        self.enter(now, view, Stage::PromiseSelf, out)
     }
 
     /// proposes the view accepted under the highest ballot, or else this campaign's own.
-    fn propose(&mut self, now: Now, view: &View) -> Effects {
-        let Some(run) = &mut self.run else { return Effects::none() };
+    fn propose(&mut self, now: Now, view: &View, out: &mut Effects) {
+        let Some(run) = &mut self.run else { return };
         let accepted = run.accepted.clone().map(|(_, view)| view);
         if accepted.is_none() && self.goals.can_wait() && !view.voters().all(|peer| run.yes.contains(&peer.voter)) {
-            return self.fail(view, false, "a witness is listed once everybody answers"); // It asks again.
+            return self.fail(view, false, "a witness is listed once everybody answers", out); // It asks again.
         }
         run.account.gathered(&run.yes);
         let cause = self.goals.cause(view, &self.me, &run.yes, &run.account.seen);
         let Some(proposal) = accepted.or_else(|| self.goals.proposal(view, &self.me, &run.yes, cause)) else {
-            return self.fail(view, false, "the node that was to lead did not answer");
+            return self.fail(view, false, "the node that was to lead did not answer", out);
         };
         run.proposal = Some(proposal);
-        self.enter(now, view, Stage::AcceptSelf)
+        self.enter(now, view, Stage::AcceptSelf, out)
     }
 
     /// A quorum has accepted: the next view is decided, whatever happens to this node.
-    fn decide(&mut self, now: Now, view: &View) -> Effects {
-        let mut effects = Effects::none();
-        let Some(mut run) = self.run.take() else { return effects };
-        let Some(next) = run.proposal.take() else { return effects };
+    fn decide(&mut self, now: Now, view: &View, out: &mut Effects) {
+        let Some(mut run) = self.run.take() else { return };
+        let Some(next) = run.proposal.take() else { return };
         let closed = run.account.close(now.elapsed, &self.goals, view, (run.ballot, &run.yes));
         let decision = closed.decision();
         self.decided = Some(closed);
-        effects.tell(Note::Learnt { view: next.clone() });
+        out.tell(Note::Learnt { view: next.clone() });
         let concerned: BTreeSet<Peer> = view.voters().chain(next.voters()).chain(self.goals.newcomers()).collect();
         for peer in concerned.iter().filter(|peer| peer.address != self.me.address) {
             let (view, decision) = (next.clone(), Some(decision.clone()).filter(|_| next.is_primary(peer)));
-            effects.send(&peer.address, PeerMessage::Victory { view, decision });
+            out.send(&peer.address, PeerMessage::Victory { view, decision });
         }
-        effects
     }
 
-    fn give_up(&mut self, view: &View) -> Effects {
-        let Some(run) = &self.run else { return Effects::none() };
+    fn give_up(&mut self, view: &View, out: &mut Effects) {
+        let Some(run) = &self.run else { return };
         let mut reached = run.answered.clone();
         reached.extend(run.yes.iter().cloned());
         let no_quorum = run.is_unfit || !view.is_quorum(&reached) || run.stage == Stage::Accept;
@@ -272,116 +269,113 @@ impl Campaign {
         } else {
             "the others do not suspect the primary".to_owned()
         };
-        self.fail(view, no_quorum, &reason)
+        self.fail(view, no_quorum, &reason, out)
     }
 
-    fn fail(&mut self, view: &View, no_quorum: bool, reason: &str) -> Effects {
+    fn fail(&mut self, view: &View, no_quorum: bool, reason: &str, out: &mut Effects) {
         self.run = None;
         self.outbid_tries = 0;
         self.retry_at = None;
         let joiner = std::mem::take(&mut self.goals).into_replica();
-        let mut effects = Effects::none();
         if let Some(peer) = joiner {
-            effects.tell(Note::AddFailed { view: view.number, peer });
+            out.tell(Note::AddFailed { view: view.number, peer });
         }
-        effects.tell(Note::CampaignFailed { view: view.number, no_quorum, reason: reason.to_owned() });
-        effects
+        out.tell(Note::CampaignFailed { view: view.number, no_quorum, reason: reason.to_owned() });
     }
 
     /// a primary retries with a higher round after a random wait. For other candidates, the election schedules
     /// the retry.
-    fn outbid(&mut self, now: Now, higher: Ballot) -> Effects {
-        let Some(view) = self.view.clone() else { return Effects::none() };
+    fn outbid(&mut self, now: Now, higher: Ballot, out: &mut Effects) {
+        let Some(view) = self.view.clone() else { return };
         self.round = self.round.max(higher.round);
         let tries_on = self.goals.as_primary && self.outbid_tries < OUTBID_TRIES_MAX;
         if !tries_on {
-            return self.fail(&view, false, &format!("outbid by ballot {higher}"));
+            return self.fail(&view, false, &format!("outbid by ballot {higher}"), out);
         }
         self.outbid_tries += 1;
         self.run = None;
         self.retry_at = Some(now.elapsed.plus(self.rng.u64(0..=self.timing.resend_ms)));
-        Effects::none()
     }
 
     /// a primary that stepped down drops its goals, and campaigns like any other replica.
-    fn on_not_serving(&mut self, view: ViewNumber, can_lead: bool) -> Effects {
+    fn on_not_serving(&mut self, view: ViewNumber, can_lead: bool, out: &mut Effects) {
         match self.electorate(view) {
-            Some(view) if self.goals.as_primary && !can_lead => self.fail(&view, false, "its primary has stepped down"),
-            Some(_) | None => Effects::none(),
+            Some(view) if self.goals.as_primary && !can_lead => {
+                self.fail(&view, false, "its primary has stepped down", out)
+            }
+            Some(_) | None => {}
         }
     }
 
     /// A primary's remaining goals continue in the next view, if it leads that view.
-    fn on_view_changed(&mut self, now: Now, view: &Arc<View>) -> Effects {
+    fn on_view_changed(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
         if self.view.as_ref().is_some_and(|known| known.number >= view.number) {
-            return Effects::none();
+            return;
         }
         self.view = Some(view.clone());
         self.run = None;
-        let mut effects = Effects::none();
         if let Some(closed) = self.decided.take().filter(|closed| closed.view == view.number) {
-            effects.tell(Note::Decided { view: view.number, decision: closed.when_in_force(now.elapsed) });
+            out.tell(Note::Decided { view: view.number, decision: closed.when_in_force(now.elapsed) });
         }
         self.round = 0;
         self.outbid_tries = 0;
         self.retry_at = None;
         if self.goals.carry_over(now, view, &self.me) {
-            effects.append(self.begin(now));
+            self.begin(now, out);
         }
-        effects
     }
 }
 
 impl Machine for Campaign {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Note(Note::Campaign { view, suspicion }) => {
-                let Some(known) = self.electorate(view) else { return Effects::none() };
+                let Some(known) = self.electorate(view) else { return };
                 if self.goals.as_primary || self.run.is_some() {
-                    return Effects::none();
+                    return;
                 }
                 self.goals.stand(now, &known, &self.me, suspicion);
-                self.pursue(now)
+                self.pursue(now, out)
             }
             Input::Note(Note::SetOffline { view, reasons }) => {
                 if self.electorate(view).is_none() {
-                    return Effects::none();
+                    return;
                 }
                 self.goals.set_offline(now, reasons);
-                self.pursue(now)
+                self.pursue(now, out)
             }
             Input::Note(Note::AddReplica { view, peer, locked_at }) => {
                 let known = self.electorate(view);
                 if known.is_none_or(|known| known.seat(&peer.voter).is_some()) {
-                    return Effects::one(Effect::Tell(Note::AddFailed { view, peer }));
+                    return out.tell(Note::AddFailed { view, peer });
                 }
                 self.goals.add_replica(now, peer, locked_at);
-                self.pursue(now)
+                self.pursue(now, out)
             }
             Input::Note(Note::AddWitness { view, peer }) => {
-                let Some(known) = self.electorate(view) else { return Effects::none() };
+                let Some(known) = self.electorate(view) else { return };
                 if !self.goals.add_witness(now, &known, peer) {
-                    return Effects::none();
+                    return;
                 }
-                self.pursue(now)
+                self.pursue(now, out)
             }
             Input::Note(Note::HandOverNow { view, to, leaves, since }) => {
-                let Some(known) = self.electorate(view) else { return Effects::none() };
+                let Some(known) = self.electorate(view) else { return };
                 self.goals.hand_over(now, (known.primary, to), leaves, since);
-                self.pursue(now)
+                self.pursue(now, out)
             }
             Input::Peer(from, P::TrialAnswer { view, campaign, willing, promised, sign }) => {
-                self.on_trial_answer(now, &from, view, campaign, (willing, promised, sign))
+                self.on_trial_answer(now, &from, view, campaign, (willing, promised, sign), out)
             }
             Input::Peer(from, P::Promised { view, ballot, answer }) => {
-                self.on_promised(now, &from, view, ballot, answer)
+                self.on_promised(now, &from, view, ballot, answer, out)
             }
             Input::Peer(from, P::Accepted { view, ballot, answer }) => {
-                self.on_accepted(now, &from, view, ballot, &answer)
+                self.on_accepted(now, &from, view, ballot, &answer, out)
             }
-            Input::Unreachable { address } => self.on_unreachable(now, &address),
-            Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead),
-            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, &view),
+            Input::Unreachable { address } => self.on_unreachable(now, &address, out),
+            Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead, out),
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, &view, out),
             other => misrouted(&other),
         }
     }
@@ -391,28 +385,28 @@ impl Machine for Campaign {
         run.into_iter().chain(self.retry_at).min()
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         if self.retry_at.is_some_and(|at| at <= now.elapsed) && self.run.is_none() {
-            return self.begin(now);
+            return self.begin(now, out);
         }
-        let (Some(view), Some(run)) = (self.view.clone(), &mut self.run) else { return Effects::none() };
+        let (Some(view), Some(run)) = (self.view.clone(), &mut self.run) else { return };
         let gathered = run.stage == Stage::Promise && run.gather_until <= now.elapsed;
         if run.deadline <= now.elapsed || gathered {
             let before = (run.campaign, run.stage);
-            let effects = self.advance(now);
+            self.advance(now, out);
             if self.run.as_ref().map(|run| (run.campaign, run.stage)) != Some(before) {
-                return effects;
+                return;
             }
         }
-        let Some(run) = &mut self.run else { return Effects::none() };
+        let Some(run) = &mut self.run else { return };
         if run.resend_at > now.elapsed {
-            return Effects::none();
+            return;
         }
         run.resend_at = now.elapsed.plus((self.timing.gather_timeout_ms / 3).max(1));
         if run.stage != Stage::Trial {
             run.no.clear(); // An unreachable voter may be back.
         }
-        self.ask(&view)
+        self.ask(&view, out)
     }
 
     fn observe(&self, status: &mut NodeStatus) {

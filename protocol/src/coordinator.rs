@@ -35,7 +35,7 @@ use crate::ids::{
 };
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
-use crate::machine::{Effect, Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
+use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage as P;
 use crate::operation::{
     Action, Answer, KeyOwner, LoggedOperation, Operation, OperationError, Outcome, Proof, Receipt, RichPost, With,
@@ -173,26 +173,24 @@ impl Coordinator {
         (self.queue.len() >= self.limits.queue_ops_max).then_some(OperationError::Overloaded)
     }
 
-    fn on_submit(&mut self, request: RequestId, mut operation: Operation) -> Effects {
-        let mut effects = Effects::none();
+    fn on_submit(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
         let unquoted = operation.owner.key.unquoted().filter(|_| self.upgrade.version >= UNQUOTED_SINCE);
         let quoted = unquoted.map(|key| std::mem::replace(&mut operation.owner.key, key));
         let refusal = if self.view.is_none() { Some(self.not_primary()) } else { self.refusal() };
         let is_early = operation.action.since() > self.upgrade.version;
         let refusal = refusal.or_else(|| is_early.then_some(OperationError::UpgradeUnfinished));
         if let Some(error) = refusal {
-            effects.answer(request, Answer::Failed(error));
-            return effects;
+            return out.answer(request, Answer::Failed(error));
         }
         if let Some(pending) = self.sent_with_key(&operation.owner) {
             if pending.operation.proof != operation.proof {
                 // The store checks this proof on a retry, after the first operation is done.
-                effects.answer(request, Answer::Failed(OperationError::OutcomeUnknown));
+                out.answer(request, Answer::Failed(OperationError::OutcomeUnknown));
             } else if pending.operation.action.is_same_request(&operation.action) {
                 pending.requests.push(request);
             } else {
                 let answer = Answer::Failed(OperationError::KeyReused);
-                effects.tell(Note::AnswerWhenConfirmed { request, answer });
+                out.tell(Note::AnswerWhenConfirmed { request, answer });
             }
         } else if let Some(pending) = self.queue.with_key(&operation.owner) {
             let is_same = pending.operation.proof == operation.proof
@@ -201,13 +199,12 @@ impl Coordinator {
                 pending.requests.push(request);
             } else {
                 // The key may still turn out to belong to either request.
-                effects.answer(request, Answer::Failed(OperationError::OutcomeUnknown));
+                out.answer(request, Answer::Failed(OperationError::OutcomeUnknown));
             }
         } else {
             self.queue.push(request, operation, quoted);
-            effects.append(self.ask_store());
+            self.ask_store(out);
         }
-        effects
     }
 
     /// the operation with this key that was sent but not answered yet.
@@ -219,44 +216,42 @@ impl Coordinator {
     }
 
     /// Asks the store to validate the new operations.
-    fn ask_store(&mut self) -> Effects {
-        let asked = self.queue.ask(self.limits.batch_ops_max, self.limits.batch_bytes_max);
-        asked.map_or_else(Effects::none, |(round, operations)| {
-            Effects::one(Effect::Storage(StorageRequest::Examine { round, operations }))
-        })
+    fn ask_store(&mut self, out: &mut Effects) {
+        if let Some((round, operations)) = self.queue.ask(self.limits.batch_ops_max, self.limits.batch_bytes_max) {
+            out.storage(StorageRequest::Examine { round, operations });
+        }
     }
 
     /// valid operations wait for their locks. The others are answered.
-    fn on_examined(&mut self, now: Now, round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp) -> Effects {
+    fn on_examined(&mut self, now: Now, round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp, out: &mut Effects) {
         if !self.is_leading() {
-            return Effects::none();
+            return;
         }
         self.keys_clock_base.get_or_insert((keys_at, now.elapsed));
-        let (mut effects, refused) = self.queue.seen(round, verdicts, now.elapsed.plus(self.timing.lock_timeout_ms));
+        let refused = self.queue.seen(round, verdicts, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {
             match verdict {
                 Verdict::Known(outcome, index) => {
-                    effects.append(tell_when_confirmed(pending.requests, &self.answer(Some(outcome), index)));
+                    tell_when_confirmed(pending.requests, &self.answer(Some(outcome), index), out);
                 }
                 Verdict::Failed(error) => {
-                    effects.append(tell_when_confirmed(pending.requests, &Answer::Failed(error)));
+                    tell_when_confirmed(pending.requests, &Answer::Failed(error), out);
                 }
                 Verdict::Valid(_) => {} // It waits for its locks.
             }
         }
-        effects.append(self.ask_store());
-        effects.append(self.form(now));
-        effects
+        self.ask_store(out);
+        self.form(now, out);
     }
 
     /// forms the next batch when nothing is out for votes and something is ready, and sends it.
-    fn form(&mut self, now: Now) -> Effects {
+    fn form(&mut self, now: Now, out: &mut Effects) {
         let busy = self.phase != Phase::Serving || !self.may_send() || self.paced_until > now.elapsed;
         if busy || !self.queue.is_ready() {
-            return Effects::none();
+            return;
         }
         let until = now.elapsed.plus(self.timing.lock_timeout_ms);
-        let (picked, mut effects) = self.queue.pick(self.limits.batch_ops_max, self.limits.batch_bytes_max, until);
+        let picked = self.queue.pick(self.limits.batch_ops_max, self.limits.batch_bytes_max, until, out);
         let mut logged = Vec::with_capacity(picked.operations.len());
         for (channel, pending) in &picked.operations {
             let at = self.next_timestamp(now, pending.operation.action.ids());
@@ -270,8 +265,7 @@ impl Coordinator {
         let batch = Batch::Operations { operations: logged, keys_at, expire_keys_before };
         let entry = Entry::new(self.end.0.next(), self.end.1, batch);
         let own = Own { picked, instants, attempts: 0, outcomes: None, aborted: false };
-        effects.append(self.send_for_votes(now, Flight::new(entry.into(), Some(own))));
-        effects
+        self.send_for_votes(now, Flight::new(entry.into(), Some(own)), out);
     }
 
     /// timestamps are unique and increase in log order, across failovers and clock jumps. Release 1 cannot read
@@ -321,11 +315,7 @@ impl Coordinator {
         Timestamp(base.0.saturating_add(elapsed_us))
     }
 
-    /// Answers all requests for an operation. A missing outcome is reported as unknown.
-    fn tell(&self, pending: &Pending, outcome: Option<Outcome>, index: Index) -> Effects {
-        fail_or(pending.requests.iter().copied(), &self.answer(outcome, index))
-    }
-
+    /// A missing outcome is reported as unknown.
     fn answer(&self, outcome: Option<Outcome>, index: Index) -> Answer {
         let copies = self.view.as_ref().map_or(0, |view| u32::try_from(view.replicas.len()).unwrap_or(u32::MAX));
         let receipt = Receipt { view: self.number(), index, copies };
@@ -338,15 +328,14 @@ impl Coordinator {
 
     /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless a view change
     /// settled the batch.
-    fn tell_all(&mut self, index: Index, own: Own) -> Effects {
+    fn tell_all(&mut self, index: Index, own: Own, out: &mut Effects) {
         self.tally.finished(own.aborted, own.picked.operations.len(), own.picked.bytes());
-        let mut effects = release(own.picked.tickets);
+        release(own.picked.tickets, out);
         let outcomes = own.outcomes.unwrap_or_default();
         for (at, (_, pending)) in own.picked.operations.iter().enumerate() {
             let outcome = if own.aborted { Some(Outcome::Aborted) } else { outcomes.get(at).cloned() };
-            effects.append(self.tell(pending, outcome, index));
+            fail_or(pending.requests.iter().copied(), &self.answer(outcome, index), out);
         }
-        effects
     }
 
     /// Whether the store was asked to apply all that was decided.
@@ -368,92 +357,79 @@ impl Coordinator {
 
     /// Takes the next step if no entry is out for votes. The start and the end of a view also wait for all
     /// acknowledgements.
-    fn next(&mut self, now: Now) -> Effects {
+    fn next(&mut self, now: Now, out: &mut Effects) {
         if self.flight.is_some() {
-            return Effects::none();
+            return;
         }
         match self.phase {
-            Phase::Idle => Effects::none(),
-            Phase::Serving => self.form_or_tell(now),
-            Phase::Recovering | Phase::HandingOver { .. } if !self.committing.is_empty() => Effects::none(),
-            Phase::Recovering => self.recover(now),
-            Phase::HandingOver { to, leaves, since } => self.hand_over_now(now, (to, leaves), since),
+            Phase::Idle => {}
+            Phase::Serving => self.form_or_tell(now, out),
+            Phase::Recovering | Phase::HandingOver { .. } if !self.committing.is_empty() => {}
+            Phase::Recovering => self.recover(now, out),
+            Phase::HandingOver { to, leaves, since } => self.hand_over_now(now, (to, leaves), since, out),
         }
     }
 }
 
 /// The store may be out of date: a later primary may have changed the message of a repeated post. So the primary confirms its view before the answer.
-fn tell_when_confirmed(requests: Vec<RequestId>, answer: &Answer) -> Effects {
-    let mut effects = Effects::none();
+fn tell_when_confirmed(requests: Vec<RequestId>, answer: &Answer, out: &mut Effects) {
     for request in requests {
-        effects.tell(Note::AnswerWhenConfirmed { request, answer: answer.clone() });
+        out.tell(Note::AnswerWhenConfirmed { request, answer: answer.clone() });
     }
-    effects
 }
 
-fn release(owners: Vec<LockOwner>) -> Effects {
-    let mut effects = Effects::none();
+fn release(owners: Vec<LockOwner>, out: &mut Effects) {
     for owner in owners {
-        effects.tell(Note::Release { owner });
+        out.tell(Note::Release { owner });
     }
-    effects
 }
 
-fn fail_or(requests: impl Iterator<Item = RequestId>, answer: &Answer) -> Effects {
-    let mut effects = Effects::none();
+fn fail_or(requests: impl Iterator<Item = RequestId>, answer: &Answer, out: &mut Effects) {
     for request in requests {
-        effects.answer(request, answer.clone());
+        out.answer(request, answer.clone());
     }
-    effects
 }
 
 impl Machine for Coordinator {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Write { request, operation } => self.on_submit(request, operation),
-            Input::Note(Note::Granted { owner }) => self.on_granted(now, owner),
+            Input::Write { request, operation } => self.on_submit(request, operation, out),
+            Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
             Input::Storage(StorageEvent::Examined { round, verdicts, keys_at }) => {
-                self.on_examined(now, round, verdicts, keys_at)
+                self.on_examined(now, round, verdicts, keys_at, out)
             }
             Input::Peer(from, P::Vote { view, attempt, index, refusal }) => {
                 let asked = |flight: &&Flight| (flight.attempt, flight.entry.index) == (attempt, index);
                 let is_asked = self.flight.iter().any(|flight| flight.stage == Stage::Voting && asked(&flight));
-                let id = self.answers(&from, view).filter(|_| is_asked);
-                id.map_or_else(Effects::none, |id| self.on_vote(now, id, refusal))
+                if let Some(id) = self.answers(&from, view).filter(|_| is_asked) {
+                    self.on_vote(now, id, refusal, out);
+                }
             }
             Input::Peer(from, P::Committed { view, attempt, index }) => {
-                let id = self.answers(&from, view);
-                id.map_or_else(Effects::none, |id| self.on_committed(now, id, (attempt, index)))
+                if let Some(id) = self.answers(&from, view) {
+                    self.on_committed(now, id, (attempt, index), out);
+                }
             }
-            Input::Note(Note::Applying { index }) => self.on_applying(now, index),
-            Input::Storage(StorageEvent::Applied { index, outcomes }) => self.on_applied(now, index, outcomes),
-            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
+            Input::Note(Note::Applying { index }) => self.on_applying(now, index, out),
+            Input::Storage(StorageEvent::Applied { index, outcomes }) => self.on_applied(now, index, outcomes, out),
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view, out),
             Input::Note(Note::Lead { view, tail, committed, last_timestamp }) => {
-                self.on_lead(now, &view, tail, committed, last_timestamp)
+                self.on_lead(now, &view, tail, committed, last_timestamp, out)
             }
-            Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms),
-            Input::Unreachable { address } => self.on_unreachable(now, &address),
+            Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms, out),
+            Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::CampaignFailed { view, no_quorum, reason }) => {
-                self.on_campaign_failed(now, view, no_quorum, &reason)
+                self.on_campaign_failed(now, view, no_quorum, &reason, out)
             }
-            Input::Note(Note::Decided { view, decision }) => {
-                self.courses.decided(now.elapsed, view, decision);
-                Effects::none()
-            }
-            Input::Note(Note::HandOver { to }) => self.on_hand_over(now, to),
-            Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view),
-            Input::Note(Note::Pace { delay_ms }) => {
-                self.pace_ms = delay_ms;
-                Effects::none()
-            }
-            Input::Operator { request, call } => self.on_operator(now, request, call),
-            Input::Peer(from, P::LetMeGo { view }) => self.on_let_me_go(now, &from, view),
-            Input::Note(Note::Members { members }) => self.on_members(now, members),
-            Input::Note(Note::Version { version }) => {
-                self.upgrade.version = version;
-                Effects::none()
-            }
-            Input::Upgrade { request, speakers } => self.on_upgrade(now, request, &speakers),
+            Input::Note(Note::Decided { view, decision }) => self.courses.decided(now.elapsed, view, decision),
+            Input::Note(Note::HandOver { to }) => self.on_hand_over(now, to, out),
+            Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view, out),
+            Input::Note(Note::Pace { delay_ms }) => self.pace_ms = delay_ms,
+            Input::Operator { request, call } => self.on_operator(now, request, call, out),
+            Input::Peer(from, P::LetMeGo { view }) => self.on_let_me_go(now, &from, view, out),
+            Input::Note(Note::Members { members }) => self.on_members(now, members, out),
+            Input::Note(Note::Version { version }) => self.upgrade.version = version,
+            Input::Upgrade { request, speakers } => self.on_upgrade(now, request, &speakers, out),
             other => misrouted(&other),
         }
     }
@@ -469,21 +445,17 @@ impl Machine for Coordinator {
         deadlines.into_iter().flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.campaign_until.take_if(|until| *until <= now.elapsed);
-        effects.append(self.give_way(now));
-        effects.append(self.on_flight_deadlines(now));
+        self.give_way(now, out);
+        self.on_flight_deadlines(now, out);
         if self.is_idle() {
-            let (gone, failed) = self.queue.expire(now.elapsed);
-            effects.append(gone);
-            for pending in failed {
-                effects.append(fail_or(pending.requests.into_iter(), &Answer::Failed(OperationError::Overloaded)));
+            for pending in self.queue.expire(now.elapsed, out) {
+                fail_or(pending.requests.into_iter(), &Answer::Failed(OperationError::Overloaded), out);
             }
         }
-        effects.append(self.next(now));
-        effects.append(self.see_off_again(now));
-        effects
+        self.next(now, out);
+        self.see_off_again(now, out);
     }
 
     fn observe(&self, status: &mut NodeStatus) {

@@ -92,65 +92,63 @@ impl Election {
     }
 
     ///
-    fn begin(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        let Some((view, own)) = self.electorate() else { return effects };
+    fn begin(&mut self, now: Now, out: &mut Effects) {
+        let Some((view, own)) = self.electorate() else { return };
         let higher: BTreeSet<NodeId> = view.replicas.keys().copied().filter(|id| *id > own).collect();
         if higher.is_empty() {
-            return self.campaign(now);
+            return self.campaign(now, out);
         }
         for id in &higher {
             if let Some(seat) = view.replicas.get(id) {
-                effects.send(&seat.address, PeerMessage::Election { view: view.as_ref().clone() });
+                out.send(&seat.address, PeerMessage::Election { view: view.as_ref().clone() });
             }
         }
         let until = now.elapsed.plus(self.timing.election_answer_timeout_ms);
         self.phase = Phase::Asking { waiting: higher, until };
-        effects
     }
 
     /// nobody higher lives, or none that can lead.
-    fn campaign(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        let Some((view, _)) = self.electorate() else { return effects };
+    fn campaign(&mut self, now: Now, out: &mut Effects) {
+        let Some((view, _)) = self.electorate() else { return };
         let suspicion = self.suspected;
         let patience_ms =
             self.timing.vote_timeout_ms.saturating_mul(2) + self.timing.gather_timeout_ms.saturating_mul(3);
         self.phase = Phase::Campaigning { until: now.elapsed.plus(patience_ms) };
         if self.failures == 0 || self.failures.is_power_of_two() {
             let why = suspicion.map_or("a lower node stands".to_owned(), |suspicion| suspicion.sign.to_string());
-            effects.announce(format!(
+            out.announce(format!(
                 "election in view {}: stands as primary; of node {}: {why}",
                 view.number, view.primary
             ));
         }
-        effects.tell(Note::Campaign { view: view.number, suspicion });
-        effects
+        out.tell(Note::Campaign { view: view.number, suspicion });
     }
 
     /// A higher replica cannot lead, or is unreachable.
-    fn cross_off(&mut self, now: Now, id: NodeId) -> Effects {
-        let Phase::Asking { waiting, .. } = &mut self.phase else { return Effects::none() };
+    fn cross_off(&mut self, now: Now, id: NodeId, out: &mut Effects) {
+        let Phase::Asking { waiting, .. } = &mut self.phase else { return };
         waiting.remove(&id);
-        if waiting.is_empty() { self.campaign(now) } else { Effects::none() }
+        if waiting.is_empty() {
+            self.campaign(now, out)
+        }
     }
 
-    fn on_suspected(&mut self, now: Now, view: ViewNumber, suspicion: Suspicion) -> Effects {
+    fn on_suspected(&mut self, now: Now, view: ViewNumber, suspicion: Suspicion, out: &mut Effects) {
         let known = self.electorate().is_some_and(|(known, _)| known.number == view);
         if !known || self.leading {
-            return Effects::none();
+            return;
         }
         self.suspected = Some(suspicion);
         if now.elapsed < self.cannot_lead_until {
             self.phase = Phase::Resting { until: self.cannot_lead_until };
-            return Effects::none();
+            return;
         }
         match self.phase {
             Phase::Idle | Phase::Resting { .. } => {
                 self.failures = 0;
-                self.begin(now)
+                self.begin(now, out)
             }
-            Phase::Asking { .. } | Phase::AwaitingVictory { .. } | Phase::Campaigning { .. } => Effects::none(),
+            Phase::Asking { .. } | Phase::AwaitingVictory { .. } | Phase::Campaigning { .. } => {}
         }
     }
 
@@ -163,26 +161,23 @@ impl Election {
     }
 
     /// a lower id has started an election. `replica.rs` sends the view to a sender that is behind.
-    fn on_election(&mut self, now: Now, from: &Peer, theirs: ViewNumber) -> Effects {
-        let mut effects = Effects::none();
-        let Some((view, _)) = self.electorate() else { return effects };
+    fn on_election(&mut self, now: Now, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
+        let Some((view, _)) = self.electorate() else { return };
         let lower = view.lists_replica(from) && from.voter < self.me.voter;
         if !lower || theirs != view.number {
-            return effects;
+            return;
         }
         if self.leading {
-            effects.send(&from.address, PeerMessage::Victory { view: view.as_ref().clone(), decision: None });
-            return effects;
+            return out.send(&from.address, PeerMessage::Victory { view: view.as_ref().clone(), decision: None });
         }
         let can_lead = now.elapsed >= self.cannot_lead_until;
-        effects.send(&from.address, PeerMessage::Alive { view: view.number, can_lead });
+        out.send(&from.address, PeerMessage::Alive { view: view.number, can_lead });
         if self.phase == Phase::Idle {
-            effects.append(self.begin(now));
+            self.begin(now, out);
         }
-        effects
     }
 
-    fn on_alive(&mut self, now: Now, from: &Peer, view: ViewNumber, can_lead: bool) -> Effects {
+    fn on_alive(&mut self, now: Now, from: &Peer, view: ViewNumber, can_lead: bool, out: &mut Effects) {
         let known = self.electorate().is_some_and(|(known, _)| known.number == view && known.lists_replica(from));
         let asked = match (&self.phase, from.voter.node()) {
             (Phase::Asking { waiting, .. }, Some(id)) => waiting.contains(&id).then_some(id),
@@ -193,35 +188,32 @@ impl Election {
             Some(_) if can_lead => {
                 let until = now.elapsed.plus(self.timing.election_victory_timeout_ms);
                 self.phase = Phase::AwaitingVictory { until };
-                Effects::none()
             }
-            Some(id) => self.cross_off(now, id),
-            None => Effects::none(),
+            Some(id) => self.cross_off(now, id, out),
+            None => {}
         }
     }
 
     /// The primary of this view still leads: the suspicion was wrong, or this node's link is bad. Heartbeats will show
     /// which. They get `not_primary` if the primary has lost its quorum.
-    fn on_victory(&mut self, now: Now, from: &Peer, view: &View) -> Effects {
+    fn on_victory(&mut self, now: Now, from: &Peer, view: &View) {
         let known = self.electorate().is_some_and(|(known, _)| known.number == view.number && known.is_primary(from));
         if known && self.phase != Phase::Idle {
             self.phase = Phase::Resting { until: now.elapsed.plus(self.timing.election_retry_ms) };
         }
-        Effects::none()
     }
 
-    fn on_unreachable(&mut self, now: Now, address: &Address) -> Effects {
+    fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         let voter = self.view.as_ref().and_then(|view| view.voter_at(address));
-        match voter.and_then(|voter| voter.node()) {
-            Some(id) => self.cross_off(now, id),
-            None => Effects::none(),
+        if let Some(id) = voter.and_then(|voter| voter.node()) {
+            self.cross_off(now, id, out);
         }
     }
 
     /// repeats R-12 after a random back-off, which grows to separate duelling candidates.
-    fn on_campaign_failed(&mut self, now: Now, view: ViewNumber, no_quorum: bool) -> Effects {
+    fn on_campaign_failed(&mut self, now: Now, view: ViewNumber, no_quorum: bool) {
         if self.electorate().is_none_or(|(known, _)| known.number != view) {
-            return Effects::none();
+            return;
         }
         if no_quorum {
             self.stand_back(now);
@@ -230,7 +222,6 @@ impl Election {
         let most_ms = first_ms.saturating_mul(1 << self.failures.min(4)).min(self.timing.election_retry_ms.max(1));
         self.failures = self.failures.saturating_add(1);
         self.phase = Phase::Resting { until: now.elapsed.plus(self.rng.u64(most_ms / 2..=most_ms)) };
-        Effects::none()
     }
 
     /// Lets others stand first. Their next heartbeat tells them that no node leads.
@@ -250,7 +241,7 @@ impl Election {
         }
     }
 
-    fn on_view_changed(&mut self, now: Now, view: Arc<View>) -> Effects {
+    fn on_view_changed(&mut self, now: Now, view: Arc<View>) {
         self.suspected = None;
         self.leading = view.is_primary(&self.me);
         self.phase = Phase::Idle;
@@ -264,7 +255,6 @@ impl Election {
         if lower_leads {
             self.plan_take_over(now);
         }
-        Effects::none()
     }
 
     /// Waits for the new view to settle, and for `takeover_backoff` after the join or the last attempt.
@@ -276,63 +266,50 @@ impl Election {
     }
 
     /// first checks that this node reaches all voters. Otherwise it would lead a smaller view.
-    fn on_take_over_due(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        let Some((view, _)) = self.electorate() else { return effects };
+    fn on_take_over_due(&mut self, now: Now, out: &mut Effects) {
+        let Some((view, _)) = self.electorate() else { return };
         self.last_take_over = Some(now.elapsed);
         self.plan_take_over(now);
         if self.suspected.is_some() || now.elapsed < self.cannot_lead_until {
-            return effects;
+            return;
         }
         if let Some(take_over) = &mut self.take_over {
             take_over.reached = Some(BTreeSet::from([self.me.voter.clone()]));
         }
         for peer in view.others(&self.me.voter) {
-            effects.send(&peer.address, PeerMessage::AskView);
+            out.send(&peer.address, PeerMessage::AskView);
         }
-        effects
     }
 
-    fn on_reached(&mut self, from: &Peer, theirs: ViewNumber) -> Effects {
-        let mut effects = Effects::none();
-        let Some((view, _)) = self.electorate() else { return effects };
+    fn on_reached(&mut self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
+        let Some((view, _)) = self.electorate() else { return };
         let counts = view.number == theirs && view.lists(from) && self.suspected.is_none();
-        let Some(take_over) = self.take_over.as_mut().filter(|_| counts) else { return effects };
-        let Some(reached) = &mut take_over.reached else { return effects };
+        let Some(take_over) = self.take_over.as_mut().filter(|_| counts) else { return };
+        let Some(reached) = &mut take_over.reached else { return };
         reached.insert(from.voter.clone());
         if view.voters().all(|peer| reached.contains(&peer.voter)) {
             take_over.reached = None;
             if let Some(primary) = view.primary_peer() {
-                effects.announce(format!("asks node {} to hand over: the highest id leads", view.primary));
-                effects.send(&primary.address, PeerMessage::TakeOver { view: view.number });
+                out.announce(format!("asks node {} to hand over: the highest id leads", view.primary));
+                out.send(&primary.address, PeerMessage::TakeOver { view: view.number });
             }
         }
-        effects
     }
 }
 
 impl Machine for Election {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Note(Note::Suspected { view, suspicion }) => self.on_suspected(now, view, suspicion),
-            Input::Note(Note::Trusted { view }) => {
-                self.on_trusted(view);
-                Effects::none()
-            }
-            Input::Peer(from, P::Election { view }) => self.on_election(now, &from, view.number),
-            Input::Peer(from, P::Alive { view, can_lead }) => self.on_alive(now, &from, view, can_lead),
+            Input::Note(Note::Suspected { view, suspicion }) => self.on_suspected(now, view, suspicion, out),
+            Input::Note(Note::Trusted { view }) => self.on_trusted(view),
+            Input::Peer(from, P::Election { view }) => self.on_election(now, &from, view.number, out),
+            Input::Peer(from, P::Alive { view, can_lead }) => self.on_alive(now, &from, view, can_lead, out),
             Input::Peer(from, P::Victory { view, .. }) => self.on_victory(now, &from, &view),
-            Input::Peer(from, P::ViewIs { view }) => self.on_reached(&from, view.number),
-            Input::Unreachable { address } => self.on_unreachable(now, &address),
+            Input::Peer(from, P::ViewIs { view }) => self.on_reached(&from, view.number, out),
+            Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
-            Input::Note(Note::Serving { view }) => {
-                self.on_trusted(view);
-                Effects::none()
-            }
-            Input::Note(Note::NotServing { view, can_lead }) => {
-                self.on_not_serving(now, view, can_lead);
-                Effects::none()
-            }
+            Input::Note(Note::Serving { view }) => self.on_trusted(view),
+            Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(now, view, can_lead),
             Input::Note(Note::CampaignFailed { view, no_quorum, .. }) => self.on_campaign_failed(now, view, no_quorum),
             other => misrouted(&other),
         }
@@ -349,26 +326,26 @@ impl Machine for Election {
         phase.into_iter().chain(self.take_over.as_ref().map(|take_over| take_over.at)).min()
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         if self.take_over.as_ref().is_some_and(|take_over| take_over.at <= now.elapsed) {
-            effects.append(self.on_take_over_due(now));
+            self.on_take_over_due(now, out);
         }
-        effects.append(match self.phase {
-            Phase::Asking { until, .. } if until <= now.elapsed => self.campaign(now),
+        match self.phase {
+            Phase::Asking { until, .. } if until <= now.elapsed => self.campaign(now, out),
             Phase::AwaitingVictory { until } | Phase::Campaigning { until } | Phase::Resting { until }
                 if until <= now.elapsed =>
             {
                 self.phase = Phase::Idle;
-                if self.suspected.is_some() { self.begin(now) } else { Effects::none() }
+                if self.suspected.is_some() {
+                    self.begin(now, out)
+                }
             }
             Phase::Idle
             | Phase::Asking { .. }
             | Phase::AwaitingVictory { .. }
             | Phase::Campaigning { .. }
-            | Phase::Resting { .. } => Effects::none(),
-        });
-        effects
+            | Phase::Resting { .. } => {}
+        }
     }
 
     fn observe(&self, status: &mut NodeStatus) {

@@ -87,18 +87,16 @@ impl Heartbeats {
         }
     }
 
-    fn on_view_changed(&mut self, now: Now, view: Arc<View>) -> Effects {
-        let mut effects = Effects::none();
+    fn on_view_changed(&mut self, now: Now, view: Arc<View>, out: &mut Effects) {
         self.leading = view.is_primary(&self.me);
         self.suspected = false;
         self.answered_at = now.elapsed;
         let heard = PeerStatus { heard_at: now.elapsed, ..PeerStatus::default() };
         self.heard = view.others(&self.me.voter).map(|peer| (peer.voter, heard)).collect();
         let watched = view.primary_peer().filter(|_| !self.leading && view.lists(&self.me));
-        effects.push(Effect::Watch(watched.map(|peer| peer.address)));
+        out.push(Effect::Watch(watched.map(|peer| peer.address)));
         self.view = Some(view);
-        effects.append(self.beat(now));
-        effects
+        self.beat(now, out);
     }
 
     /// R-18: the addresses of unlisted members, if this node serves. These members may know no live node.
@@ -107,23 +105,20 @@ impl Heartbeats {
         serving.map(|view| self.members.missing_in(view)).unwrap_or_default()
     }
 
-    fn tell_outside(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    fn tell_outside(&mut self, now: Now, out: &mut Effects) {
         self.next_beat = now.elapsed.plus(self.timing.heartbeat_interval_ms);
         if let (Some(view), Some(address)) = (&self.view, self.told.next(&self.outside())) {
-            effects.send(&address, PeerMessage::ViewIs { view: view.as_ref().clone() });
+            out.send(&address, PeerMessage::ViewIs { view: view.as_ref().clone() });
         }
-        effects
     }
 
     /// Sends a heartbeat to the primary. An unlisted witness does so too. A node without answers also asks another node
     /// for the view, which may have changed.
-    fn beat(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        let Some(view) = self.view.clone() else { return effects };
+    fn beat(&mut self, now: Now, out: &mut Effects) {
+        let Some(view) = self.view.clone() else { return };
         self.next_beat = now.elapsed.plus(self.timing.heartbeat_interval_ms);
         if self.leading {
-            return effects;
+            return;
         }
         let listed = view.lists(&self.me);
         let primary = view.primary_peer().filter(|peer| peer.voter != self.me.voter);
@@ -136,34 +131,31 @@ impl Heartbeats {
                 let (view, beat) = (view.number, self.beats);
                 let is_answered = !self.is_unanswered(now);
                 let beat = PeerMessage::Heartbeat { view, beat, log_end, commit_index, hash, is_answered };
-                effects.send(&primary.address, beat);
+                out.send(&primary.address, beat);
             }
             if self.draining {
                 // Also sent from outside the view, so that this node learns of later views and of its removal.
-                effects.send(&primary.address, PeerMessage::LetMeGo { view: view.number });
+                out.send(&primary.address, PeerMessage::LetMeGo { view: view.number });
             }
         }
         let is_outside = !listed && (self.is_witness() || self.draining);
         if self.suspected || is_outside {
-            effects.append(self.ask_around(&view));
+            self.ask_around(&view, out);
         }
-        effects
     }
 
     fn is_witness(&self) -> bool {
         self.me.voter.node().is_none()
     }
 
-    fn ask_around(&mut self, view: &View) -> Effects {
-        let mut effects = Effects::none();
+    fn ask_around(&mut self, view: &View, out: &mut Effects) {
         let known = view.others(&self.me.voter).map(|peer| peer.address);
         let members = self.members.data_addresses();
         let mut addresses: BTreeSet<Address> = known.chain(self.seeds.iter().cloned()).chain(members).collect();
         addresses.remove(&self.me.address);
         if let Some(address) = self.asked.next(&addresses) {
-            effects.send(&address, PeerMessage::AskView);
+            out.send(&address, PeerMessage::AskView);
         }
-        effects
     }
 
     /// Whether the primary has said nothing for `heartbeat.timeout`.
@@ -179,15 +171,14 @@ impl Heartbeats {
         (view, beat): (ViewNumber, u64),
         is_answered: bool,
         status: PeerStatus,
-    ) -> Effects {
-        let mut effects = Effects::none();
-        let Some(known) = &self.view else { return effects };
+        out: &mut Effects,
+    ) {
+        let Some(known) = &self.view else { return };
         if known.number == view && known.lists(from) && is_answered {
             self.heard.insert(from.voter.clone(), PeerStatus { heard_at: now.elapsed, ..status });
         }
         let serving = self.leading.then_some(self.committed);
-        effects.send(&from.address, PeerMessage::HeartbeatAnswer { view: known.number, beat, serving });
-        effects
+        out.send(&from.address, PeerMessage::HeartbeatAnswer { view: known.number, beat, serving });
     }
 
     fn on_answer(
@@ -197,29 +188,28 @@ impl Heartbeats {
         view: ViewNumber,
         beat: u64,
         serving: Option<(Index, Hash)>,
-    ) -> Effects {
-        let mut effects = Effects::none();
+        out: &mut Effects,
+    ) {
         let known = self.view.as_ref().filter(|known| known.number == view && known.is_primary(from));
-        let Some(is_listed) = known.map(|known| known.lists(&self.me)) else { return effects };
+        let Some(is_listed) = known.map(|known| known.lists(&self.me)) else { return };
         if beat > self.beats || self.leading {
-            return effects;
+            return;
         }
-        let Some((index, hash)) = serving else { return self.suspect(now, Sign::SteppedDown) };
+        let Some((index, hash)) = serving else { return self.suspect(now, Sign::SteppedDown, out) };
         if !self.counts(now, beat) {
-            return effects;
+            return;
         }
         self.answered_at = now.elapsed;
         self.lost_at = None;
-        effects.tell(Note::CommitSeen { index, hash });
+        out.tell(Note::CommitSeen { index, hash });
         if !is_listed && self.is_witness() {
             // R-24: ask only after an answer. A witness that cannot hear the primary would be listed and set offline in
             // a loop.
-            effects.send(&from.address, PeerMessage::ListMe { view });
+            out.send(&from.address, PeerMessage::ListMe { view });
         }
         if std::mem::take(&mut self.suspected) {
-            effects.tell(Note::Trusted { view });
+            out.tell(Note::Trusted { view });
         }
-        effects
     }
 
     /// Whether this is the first answer to a heartbeat that was sent within the timeout. A late copy must not renew the
@@ -237,11 +227,10 @@ impl Heartbeats {
         self.unanswered.retain(|(_, sent_at)| now.elapsed < sent_at.plus(timeout_ms));
     }
 
-    fn suspect(&mut self, now: Now, sign: Sign) -> Effects {
-        let mut effects = Effects::none();
-        let Some(view) = &self.view else { return effects };
+    fn suspect(&mut self, now: Now, sign: Sign, out: &mut Effects) {
+        let Some(view) = &self.view else { return };
         if self.suspected || self.leading || !view.lists(&self.me) {
-            return effects;
+            return;
         }
         self.suspected = true;
         let last = match sign {
@@ -250,64 +239,60 @@ impl Heartbeats {
         };
         let served_at = *self.lost_at.get_or_insert(last);
         let suspicion = Suspicion { sign, served_at, noticed_at: now.elapsed };
-        effects.tell(Note::Suspected { view: view.number, suspicion });
-        effects
+        out.tell(Note::Suspected { view: view.number, suspicion });
     }
 
     /// The connection to the primary is lost. Suspects it at once, and also sends a heartbeat, because only the link
     /// may have failed.
-    fn on_lost(&mut self, now: Now, address: &Address, watch: bool) -> Effects {
+    fn on_lost(&mut self, now: Now, address: &Address, watch: bool, out: &mut Effects) {
         let primary = self.view.as_ref().and_then(|view| view.primary_peer());
         let Some(primary) = primary.filter(|peer| peer.address == *address && peer.voter != self.me.voter) else {
-            return Effects::none();
+            return;
         };
         let was = self.suspected;
-        let mut effects = self.suspect(now, Sign::Reset);
+        self.suspect(now, Sign::Reset, out);
         if watch {
-            effects.push(Effect::Watch(Some(primary.address)));
+            out.push(Effect::Watch(Some(primary.address)));
         }
         if !was && self.suspected {
-            effects.append(self.beat(now));
+            self.beat(now, out);
         }
-        effects
     }
 
     /// R-24. The witness must know the current view. A witness that can send but not receive would be listed and set
     /// offline in a loop.
-    fn on_list_me(&self, from: &Peer, theirs: ViewNumber) -> Effects {
-        let mut effects = Effects::none();
+    fn on_list_me(&self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
         let current = |view: &&Arc<View>| self.leading && view.number == theirs;
-        let Some(view) = self.view.as_ref().filter(current) else { return effects };
+        let Some(view) = self.view.as_ref().filter(current) else { return };
         if self.members.is_removed(from) {
             if self.serving == Some(view.number) {
-                effects.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
+                out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
             }
-            return effects;
+            return;
         }
         if from.voter.node().is_none() && view.seat(&from.voter).is_none() {
-            effects.tell(Note::AddWitness { view: view.number, peer: from.clone() });
+            out.tell(Note::AddWitness { view: view.number, peer: from.clone() });
         }
-        effects
     }
 
     /// R-25: ends the process after a serving primary reported its removal. The local store is not enough, because this
     /// node may be the only one that knows the new view.
-    fn retire(&self) -> Effects {
-        let mut effects = Effects::none();
+    fn retire(&self, out: &mut Effects) {
         if let Some(view) = self.view.as_ref().filter(|view| !view.lists(&self.me)) {
-            effects.retire(format!(
+            out.retire(format!(
                 "{} was removed from cluster {} for good: what its data directory holds is of no use to it any more. With an \
                  empty one it joins as a new node",
                 self.me.voter, view.cluster
             ));
         }
-        effects
     }
 
     /// R-26: a drained replica asks to leave at once, and again with each heartbeat.
-    fn on_draining(&mut self, now: Now, on: bool) -> Effects {
+    fn on_draining(&mut self, now: Now, on: bool, out: &mut Effects) {
         self.draining = on;
-        if on && !self.leading { self.beat(now) } else { Effects::none() }
+        if on && !self.leading {
+            self.beat(now, out)
+        }
     }
 
     /// The earliest heartbeat timeout.
@@ -334,62 +319,55 @@ impl Heartbeats {
     }
 
     /// R-11, on the primary: reports voters that were silent too long.
-    fn report_silent(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    fn report_silent(&mut self, now: Now, out: &mut Effects) {
         let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.excused_until) else {
-            return effects;
+            return;
         };
         let timeout_ms = self.timing.heartbeat_timeout_ms;
         for (voter, status) in &mut self.heard {
             if now.elapsed >= status.heard_at.plus(timeout_ms) {
                 let ms = now.elapsed.since(status.heard_at);
                 status.heard_at = now.elapsed; // Report again only after another timeout.
-                effects.tell(Note::Silent { view: view.number, voter: voter.clone(), ms });
+                out.tell(Note::Silent { view: view.number, voter: voter.clone(), ms });
             }
         }
-        effects
     }
 }
 
 impl Machine for Heartbeats {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Peer(from, P::Heartbeat { view, beat, log_end, commit_index, hash: _, is_answered }) => {
                 let status = PeerStatus { log_end, commit_index, heard_at: now.elapsed };
-                self.on_heartbeat(now, &from, (view, beat), is_answered, status)
+                self.on_heartbeat(now, &from, (view, beat), is_answered, status, out)
             }
             Input::Peer(from, P::HeartbeatAnswer { view, beat, serving }) => {
-                self.on_answer(now, &from, view, beat, serving)
+                self.on_answer(now, &from, view, beat, serving, out)
             }
-            Input::WatchEnded { address } => self.on_lost(now, &address, true),
-            Input::Unreachable { address } => self.on_lost(now, &address, false),
-            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
+            Input::WatchEnded { address } => self.on_lost(now, &address, true, out),
+            Input::Unreachable { address } => self.on_lost(now, &address, false, out),
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view, out),
             Input::Note(Note::LogPosition { log_end, committed }) => {
                 self.log_end = log_end;
                 self.committed = committed;
-                Effects::none()
             }
             Input::Note(Note::Serving { view }) => {
                 self.lost_at = None; // It leads since the view began.
                 self.serving = Some(view);
-                Effects::none()
             }
             Input::Note(Note::NotServing { view, .. }) => {
                 if self.view.as_ref().is_none_or(|known| known.number != view) {
-                    return Effects::none();
+                    return;
                 }
                 self.leading = false;
                 self.serving = None;
-                self.suspect(now, Sign::Restarted)
+                self.suspect(now, Sign::Restarted, out)
             }
-            Input::Peer(from, P::ListMe { view }) => self.on_list_me(&from, view),
-            Input::Peer(_, P::Removed { incarnation }) if incarnation == self.me.incarnation => self.retire(),
-            Input::Peer(_, P::Removed { .. }) => Effects::none(), // Meant for an earlier incarnation.
-            Input::Note(Note::Members { members }) => {
-                self.members = members;
-                Effects::none()
-            }
-            Input::Note(Note::Draining { on }) => self.on_draining(now, on),
+            Input::Peer(from, P::ListMe { view }) => self.on_list_me(&from, view, out),
+            Input::Peer(_, P::Removed { incarnation }) if incarnation == self.me.incarnation => self.retire(out),
+            Input::Peer(_, P::Removed { .. }) => {} // Meant for an earlier incarnation.
+            Input::Note(Note::Members { members }) => self.members = members,
+            Input::Note(Note::Draining { on }) => self.on_draining(now, on, out),
             other => misrouted(&other),
         }
     }
@@ -400,18 +378,17 @@ impl Machine for Heartbeats {
         self.suspects_at().into_iter().chain(Some(self.next_beat).filter(|_| beats)).min()
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.excuse_others(now);
-        let mut effects = self.report_silent(now);
+        self.report_silent(now, out);
         let listed = self.view.as_ref().is_some_and(|view| view.lists(&self.me));
         if listed && !self.leading && self.is_unanswered(now) && now.elapsed >= self.excused_until {
             let ms = now.elapsed.since(self.answered_at);
-            effects.append(self.suspect(now, Sign::Silent { ms }));
+            self.suspect(now, Sign::Silent { ms }, out);
         }
         if now.elapsed >= self.next_beat {
-            effects.append(if self.leading { self.tell_outside(now) } else { self.beat(now) });
+            if self.leading { self.tell_outside(now, out) } else { self.beat(now, out) }
         }
-        effects
     }
 
     fn observe(&self, status: &mut NodeStatus) {

@@ -238,15 +238,17 @@ impl LockTable {
         Self::default()
     }
 
-    fn acquire(&mut self, owner: LockOwner, locks: Vec<(Resource, Mode)>) -> Effects {
+    fn acquire(&mut self, owner: LockOwner, locks: Vec<(Resource, Mode)>, out: &mut Effects) {
         if locks.is_empty() && !self.claims.contains_key(&owner) {
-            return granted(owner); // An abort or a view entry needs no locks and no claim.
+            return granted(owner, out); // An abort or a view entry needs no locks and no claim.
         }
         let claim = self.claims.entry(owner).or_default();
         for (resource, mode) in locks {
             claim.want(resource, mode);
         }
-        if self.advance(owner) { granted(owner) } else { Effects::none() }
+        if self.advance(owner) {
+            granted(owner, out)
+        }
     }
 
     /// Takes one lock after the other, until one must be waited for. True when all are held.
@@ -269,9 +271,8 @@ impl LockTable {
     }
 
     /// Releases the owner's locks, and promotes the waiters of each resource in order.
-    fn release(&mut self, owner: LockOwner) -> Effects {
-        let mut effects = Effects::none();
-        let Some(claim) = self.claims.remove(&owner) else { return effects };
+    fn release(&mut self, owner: LockOwner, out: &mut Effects) {
+        let Some(claim) = self.claims.remove(&owner) else { return };
         let mut freed = BTreeSet::new();
         if let Some((resource, _, place)) = claim.waits {
             if let Some(queue) = self.queues.get_mut(&resource) {
@@ -286,13 +287,12 @@ impl LockTable {
             freed.insert(resource);
         }
         for resource in freed {
-            self.promote(&resource, &mut effects);
+            self.promote(&resource, out);
         }
-        effects
     }
 
     /// A promoted owner takes its remaining locks. That frees nothing, so one pass is enough.
-    fn promote(&mut self, resource: &Resource, effects: &mut Effects) {
+    fn promote(&mut self, resource: &Resource, out: &mut Effects) {
         let Some(queue) = self.queues.get_mut(resource) else { return };
         let promoted = queue.promote();
         if queue.is_empty() {
@@ -303,21 +303,21 @@ impl LockTable {
             claim.waits = None;
             claim.held.insert(resource.clone(), mode);
             if self.advance(owner) {
-                effects.append(granted(owner));
+                granted(owner, out);
             }
         }
     }
 }
 
-fn granted(owner: LockOwner) -> Effects {
-    Effects::one(crate::machine::Effect::Tell(Note::Granted { owner }))
+fn granted(owner: LockOwner, out: &mut Effects) {
+    out.tell(Note::Granted { owner })
 }
 
 impl Machine for LockTable {
-    fn step(&mut self, _now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, _now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Note(Note::Acquire { owner, locks }) => self.acquire(owner, locks),
-            Input::Note(Note::Release { owner }) => self.release(owner),
+            Input::Note(Note::Acquire { owner, locks }) => self.acquire(owner, locks, out),
+            Input::Note(Note::Release { owner }) => self.release(owner, out),
             other => misrouted(&other),
         }
     }
@@ -327,9 +327,7 @@ impl Machine for LockTable {
         None
     }
 
-    fn tick(&mut self, _now: Now) -> Effects {
-        Effects::none()
-    }
+    fn on_deadline(&mut self, _: Now, _: &mut Effects) {}
 
     fn observe(&self, status: &mut NodeStatus) {
         status.locks_held = self.claims.values().map(|claim| claim.held.len() as u64).sum();

@@ -22,16 +22,28 @@ use std::sync::Arc;
 /// A state machine that decides one thing.
 pub trait Machine {
     /// Takes one input. Never panics on anything that came from outside.
-    fn step(&mut self, now: Now, input: Input) -> Effects;
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects);
 
-    /// When [`Machine::tick`] is due, if at all.
+    /// When [`Machine::on_deadline`] is due, if at all.
     fn deadline(&self) -> Option<Millis>;
 
     /// Called at its deadline or later. Called too early, it does nothing.
-    fn tick(&mut self, now: Now) -> Effects;
+    fn on_deadline(&mut self, now: Now, out: &mut Effects);
 
     /// Fills in this machine's part of the node's status.
     fn observe(&self, status: &mut NodeStatus);
+
+    fn step(&mut self, now: Now, input: Input) -> Effects {
+        let mut out = Effects::none();
+        self.on_input(now, input, &mut out);
+        out
+    }
+
+    fn tick(&mut self, now: Now) -> Effects {
+        let mut out = Effects::none();
+        self.on_deadline(now, &mut out);
+        out
+    }
 }
 
 /// An event for a machine. `route.rs` lists the machines that get each kind.
@@ -190,20 +202,8 @@ impl Effects {
         Self::default()
     }
 
-    pub fn one(effect: Effect) -> Self {
-        Self(vec![effect])
-    }
-
     pub fn push(&mut self, effect: Effect) {
         self.0.push(effect);
-    }
-
-    pub fn append(&mut self, more: Self) {
-        if self.0.is_empty() {
-            self.0 = more.0; // The common case needs no copy.
-        } else {
-            self.0.extend(more.0);
-        }
     }
 
     pub fn send(&mut self, to: &Address, message: PeerMessage) {

@@ -116,82 +116,65 @@ impl Reads {
         is_full.then_some(Answer::Failed(OperationError::Overloaded))
     }
 
-    fn on_read(&mut self, now: Now, request: RequestId, query: Query) -> Effects {
-        let mut effects = Effects::none();
+    fn on_read(&mut self, now: Now, request: RequestId, query: Query, out: &mut Effects) {
         if let Some(answer) = self.refusal() {
-            effects.answer(request, answer);
-            return effects;
+            return out.answer(request, answer);
         }
         if let Query::Message { id } | Query::Replies { id, .. } = query.split().1 {
             let id = *id;
             self.put(request, Stage::Locating(query), self.lock_limit(now));
-            effects.storage(StorageRequest::Locate { request, id });
+            out.storage(StorageRequest::Locate { request, id });
         } else {
-            self.lock(now, request, query, None, &mut effects);
+            self.lock(now, request, query, None, out);
         }
-        effects
     }
 
     fn lock_limit(&self, now: Now) -> Option<Millis> {
         Some(now.elapsed.plus(self.setup.timing.lock_timeout_ms))
     }
 
-    fn lock(
-        &mut self,
-        now: Now,
-        request: RequestId,
-        query: Query,
-        channel: Option<ChannelName>,
-        effects: &mut Effects,
-    ) {
+    fn lock(&mut self, now: Now, request: RequestId, query: Query, channel: Option<ChannelName>, out: &mut Effects) {
         let locks = locks(&query, channel);
         let until = self.reads.get(&request).map_or_else(|| self.lock_limit(now), |read| read.until);
         self.put(request, Stage::Locking(query), until);
-        effects.tell(Note::Acquire { owner: LockOwner::Read(request), locks });
+        out.tell(Note::Acquire { owner: LockOwner::Read(request), locks });
     }
 
-    fn on_located(&mut self, now: Now, request: RequestId, channel: Option<ChannelName>) -> Effects {
-        let mut effects = Effects::none();
+    fn on_located(&mut self, now: Now, request: RequestId, channel: Option<ChannelName>, out: &mut Effects) {
         // Request ids are shared with the coordinator, whose requests are unknown here.
-        let Some(Read { stage: Stage::Locating(query), .. }) = self.reads.get(&request) else { return effects };
+        let Some(Read { stage: Stage::Locating(query), .. }) = self.reads.get(&request) else { return };
         let query = query.clone();
-        self.lock(now, request, query, channel, &mut effects);
-        effects
+        self.lock(now, request, query, channel, out);
     }
 
-    fn on_granted(&mut self, now: Now, owner: LockOwner) -> Effects {
-        let mut effects = Effects::none();
-        let LockOwner::Read(request) = owner else { return effects };
+    fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
+        let LockOwner::Read(request) = owner else { return };
         match self.reads.get(&request) {
             Some(Read { stage: Stage::Locking(query), .. }) => {
                 let stage = Stage::Query(query.clone());
-                self.confirm(now, request, stage, &mut effects);
+                self.confirm(now, request, stage, out);
             }
-            Some(_) => {}                                  // A repeated grant.
-            None => effects.tell(Note::Release { owner }), // It was given up meanwhile.
+            Some(_) => {}                              // A repeated grant.
+            None => out.tell(Note::Release { owner }), // It was given up meanwhile.
         }
-        effects
     }
 
-    fn on_answer_when_confirmed(&mut self, now: Now, request: RequestId, answer: Answer) -> Effects {
-        let mut effects = Effects::none();
+    fn on_answer_when_confirmed(&mut self, now: Now, request: RequestId, answer: Answer, out: &mut Effects) {
         if self.serving_view().is_none() {
-            effects.answer(request, self.not_primary());
-            return effects;
+            return out.answer(request, self.not_primary());
         }
         // No bound here: the coordinator's queue has one, and `overloaded` would say that nothing took effect.
-        self.confirm(now, request, Stage::Answer(answer), &mut effects);
-        effects
+        self.confirm(now, request, Stage::Answer(answer), out);
     }
 
     /// Makes the read wait for a confirmation that begins now or later.
-    fn confirm(&mut self, now: Now, request: RequestId, stage: Stage, effects: &mut Effects) {
+    fn confirm(&mut self, now: Now, request: RequestId, stage: Stage, out: &mut Effects) {
         self.put(request, stage, Some(now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
         self.ready.push(request);
-        self.begin_round(now, effects);
+        self.begin_round(now, out);
     }
 
-    fn begin_round(&mut self, now: Now, effects: &mut Effects) {
+    fn begin_round(&mut self, now: Now, out: &mut Effects) {
         if self.round.is_some() || self.ready.is_empty() {
             return;
         }
@@ -204,7 +187,7 @@ impl Reads {
             reads: std::mem::take(&mut self.ready),
             resend_at: now.elapsed,
         });
-        self.ask(now, effects);
+        self.ask(now, out);
     }
 
     /// A quorum that is likely to answer soon. None when it is time to ask everybody.
@@ -218,7 +201,7 @@ impl Reads {
 
     /// Asks the voters that have not answered this round. The local replica gets a message too, because only it knows
     /// what it has accepted.
-    fn ask(&mut self, now: Now, effects: &mut Effects) {
+    fn ask(&mut self, now: Now, out: &mut Effects) {
         let (Some(view), Some(round)) = (&self.view, &mut self.round) else { return };
         round.resend_at = now.elapsed.plus(self.setup.timing.resend_ms);
         let me = &self.setup.me;
@@ -228,17 +211,24 @@ impl Reads {
         };
         for peer in view.voters().filter(is_asked) {
             let address = if peer.voter == me.voter { &me.address } else { &peer.address };
-            effects.send(address, PeerMessage::Confirm { view: view.number, round: round.number });
+            out.send(address, PeerMessage::Confirm { view: view.number, round: round.number });
         }
     }
 
-    fn on_confirmed(&mut self, now: Now, from: &Peer, view: ViewNumber, number: u64, no: Option<Refusal>) -> Effects {
-        let mut effects = Effects::none();
+    fn on_confirmed(
+        &mut self,
+        now: Now,
+        from: &Peer,
+        view: ViewNumber,
+        number: u64,
+        no: Option<Refusal>,
+        out: &mut Effects,
+    ) {
         let Some(current) = self.serving_view().filter(|current| current.number == view).cloned() else {
-            return effects;
+            return;
         };
         let Some(round) = self.round.as_mut().filter(|round| round.number == number && current.lists(from)) else {
-            return effects;
+            return;
         };
         round.answered.insert(from.voter.clone());
         let are_others_needed = no.is_some() && round.asked.take().is_some();
@@ -246,7 +236,7 @@ impl Reads {
             None => {
                 round.yes.insert(from.voter.clone());
             }
-            Some(Refusal::Accepted(_)) => self.on_half_decided(now, view, &from.voter, &mut effects),
+            Some(Refusal::Accepted(_)) => self.on_half_decided(now, view, &from.voter, out),
             // The later view arrives in a separate message. The other refusals do not apply to `Confirm`.
             Some(
                 Refusal::StaleView
@@ -258,20 +248,19 @@ impl Reads {
             ) => {}
         }
         if self.is_confirmed(&current) {
-            self.finish_round(now, &mut effects);
+            self.finish_round(now, out);
         } else if are_others_needed {
-            self.ask(now, &mut effects);
+            self.ask(now, out);
         }
-        effects
     }
 
-    fn on_half_decided(&mut self, now: Now, view: ViewNumber, voter: &Voter, effects: &mut Effects) {
+    fn on_half_decided(&mut self, now: Now, view: ViewNumber, voter: &Voter, out: &mut Effects) {
         if self.asked_to_end.is_some_and(|(asked, again)| asked == view && now.elapsed < again) {
             return;
         }
         // Again after a while: the campaign may have been outbid.
         self.asked_to_end = Some((view, now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
-        effects.tell(Note::SetOffline { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
+        out.tell(Note::SetOffline { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
     }
 
     fn is_confirmed(&self, view: &View) -> bool {
@@ -279,97 +268,101 @@ impl Reads {
         yes.is_some_and(|yes| yes.contains(&self.setup.me.voter) && view.is_quorum(yes))
     }
 
-    fn finish_round(&mut self, now: Now, effects: &mut Effects) {
+    fn finish_round(&mut self, now: Now, out: &mut Effects) {
         let Some(round) = self.round.take() else { return };
         if round.asked.is_none() {
             self.quickest = Some((round.yes, now.elapsed.plus(self.setup.timing.heartbeat_interval_ms)));
         }
         for request in round.reads {
-            self.serve(request, effects);
+            self.serve(request, out);
         }
-        self.begin_round(now, effects);
+        self.begin_round(now, out);
     }
 
-    fn serve(&mut self, request: RequestId, effects: &mut Effects) {
+    fn serve(&mut self, request: RequestId, out: &mut Effects) {
         match self.take(request) {
             Some(Stage::Query(query)) => {
                 self.put(request, Stage::Reading, None);
-                effects.storage(StorageRequest::Query { request, query });
+                out.storage(StorageRequest::Query { request, query });
             }
-            Some(Stage::Answer(answer)) => effects.answer(request, answer),
+            Some(Stage::Answer(answer)) => out.answer(request, answer),
             // Given up while the round ran. The other stages are in no round.
             None | Some(Stage::Locating(_) | Stage::Locking(_) | Stage::Reading) => {}
         }
     }
 
-    fn on_queried(&mut self, request: RequestId, found: Result<Found, OperationError>, index: Index) -> Effects {
-        let mut effects = Effects::none();
+    fn on_queried(
+        &mut self,
+        request: RequestId,
+        found: Result<Found, OperationError>,
+        index: Index,
+        out: &mut Effects,
+    ) {
         let (Some(view), Some(Read { stage: Stage::Reading, .. })) = (self.serving, self.reads.get(&request)) else {
-            return effects;
+            return;
         };
         self.take(request);
-        effects.tell(Note::Release { owner: LockOwner::Read(request) });
-        effects.answer(
+        out.tell(Note::Release { owner: LockOwner::Read(request) });
+        out.answer(
             request,
             match found {
                 Ok(found) => Answer::Read(found, Receipt { view, index, copies: 0 }),
                 Err(error) => Answer::Failed(error),
             },
         );
-        effects
     }
 
-    fn on_view_changed(&mut self, view: Arc<View>) -> Effects {
+    fn on_view_changed(&mut self, view: Arc<View>, out: &mut Effects) {
         if self.view.as_ref().is_some_and(|known| known.number >= view.number) {
-            return Effects::none();
+            return;
         }
         self.view = Some(view);
-        self.depose()
+        self.depose(out)
     }
 
-    fn on_not_serving(&mut self, view: ViewNumber) -> Effects {
-        if self.serving == Some(view) { self.depose() } else { Effects::none() }
+    fn on_not_serving(&mut self, view: ViewNumber, out: &mut Effects) {
+        if self.serving == Some(view) {
+            self.depose(out)
+        }
     }
 
-    fn depose(&mut self) -> Effects {
-        let mut effects = Effects::none();
+    fn depose(&mut self, out: &mut Effects) {
         self.serving = None;
         self.round = None;
         self.quickest = None;
         self.ready.clear();
         let answer = self.not_primary();
         for request in self.reads.keys().copied().collect::<Vec<_>>() {
-            self.give_up(request, answer.clone(), &mut effects);
+            self.give_up(request, answer.clone(), out);
         }
         assert!(self.reads.is_empty() && self.timers.is_empty(), "a read outlived its view");
-        effects
     }
 
-    fn give_up(&mut self, request: RequestId, answer: Answer, effects: &mut Effects) {
+    fn give_up(&mut self, request: RequestId, answer: Answer, out: &mut Effects) {
         match self.take(request) {
             Some(Stage::Locking(_) | Stage::Query(_) | Stage::Reading) => {
-                effects.tell(Note::Release { owner: LockOwner::Read(request) });
+                out.tell(Note::Release { owner: LockOwner::Read(request) })
             }
             Some(Stage::Locating(_) | Stage::Answer(_)) => {} // It has asked for no locks.
             None => return,
         }
-        effects.answer(request, answer);
+        out.answer(request, answer);
     }
 
-    fn give_up_late(&mut self, now: Now, effects: &mut Effects) {
+    fn give_up_late(&mut self, now: Now, out: &mut Effects) {
         while let Some((until, request)) = self.timers.first().copied().filter(|(until, _)| *until <= now.elapsed) {
             let answer = match self.reads.get(&request).map(|read| &read.stage) {
                 Some(Stage::Locating(_) | Stage::Locking(_)) => Answer::Failed(OperationError::Overloaded),
                 Some(Stage::Query(_) | Stage::Answer(_) | Stage::Reading) | None => self.not_primary(),
             };
-            self.give_up(request, answer, effects);
+            self.give_up(request, answer, out);
             self.timers.remove(&(until, request));
         }
         let reads = &self.reads;
         self.ready.retain(|request| reads.contains_key(request));
         if self.round.as_ref().is_some_and(|round| round.reads.iter().all(|request| !reads.contains_key(request))) {
             self.round = None;
-            self.begin_round(now, effects);
+            self.begin_round(now, out);
         }
     }
 
@@ -433,25 +426,26 @@ fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
 }
 
 impl Machine for Reads {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Read { request, query } => self.on_read(now, request, query),
-            Input::Storage(StorageEvent::Located { request, channel }) => self.on_located(now, request, channel),
-            Input::Note(Note::Granted { owner }) => self.on_granted(now, owner),
+            Input::Read { request, query } => self.on_read(now, request, query, out),
+            Input::Storage(StorageEvent::Located { request, channel }) => self.on_located(now, request, channel, out),
+            Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
             Input::Peer(from, P::Confirmed { view, round, refusal }) => {
-                self.on_confirmed(now, &from, view, round, refusal)
+                self.on_confirmed(now, &from, view, round, refusal, out)
             }
-            Input::Storage(StorageEvent::Queried { request, found, index }) => self.on_queried(request, found, index),
-            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(view),
+            Input::Storage(StorageEvent::Queried { request, found, index }) => {
+                self.on_queried(request, found, index, out)
+            }
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(view, out),
             Input::Note(Note::Serving { view }) => {
                 if self.view.as_ref().is_some_and(|known| known.number == view && known.is_primary(&self.setup.me)) {
                     self.serving = Some(view);
                 }
-                Effects::none()
             }
-            Input::Note(Note::NotServing { view, .. }) => self.on_not_serving(view),
+            Input::Note(Note::NotServing { view, .. }) => self.on_not_serving(view, out),
             Input::Note(Note::AnswerWhenConfirmed { request, answer }) => {
-                self.on_answer_when_confirmed(now, request, answer)
+                self.on_answer_when_confirmed(now, request, answer, out)
             }
             other => misrouted(&other),
         }
@@ -462,14 +456,12 @@ impl Machine for Reads {
         first.into_iter().chain(self.round.as_ref().map(|round| round.resend_at)).min()
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        self.give_up_late(now, &mut effects);
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
+        self.give_up_late(now, out);
         if let Some(round) = self.round.as_mut().filter(|round| round.resend_at <= now.elapsed) {
             round.asked = None; // Some voters are late, so ask all.
-            self.ask(now, &mut effects);
+            self.ask(now, out);
         }
-        effects
     }
 
     fn observe(&self, status: &mut NodeStatus) {

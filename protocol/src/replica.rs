@@ -20,7 +20,7 @@ mod voting;
 use crate::change::Sign;
 use crate::ids::{Address, Attempt, Ballot, Index, Millis, Now, Peer, SessionId, ViewNumber, WriteId};
 use crate::log::Entry;
-use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, misrouted};
+use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
 use crate::member::Members;
 use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, Role};
@@ -110,9 +110,9 @@ impl Replica {
         view.is_primary(&self.me)
     }
 
-    fn write_vote(&mut self, vote: VoteRecord, after: AfterWrite) -> Effects {
+    fn write_vote(&mut self, vote: VoteRecord, after: AfterWrite, out: &mut Effects) {
         let write = self.remember_write(after);
-        Effects::one(Effect::Storage(StorageRequest::WriteVote { write, vote }))
+        out.storage(StorageRequest::WriteVote { write, vote })
     }
 
     fn remember_write(&mut self, after: AfterWrite) -> WriteId {
@@ -127,27 +127,25 @@ impl Replica {
     }
 
     /// Section 2: only a decided view is ever acted on, and it is made durable first.
-    fn on_learnt(&mut self, view: View) -> Effects {
+    fn on_learnt(&mut self, view: View, out: &mut Effects) {
         let rivals = [self.view.as_deref(), self.adopting.as_ref()];
         for rival in rivals.into_iter().flatten() {
             if rival.number == view.number && *rival != view {
-                return Effects::one(Effect::Halt(format!(
-                    "two different views have the number {}: {rival:?} and {view:?}",
-                    view.number
-                )));
+                return out
+                    .halt(format!("two different views have the number {}: {rival:?} and {view:?}", view.number));
             }
             if rival.cluster != view.cluster || rival.number >= view.number {
-                return Effects::none();
+                return;
             }
         }
         self.adopting = Some(view.clone());
         let record = VoteRecord { view: view.clone(), promised: None, accepted: None };
-        self.write_vote(record, AfterWrite::Adopt(view))
+        self.write_vote(record, AfterWrite::Adopt(view), out)
     }
 
-    fn adopt(&mut self, now: Now, view: View) -> Effects {
+    fn adopt(&mut self, now: Now, view: View, out: &mut Effects) {
         if self.number() >= view.number {
-            return Effects::none(); // A later view was learnt during this write.
+            return; // A later view was learnt during this write.
         }
         if self.adopting.as_ref().is_some_and(|adopting| adopting.number == view.number) {
             self.adopting = None;
@@ -157,114 +155,97 @@ impl Replica {
         self.suspects = None;
         let view = Arc::new(view);
         self.view = Some(view.clone());
-        let mut effects = self.apply_committed();
-        effects.announce(format!("view {}: {}", view.number, describe(&view)));
+        self.apply_committed(out);
+        out.announce(format!("view {}: {}", view.number, describe(&view)));
         if self.diverged && !view.lists(&self.me) {
             self.diverged = false;
-            effects.tell(Note::Diverged); // First, so that the joiner asks only once, for all data.
+            out.tell(Note::Diverged); // First, so that the joiner asks only once, for all data.
         }
-        effects.tell(Note::ViewChanged { view: view.clone() });
-        effects.append(self.settle_locks(&view));
+        out.tell(Note::ViewChanged { view: view.clone() });
+        self.settle_locks(&view, out);
         if self.leads(&view) {
-            effects.tell(Note::Lead {
+            out.tell(Note::Lead {
                 view,
                 tail: self.slots.tail().map(|slot| slot.entry.clone()).collect(),
                 committed: self.slots.committed,
                 last_timestamp: self.slots.last_timestamp,
             });
         }
-        effects.append(self.replay(now));
-        effects
+        self.replay(now, out);
     }
 
     /// Handles the messages that arrived before their view.
-    fn replay(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    fn replay(&mut self, now: Now, out: &mut Effects) {
         for input in std::mem::take(&mut self.held) {
-            effects.append(self.step(now, input));
+            self.on_input(now, input, out);
         }
-        effects
     }
 
     /// Holds back a message of a later view.
-    fn hold(&mut self, input: Input) -> Effects {
+    fn hold(&mut self, input: Input) {
         if self.held.len() < HELD_LETTERS_MAX && !self.held.contains(&input) {
             self.held.push(input);
         }
-        Effects::none()
     }
 
-    fn suspect(&mut self, view: ViewNumber, sign: Option<Sign>) -> Effects {
+    fn suspect(&mut self, view: ViewNumber, sign: Option<Sign>) {
         if view == self.number() {
             self.suspects = sign;
         }
-        Effects::none()
     }
 
     /// Section 11: sends the view to a peer that is behind, or asks a peer that is ahead.
-    fn on_heard(&self, from: &Peer, theirs: ViewNumber) -> Effects {
-        let mut effects = Effects::none();
+    fn on_heard(&self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
         let adopting = self.adopting.as_ref().map_or(ViewNumber(0), |view| view.number);
         match &self.view {
             Some(view) if theirs < view.number => {
-                effects.send(&from.address, PeerMessage::ViewIs { view: view.as_ref().clone() });
+                out.send(&from.address, PeerMessage::ViewIs { view: view.as_ref().clone() })
             }
-            Some(_) if theirs > self.number() && theirs > adopting => effects.send(&from.address, PeerMessage::AskView),
+            Some(_) if theirs > self.number() && theirs > adopting => out.send(&from.address, PeerMessage::AskView),
             Some(_) | None => {}
         }
-        effects
     }
 
-    fn on_ask_view(&self, from: &Peer) -> Effects {
-        let mut effects = Effects::none();
+    fn on_ask_view(&self, from: &Peer, out: &mut Effects) {
         if let Some(view) = &self.view {
-            effects.send(&from.address, PeerMessage::ViewIs { view: view.as_ref().clone() });
+            out.send(&from.address, PeerMessage::ViewIs { view: view.as_ref().clone() });
         }
-        effects
     }
 
-    fn on_durable(&mut self, now: Now, write: WriteId) -> Effects {
+    fn on_durable(&mut self, now: Now, write: WriteId, out: &mut Effects) {
         match self.writes.remove(&write) {
-            Some(AfterWrite::Adopt(view)) => self.adopt(now, view),
-            Some(AfterWrite::Say { to, view, message }) => {
-                let mut effects = Effects::none();
-                if view == self.number() {
-                    effects.send(&to, message);
-                }
-                effects
-            }
-            Some(AfterWrite::Vote { to, view, attempt, index }) => self.on_logged(&to, view, attempt, index),
-            None => Effects::none(),
+            Some(AfterWrite::Adopt(view)) => self.adopt(now, view, out),
+            Some(AfterWrite::Say { to, view, message }) if view == self.number() => out.send(&to, message),
+            Some(AfterWrite::Vote { to, view, attempt, index }) => self.on_logged(&to, view, attempt, index, out),
+            Some(AfterWrite::Say { .. }) | None => {}
         }
     }
 
     /// whether a later view is known or accepted, in memory or on disk.
-    fn on_fence(&self, view: ViewNumber, session: SessionId) -> Effects {
+    fn on_fence(&self, view: ViewNumber, session: SessionId, out: &mut Effects) {
         let accepted = self.accepted.is_some() || self.adopting.is_some() || self.number() != view;
-        Effects::one(Effect::Tell(Note::Fenced { view, session, accepted }))
+        out.tell(Note::Fenced { view, session, accepted })
     }
 
     /// Section 9: puts the recovered state into force. The primary's role does not survive a restart (section 2).
-    fn start(&mut self) -> Effects {
-        let mut effects = Effects::none();
+    fn start(&mut self, out: &mut Effects) {
         let members = std::mem::take(&mut self.members);
         if !members.is_empty() {
-            effects.tell(Note::Members { members });
-            effects.tell(Note::Version { version: self.version });
+            out.tell(Note::Members { members });
+            out.tell(Note::Version { version: self.version });
         }
-        let Some(view) = self.view.clone() else { return effects };
-        effects.tell(Note::ViewChanged { view: view.clone() });
-        effects.append(self.log_position());
-        effects.append(self.settle_locks(&view));
+        let Some(view) = self.view.clone() else { return };
+        out.tell(Note::ViewChanged { view: view.clone() });
+        self.log_position(out);
+        self.settle_locks(&view, out);
         if self.leads(&view) {
-            effects.tell(Note::NotServing { view: view.number, can_lead: true });
+            out.tell(Note::NotServing { view: view.number, can_lead: true });
         }
-        effects
     }
 
     /// Where the log stands, for heartbeats and synchronisation.
-    fn log_position(&self) -> Effects {
-        Effects::one(Effect::Tell(Note::LogPosition { log_end: self.slots.end().0, committed: self.slots.committed }))
+    fn log_position(&self, out: &mut Effects) {
+        out.tell(Note::LogPosition { log_end: self.slots.end().0, committed: self.slots.committed })
     }
 }
 
@@ -277,7 +258,7 @@ fn describe(view: &View) -> String {
 }
 
 impl Machine for Replica {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Peer(_, P::Prepare { view, .. } | P::Commit { view, .. } | P::Confirm { view, .. })
                 if view > self.number() =>
@@ -285,30 +266,31 @@ impl Machine for Replica {
                 self.hold(input)
             }
             Input::Peer(from, P::Prepare { view, attempt, entry, commit_index }) => {
-                self.on_prepare(now, Ask { from, view, attempt, entry, commit_index })
+                self.on_prepare(now, Ask { from, view, attempt, entry, commit_index }, out)
             }
             Input::Peer(from, P::Commit { view, attempt, index, hash }) => {
-                self.on_commit(now, &from.address, (view, attempt, index), hash)
+                self.on_commit(now, &from.address, (view, attempt, index), hash, out)
             }
-            Input::Peer(from, P::Confirm { view, round }) => self.on_confirm(&from, view, round),
-            Input::Peer(from, P::Trial { view, campaign }) => self.on_trial(&from, view, campaign),
-            Input::Peer(from, P::Promise { view, ballot }) => self.on_promise(&from, view, ballot),
-            Input::Peer(from, P::Accept { view, ballot, proposal }) => self.on_accept(&from, view, ballot, proposal),
-            Input::Peer(from, P::AskView) => self.on_ask_view(&from),
-            Input::Heard { from, view } => self.on_heard(&from, view),
-            Input::Note(Note::Learnt { view }) => self.on_learnt(view),
-            Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write),
-            Input::Storage(StorageEvent::Applied { index, .. }) => {
-                self.slots.applied = self.slots.applied.max(index);
-                Effects::none()
+            Input::Peer(from, P::Confirm { view, round }) => self.on_confirm(&from, view, round, out),
+            Input::Peer(from, P::Trial { view, campaign }) => self.on_trial(&from, view, campaign, out),
+            Input::Peer(from, P::Promise { view, ballot }) => self.on_promise(&from, view, ballot, out),
+            Input::Peer(from, P::Accept { view, ballot, proposal }) => {
+                self.on_accept(&from, view, ballot, proposal, out)
             }
-            Input::Note(Note::Granted { owner }) => self.on_granted(owner),
+            Input::Peer(from, P::AskView) => self.on_ask_view(&from, out),
+            Input::Heard { from, view } => self.on_heard(&from, view, out),
+            Input::Note(Note::Learnt { view }) => self.on_learnt(view, out),
+            Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write, out),
+            Input::Storage(StorageEvent::Applied { index, .. }) => self.slots.applied = self.slots.applied.max(index),
+            Input::Note(Note::Granted { owner }) => self.on_granted(owner, out),
             Input::Note(Note::Suspected { view, suspicion }) => self.suspect(view, Some(suspicion.sign)),
             Input::Note(Note::Trusted { view }) => self.suspect(view, None),
-            Input::Note(Note::CommitSeen { index, hash }) => self.on_commit_seen(now, index, hash),
-            Input::Note(Note::Fence { view, session }) => self.on_fence(view, session),
-            Input::Note(Note::SyncBegan { from }) => self.on_sync_began(from),
-            Input::Note(Note::Synced { index, hash, last_timestamp }) => self.on_synced((index, hash), last_timestamp),
+            Input::Note(Note::CommitSeen { index, hash }) => self.on_commit_seen(now, index, hash, out),
+            Input::Note(Note::Fence { view, session }) => self.on_fence(view, session, out),
+            Input::Note(Note::SyncBegan { from }) => self.on_sync_began(from, out),
+            Input::Note(Note::Synced { index, hash, last_timestamp }) => {
+                self.on_synced((index, hash), last_timestamp, out)
+            }
             other => misrouted(&other),
         }
     }
@@ -321,14 +303,13 @@ impl Machine for Replica {
         waits.into_iter().chain(self.apply_at).min()
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         if !self.started {
             self.started = true;
-            return self.start();
+            return self.start(out);
         }
-        let mut effects = self.on_apply_deadline(now);
-        effects.append(self.on_lock_deadline(now));
-        effects
+        self.on_apply_deadline(now, out);
+        self.on_lock_deadline(now, out);
     }
 
     fn observe(&self, status: &mut NodeStatus) {

@@ -144,3 +144,9 @@ pub fn decision(promised: BTreeSet<Voter>, accepted: BTreeSet<Voter>) -> Decisio
         stalled_ms: 0,
     }
 }
+
+impl Effects {
+    pub fn append(&mut self, more: Self) {
+        more.into_iter().for_each(|effect| self.push(effect));
+    }
+}

@@ -25,14 +25,15 @@ impl Campaign {
         view: ViewNumber,
         campaign: u64,
         (willing, promised, sign): (bool, Option<Ballot>, Option<Sign>),
-    ) -> Effects {
+        out: &mut Effects,
+    ) {
         let is_own = from.voter == self.me.voter;
         let listed = self.electorate(view).is_some_and(|known| known.lists(from));
         if let Some(run) = self.run.as_mut().filter(|run| listed && run.campaign == campaign) {
             run.account.saw(&from.voter, sign);
         }
         let Some(run) = self.current(from, view, [Stage::Trial; 2]).filter(|run| run.campaign == campaign) else {
-            return Effects::none();
+            return;
         };
         run.answered.insert(from.voter.clone());
         // A lower node's election may start this trial before this node suspects the primary. That does not make it
@@ -44,7 +45,7 @@ impl Campaign {
             run.no.insert(from.voter.clone());
         }
         self.round = self.round.max(promised.map_or(0, |ballot| ballot.round));
-        self.advance(now)
+        self.advance(now, out)
     }
 
     pub(super) fn on_promised(
@@ -54,13 +55,14 @@ impl Campaign {
         view: ViewNumber,
         ballot: Ballot,
         answer: BallotAnswer,
-    ) -> Effects {
+        out: &mut Effects,
+    ) {
         let stages = [Stage::PromiseSelf, Stage::Promise];
         let Some(run) = self.current(from, view, stages).filter(|run| run.ballot == ballot) else {
-            return Effects::none();
+            return;
         };
         match answer {
-            BallotAnswer::Outbid(higher) => return self.outbid(now, higher),
+            BallotAnswer::Outbid(higher) => return self.outbid(now, higher, out),
             BallotAnswer::Yes(accepted) => {
                 run.yes.insert(from.voter.clone());
                 if accepted.as_ref().map(|(ballot, _)| *ballot) > run.accepted.as_ref().map(|(ballot, _)| *ballot) {
@@ -68,7 +70,7 @@ impl Campaign {
                 }
             }
         }
-        self.advance(now)
+        self.advance(now, out)
     }
 
     pub(super) fn on_accepted(
@@ -78,32 +80,33 @@ impl Campaign {
         view: ViewNumber,
         ballot: Ballot,
         answer: &BallotAnswer,
-    ) -> Effects {
+        out: &mut Effects,
+    ) {
         if let (Some(closed), BallotAnswer::Yes(_)) = (&mut self.decided, answer) {
             closed.accepted_late(from, view, ballot);
         }
         let stages = [Stage::AcceptSelf, Stage::Accept];
         let Some(run) = self.current(from, view, stages).filter(|run| run.ballot == ballot) else {
-            return Effects::none();
+            return;
         };
         match answer {
-            BallotAnswer::Outbid(higher) => return self.outbid(now, *higher),
+            BallotAnswer::Outbid(higher) => return self.outbid(now, *higher, out),
             BallotAnswer::Yes(_) => {
                 run.yes.insert(from.voter.clone());
             }
         }
-        self.advance(now)
+        self.advance(now, out)
     }
 
     /// Counts an unreachable voter as a no. Its answer to an earlier request may still arrive.
-    pub(super) fn on_unreachable(&mut self, now: Now, address: &Address) -> Effects {
-        let (Some(view), Some(run)) = (&self.view, &mut self.run) else { return Effects::none() };
+    pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
+        let (Some(view), Some(run)) = (&self.view, &mut self.run) else { return };
         match view.voter_at(address) {
             Some(voter) if voter != self.me.voter && !run.yes.contains(&voter) => {
                 run.no.insert(voter);
-                self.advance(now)
+                self.advance(now, out)
             }
-            Some(_) | None => Effects::none(),
+            Some(_) | None => {}
         }
     }
 }

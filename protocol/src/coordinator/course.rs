@@ -120,22 +120,29 @@ impl Courses {
 
 impl Coordinator {
     /// Sends the next batch. Sends the courses instead if no batch is ready, or if they are overdue.
-    pub(super) fn form_or_tell(&mut self, now: Now) -> Effects {
+    pub(super) fn form_or_tell(&mut self, now: Now, out: &mut Effects) {
         if self.leaving.is_waiting() {
             // Without this check, a decided but unanswered removal would be sent again.
-            return if self.may_send() { self.form_removal(now) } else { Effects::none() };
+            if self.may_send() {
+                self.form_removal(now, out);
+            }
+            return;
         }
         if self.upgrade.is_wanted() {
-            return if self.may_send() { self.form_upgrade(now) } else { Effects::none() };
+            if self.may_send() {
+                self.form_upgrade(now, out);
+            }
+            return;
         }
         let Some((idle, busy)) = self.courses.due_at else {
-            return self.form(now);
+            return self.form(now, out);
         };
-        let mut effects = if busy <= now.elapsed { Effects::none() } else { self.form(now) };
-        if idle <= now.elapsed && self.may_tell() {
-            effects.append(self.tell_courses(now));
+        if now.elapsed < busy {
+            self.form(now, out);
         }
-        effects
+        if idle <= now.elapsed && self.may_tell() {
+            self.tell_courses(now, out);
+        }
     }
 
     /// Whether an entry may be sent that no client waits for.
@@ -143,51 +150,48 @@ impl Coordinator {
         self.is_idle() && self.may_send()
     }
 
-    fn tell_courses(&mut self, now: Now) -> Effects {
+    fn tell_courses(&mut self, now: Now, out: &mut Effects) {
         self.courses.due_at = None;
         self.courses.close();
         if self.courses.waiting.is_empty() {
-            return Effects::none();
+            return;
         }
-        self.lock_then_tell(now, Batch::Courses(self.courses.waiting.clone()))
+        self.lock_then_tell(now, Batch::Courses(self.courses.waiting.clone()), out)
     }
 
     /// Requests the lock for an entry without client operations. The entry is sent once the lock is held.
-    pub(super) fn lock_then_tell(&mut self, now: Now, batch: Batch) -> Effects {
+    pub(super) fn lock_then_tell(&mut self, now: Now, batch: Batch, out: &mut Effects) {
         let mut flight = Flight::new(Entry::new(self.end.0.next(), self.end.1, batch).into(), None);
         let owner = LockOwner::Ticket(self.queue.new_ticket());
         flight.inherited_lock = Some(owner);
         flight.wait(now, self.timing.resend_ms);
-        let mut effects = Effects::none();
-        effects.tell(Note::Acquire { owner, locks: flight.entry.locks() });
+        out.tell(Note::Acquire { owner, locks: flight.entry.locks() });
         self.flight = Some(flight);
-        effects
     }
 
     /// Lets a ready batch overtake an entry that has waited a while for its lock. That lock may be queued behind a
     /// reader of the whole store, which waits for the batch's locks.
-    pub(super) fn give_way(&mut self, now: Now) -> Effects {
+    pub(super) fn give_way(&mut self, now: Now, out: &mut Effects) {
         let waits = |flight: &Flight| flight.stage == Stage::Locking && flight.resend_at <= now.elapsed;
-        let Some(flight) = self.flight.as_ref().filter(|flight| waits(flight)) else { return Effects::none() };
+        let Some(flight) = self.flight.as_ref().filter(|flight| waits(flight)) else { return };
         if self.phase != Phase::Serving || !self.queue.is_ready() {
-            return Effects::none();
+            return;
         }
         if let Batch::Courses(_) = flight.entry.batch {
             self.courses.put_off(now.elapsed, self.timing.resend_ms);
         }
-        let mut effects = self.untell();
-        effects.append(self.form(now));
-        effects
+        self.untell(out);
+        self.form(now, out);
     }
 
     /// Drops an unsent entry without client operations. A hand-over does this too, so that a join that locks the
     /// store cannot delay it.
-    pub(super) fn untell(&mut self) -> Effects {
+    pub(super) fn untell(&mut self, out: &mut Effects) {
         let unsent = |flight: &mut Flight| {
             flight.stage == Stage::Locking
                 && matches!(flight.entry.batch, Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_))
         };
         let unsent = self.flight.take_if(unsent);
-        super::release(unsent.and_then(|flight| flight.inherited_lock).into_iter().collect())
+        super::release(unsent.and_then(|flight| flight.inherited_lock).into_iter().collect(), out)
     }
 }

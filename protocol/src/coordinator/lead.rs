@@ -11,13 +11,12 @@ use std::sync::Arc;
 
 impl Coordinator {
     /// If the new view names this node as primary, `Lead` follows. Otherwise this node stops leading.
-    pub(super) fn on_view_changed(&mut self, now: Now, view: Arc<View>) -> Effects {
+    pub(super) fn on_view_changed(&mut self, now: Now, view: Arc<View>, out: &mut Effects) {
         let was = self.number();
         let names_me = view.is_primary(&self.me);
         let number = view.number;
-        let mut effects = Effects::none();
         if !names_me || number != was.next() {
-            effects.append(self.stop_leading());
+            self.stop_leading(out);
         } else if self.is_leading() {
             self.led = Some(was);
         }
@@ -31,7 +30,6 @@ impl Coordinator {
         self.phase = Phase::Idle;
         self.view = Some(view);
         self.campaign_until = None;
-        effects
     }
 
     /// This node's entries stay its own if no other node was primary in between.
@@ -42,12 +40,15 @@ impl Coordinator {
         tail: Vec<Arc<Entry>>,
         committed: (Index, Hash),
         last_timestamp: Timestamp,
-    ) -> Effects {
+        out: &mut Effects,
+    ) {
         if self.view.as_ref() != Some(view) {
-            return Effects::none();
+            return;
         }
         let goes_on = self.led.take().is_some_and(|led| led.next() == view.number);
-        let mut effects = if goes_on { Effects::none() } else { self.stop_leading() };
+        if !goes_on {
+            self.stop_leading(out);
+        }
         self.keys_clock_base.take_if(|_| !goes_on);
         self.courses.leads(now.elapsed, view.number);
         self.phase = Phase::Recovering;
@@ -56,17 +57,15 @@ impl Coordinator {
         self.sent.clear();
         self.end = committed;
         self.last_timestamp = self.last_timestamp.max(last_timestamp);
-        effects.append(self.inherit(tail, committed));
-        effects.append(self.next(now));
-        effects
+        self.inherit(tail, committed, out);
+        self.next(now, out);
     }
 
     /// Queues the entries to commit again, in order. A flight of this node keeps its slot, or is settled already.
     ///
     /// The locks of all inherited entries are requested at once. Clients get locks only when this primary serves, or
     /// they could deadlock with these entries.
-    fn inherit(&mut self, tail: Vec<Arc<Entry>>, committed: (Index, Hash)) -> Effects {
-        let mut effects = Effects::none();
+    fn inherit(&mut self, tail: Vec<Arc<Entry>>, committed: (Index, Hash), out: &mut Effects) {
         let in_flight = self.committing.drain(..).chain(self.flight.take());
         let mut known: Vec<Flight> = in_flight.chain(self.inherited.drain(..)).collect();
         for flight in &mut known {
@@ -92,7 +91,7 @@ impl Coordinator {
                 end = (flight.entry.index, flight.entry.hash);
                 self.inherited.push_back(flight);
             } else {
-                effects.append(super::release(flight.inherited_lock.into_iter().collect()));
+                super::release(flight.inherited_lock.into_iter().collect(), out);
             }
         }
         for flight in &mut self.inherited {
@@ -100,58 +99,53 @@ impl Coordinator {
             if flight.own.is_none() && flight.inherited_lock.is_none() && !locks.is_empty() {
                 let owner = LockOwner::Ticket(self.queue.new_ticket());
                 flight.inherited_lock = Some(owner);
-                effects.tell(Note::Acquire { owner, locks });
+                out.tell(Note::Acquire { owner, locks });
             }
         }
-        effects
     }
 
     /// sends the inherited entries, then the view entry, and then serves. A new cluster also raises its version
     /// before it serves.
-    pub(super) fn recover(&mut self, now: Now) -> Effects {
+    pub(super) fn recover(&mut self, now: Now, out: &mut Effects) {
         if let Some(flight) = self.inherited.pop_front() {
-            return self.lock_then_send(now, flight);
+            return self.lock_then_send(now, flight, out);
         }
-        let Some(view) = self.view.clone() else { return Effects::none() };
+        let Some(view) = self.view.clone() else { return };
         if !self.view_entry_done {
             self.view_entry_done = true;
             self.courses.log_finished(now.elapsed);
             let entry = Entry::new(self.end.0.next(), self.end.1, Batch::View(view.as_ref().clone()));
-            return self.send_for_votes(now, Flight::new(entry.into(), None));
+            return self.send_for_votes(now, Flight::new(entry.into(), None), out);
         }
         if self.upgrade.founding {
-            return self.begin_newest(now);
+            return self.begin_newest(now, out);
         }
         self.phase = Phase::Serving;
-        let mut effects = Effects::none();
         let took_ms = self.courses.serves(now.elapsed, self.timing.resend_ms);
-        effects.announce(format!("serves as primary of view {} ({took_ms} ms after it was in force)", view.number));
-        effects.tell(Note::Serving { view: view.number });
-        effects.append(self.tell_settled_if_serving());
+        out.announce(format!("serves as primary of view {} ({took_ms} ms after it was in force)", view.number));
+        out.tell(Note::Serving { view: view.number });
+        self.tell_settled_if_serving(out);
         if let Some(error @ OperationError::TooFewReplicas { .. }) = self.refusal() {
-            effects.append(self.turn_away(&Answer::Failed(error)));
+            self.turn_away(&Answer::Failed(error), out);
         }
-        effects.append(self.queue.serve(now.elapsed.plus(self.timing.lock_timeout_ms)));
-        effects.append(self.ask_store());
-        effects.append(self.form_or_tell(now));
-        effects.append(self.see_off(now));
-        effects
+        self.queue.serve(now.elapsed.plus(self.timing.lock_timeout_ms), out);
+        self.ask_store(out);
+        self.form_or_tell(now, out);
+        self.see_off(now, out);
     }
 
     /// Strict two-phase locking here too: an inherited entry is sent once its locks are held.
-    fn lock_then_send(&mut self, now: Now, flight: Flight) -> Effects {
+    fn lock_then_send(&mut self, now: Now, flight: Flight, out: &mut Effects) {
         if flight.inherited_lock.is_none() || flight.lock_held {
-            return self.send_for_votes(now, flight);
+            return self.send_for_votes(now, flight, out);
         }
         self.flight = Some(flight);
-        Effects::none()
     }
 
     /// answers the clients of decided batches once this primary's next view entry is committed.
-    pub(super) fn tell_settled_if_serving(&mut self) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn tell_settled_if_serving(&mut self, out: &mut Effects) {
         if !matches!(self.phase, Phase::Serving | Phase::HandingOver { .. }) {
-            return effects;
+            return;
         }
         let (told, waiting) = std::mem::take(&mut self.settled).into_iter().partition(|(_, own)| {
             own.outcomes.is_some() // Applied here; for an abort that is an empty list.
@@ -159,70 +153,71 @@ impl Coordinator {
         self.settled = waiting;
         let told: Vec<_> = told;
         for (index, own) in told {
-            effects.append(self.tell_all(index, own));
+            self.tell_all(index, own, out);
         }
-        effects
     }
 
     /// unsent operations never took effect. Sent ones may have.
-    fn stop_leading(&mut self) -> Effects {
-        let mut effects = self.turn_away(&Answer::Failed(self.not_primary()));
+    fn stop_leading(&mut self, out: &mut Effects) {
+        self.turn_away(&Answer::Failed(self.not_primary()), out);
         let flights = self.committing.drain(..).chain(self.flight.take()).chain(self.inherited.drain(..));
         let mut owns: Vec<_> = self.settled.drain(..).map(|(_, own)| own).collect();
         for flight in flights {
-            effects.append(super::release(flight.inherited_lock.into_iter().collect()));
+            super::release(flight.inherited_lock.into_iter().collect(), out);
             owns.extend(flight.own);
         }
         for own in owns {
-            effects.append(super::release(own.picked.tickets));
+            super::release(own.picked.tickets, out);
             for (_, pending) in own.picked.operations {
                 let answer = Answer::Failed(OperationError::OutcomeUnknown);
-                effects.append(fail_or(pending.requests.into_iter(), &answer));
+                fail_or(pending.requests.into_iter(), &answer, out);
             }
         }
-        effects.append(self.leaving.give_up());
-        effects.append(self.upgrade.give_up());
+        self.leaving.give_up(out);
+        self.upgrade.give_up(out);
         self.led = None;
         self.courses.forget();
         self.pace_ms = 0;
         self.paced_until = Millis(0);
-        effects
     }
 
     /// Gives this answer to all unsent operations. They never took effect.
-    pub(super) fn turn_away(&mut self, answer: &Answer) -> Effects {
-        let (mut effects, waiting) = self.queue.clear();
-        let requests = waiting.into_iter().flat_map(|pending| pending.requests);
-        effects.append(fail_or(requests, answer));
-        effects
+    pub(super) fn turn_away(&mut self, answer: &Answer, out: &mut Effects) {
+        let requests = self.queue.clear(out).into_iter().flat_map(|pending| pending.requests);
+        fail_or(requests, answer, out);
     }
 
     ///
-    pub(super) fn step_down(&mut self, reason: &str) -> Effects {
+    pub(super) fn step_down(&mut self, reason: &str, out: &mut Effects) {
         if !self.is_leading() {
-            return Effects::none();
+            return;
         }
-        let mut effects = Effects::none();
-        effects.announce(format!("is primary of view {} no more: {reason}", self.number()));
+        out.announce(format!("is primary of view {} no more: {reason}", self.number()));
         // Tell this before any lock is released. A waiter, above all a join, must not treat this node as primary.
-        effects.tell(Note::NotServing { view: self.number(), can_lead: false });
-        effects.append(self.stop_leading());
+        out.tell(Note::NotServing { view: self.number(), can_lead: false });
+        self.stop_leading(out);
         self.phase = Phase::Idle;
-        effects
     }
 
-    pub(super) fn on_campaign_failed(&mut self, now: Now, view: ViewNumber, no_quorum: bool, reason: &str) -> Effects {
+    pub(super) fn on_campaign_failed(
+        &mut self,
+        now: Now,
+        view: ViewNumber,
+        no_quorum: bool,
+        reason: &str,
+        out: &mut Effects,
+    ) {
         if view != self.number() || !self.is_leading() {
-            return Effects::none();
+            return;
         }
         let is_own = self.campaign_until.take().is_some();
         if no_quorum {
-            return self.step_down(reason);
+            return self.step_down(reason, out);
         }
         // A failed campaign for a witness does not cancel a hand-over whose campaign has not begun.
         if is_own && matches!(self.phase, Phase::HandingOver { .. }) {
             self.phase = Phase::Serving;
         }
-        self.next(now)
+        self.next(now, out)
     }
 }

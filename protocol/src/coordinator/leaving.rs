@@ -57,17 +57,17 @@ impl Leaving {
     }
 
     /// Answers waiting removals with an unknown outcome. Their callers ask the next primary.
-    pub fn give_up(&mut self) -> Effects {
+    pub fn give_up(&mut self, out: &mut Effects) {
         let requests = std::mem::take(&mut self.waiting).into_iter().map(|(request, _)| request);
-        super::fail_or(requests, &Answer::Failed(OperationError::OutcomeUnknown))
+        super::fail_or(requests, &Answer::Failed(OperationError::OutcomeUnknown), out)
     }
 
-    fn done(&mut self, voter: &Voter, answer: &OperatorAnswer) -> Effects {
+    fn done(&mut self, voter: &Voter, answer: &OperatorAnswer, out: &mut Effects) {
         let (told, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(|(_, whom)| whom == voter);
         self.waiting = waiting;
         let told: VecDeque<_> = told;
         let requests = told.into_iter().map(|(request, _)| request);
-        super::fail_or(requests, &Answer::Operator(answer.clone()))
+        super::fail_or(requests, &Answer::Operator(answer.clone()), out)
     }
 }
 
@@ -109,45 +109,39 @@ impl Coordinator {
         if is_known { self.spares(view, voter) } else { Some(OperatorRefusal::Unknown { voter: voter.clone() }) }
     }
 
-    pub(super) fn on_operator(&mut self, now: Now, request: RequestId, call: OperatorCall) -> Effects {
+    pub(super) fn on_operator(&mut self, now: Now, request: RequestId, call: OperatorCall, out: &mut Effects) {
         match call {
-            OperatorCall::Remove { voter } => self.on_remove(now, request, voter),
-            OperatorCall::Drain { on } => self.on_drain(now, request, on),
-            OperatorCall::Upgrade => self.on_upgrade(now, Some(request), &Speakers::new()),
+            OperatorCall::Remove { voter } => self.on_remove(now, request, voter, out),
+            OperatorCall::Drain { on } => self.on_drain(now, request, on, out),
+            OperatorCall::Upgrade => self.on_upgrade(now, Some(request), &Speakers::new(), out),
         }
     }
 
     /// A refusal or a repeated answer depends on this primary's state, so the view is confirmed first, as for a
     /// read.
-    fn on_remove(&mut self, now: Now, request: RequestId, voter: Voter) -> Effects {
-        let mut effects = Effects::none();
+    fn on_remove(&mut self, now: Now, request: RequestId, voter: Voter, out: &mut Effects) {
         let leads = matches!(self.phase, Phase::Serving | Phase::Recovering);
         let Some(view) = self.view.clone().filter(|_| leads) else {
-            effects.answer(request, Answer::Failed(self.not_primary()));
-            return effects;
+            return out.answer(request, Answer::Failed(self.not_primary()));
         };
         if self.leaving.waiting.len() >= WAITING_MAX {
-            effects.answer(request, Answer::Failed(OperationError::Overloaded));
-            return effects;
+            return out.answer(request, Answer::Failed(OperationError::Overloaded));
         }
         let known = match self.leaving.members.has_left(&voter) {
             true => Some(OperatorAnswer::Removed),
             false => self.objection(&view, &voter).map(OperatorAnswer::Refused),
         };
         if let Some(answer) = known {
-            effects.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
-            return effects;
+            return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
         }
         self.leaving.waiting.push_back((request, voter));
         if self.phase == Phase::Serving {
-            effects.append(self.next(now));
+            self.next(now, out);
         }
-        effects
     }
 
     /// Starts the next removal. Its entry is sent once its lock is held.
-    pub(super) fn form_removal(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn form_removal(&mut self, now: Now, out: &mut Effects) {
         while let Some((_, voter)) = self.leaving.waiting.front().cloned() {
             let refusal = self.view.as_ref().and_then(|view| self.objection(view, &voter));
             let answer = match refusal {
@@ -156,33 +150,30 @@ impl Coordinator {
                 // Since the request, the view has shrunk, or has lost a voter that no view entry ever listed.
                 Some(refusal) => OperatorAnswer::Refused(refusal),
                 None => {
-                    effects.append(self.lock_then_tell(now, Batch::Remove(voter)));
-                    return effects;
+                    return self.lock_then_tell(now, Batch::Remove(voter), out);
                 }
             };
-            effects.append(self.leaving.done(&voter, &answer));
+            self.leaving.done(&voter, &answer, out);
         }
-        effects.append(self.next(now));
-        effects
+        self.next(now, out);
     }
 
     /// Answers the callers of a removal or an upgrade that every replica has committed.
-    pub(super) fn removed(&mut self, batch: &Batch) -> Effects {
+    pub(super) fn removed(&mut self, batch: &Batch, out: &mut Effects) {
         match batch {
-            Batch::Remove(voter) => self.leaving.done(voter, &OperatorAnswer::Removed),
-            Batch::Upgrade(version) => self.upgrade.done(*version),
-            Batch::Operations { .. } | Batch::Abort { .. } | Batch::View(_) | Batch::Courses(_) => Effects::none(),
+            Batch::Remove(voter) => self.leaving.done(voter, &OperatorAnswer::Removed, out),
+            Batch::Upgrade(version) => self.upgrade.done(*version, out),
+            Batch::Operations { .. } | Batch::Abort { .. } | Batch::View(_) | Batch::Courses(_) => {}
         }
     }
 
-    pub(super) fn on_members(&mut self, now: Now, members: Members) -> Effects {
+    pub(super) fn on_members(&mut self, now: Now, members: Members, out: &mut Effects) {
         self.leaving.members = members;
-        self.see_off(now)
+        self.see_off(now, out)
     }
 
     /// drains this node, or ends its drain.
-    fn on_drain(&mut self, now: Now, request: RequestId, on: bool) -> Effects {
-        let mut effects = Effects::none();
+    fn on_drain(&mut self, now: Now, request: RequestId, on: bool, out: &mut Effects) {
         let me = self.me.clone();
         let refusal = match &self.view {
             _ if !on => None,
@@ -191,44 +182,40 @@ impl Coordinator {
             Some(_) | None => None,
         };
         if let Some(refusal) = refusal {
-            effects.answer(request, Answer::Operator(OperatorAnswer::Refused(refusal)));
-            return effects;
+            return out.answer(request, Answer::Operator(OperatorAnswer::Refused(refusal)));
         }
         self.leaving.draining = on;
-        effects.announce(if on { "drained: leaves the view, and stays out" } else { "not drained any more" });
-        effects.tell(Note::Draining { on });
+        out.announce(if on { "drained: leaves the view, and stays out" } else { "not drained any more" });
+        out.tell(Note::Draining { on });
         let answer = if on { OperatorAnswer::Draining } else { OperatorAnswer::DrainEnded };
-        effects.answer(request, Answer::Operator(answer));
-        effects.append(self.see_off(now));
-        effects
+        out.answer(request, Answer::Operator(answer));
+        self.see_off(now, out);
     }
 
     /// another replica is drained.
-    pub(super) fn on_let_me_go(&mut self, now: Now, from: &Peer, view: ViewNumber) -> Effects {
+    pub(super) fn on_let_me_go(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {
         if self.phase == Phase::Serving && self.view.as_ref().is_some_and(|known| !known.lists(from)) {
-            return self.tell_if_removed(from);
+            return self.tell_if_removed(from, out);
         }
         let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
         match from.voter.node().filter(|_| known.is_some() && self.is_leading()) {
-            Some(id) if self.leaving.drained.insert(id) => self.see_off(now),
-            Some(_) | None => Effects::none(), // Already leaving, or waiting until it can be spared.
+            Some(id) if self.leaving.drained.insert(id) => self.see_off(now, out),
+            Some(_) | None => {} // Already leaving, or waiting until it can be spared.
         }
     }
 
     /// a drained node outside the view does not ask to join, so it learns of its removal only here.
-    fn tell_if_removed(&self, from: &Peer) -> Effects {
-        let mut effects = Effects::none();
+    fn tell_if_removed(&self, from: &Peer, out: &mut Effects) {
         if self.leaving.members.is_removed(from) {
-            effects.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
+            out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
         }
-        effects
     }
 
     /// Requests a view without the leaving voters, as far as they can be spared. This node leaves last.
-    pub(super) fn see_off(&mut self, now: Now) -> Effects {
+    pub(super) fn see_off(&mut self, now: Now, out: &mut Effects) {
         let hands_over = matches!(self.phase, Phase::HandingOver { .. });
         self.leaving.again_at = Some(now.elapsed.plus(self.timing.election_retry_ms)).filter(|_| hands_over);
-        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return Effects::none() };
+        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
         let mut spare = view.replicas.len().saturating_sub(self.copies_min());
         let mut reasons = Vec::new();
         for peer in view.others(&self.me.voter) {
@@ -239,17 +226,19 @@ impl Coordinator {
         }
         let own = self.leaver(&self.me).filter(|_| spare > 0);
         if reasons.is_empty() && own.is_none() {
-            return Effects::none();
+            return;
         }
         self.leaving.again_at = Some(now.elapsed.plus(self.timing.election_retry_ms));
         match own.filter(|_| reasons.is_empty()) {
-            Some(why) => self.leave(now, why),
-            None => self.ask_next_view(now, reasons),
+            Some(why) => self.leave(now, why, out),
+            None => self.ask_next_view(now, reasons, out),
         }
     }
 
     /// Retries after the campaign has ended or failed.
-    pub(super) fn see_off_again(&mut self, now: Now) -> Effects {
-        if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) { self.see_off(now) } else { Effects::none() }
+    pub(super) fn see_off_again(&mut self, now: Now, out: &mut Effects) {
+        if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) {
+            self.see_off(now, out)
+        }
     }
 }

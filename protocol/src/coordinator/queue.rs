@@ -51,14 +51,12 @@ struct Ticket {
 }
 
 impl Ticket {
-    fn ask(&mut self, number: u64) -> Effects {
-        let mut effects = Effects::none();
+    fn acquire(&mut self, number: u64, out: &mut Effects) {
         if !std::mem::replace(&mut self.asked, true) {
             let channel = Resource::Channel(self.channel.clone());
             let locks = vec![(Resource::Store, Mode::IntentExclusive), (channel, Mode::Exclusive)];
-            effects.tell(Note::Acquire { owner: LockOwner::Ticket(number), locks });
+            out.tell(Note::Acquire { owner: LockOwner::Ticket(number), locks });
         }
-        effects
     }
 }
 
@@ -150,24 +148,29 @@ impl Queue {
 
     /// Valid operations request their locks. The others are returned with their verdicts. An answer to an earlier round
     /// is ignored.
-    pub fn seen(&mut self, round: u64, verdicts: Vec<Verdict>, until: Millis) -> (Effects, Vec<(Pending, Verdict)>) {
-        let (mut effects, mut refused) = (Effects::none(), Vec::new());
+    pub fn seen(
+        &mut self,
+        round: u64,
+        verdicts: Vec<Verdict>,
+        until: Millis,
+        out: &mut Effects,
+    ) -> Vec<(Pending, Verdict)> {
+        let mut refused = Vec::new();
         if round != self.round {
-            return (effects, refused);
+            return refused;
         }
         for (arrival, verdict) in std::mem::take(&mut self.asked).into_iter().zip(verdicts) {
             match verdict {
-                Verdict::Valid(channel) => effects.append(self.join(arrival, channel, until)),
+                Verdict::Valid(channel) => self.join(arrival, channel, until, out),
                 Verdict::Known(..) | Verdict::Failed(_) => {
                     refused.extend(self.take(arrival).map(|pending| (pending, verdict)));
                 }
             }
         }
-        (effects, refused)
+        refused
     }
 
-    fn join(&mut self, arrival: Arrival, channel: ChannelName, until: Millis) -> Effects {
-        let mut effects = Effects::none();
+    fn join(&mut self, arrival: Arrival, channel: ChannelName, until: Millis, out: &mut Effects) {
         let number = match self.open.get(&channel) {
             Some(number) => *number,
             None => {
@@ -175,7 +178,7 @@ impl Queue {
                 self.open.insert(channel.clone(), number);
                 let mut ticket = Ticket { channel, asked: false, granted: false, until, arrivals: BTreeSet::new() };
                 if self.asks {
-                    effects.append(ticket.ask(number));
+                    ticket.acquire(number, out);
                 }
                 self.tickets.insert(number, ticket);
                 number
@@ -184,7 +187,6 @@ impl Queue {
         if let Some(ticket) = self.tickets.get_mut(&number) {
             ticket.arrivals.insert(arrival);
         }
-        effects
     }
 
     fn take(&mut self, arrival: Arrival) -> Option<Pending> {
@@ -204,7 +206,7 @@ impl Queue {
     }
 
     /// Picks the next batch: granted operations in order of arrival, up to the limits, but at least one.
-    pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis) -> (Picked, Effects) {
+    pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis, out: &mut Effects) -> Picked {
         let granted = self.tickets.iter().filter(|(_, ticket)| ticket.granted);
         let granted = granted.flat_map(|(number, ticket)| {
             ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channel.clone())))
@@ -226,23 +228,21 @@ impl Queue {
         picked.tickets = used.iter().map(|number| LockOwner::Ticket(*number)).collect();
         picked.keys = picked.operations.iter().map(|(_, pending)| key_hash(&pending.operation.owner)).collect();
         picked.keys.sort_unstable();
-        let effects = self.close(&used, &done, until);
-        (picked, effects)
+        self.close(&used, &done, until, out);
+        picked
     }
 
     /// Closes the tickets of a batch. Their remaining operations queue again under new tickets.
-    fn close(&mut self, used: &BTreeSet<u64>, done: &BTreeSet<Arrival>, until: Millis) -> Effects {
-        let mut effects = Effects::none();
+    fn close(&mut self, used: &BTreeSet<u64>, done: &BTreeSet<Arrival>, until: Millis, out: &mut Effects) {
         for number in used {
             let Some(ticket) = self.tickets.remove(number) else { continue };
             if self.open.get(&ticket.channel) == Some(number) {
                 self.open.remove(&ticket.channel);
             }
             for arrival in ticket.arrivals.difference(done) {
-                effects.append(self.join(*arrival, ticket.channel.clone(), until));
+                self.join(*arrival, ticket.channel.clone(), until, out);
             }
         }
-        effects
     }
 
     /// Suspends validation and lock requests until [`Self::serve`]. A lock granted meanwhile could block an inherited
@@ -255,14 +255,12 @@ impl Queue {
     }
 
     /// Resumes lock requests, also for waiting tickets. Their timeouts start now.
-    pub fn serve(&mut self, until: Millis) -> Effects {
+    pub fn serve(&mut self, until: Millis, out: &mut Effects) {
         self.asks = true;
         self.restart_waits(until);
-        let mut effects = Effects::none();
         for (number, ticket) in &mut self.tickets {
-            effects.append(ticket.ask(*number));
+            ticket.acquire(*number, out);
         }
-        effects
     }
 
     /// Restarts the lock timeouts, so that time spent behind a batch in flight does not count.
@@ -278,30 +276,28 @@ impl Queue {
     }
 
     /// Releases the tickets that timed out, and returns their operations.
-    pub fn expire(&mut self, now: Millis) -> (Effects, Vec<Pending>) {
+    pub fn expire(&mut self, now: Millis, out: &mut Effects) -> Vec<Pending> {
         let late: Vec<u64> =
             self.tickets.iter().filter(|(_, t)| !t.granted && t.until <= now).map(|(number, _)| *number).collect();
-        let mut effects = Effects::none();
         let mut failed = Vec::new();
         for number in late {
             let Some(ticket) = self.tickets.remove(&number) else { continue };
             self.open.remove(&ticket.channel);
-            effects.tell(Note::Release { owner: LockOwner::Ticket(number) });
+            out.tell(Note::Release { owner: LockOwner::Ticket(number) });
             failed.extend(ticket.arrivals.into_iter().filter_map(|arrival| self.take(arrival)));
         }
-        (effects, failed)
+        failed
     }
 
     /// Releases all tickets, and returns all waiting operations.
-    pub fn clear(&mut self) -> (Effects, Vec<Pending>) {
-        let mut effects = Effects::none();
+    pub fn clear(&mut self, out: &mut Effects) -> Vec<Pending> {
         for number in std::mem::take(&mut self.tickets).into_keys() {
-            effects.tell(Note::Release { owner: LockOwner::Ticket(number) });
+            out.tell(Note::Release { owner: LockOwner::Ticket(number) });
         }
         self.open.clear();
         self.keys.clear();
         self.unseen.clear();
         self.asked.clear();
-        (effects, std::mem::take(&mut self.waiting).into_values().collect())
+        std::mem::take(&mut self.waiting).into_values().collect()
     }
 }

@@ -18,7 +18,7 @@ const LATE_PART: u64 = 20;
 
 impl Coordinator {
     /// Sends an entry for votes under the next attempt; the third failed attempt is followed by an abort.
-    pub(super) fn send_for_votes(&mut self, now: Now, mut flight: Flight) -> Effects {
+    pub(super) fn send_for_votes(&mut self, now: Now, mut flight: Flight, out: &mut Effects) {
         assert!(self.is_leading(), "only who leads the view in force numbers attempts in it");
         let attempts = flight.own.as_ref().map_or(0, |own| own.attempts);
         if flight.may_abort() && attempts >= self.limits.attempts_max {
@@ -30,33 +30,30 @@ impl Coordinator {
         self.attempt = self.attempt.next();
         self.tally.attempts += 1;
         flight.attempt = self.attempt;
-        let effects = self.enter(now, &mut flight, Stage::Voting);
+        self.enter(now, &mut flight, Stage::Voting, out);
         self.flight = Some(flight);
-        effects
     }
 
     /// Enters a stage and sends its peer messages.
-    fn enter(&self, now: Now, flight: &mut Flight, stage: Stage) -> Effects {
+    fn enter(&self, now: Now, flight: &mut Flight, stage: Stage, out: &mut Effects) {
         flight.stage = stage;
         flight.sent_at.get_or_insert(now.elapsed);
         flight.heard.clear();
         flight.heard_at = now.elapsed;
         flight.wait(now, self.timing.resend_ms);
         (flight.deadline, flight.waits_again) = (now.elapsed.plus(self.timing.vote_timeout_ms), false);
-        self.send_stage(flight)
+        self.send_stage(flight, out)
     }
 
     /// Sends the stage's message to every replica that has not answered, including this node.
-    fn send_stage(&self, flight: &Flight) -> Effects {
-        let mut effects = Effects::none();
-        let Some(view) = &self.view else { return effects };
-        let Some(letter) = flight.letter(view.number, self.end.0) else { return effects };
+    fn send_stage(&self, flight: &Flight, out: &mut Effects) {
+        let Some(view) = &self.view else { return };
+        let Some(letter) = flight.letter(view.number, self.end.0) else { return };
         for id in flight.missing(view) {
             if let Some(seat) = view.replicas.get(&id) {
-                effects.send(&seat.address, letter.clone());
+                out.send(&seat.address, letter.clone());
             }
         }
-        effects
     }
 
     /// The sender's id, if it is a replica of the view that this node leads.
@@ -66,24 +63,24 @@ impl Coordinator {
         from.voter.node().filter(|id| known.replicas.contains_key(id))
     }
 
-    pub(super) fn on_vote(&mut self, now: Now, from: NodeId, refusal: Option<Refusal>) -> Effects {
-        let Some(refusal) = refusal else { return self.on_yes(now, from) };
+    pub(super) fn on_vote(&mut self, now: Now, from: NodeId, refusal: Option<Refusal>, out: &mut Effects) {
+        let Some(refusal) = refusal else { return self.on_yes(now, from, out) };
         self.tally.vote(Some(&refusal));
         match refusal {
             // The later view arrives in a separate message. A stale attempt answers a late copy, or else the vote times
             // out.
-            Refusal::StaleView | Refusal::StaleAttempt => Effects::none(),
-            Refusal::Accepted(_) => self.finish_next_view(now, Voter::Replica(from)),
-            Refusal::Gap(end) => self.fill_gap(now, from, end),
-            Refusal::LockTimeout => self.on_lock_timeout(now),
-            Refusal::Storage => self.set_offline(now, &[from], Fault::Storage),
-            Refusal::Malformed if self.may_abort() => self.abort(now),
-            Refusal::Malformed => self.set_offline(now, &[from], Fault::Malformed),
+            Refusal::StaleView | Refusal::StaleAttempt => {}
+            Refusal::Accepted(_) => self.finish_next_view(now, Voter::Replica(from), out),
+            Refusal::Gap(end) => self.fill_gap(now, from, end, out),
+            Refusal::LockTimeout => self.on_lock_timeout(now, out),
+            Refusal::Storage => self.set_offline(now, &[from], Fault::Storage, out),
+            Refusal::Malformed if self.may_abort() => self.abort(now, out),
+            Refusal::Malformed => self.set_offline(now, &[from], Fault::Malformed, out),
         }
     }
 
-    fn on_yes(&mut self, now: Now, from: NodeId) -> Effects {
-        let (Some(view), Some(mut flight)) = (self.view.clone(), self.flight.take()) else { return Effects::none() };
+    fn on_yes(&mut self, now: Now, from: NodeId, out: &mut Effects) {
+        let (Some(view), Some(mut flight)) = (self.view.clone(), self.flight.take()) else { return };
         let (is_new, before) = (flight.heard.insert(from), flight.heard_at);
         if is_new {
             self.tally.vote(None);
@@ -91,15 +88,14 @@ impl Coordinator {
         }
         if !flight.is_complete(&view) {
             self.flight = Some(flight);
-            return Effects::none();
+            return;
         }
-        let mut effects = self.decide(now, flight);
-        effects.append(self.judge_slowness(now, &view, from, before));
-        effects
+        self.decide(now, flight, out);
+        self.judge_slowness(now, &view, from, before, out);
     }
 
     /// the entry is decided. The decision needs no record of its own.
-    fn decide(&mut self, now: Now, mut flight: Flight) -> Effects {
+    fn decide(&mut self, now: Now, mut flight: Flight, out: &mut Effects) {
         flight.decided = true;
         self.end = (flight.entry.index, flight.entry.hash);
         self.sent.push_back((flight.attempt, flight.entry.clone()));
@@ -108,9 +104,8 @@ impl Coordinator {
         }
         self.courses.told(&flight.entry.batch);
         self.paced_until = if self.pace_ms > 0 { now.elapsed.plus(self.pace_ms) } else { Millis(0) };
-        let effects = self.enter(now, &mut flight, Stage::Committing);
+        self.enter(now, &mut flight, Stage::Committing, out);
         self.committing.push_back(flight);
-        effects
     }
 
     pub(super) fn may_abort(&self) -> bool {
@@ -118,67 +113,60 @@ impl Coordinator {
     }
 
     /// a primary aborts only its own batches. Any other entry may be committed already, so it is sent again.
-    fn on_lock_timeout(&mut self, now: Now) -> Effects {
+    fn on_lock_timeout(&mut self, now: Now, out: &mut Effects) {
         if self.may_abort() {
-            return self.abort(now);
+            return self.abort(now, out);
         }
         if let Some(flight) = &mut self.flight {
             flight.deadline = now.elapsed.plus(self.timing.vote_timeout_ms);
         }
-        Effects::none()
     }
 
-    fn abort(&mut self, now: Now) -> Effects {
-        let Some(mut flight) = self.flight.take() else { return Effects::none() };
+    fn abort(&mut self, now: Now, out: &mut Effects) {
+        let Some(mut flight) = self.flight.take() else { return };
         flight.abort();
-        let mut effects = Effects::none();
-        effects.announce(format!("batch at index {} is aborted: a replica could not vote for it", flight.entry.index));
-        effects.append(self.send_for_votes(now, flight));
-        effects
+        out.announce(format!("batch at index {} is aborted: a replica could not vote for it", flight.entry.index));
+        self.send_for_votes(now, flight, out);
     }
 
     /// sends the missing entries under their attempts of this view, and then the entry in flight again.
-    fn fill_gap(&mut self, now: Now, from: NodeId, end: Index) -> Effects {
-        let Some(view) = self.view.clone() else { return Effects::none() };
-        let Some(seat) = view.replicas.get(&from) else { return Effects::none() };
+    fn fill_gap(&mut self, now: Now, from: NodeId, end: Index, out: &mut Effects) {
+        let Some(view) = self.view.clone() else { return };
+        let Some(seat) = view.replicas.get(&from) else { return };
         let missing: Vec<_> = self.sent.iter().filter(|(_, entry)| entry.index > end).cloned().collect();
         if missing.first().is_none_or(|(_, entry)| entry.index != end.next()) {
-            return self.set_offline(now, &[from], Fault::Gap);
+            return self.set_offline(now, &[from], Fault::Gap, out);
         }
-        let mut effects = Effects::none();
         for (attempt, entry) in missing {
             let commit_index = entry.index.before();
             let letter = PeerMessage::Prepare { view: view.number, attempt, entry, commit_index };
-            effects.send(&seat.address, letter);
+            out.send(&seat.address, letter);
         }
         if let Some(letter) = self.flight.as_ref().and_then(|flight| flight.letter(view.number, self.end.0)) {
-            effects.send(&seat.address, letter);
+            out.send(&seat.address, letter);
         }
-        effects
     }
 
-    pub(super) fn on_committed(&mut self, now: Now, from: NodeId, asked: (Attempt, Index)) -> Effects {
+    pub(super) fn on_committed(&mut self, now: Now, from: NodeId, asked: (Attempt, Index), out: &mut Effects) {
         let of =
             |flight: &&mut Flight| (flight.attempt, flight.entry.index) == asked && flight.stage == Stage::Committing;
-        let Some(flight) = self.committing.iter_mut().find(of) else { return Effects::none() };
+        let Some(flight) = self.committing.iter_mut().find(of) else { return };
         flight.heard.insert(from);
-        self.finish_complete(now)
+        self.finish_complete(now, out)
     }
 
     /// releases the locks early. The store serves requests in order, so the next lock owner sees the change.
-    pub(super) fn on_applying(&mut self, now: Now, index: Index) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_applying(&mut self, now: Now, index: Index, out: &mut Effects) {
         let decided = self.committing.iter_mut().filter(|flight| flight.stage == Stage::Committing);
         for flight in decided.filter(|flight| flight.entry.index <= index) {
             flight.ordered = true;
-            effects.append(super::release(flight.locks_to_release()));
+            super::release(flight.locks_to_release(), out);
         }
         self.queue.restart_waits(now.elapsed.plus(self.timing.lock_timeout_ms));
-        effects.append(self.next(now));
-        effects
+        self.next(now, out);
     }
 
-    pub(super) fn on_applied(&mut self, now: Now, index: Index, outcomes: Vec<Outcome>) -> Effects {
+    pub(super) fn on_applied(&mut self, now: Now, index: Index, outcomes: Vec<Outcome>, out: &mut Effects) {
         let waiting = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
         for flight in waiting.filter(|flight| flight.entry.index == index) {
             flight.applied = true;
@@ -189,35 +177,32 @@ impl Coordinator {
         for (_, own) in self.settled.iter_mut().filter(|(at, _)| *at == index) {
             own.outcomes.get_or_insert_with(|| outcomes.clone());
         }
-        let mut effects = self.finish_complete(now);
-        effects.append(self.tell_settled_if_serving());
-        effects
+        self.finish_complete(now, out);
+        self.tell_settled_if_serving(out);
     }
 
     /// clients are answered only after every replica of the view has acknowledged the commit.
-    fn finish_complete(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        let Some(view) = self.view.clone() else { return effects };
+    fn finish_complete(&mut self, now: Now, out: &mut Effects) {
+        let Some(view) = self.view.clone() else { return };
         let is_done =
             |flight: &Flight| flight.stage == Stage::Committing && flight.is_complete(&view) && flight.applied;
         let done: VecDeque<Flight>;
         (done, self.committing) = std::mem::take(&mut self.committing).into_iter().partition(is_done);
         if done.is_empty() {
-            return effects;
+            return;
         }
         for mut flight in done {
             self.tally.entry_ms.add(now.elapsed.since(flight.sent_at.unwrap_or(now.elapsed)));
-            effects.append(super::release(flight.locks_to_release()));
-            effects.append(self.removed(&flight.entry.batch));
+            super::release(flight.locks_to_release(), out);
+            self.removed(&flight.entry.batch, out);
             if let Some(own) = flight.own {
-                effects.append(self.tell_all(flight.entry.index, own));
+                self.tell_all(flight.entry.index, own, out);
             }
         }
-        effects.append(self.next(now));
-        effects
+        self.next(now, out);
     }
 
-    pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner) -> Effects {
+    pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
         let waiting = self.flight.iter_mut().chain(self.inherited.iter_mut());
         for flight in waiting.filter(|flight| flight.inherited_lock == Some(owner)) {
             flight.lock_held = true;
@@ -225,20 +210,19 @@ impl Coordinator {
         let leads = self.is_leading();
         if let Some(flight) = self.flight.take_if(|flight| leads && flight.stage == Stage::Locking && flight.lock_held)
         {
-            return self.send_for_votes(now, flight);
+            return self.send_for_votes(now, flight, out);
         }
         match owner {
-            LockOwner::Ticket(number) if self.queue.granted(number) => self.form(now),
+            LockOwner::Ticket(number) if self.queue.granted(number) => self.form(now, out),
             // The ticket was given up meanwhile, and its release is on its way.
-            LockOwner::Ticket(_) | LockOwner::Slot(_) | LockOwner::Read(_) | LockOwner::Join(_) => Effects::none(),
+            LockOwner::Ticket(_) | LockOwner::Slot(_) | LockOwner::Read(_) | LockOwner::Join(_) => {}
         }
     }
 
     /// Repeats unanswered requests, and sets silent replicas offline. Retries back off, because copies make a
     /// slow link slower.
-    pub(super) fn on_flight_deadlines(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
-        let Some(view) = self.view.clone() else { return effects };
+    pub(super) fn on_flight_deadlines(&mut self, now: Now, out: &mut Effects) {
+        let Some(view) = self.view.clone() else { return };
         let (ms, resend_ms) = (self.timing.vote_timeout_ms, self.timing.resend_ms);
         let resend_ms_max = (ms / RESENDS_MIN).max(resend_ms);
         let (mut silent, mut due) = (BTreeSet::new(), Vec::new());
@@ -260,103 +244,104 @@ impl Coordinator {
             }
         }
         for flight in due {
-            effects.append(self.send_stage(&flight));
+            self.send_stage(&flight, out);
         }
         if !silent.is_empty() {
             let silent: Vec<NodeId> = silent.into_iter().collect();
-            effects.append(self.set_offline(now, &silent, Fault::Slow { ms }));
+            self.set_offline(now, &silent, Fault::Slow { ms }, out);
         }
-        effects
     }
 
     /// A primary whose own vote fails steps down.
-    pub(super) fn set_offline(&mut self, now: Now, who: &[NodeId], fault: Fault) -> Effects {
+    pub(super) fn set_offline(&mut self, now: Now, who: &[NodeId], fault: Fault, out: &mut Effects) {
         if who.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
-            return self.step_down("this node cannot commit itself");
+            return self.step_down("this node cannot commit itself", out);
         }
         let reason = |id: &NodeId| Reason::SetOffline { voter: Voter::Replica(*id), fault };
-        self.ask_next_view(now, who.iter().map(reason).collect())
+        self.ask_next_view(now, who.iter().map(reason).collect(), out)
     }
 
     /// Asks the campaign for the next view, and notes when the request may be repeated.
-    pub(super) fn ask_next_view(&mut self, now: Now, reasons: Vec<Reason>) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn ask_next_view(&mut self, now: Now, reasons: Vec<Reason>, out: &mut Effects) {
         if !self.is_leading() {
-            return effects;
+            return;
         }
         self.campaign_until = Some(now.elapsed.plus(self.timing.gather_timeout_ms));
-        effects.tell(Note::SetOffline { view: self.number(), reasons });
-        effects
+        out.tell(Note::SetOffline { view: self.number(), reasons });
     }
 
     /// R-5 `accepted`: completes the decision of the next view, and leaves no voter out. Does nothing after a recent
     /// request.
-    fn finish_next_view(&mut self, now: Now, voter: Voter) -> Effects {
+    fn finish_next_view(&mut self, now: Now, voter: Voter, out: &mut Effects) {
         match self.campaign_until {
-            Some(_) => Effects::none(),
-            None => self.ask_next_view(now, vec![Reason::Unfinished { voter }]),
+            Some(_) => {}
+            None => self.ask_next_view(now, vec![Reason::Unfinished { voter }], out),
         }
     }
 
-    pub(super) fn on_silent(&mut self, now: Now, view: ViewNumber, voter: Voter, ms: u64) -> Effects {
+    pub(super) fn on_silent(&mut self, now: Now, view: ViewNumber, voter: Voter, ms: u64, out: &mut Effects) {
         let listed = self.view.as_ref().is_some_and(|known| known.number == view && known.seat(&voter).is_some());
         if !listed || voter == self.me.voter {
-            return Effects::none();
+            return;
         }
-        self.ask_next_view(now, vec![Reason::SetOffline { voter, fault: Fault::Silent { ms } }])
+        self.ask_next_view(now, vec![Reason::SetOffline { voter, fault: Fault::Silent { ms } }], out)
     }
 
     /// a replica whose answer is awaited has crashed.
-    pub(super) fn on_unreachable(&mut self, now: Now, address: &Address) -> Effects {
-        let Some(view) = &self.view else { return Effects::none() };
+    pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
+        let Some(view) = &self.view else { return };
         let sent = self.committing.iter().chain(&self.flight).filter(|flight| flight.stage != Stage::Locking);
         let crashed = sent.flat_map(|flight| flight.missing(view)).find(|id| {
             let seat = view.replicas.get(id);
             Voter::Replica(*id) != self.me.voter && seat.is_some_and(|seat| seat.address == *address)
         });
-        crashed.map_or_else(Effects::none, |id| self.set_offline(now, &[id], Fault::Reset))
+        if let Some(id) = crashed {
+            self.set_offline(now, &[id], Fault::Reset, out);
+        }
     }
 
     /// finishes the entries in flight, then requests the next view. `to` is `None` if this node is about to stop.
-    pub(super) fn on_hand_over(&mut self, now: Now, to: Option<NodeId>) -> Effects {
+    pub(super) fn on_hand_over(&mut self, now: Now, to: Option<NodeId>, out: &mut Effects) {
         match to {
-            Some(to) => self.hand_over(now, Some(to), None),
-            None => self.leave(now, Leave::Stops),
+            Some(to) => self.hand_over(now, Some(to), None, out),
+            None => self.leave(now, Leave::Stops, out),
         }
     }
 
     /// Hands over to the other replica with the highest id, and leaves the view.
-    pub(super) fn leave(&mut self, now: Now, why: Leave) -> Effects {
-        self.hand_over(now, None, Some(why))
+    pub(super) fn leave(&mut self, now: Now, why: Leave, out: &mut Effects) {
+        self.hand_over(now, None, Some(why), out)
     }
 
-    fn hand_over(&mut self, now: Now, to: Option<NodeId>, leaves: Option<Leave>) -> Effects {
-        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return Effects::none() };
+    fn hand_over(&mut self, now: Now, to: Option<NodeId>, leaves: Option<Leave>, out: &mut Effects) {
+        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
         let others = || view.replicas.keys().copied().filter(|id| Voter::Replica(*id) != self.me.voter);
         let wanted = to.map_or_else(|| others().max(), |to| others().find(|id| *id == to));
-        let Some(target) = wanted else { return Effects::none() };
+        let Some(target) = wanted else { return };
         self.phase = Phase::HandingOver { to: target, leaves, since: now.elapsed };
-        let mut effects = self.untell();
-        effects.append(self.turn_away(&Answer::Failed(self.not_primary())));
-        effects.announce(format!("hands over to node {target}"));
-        effects.append(self.next(now));
-        effects
+        self.untell(out);
+        self.turn_away(&Answer::Failed(self.not_primary()), out);
+        out.announce(format!("hands over to node {target}"));
+        self.next(now, out);
     }
 
-    pub(super) fn on_take_over(&mut self, now: Now, from: &Peer, view: ViewNumber) -> Effects {
+    pub(super) fn on_take_over(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {
         let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
-        match (known, from.voter.node()) {
-            (Some(_), Some(id)) => self.on_hand_over(now, Some(id)),
-            (Some(_) | None, _) => Effects::none(),
+        if let Some(id) = known.and(from.voter.node()) {
+            self.hand_over(now, Some(id), None, out);
         }
     }
 
-    pub(super) fn hand_over_now(&mut self, now: Now, (to, leaves): (NodeId, Option<Leave>), since: Millis) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn hand_over_now(
+        &mut self,
+        now: Now,
+        (to, leaves): (NodeId, Option<Leave>),
+        since: Millis,
+        out: &mut Effects,
+    ) {
         if self.campaign_until.is_none() {
             self.campaign_until = Some(now.elapsed.plus(self.timing.vote_timeout_ms.max(1)));
-            effects.tell(Note::HandOverNow { view: self.number(), to, leaves, since });
+            out.tell(Note::HandOverNow { view: self.number(), to, leaves, since });
         }
-        effects
     }
 }

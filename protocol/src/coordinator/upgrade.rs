@@ -38,17 +38,17 @@ impl Upgrade {
     }
 
     /// This node leads no more. It does not know what becomes of the entry, so its callers ask the next primary.
-    pub fn give_up(&mut self) -> Effects {
+    pub fn give_up(&mut self, out: &mut Effects) {
         self.wanted = false;
-        fail_or(std::mem::take(&mut self.waiting).into_iter(), &Answer::Failed(OperationError::OutcomeUnknown))
+        fail_or(std::mem::take(&mut self.waiting).into_iter(), &Answer::Failed(OperationError::OutcomeUnknown), out)
     }
 
     /// The version is committed on every replica.
-    pub fn done(&mut self, version: u16) -> Effects {
+    pub fn done(&mut self, version: u16, out: &mut Effects) {
         self.wanted = false;
         self.version = self.version.max(version);
         let answer = Answer::Operator(OperatorAnswer::Upgraded { version });
-        fail_or(std::mem::take(&mut self.waiting).into_iter(), &answer)
+        fail_or(std::mem::take(&mut self.waiting).into_iter(), &answer, out)
     }
 }
 
@@ -66,15 +66,13 @@ impl Coordinator {
     }
 
     /// Raises the version, or says why not. Without a request, this node is about to found a cluster.
-    pub(super) fn on_upgrade(&mut self, now: Now, request: Option<RequestId>, speakers: &Speakers) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_upgrade(&mut self, now: Now, request: Option<RequestId>, speakers: &Speakers, out: &mut Effects) {
         if request.is_none() {
             self.upgrade.founding = self.view.is_none() && self.behind(speakers).is_empty();
-            return effects;
+            return;
         }
         if self.phase != Phase::Serving {
-            effects.append(fail_or(request.into_iter(), &Answer::Failed(self.not_primary())));
-            return effects;
+            return fail_or(request.into_iter(), &Answer::Failed(self.not_primary()), out);
         }
         let behind = self.behind(speakers);
         let known = match self.upgrade.version {
@@ -84,31 +82,30 @@ impl Coordinator {
         };
         if let Some(answer) = known {
             if let Some(request) = request {
-                effects.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
+                out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
             }
-            return effects;
+            return;
         }
         self.upgrade.wanted = true;
         self.upgrade.waiting.extend(request);
-        effects.append(self.next(now));
-        effects
+        self.next(now, out);
     }
 
     /// Logs the newest version right after a new cluster's view entry, so no client ever sees the older version.
-    pub(super) fn begin_newest(&mut self, now: Now) -> Effects {
+    pub(super) fn begin_newest(&mut self, now: Now, out: &mut Effects) {
         self.upgrade.founding = false;
         self.upgrade.wanted = true;
-        self.form_upgrade(now)
+        self.form_upgrade(now, out)
     }
 
     /// Sends the entry, once its lock is held.
-    pub(super) fn form_upgrade(&mut self, now: Now) -> Effects {
+    pub(super) fn form_upgrade(&mut self, now: Now, out: &mut Effects) {
         if self.upgrade.version >= NEWEST {
             // An earlier primary's entry was in the log.
-            let mut effects = self.upgrade.done(NEWEST);
-            effects.append(self.next(now));
-            return effects;
+            self.upgrade.done(NEWEST, out);
+            self.next(now, out);
+            return;
         }
-        self.lock_then_tell(now, Batch::Upgrade(NEWEST))
+        self.lock_then_tell(now, Batch::Upgrade(NEWEST), out)
     }
 }

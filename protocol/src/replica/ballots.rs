@@ -19,51 +19,56 @@ impl Replica {
     }
 
     /// changes nothing. A voter that does not suspect the primary says no to anyone but the primary.
-    pub(super) fn on_trial(&self, from: &Peer, view: ViewNumber, campaign: u64) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_trial(&self, from: &Peer, view: ViewNumber, campaign: u64, out: &mut Effects) {
         if let Some(known) = self.electorate(from, view) {
             // A node that knows that its history has diverged must not lead.
             let unfit = *from == self.me && self.diverged;
             let willing = !unfit && (self.suspects.is_some() || known.is_primary(from));
             let answer =
                 PeerMessage::TrialAnswer { view, campaign, willing, promised: self.promised, sign: self.suspects };
-            effects.send(&from.address, answer);
+            out.send(&from.address, answer);
         }
-        effects
     }
 
     /// R-13, phase 1. The promise is durable before it is sent.
-    pub(super) fn on_promise(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot) -> Effects {
+    pub(super) fn on_promise(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, out: &mut Effects) {
         let Some(known) = self.electorate(from, view).filter(|_| stands_for_itself(from, ballot)) else {
-            return Effects::none();
+            return;
         };
         let answer = |answer| PeerMessage::Promised { view, ballot, answer };
         if let Some(higher) = self.promised.filter(|promised| *promised > ballot) {
-            return self.say_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)));
+            return self.say_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
         }
         self.promised = Some(ballot);
-        self.say_when_durable(&known, from, answer(BallotAnswer::Yes(self.accepted.clone())))
+        self.say_when_durable(&known, from, answer(BallotAnswer::Yes(self.accepted.clone())), out)
     }
 
     /// R-14, phase 2: from here on this node votes on nothing and confirms nothing in this view any more.
-    pub(super) fn on_accept(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, proposal: View) -> Effects {
+    pub(super) fn on_accept(
+        &mut self,
+        from: &Peer,
+        view: ViewNumber,
+        ballot: Ballot,
+        proposal: View,
+        out: &mut Effects,
+    ) {
         let fits = proposal.number == view.next() && stands_for_itself(from, ballot);
         let Some(known) = self.electorate(from, view).filter(|known| fits && proposal.cluster == known.cluster) else {
-            return Effects::none();
+            return;
         };
         let answer = |answer| PeerMessage::Accepted { view, ballot, answer };
         if let Some(higher) = self.promised.filter(|promised| *promised > ballot) {
-            return self.say_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)));
+            return self.say_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
         }
         self.promised = Some(ballot);
         self.accepted = Some((ballot, proposal));
-        self.say_when_durable(&known, from, answer(BallotAnswer::Yes(None)))
+        self.say_when_durable(&known, from, answer(BallotAnswer::Yes(None)), out)
     }
 
     /// A refusal waits for the flush too. A promise that a hung disk never stores must not block healthy nodes.
-    fn say_when_durable(&mut self, view: &View, to: &Peer, message: PeerMessage) -> Effects {
+    fn say_when_durable(&mut self, view: &View, to: &Peer, message: PeerMessage, out: &mut Effects) {
         let after = AfterWrite::Say { to: to.address.clone(), view: view.number, message };
-        self.write_vote(self.vote_record(view), after)
+        self.write_vote(self.vote_record(view), after, out)
     }
 }
 

@@ -3,6 +3,7 @@
 use super::*;
 use crate::ids::{ClusterId, Hash, NodeId, Timestamp};
 use crate::lock::LockOwner;
+use crate::machine::Effect;
 use crate::message::{BallotAnswer, Refusal, SyncFrom};
 use crate::storage::Writer;
 use crate::testing::{

@@ -58,78 +58,73 @@ impl Replica {
         Some((ask.from != self.me && !ask.entry.is_intact()).then_some(Refusal::Malformed))
     }
 
-    pub(super) fn on_prepare(&mut self, now: Now, ask: Ask) -> Effects {
+    pub(super) fn on_prepare(&mut self, now: Now, ask: Ask, out: &mut Effects) {
         match self.refusal(&ask) {
-            None => return Effects::none(),
-            Some(Some(refusal)) => return vote(&ask, Some(refusal)),
+            None => return,
+            Some(Some(refusal)) => return vote(&ask, Some(refusal), out),
             Some(None) => {}
         }
         let judgement = self.slots.judge(ask.view, ask.attempt, &ask.entry);
-        let mut effects = Effects::none();
         if !matches!(judgement, Judgement::Refuse(_)) && ask.commit_index < ask.entry.index {
-            effects.append(self.commit_below(now, ask.commit_index)); // `prev_hash` matches, so earlier entries do.
+            self.commit_below(now, ask.commit_index, out); // `prev_hash` matches, so earlier entries do.
         }
-        effects.append(match judgement {
-            Judgement::Refuse(refusal) => vote(&ask, Some(refusal)),
-            Judgement::Committed => vote(&ask, None),
-            Judgement::Repeated => self.repeat_vote(&ask),
-            Judgement::Restamp => self.restamp(&ask),
-            Judgement::Put => self.lock_then_put(now, ask),
-        });
-        effects
+        match judgement {
+            Judgement::Refuse(refusal) => vote(&ask, Some(refusal), out),
+            Judgement::Committed => vote(&ask, None, out),
+            Judgement::Repeated => self.repeat_vote(&ask, out),
+            Judgement::Restamp => self.restamp(&ask, out),
+            Judgement::Put => self.lock_then_put(now, ask, out),
+        }
     }
 
-    fn repeat_vote(&mut self, ask: &Ask) -> Effects {
+    fn repeat_vote(&mut self, ask: &Ask, out: &mut Effects) {
         match self.slots.slot_mut(ask.entry.index) {
-            Some(slot) if slot.durable => vote(ask, None), // The first vote may have been lost.
-            Some(_) | None => Effects::none(),             // It is being written.
+            Some(slot) if slot.durable => vote(ask, None, out), // The first vote may have been lost.
+            Some(_) | None => {}                                // It is being written.
         }
     }
 
     /// Makes the new attempt durable before the repeated yes. Otherwise a late copy of an earlier attempt could replace
     /// the entry.
-    fn restamp(&mut self, ask: &Ask) -> Effects {
+    fn restamp(&mut self, ask: &Ask, out: &mut Effects) {
         if let Some(slot) = self.slots.slot_mut(ask.entry.index) {
             slot.stamp = (ask.view, ask.attempt);
             slot.durable = false;
         }
-        self.write(ask)
+        self.write(ask, out)
     }
 
-    fn lock_then_put(&mut self, now: Now, ask: Ask) -> Effects {
+    fn lock_then_put(&mut self, now: Now, ask: Ask, out: &mut Effects) {
         if let Some(waiting) = &self.waiting {
             let (known, this) = (&waiting.ask, &ask);
             if known.view == this.view && known.attempt >= this.attempt {
-                return Effects::none(); // A copy of a request that already waits or was given up.
+                return; // A copy of a request that already waits or was given up.
             }
         }
         let index = ask.entry.index;
-        let mut effects = self.stop_waiting();
+        self.stop_waiting(out);
         let locks = ask.entry.locks();
-        effects.append(self.unlock_from(index));
+        self.unlock_from(index, out);
         if ask.from == self.me || locks.is_empty() {
-            effects.append(self.put(ask, None));
-            return effects;
+            return self.put(ask, None, out);
         }
         let lock = self.new_lock();
-        effects.tell(Note::Acquire { owner: LockOwner::Slot(lock), locks });
+        out.tell(Note::Acquire { owner: LockOwner::Slot(lock), locks });
         self.waiting = Some(Waiting { ask, lock, since: now.elapsed, until: now.elapsed.plus(self.lock_timeout_ms) });
-        effects
     }
 
-    fn put(&mut self, ask: Ask, lock: Option<u64>) -> Effects {
+    fn put(&mut self, ask: Ask, lock: Option<u64>, out: &mut Effects) {
         let stamp = (ask.view, ask.attempt);
         let dropped = self.slots.put(Slot { entry: ask.entry.clone(), stamp, durable: false, lock });
         debug_assert!(
             dropped.iter().all(|slot| slot.lock.is_none()),
             "what is replaced lets go of its locks first (R-5)"
         );
-        let mut effects = self.write(&ask);
-        effects.append(self.log_position());
-        effects
+        self.write(&ask, out);
+        self.log_position(out);
     }
 
-    fn write(&mut self, ask: &Ask) -> Effects {
+    fn write(&mut self, ask: &Ask, out: &mut Effects) {
         let record = LogRecord {
             entry: ask.entry.clone(),
             view: ask.view,
@@ -142,96 +137,90 @@ impl Replica {
             attempt: ask.attempt,
             index: ask.entry.index,
         });
-        let mut effects = Effects::none();
-        effects.storage(StorageRequest::WriteLog { write, record });
-        effects.append(self.apply_committed());
-        effects
+        out.storage(StorageRequest::WriteLog { write, record });
+        self.apply_committed(out);
     }
 
     /// Votes now that the entry and its attempt are durable, unless the slot or the view has changed. Votes no if a
     /// next view was accepted.
-    pub(super) fn on_logged(&mut self, to: &Address, view: ViewNumber, attempt: Attempt, index: Index) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_logged(
+        &mut self,
+        to: &Address,
+        view: ViewNumber,
+        attempt: Attempt,
+        index: Index,
+        out: &mut Effects,
+    ) {
         if view != self.number() || self.adopting.is_some() {
-            return effects;
+            return;
         }
         let slot = self.slots.slot_mut(index).filter(|slot| slot.stamp == (view, attempt));
-        let Some(slot) = slot else { return effects };
+        let Some(slot) = slot else { return };
         slot.durable = true;
         let refusal = self.accepted.as_ref().map(|(ballot, _)| Refusal::Accepted(*ballot));
-        effects.send(to, PeerMessage::Vote { view, attempt, index, refusal });
-        effects
+        out.send(to, PeerMessage::Vote { view, attempt, index, refusal });
     }
 
-    pub(super) fn on_granted(&mut self, owner: LockOwner) -> Effects {
+    pub(super) fn on_granted(&mut self, owner: LockOwner, out: &mut Effects) {
         let waited = self.waiting.take_if(|waiting| LockOwner::Slot(waiting.lock) == owner);
-        let Some(Waiting { ask, lock, .. }) = waited else { return Effects::none() }; // Already in the log.
+        let Some(Waiting { ask, lock, .. }) = waited else { return }; // Already in the log.
         if let Some(Some(refusal)) = self.refusal(&ask) {
-            let mut effects = Effects::none();
-            effects.tell(Note::Release { owner });
-            effects.append(vote(&ask, Some(refusal)));
-            return effects;
+            out.tell(Note::Release { owner });
+            vote(&ask, Some(refusal), out);
+            return;
         }
         match self.slots.judge(ask.view, ask.attempt, &ask.entry) {
-            Judgement::Put => self.put(ask, Some(lock)),
+            Judgement::Put => self.put(ask, Some(lock), out),
             Judgement::Refuse(_) | Judgement::Committed | Judgement::Repeated | Judgement::Restamp => {
-                let mut effects = Effects::none(); // Something else took the slot meanwhile.
-                effects.tell(Note::Release { owner });
-                effects
+                // Something else took the slot meanwhile.
+                out.tell(Note::Release { owner });
             }
         }
     }
 
     /// Applies committed entries. A `Prepare` that came with the commit has arrived by now.
-    pub(super) fn on_apply_deadline(&mut self, now: Now) -> Effects {
+    pub(super) fn on_apply_deadline(&mut self, now: Now, out: &mut Effects) {
         if self.apply_at.is_none_or(|at| at > now.elapsed) {
-            return Effects::none();
+            return;
         }
         match &self.waiting {
             Some(waiting) if now.elapsed < waiting.since.plus(APPLY_WITHIN_MS) => {
-                self.apply_at = Some(waiting.since.plus(APPLY_WITHIN_MS));
-                Effects::none()
+                self.apply_at = Some(waiting.since.plus(APPLY_WITHIN_MS))
             }
-            Some(_) | None => self.apply_committed(),
+            Some(_) | None => self.apply_committed(out),
         }
     }
 
     /// R-9: a lock timeout leaves the log unchanged.
-    pub(super) fn on_lock_deadline(&mut self, now: Now) -> Effects {
+    pub(super) fn on_lock_deadline(&mut self, now: Now, out: &mut Effects) {
         let Some(waiting) = self.waiting.take_if(|waiting| waiting.until <= now.elapsed) else {
-            return Effects::none();
+            return;
         };
-        let mut effects = Effects::none();
-        effects.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
-        effects.append(vote(&waiting.ask, Some(Refusal::LockTimeout)));
-        effects
+        out.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
+        vote(&waiting.ask, Some(Refusal::LockTimeout), out);
     }
 
-    fn stop_waiting(&mut self) -> Effects {
-        let mut effects = Effects::none();
+    fn stop_waiting(&mut self, out: &mut Effects) {
         if let Some(waiting) = self.waiting.take() {
-            effects.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
+            out.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
         }
-        effects
     }
 
     /// R-5: releases the locks of the entries that are about to be replaced.
-    fn unlock_from(&mut self, index: Index) -> Effects {
-        let mut effects = Effects::none();
+    fn unlock_from(&mut self, index: Index, out: &mut Effects) {
         let behind = self.slots.tail_mut().filter(|slot| slot.entry.index >= index);
         for lock in behind.filter_map(|slot| slot.lock.take()) {
-            effects.tell(Note::Release { owner: LockOwner::Slot(lock) });
+            out.tell(Note::Release { owner: LockOwner::Slot(lock) });
         }
-        effects
     }
 
     /// Resets the locks of the entries in doubt for a new view (section 6). An ordinary replica takes them again here,
     /// and the primary in its coordinator. A node that is left out only releases them.
-    pub(super) fn settle_locks(&mut self, view: &View) -> Effects {
-        let mut effects = self.stop_waiting();
-        effects.append(self.unlock_from(Index(0)));
+    pub(super) fn settle_locks(&mut self, view: &View, out: &mut Effects) {
+        self.stop_waiting(out);
+        self.unlock_from(Index(0), out);
         if !view.lists_replica(&self.me) || self.leads(view) {
-            return effects;
+            return;
         }
         let mut last = self.last_lock;
         for slot in self.slots.tail_mut() {
@@ -239,11 +228,10 @@ impl Replica {
             if !locks.is_empty() {
                 last += 1;
                 slot.lock = Some(last);
-                effects.tell(Note::Acquire { owner: LockOwner::Slot(last), locks });
+                out.tell(Note::Acquire { owner: LockOwner::Slot(last), locks });
             }
         }
         self.last_lock = last;
-        effects
     }
 
     fn new_lock(&mut self) -> u64 {
@@ -259,115 +247,103 @@ impl Replica {
         to: &Address,
         asked: (ViewNumber, Attempt, Index),
         hash: Hash,
-    ) -> Effects {
+        out: &mut Effects,
+    ) {
         let (view, attempt, index) = asked;
         if self.slots.hash_at(index) != Some(hash) {
-            return Effects::none();
+            return;
         }
-        let mut effects = self.commit_below(now, index);
-        effects.send(to, PeerMessage::Committed { view, attempt, index });
-        effects
+        self.commit_below(now, index, out);
+        out.send(to, PeerMessage::Committed { view, attempt, index });
     }
 
     /// R-11: the primary's commit index, in an answer to a heartbeat.
-    pub(super) fn on_commit_seen(&mut self, now: Now, index: Index, hash: Hash) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_commit_seen(&mut self, now: Now, index: Index, hash: Hash, out: &mut Effects) {
         match self.slots.hash_at(index) {
-            Some(known) if known == hash => return self.commit_below(now, index),
+            Some(known) if known == hash => self.commit_below(now, index, out),
             Some(_) if index == self.slots.committed.0 && !self.diverged => {
                 self.diverged = true;
-                effects.announce(format!(
+                out.announce(format!(
                     "this node's history is not the primary's at index {index}: it serves no more, and joins from \
                      scratch once it is set offline (R-11)"
                 ));
             }
             Some(_) | None => {}
         }
-        effects
     }
 
     /// Commits the entries up to and including this index, in order.
-    fn commit_below(&mut self, now: Now, index: Index) -> Effects {
-        let mut effects = Effects::none();
+    fn commit_below(&mut self, now: Now, index: Index, out: &mut Effects) {
         let committed = self.slots.commit_to(index);
-        let Some(last) = committed.last().map(|slot| slot.entry.index) else { return effects };
+        let Some(last) = committed.last().map(|slot| slot.entry.index) else { return };
         self.unapplied.extend(committed.iter().map(|slot| slot.entry.clone()));
         self.apply_at.get_or_insert(now.elapsed);
         let leads = self.view.as_ref().is_some_and(|view| self.leads(view));
         if leads {
-            effects.append(self.apply_committed());
+            self.apply_committed(out);
         }
         // Strict locking: no reader can reach the store before the request to apply these entries.
         for lock in committed.iter().filter_map(|slot| slot.lock) {
-            effects.tell(Note::Release { owner: LockOwner::Slot(lock) });
+            out.tell(Note::Release { owner: LockOwner::Slot(lock) });
         }
         if leads {
-            effects.tell(Note::Applying { index: last });
+            out.tell(Note::Applying { index: last });
         }
-        effects.append(self.log_position());
-        effects
+        self.log_position(out);
     }
 
     /// Asks the store to apply the committed entries.
     ///
     /// The primary does this at once, because its clients wait. Another replica first writes the next entry if it came
     /// with the commit, because its vote is awaited. It always applies before a view change or a join.
-    pub(super) fn apply_committed(&mut self) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn apply_committed(&mut self, out: &mut Effects) {
         self.apply_at = None;
         for entry in self.unapplied.drain(..) {
-            effects.storage(StorageRequest::Apply { entry });
+            out.storage(StorageRequest::Apply { entry });
         }
-        effects
     }
 
     /// Section 6: is this still the view, and is no next one accepted?
-    pub(super) fn on_confirm(&self, from: &Peer, view: ViewNumber, round: u64) -> Effects {
-        let mut effects = Effects::none();
-        let Some(known) = &self.view else { return effects };
+    pub(super) fn on_confirm(&self, from: &Peer, view: ViewNumber, round: u64, out: &mut Effects) {
+        let Some(known) = &self.view else { return };
         if known.number == view && !known.is_primary(from) {
-            return effects;
+            return;
         }
         let refusal = match &self.accepted {
             _ if known.number != view || self.adopting.is_some() => Some(Refusal::StaleView),
             Some((ballot, _)) => Some(Refusal::Accepted(*ballot)),
             None => None,
         };
-        effects.send(&from.address, PeerMessage::Confirmed { view, round, refusal });
-        effects
+        out.send(&from.address, PeerMessage::Confirmed { view, round, refusal });
     }
 
     /// R-21: moves the end of the log. A listed node ignores this, because it may have voted since.
-    pub(super) fn on_synced(&mut self, committed: (Index, Hash), last_timestamp: Timestamp) -> Effects {
+    pub(super) fn on_synced(&mut self, committed: (Index, Hash), last_timestamp: Timestamp, out: &mut Effects) {
         let views = [self.view.as_deref(), self.adopting.as_ref()];
         if views.into_iter().flatten().any(|view| view.lists(&self.me)) {
-            return Effects::none();
+            return;
         }
-        let mut effects = self.apply_committed();
-        effects.append(self.unlock_from(Index(0)));
+        self.apply_committed(out);
+        self.unlock_from(Index(0), out);
         self.slots.reset(committed, last_timestamp);
-        effects.append(self.log_position());
-        effects
+        self.log_position(out);
     }
 
     /// R-18: `SyncOk` came; a node that a view lists never gets one.
-    pub(super) fn on_sync_began(&mut self, from: SyncFrom) -> Effects {
-        let mut effects = self.apply_committed();
-        effects.append(self.stop_waiting());
-        effects.append(self.unlock_from(Index(0)));
+    pub(super) fn on_sync_began(&mut self, from: SyncFrom, out: &mut Effects) {
+        self.apply_committed(out);
+        self.stop_waiting(out);
+        self.unlock_from(Index(0), out);
         self.slots.drop_tail();
         self.diverged = false;
         if let SyncFrom::Snapshot { .. } = from {
             self.slots.reset((Index(0), Hash::default()), Timestamp(0));
         }
-        effects.append(self.log_position());
-        effects
+        self.log_position(out);
     }
 }
 
-fn vote(ask: &Ask, refusal: Option<Refusal>) -> Effects {
-    let mut effects = Effects::none();
+fn vote(ask: &Ask, refusal: Option<Refusal>, out: &mut Effects) {
     let (view, attempt, index) = (ask.view, ask.attempt, ask.entry.index);
-    effects.send(&ask.from.address, PeerMessage::Vote { view, attempt, index, refusal });
-    effects
+    out.send(&ask.from.address, PeerMessage::Vote { view, attempt, index, refusal });
 }

@@ -183,46 +183,41 @@ impl Joiner {
         }
     }
 
-    pub(super) fn on_log_position(&mut self, committed: (Index, Hash)) -> Effects {
+    pub(super) fn on_log_position(&mut self, committed: (Index, Hash)) {
         if !self.is_driving {
             self.position = committed;
         }
-        Effects::none()
     }
 
     /// Nothing happens until a view leaves this node out, because its log and its vote still count.
-    pub(super) fn on_diverged(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_diverged(&mut self, now: Now, out: &mut Effects) {
         if matches!(&self.state, State::Taking(session) if matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. }))
         {
-            return effects; // Already joining from scratch.
+            return; // Already joining from scratch.
         }
         self.is_scratch = true;
         if !matches!(self.state, State::Idle) {
-            self.seek(now, 0, "its history is not the primary's: it joins from scratch", &mut effects);
+            self.seek(now, 0, "its history is not the primary's: it joins from scratch", out);
         }
-        effects
     }
 
     // Views.
 
-    pub(super) fn on_view(&mut self, now: Now, view: &Arc<View>) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
         let is_news = self.view.as_ref().is_none_or(|known| known.number < view.number);
         if !is_news || self.setup.me.voter.node().is_none() {
-            return effects;
+            return;
         }
         self.view = Some(view.clone());
         if view.lists_replica(&self.setup.me) {
-            self.on_listed(now, view.number, &mut effects);
+            self.on_listed(now, view.number, out);
         } else if self.draining {
-            self.stay_out(&mut effects);
+            self.stay_out(out);
         } else if !self.is_given_by_primary(view) {
             let delay_ms = self.backoff_ms(now);
             let reason = format!("not listed in view {}", view.number);
-            self.seek(now, delay_ms, &reason, &mut effects);
+            self.seek(now, delay_ms, &reason, out);
         }
-        effects
     }
 
     /// the session goes on when another view of the same primary was decided.
@@ -230,13 +225,13 @@ impl Joiner {
         matches!(&self.state, State::Taking(session) if view.is_primary(&session.source))
     }
 
-    fn on_listed(&mut self, now: Now, view: ViewNumber, effects: &mut Effects) {
+    fn on_listed(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
         if self.is_driving && self.is_scratch {
-            return effects.halt(format!("view {view} lists this node, whose store is not whole"));
+            return out.halt(format!("view {view} lists this node, whose store is not whole"));
         }
         if !matches!(self.state, State::Idle) {
             self.joined_at = Some(now.elapsed);
-            effects.announce(format!("joined in view {view}, at entry {}", self.position.0));
+            out.announce(format!("joined in view {view}, at entry {}", self.position.0));
         }
         self.is_driving = false;
         self.state = State::Idle;
@@ -256,41 +251,39 @@ impl Joiner {
 
     //
 
-    pub(super) fn on_draining(&mut self, now: Now, on: bool) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_draining(&mut self, now: Now, on: bool, out: &mut Effects) {
         let is_listed = self.view.as_ref().is_none_or(|view| view.lists_replica(&self.setup.me));
         if self.setup.me.voter.node().is_none() || std::mem::replace(&mut self.draining, on) == on || is_listed {
-            return effects;
+            return;
         }
         match on {
-            true => self.stay_out(&mut effects),
-            false => self.seek(now, 0, "the drain has ended", &mut effects),
+            true => self.stay_out(out),
+            false => self.seek(now, 0, "the drain has ended", out),
         }
-        effects
     }
 
     /// Abandons a running session. The source notices the silence.
-    fn stay_out(&mut self, effects: &mut Effects) {
+    fn stay_out(&mut self, out: &mut Effects) {
         self.state = State::Idle;
-        self.say("drained: stays out of the view".to_owned(), effects);
+        self.say("drained: stays out of the view".to_owned(), out);
     }
 
     // asking for a session.
 
     /// Starts over with a new nonce, so answers to earlier requests no longer count.
-    fn seek(&mut self, now: Now, delay_ms: u64, why: &str, effects: &mut Effects) {
+    fn seek(&mut self, now: Now, delay_ms: u64, why: &str, out: &mut Effects) {
         self.state = State::Seeking { nonce: self.rng.u64(..), ask_at: now.elapsed.plus(delay_ms), tries: 0 };
         let wait = if delay_ms > 0 { format!(", in {delay_ms} ms") } else { String::new() };
-        self.say(format!("{why}: asks to join{wait}"), effects);
+        self.say(format!("{why}: asks to join{wait}"), out);
         if delay_ms == 0 {
-            self.ask_to_join(now, effects);
+            self.ask_to_join(now, out);
         }
     }
 
     /// Logs the reason for waiting, if it has changed.
-    fn say(&mut self, obstacle: String, effects: &mut Effects) {
+    fn say(&mut self, obstacle: String, out: &mut Effects) {
         if self.obstacle != obstacle {
-            effects.announce(obstacle.clone());
+            out.announce(obstacle.clone());
             self.obstacle = obstacle;
         }
     }
@@ -302,7 +295,7 @@ impl Joiner {
 
     /// Asks the primary of the known view, which alone can admit this node. Each retry also asks another node, in turn,
     /// for a later view.
-    fn ask_to_join(&mut self, now: Now, effects: &mut Effects) {
+    fn ask_to_join(&mut self, now: Now, out: &mut Effects) {
         let (commit_index, hash) = self.base();
         let State::Seeking { nonce, ask_at, tries } = &mut self.state else { return };
         *ask_at = now.elapsed.plus(self.setup.timing.seek_interval_ms);
@@ -310,10 +303,10 @@ impl Joiner {
         let is_first = *tries == 1;
         let primary = self.view.as_ref().and_then(|view| view.primary_peer()).map(|peer| peer.address);
         if let Some(primary) = primary.filter(|address| *address != self.setup.me.address) {
-            effects.send(&primary, PeerMessage::BeginSync { nonce: *nonce, commit_index, hash });
+            out.send(&primary, PeerMessage::BeginSync { nonce: *nonce, commit_index, hash });
         }
         if !is_first {
-            self.ask_for_view(None, effects);
+            self.ask_for_view(None, out);
         }
     }
 
@@ -323,19 +316,25 @@ impl Joiner {
 
     /// Asks the next node among the last view's replicas, the seeds, and all data members that were not removed.
     /// `except` has just refused a connection, and asking it again at once would loop.
-    fn ask_for_view(&mut self, except: Option<&Address>, effects: &mut Effects) {
+    fn ask_for_view(&mut self, except: Option<&Address>, out: &mut Effects) {
         let replicas =
             self.view.iter().flat_map(|view| view.replica_peers().map(|peer| peer.address).collect::<Vec<_>>());
         let members = self.members.data_addresses();
         let all = replicas.chain(self.setup.seeds.iter().cloned()).chain(members);
         let is_other = |address: &Address| *address != self.setup.me.address && Some(address) != except;
         if let Some(address) = self.asked.next(&all.filter(is_other).collect()) {
-            effects.send(&address, PeerMessage::AskView);
+            out.send(&address, PeerMessage::AskView);
         }
     }
 
-    pub(super) fn on_refused(&mut self, now: Now, from: &Peer, id: Option<SessionId>, reason: SyncRefusal) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_refused(
+        &mut self,
+        now: Now,
+        from: &Peer,
+        id: Option<SessionId>,
+        reason: SyncRefusal,
+        out: &mut Effects,
+    ) {
         let why = match reason {
             SyncRefusal::Busy => "another node is joining",
             SyncRefusal::Listed => "the view lists this id, under another data directory or not yet set offline",
@@ -345,13 +344,12 @@ impl Joiner {
         let why = format!("{} says: {why}", from.voter);
         match &self.state {
             State::Idle => {}
-            State::Seeking { .. } => self.say(why, &mut effects), // It asks again in a while anyway.
+            State::Seeking { .. } => self.say(why, out), // It asks again in a while anyway.
             State::Taking(session) if Some(session.id) == id && session.source == *from => {
-                self.seek(now, self.setup.timing.seek_interval_ms, &why, &mut effects);
+                self.seek(now, self.setup.timing.seek_interval_ms, &why, out);
             }
             State::Taking(_) => {} // Late.
         }
-        effects
     }
 
     pub(super) fn on_sync_ok(
@@ -361,39 +359,37 @@ impl Joiner {
         answered: u64,
         view: ViewNumber,
         (id, start): (SessionId, SyncFrom),
-    ) -> Effects {
-        let mut effects = Effects::none();
-        let State::Seeking { nonce, .. } = &self.state else { return effects };
+        out: &mut Effects,
+    ) {
+        let State::Seeking { nonce, .. } = &self.state else { return };
         let is_primary = self.view.as_ref().is_some_and(|known| known.number == view && known.is_primary(&from));
         if *nonce != answered || !is_primary {
-            return effects;
+            return;
         }
         let is_usable = match start {
             SyncFrom::Log(index) => !self.is_scratch && index <= self.position.0,
             SyncFrom::Snapshot { .. } => true,
         };
         if !is_usable {
-            self.seek(now, 0, "what was offered does not fit any more", &mut effects);
-            return effects;
+            return self.seek(now, 0, "what was offered does not fit any more", out);
         }
-        self.begin(now, from, answered, (id, start), &mut effects);
-        effects
+        self.begin(now, from, answered, (id, start), out);
     }
 
     /// The only place where local data is dropped.
-    fn begin(&mut self, now: Now, source: Peer, nonce: u64, (id, start): (SessionId, SyncFrom), effects: &mut Effects) {
-        effects.tell(Note::SyncBegan { from: start });
+    fn begin(&mut self, now: Now, source: Peer, nonce: u64, (id, start): (SessionId, SyncFrom), out: &mut Effects) {
+        out.tell(Note::SyncBegan { from: start });
         self.is_driving = true;
         self.obstacle.clear();
         let phase = match start {
             SyncFrom::Log(_) => {
-                effects.announce(format!("{} sends the entries after {}", source.voter, self.position.0));
-                effects.storage(StorageRequest::DropTail);
+                out.announce(format!("{} sends the entries after {}", source.voter, self.position.0));
+                out.storage(StorageRequest::DropTail);
                 Phase::Asking
             }
             SyncFrom::Snapshot { index, hash, last_timestamp } => {
-                effects.announce(format!("{} sends a snapshot at entry {index}", source.voter));
-                effects.storage(StorageRequest::InstallBegin);
+                out.announce(format!("{} sends a snapshot at entry {index}", source.voter));
+                out.storage(StorageRequest::InstallBegin);
                 self.is_scratch = true;
                 self.position = (Index(0), Hash::default());
                 self.last_timestamp = last_timestamp;
@@ -413,7 +409,7 @@ impl Joiner {
             bytes: 0,
             entries: 0,
         }));
-        self.send_again(now, effects);
+        self.send_again(now, out);
     }
 
     // In a session.
@@ -432,7 +428,7 @@ impl Joiner {
     }
 
     /// Sends the request of the current phase, or a keep-alive during a write.
-    fn send_again(&mut self, now: Now, effects: &mut Effects) {
+    fn send_again(&mut self, now: Now, out: &mut Effects) {
         let (position, base) = (self.position, self.base());
         let (resend_ms, sign_ms) = (self.setup.timing.resend_ms, self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE);
         let Some(session) = self.session() else { return };
@@ -449,7 +445,7 @@ impl Joiner {
                 PeerMessage::BeginSync { nonce: session.nonce, commit_index: base.0, hash: base.1 }
             }
         };
-        effects.send(&session.source.address, letter);
+        out.send(&session.source.address, letter);
     }
 
     /// Changes the phase. A phase that writes schedules the next keep-alive.
@@ -468,18 +464,16 @@ impl Joiner {
         WriteId(self.writes)
     }
 
-    pub(super) fn on_chunk(&mut self, now: Now, from: &Peer, id: SessionId, chunk: Chunk) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_chunk(&mut self, now: Now, from: &Peer, id: SessionId, chunk: Chunk, out: &mut Effects) {
         let write = self.next_write();
         let sign_ms = self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE;
-        let Some(session) = self.heard(now, from, id) else { return effects };
-        let Phase::Snapshot { target, cursor, is_asking, in_flight } = &mut session.phase else { return effects };
+        let Some(session) = self.heard(now, from, id) else { return };
+        let Phase::Snapshot { target, cursor, is_asking, in_flight } = &mut session.phase else { return };
         if !*is_asking || *cursor != chunk.cursor {
-            return effects; // Repeated, or overtaken.
+            return; // Repeated, or overtaken.
         }
         if !is_sound(&chunk) {
-            effects.announce(format!("a chunk from {} is broken: asks for it again", from.voter));
-            return effects;
+            return out.announce(format!("a chunk from {} is broken: asks for it again", from.voter));
         }
         let target = *target;
         session.bytes += bytes_of(&chunk.pairs);
@@ -490,27 +484,25 @@ impl Joiner {
         *is_asking = !chunk.last && in_flight.len() < CHUNKS_IN_FLIGHT_MAX;
         let is_asking = *is_asking;
         session.repeat_at = now.elapsed.plus(sign_ms);
-        effects.storage(StorageRequest::InstallChunk { write, pairs: chunk.pairs });
+        out.storage(StorageRequest::InstallChunk { write, pairs: chunk.pairs });
         if chunk.last {
             let write = self.next_write();
-            effects.storage(StorageRequest::InstallEnd { write, index: target.0, hash: target.1 });
+            out.storage(StorageRequest::InstallEnd { write, index: target.0, hash: target.1 });
             self.set_phase(now, Phase::Installing { write, target });
         } else if is_asking {
-            self.send_again(now, &mut effects);
+            self.send_again(now, out);
         }
-        effects
     }
 
-    pub(super) fn on_durable(&mut self, now: Now, durable: WriteId) -> Effects {
-        let mut effects = Effects::none();
-        let Some(session) = self.session() else { return effects };
+    pub(super) fn on_durable(&mut self, now: Now, durable: WriteId, out: &mut Effects) {
+        let Some(session) = self.session() else { return };
         match &mut session.phase {
             Phase::Snapshot { is_asking, in_flight, .. } => {
                 in_flight.retain(|write| *write > durable);
                 session.heard_at = now.elapsed;
                 if !*is_asking && in_flight.len() < CHUNKS_IN_FLIGHT_MAX {
                     *is_asking = true;
-                    self.send_again(now, &mut effects);
+                    self.send_again(now, out);
                 }
             }
             Phase::Installing { write, target } if *write == durable => {
@@ -519,37 +511,35 @@ impl Joiner {
                 self.position = (index, hash);
                 self.is_scratch = false;
                 self.set_phase(now, Phase::Asking);
-                effects.announce(format!("the snapshot at entry {index} is installed"));
-                self.send_again(now, &mut effects);
+                out.announce(format!("the snapshot at entry {index} is installed"));
+                self.send_again(now, out);
             }
             Phase::Writing { write, end, last } if *write == durable => {
                 let (end, last) = (*end, *last);
                 session.heard_at = now.elapsed;
                 self.position = end;
                 if last {
-                    self.end(now, &mut effects);
+                    self.end(now, out);
                 } else {
                     self.set_phase(now, Phase::Asking);
-                    self.send_again(now, &mut effects);
+                    self.send_again(now, out);
                 }
             }
             // The write of a chunk, or of an earlier session.
             Phase::Installing { .. } | Phase::Asking | Phase::Writing { .. } | Phase::Ending => {}
         }
-        effects
     }
 
     /// The storage rejected a write: the snapshot is wrong, or the entries do not follow the applied ones.
-    pub(super) fn on_mismatch(&mut self, now: Now, failed: WriteId) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_mismatch(&mut self, now: Now, failed: WriteId, out: &mut Effects) {
         let delay_ms = self.setup.timing.seek_interval_ms;
         match self.session().map(|session| &session.phase) {
             Some(Phase::Installing { write, .. }) if *write == failed => {
-                self.seek(now, delay_ms, "the snapshot did not end where it should", &mut effects);
+                self.seek(now, delay_ms, "the snapshot did not end where it should", out);
             }
             Some(Phase::Writing { write, .. }) if *write == failed => {
                 self.is_scratch = true;
-                self.seek(now, delay_ms, "the primary's entries do not follow those here", &mut effects);
+                self.seek(now, delay_ms, "the primary's entries do not follow those here", out);
             }
             Some(
                 Phase::Snapshot { .. }
@@ -560,70 +550,65 @@ impl Joiner {
             )
             | None => {} // An earlier session's.
         }
-        effects
     }
 
     /// Entries may also arrive in `Ending`: R-20 is repeated after the lock was released or the view has changed.
-    pub(super) fn on_entries(&mut self, now: Now, from: &Peer, id: SessionId, given: Entries) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_entries(&mut self, now: Now, from: &Peer, id: SessionId, given: Entries, out: &mut Effects) {
         let position = self.position;
-        let Some(session) = self.heard(now, from, id) else { return effects };
+        let Some(session) = self.heard(now, from, id) else { return };
         let is_ending = matches!(session.phase, Phase::Ending);
         let is_expected = (is_ending || matches!(session.phase, Phase::Asking)) && given.after == position.0;
         if !is_expected || !given.entries.iter().all(|entry| entry.is_intact()) {
-            return effects; // Repeated, reordered or corrupt. The retry fetches the missing entries.
+            return; // Repeated, reordered or corrupt. The retry fetches the missing entries.
         }
         let Some(end) = end_of_chain(position, &given.entries) else {
             self.is_scratch = true;
             let delay_ms = self.setup.timing.seek_interval_ms;
-            self.seek(now, delay_ms, "the primary's entries do not follow those here", &mut effects);
-            return effects;
+            self.seek(now, delay_ms, "the primary's entries do not follow those here", out);
+            return;
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {
-                (true, true) => self.send_again(now, &mut effects), // Perhaps under a new lock. `Synced` was told.
-                (true, false) => self.end(now, &mut effects),
+                (true, true) => self.send_again(now, out), // Perhaps under a new lock. `Synced` was told.
+                (true, false) => self.end(now, out),
                 (false, _) => {}
             }
-            return effects;
+            return;
         }
         session.entries += given.entries.len() as u64;
         let latest = given.entries.iter().filter_map(|entry| entry.last_timestamp()).max();
         self.last_timestamp = self.last_timestamp.max(latest.unwrap_or_default());
         let write = self.next_write();
-        effects.storage(StorageRequest::WriteCommitted { write, entries: given.entries });
+        out.storage(StorageRequest::WriteCommitted { write, entries: given.entries });
         self.set_phase(now, Phase::Writing { write, end, last: given.last });
-        effects
     }
 
     /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
-    fn end(&mut self, now: Now, effects: &mut Effects) {
+    fn end(&mut self, now: Now, out: &mut Effects) {
         assert!(!self.is_scratch, "a node that holds nothing is no replica");
         let (index, hash) = self.position;
-        effects.tell(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
+        out.tell(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
         if let Some(session) = self.session() {
             let took = now.elapsed.since(session.began_at);
             let (bytes, entries) = (session.bytes, session.entries);
-            effects.announce(format!("all up to {index} is durable after {took} ms: {bytes} bytes, {entries} entries"));
+            out.announce(format!("all up to {index} is durable after {took} ms: {bytes} bytes, {entries} entries"));
         }
         self.set_phase(now, Phase::Ending);
-        self.send_again(now, effects);
+        self.send_again(now, out);
     }
 
     // Time.
 
     /// A primary that refuses a connection may be dead, and another node may lead.
-    pub(super) fn on_unreachable(&mut self, address: &Address) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_unreachable(&mut self, address: &Address, out: &mut Effects) {
         let asked = match &self.state {
             State::Idle => None,
             State::Seeking { .. } => self.view.as_ref().and_then(|view| view.primary_peer()).map(|peer| peer.address),
             State::Taking(session) => Some(session.source.address.clone()),
         };
         if asked.as_ref() == Some(address) {
-            self.ask_for_view(Some(address), &mut effects);
+            self.ask_for_view(Some(address), out);
         }
-        effects
     }
 
     pub(super) fn deadline(&self) -> Option<Millis> {
@@ -639,31 +624,29 @@ impl Joiner {
         if session.is_writing() { Millis(u64::MAX) } else { session.heard_at.plus(self.setup.timing.sync_timeout_ms) }
     }
 
-    pub(super) fn tick(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         match &self.state {
             State::Idle => {}
             State::Seeking { ask_at, .. } => {
                 if *ask_at <= now.elapsed {
-                    self.ask_to_join(now, &mut effects);
+                    self.ask_to_join(now, out);
                 }
             }
             State::Taking(session) => {
                 if self.silent_at(session) <= now.elapsed {
                     let why = format!("{} is silent", session.source.voter);
-                    self.seek(now, 0, &why, &mut effects);
-                    return effects;
+                    self.seek(now, 0, &why, out);
+                    return;
                 }
                 if session.repeat_at <= now.elapsed {
-                    self.send_again(now, &mut effects);
+                    self.send_again(now, out);
                 }
-                self.seek_when_silent(now, &mut effects);
+                self.seek_when_silent(now, out);
             }
         }
-        effects
     }
 
-    fn seek_when_silent(&mut self, now: Now, effects: &mut Effects) {
+    fn seek_when_silent(&mut self, now: Now, out: &mut Effects) {
         let interval = self.setup.timing.seek_interval_ms;
         let Some(session) = self.session().filter(|session| session.seek_at <= now.elapsed) else { return };
         let heard_at = if session.is_writing() { now.elapsed } else { session.heard_at };
@@ -672,7 +655,7 @@ impl Joiner {
             session.seek_at = silent_at;
         } else {
             session.seek_at = now.elapsed.plus(interval);
-            self.ask_for_view(None, effects);
+            self.ask_for_view(None, out);
         }
     }
 }

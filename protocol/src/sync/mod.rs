@@ -73,63 +73,71 @@ impl Sync {
         }
     }
 
-    fn on_view(&mut self, now: Now, view: &Arc<View>) -> Effects {
-        let mut effects = self.source.on_view(now, view);
-        effects.append(self.joiner.on_view(now, view));
-        effects
+    fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
+        self.source.on_view(now, view, out);
+        self.joiner.on_view(now, view, out);
     }
 }
 
 impl Machine for Sync {
-    fn step(&mut self, now: Now, input: Input) -> Effects {
+    fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         // A witness needs no special case: it never serves, so the source refuses.
         let Self { source, joiner, .. } = self;
         match input {
             Input::Peer(from, P::SyncOk { nonce, view, session, from: start }) => {
-                joiner.on_sync_ok(now, from, nonce, view, (session, start))
+                joiner.on_sync_ok(now, from, nonce, view, (session, start), out)
             }
-            Input::Peer(from, P::SyncRefused { session, reason }) => joiner.on_refused(now, &from, session, reason),
+            Input::Peer(from, P::SyncRefused { session, reason }) => {
+                joiner.on_refused(now, &from, session, reason, out)
+            }
             Input::Peer(from, P::Chunk { session, cursor, pairs, checksum, last }) => {
-                joiner.on_chunk(now, &from, session, joiner::Chunk { cursor, pairs, checksum, last })
+                joiner.on_chunk(now, &from, session, joiner::Chunk { cursor, pairs, checksum, last }, out)
             }
             Input::Peer(from, P::Entries { session, after, entries, last }) => {
-                joiner.on_entries(now, &from, session, joiner::Entries { after, entries, last })
+                joiner.on_entries(now, &from, session, joiner::Entries { after, entries, last }, out)
             }
-            Input::Storage(StorageEvent::Durable { write, .. }) => joiner.on_durable(now, write),
-            Input::Storage(StorageEvent::Mismatch { write }) => joiner.on_mismatch(now, write),
+            Input::Storage(StorageEvent::Durable { write, .. }) => joiner.on_durable(now, write, out),
+            Input::Storage(StorageEvent::Mismatch { write }) => joiner.on_mismatch(now, write, out),
             Input::Note(Note::LogPosition { log_end: _, committed }) => joiner.on_log_position(committed),
-            Input::Note(Note::Diverged) => joiner.on_diverged(now),
-            Input::Note(Note::Draining { on }) => joiner.on_draining(now, on),
+            Input::Note(Note::Diverged) => joiner.on_diverged(now, out),
+            Input::Note(Note::Draining { on }) => joiner.on_draining(now, on, out),
             Input::Note(Note::Members { members }) => {
                 joiner.on_members(members.clone());
-                self.source.on_members(members)
+                self.source.on_members(members, out)
             }
             Input::Unreachable { address } => {
-                let mut effects = self.source.on_unreachable(now, &address);
-                effects.append(self.joiner.on_unreachable(&address));
-                effects
+                self.source.on_unreachable(now, &address, out);
+                self.joiner.on_unreachable(&address, out);
             }
-            Input::Note(Note::ViewChanged { view }) => self.on_view(now, &view),
+            Input::Note(Note::ViewChanged { view }) => self.on_view(now, &view, out),
             Input::Peer(from, P::BeginSync { nonce, commit_index, hash }) => {
-                source.on_begin(now, from, nonce, (commit_index, hash))
+                source.on_begin(now, from, nonce, (commit_index, hash), out)
             }
-            Input::Peer(from, P::GiveMeAllData { session, cursor }) => source.on_give_data(now, &from, session, cursor),
-            Input::Peer(from, P::GiveEntries { session, after }) => source.on_give_entries(now, &from, session, after),
-            Input::Peer(from, P::EndSync { session, index, hash }) => source.on_end(now, &from, session, (index, hash)),
+            Input::Peer(from, P::GiveMeAllData { session, cursor }) => {
+                source.on_give_data(now, &from, session, cursor, out)
+            }
+            Input::Peer(from, P::GiveEntries { session, after }) => {
+                source.on_give_entries(now, &from, session, after, out)
+            }
+            Input::Peer(from, P::EndSync { session, index, hash }) => {
+                source.on_end(now, &from, session, (index, hash), out)
+            }
             Input::Storage(StorageEvent::Pinned { session, index, hash, bytes, last_timestamp }) => {
-                source.on_pinned(session, SyncFrom::Snapshot { index, hash, last_timestamp }, bytes)
+                source.on_pinned(session, SyncFrom::Snapshot { index, hash, last_timestamp }, bytes, out)
             }
             Input::Storage(StorageEvent::ChunkRead { session, cursor, chunk }) => {
-                source.on_chunk_read(now, session, cursor, chunk)
+                source.on_chunk_read(now, session, cursor, chunk, out)
             }
             Input::Storage(StorageEvent::LogRead { session, after, hash, entries, applied }) => {
-                source.on_log_read(now, session, source::Read { after, hash, entries, applied })
+                source.on_log_read(now, session, source::Read { after, hash, entries, applied }, out)
             }
-            Input::Note(Note::Granted { owner }) => source.on_granted(now, owner),
-            Input::Note(Note::AddFailed { view, peer }) => source.on_add_failed(now, view, &peer),
-            Input::Note(Note::Fenced { view, session, accepted }) => source.on_fenced(now, view, session, accepted),
-            Input::Note(Note::Serving { view }) => source.on_serving(now, view),
-            Input::Note(Note::NotServing { view, .. }) => source.on_not_serving(view),
+            Input::Note(Note::Granted { owner }) => source.on_granted(now, owner, out),
+            Input::Note(Note::AddFailed { view, peer }) => source.on_add_failed(now, view, &peer, out),
+            Input::Note(Note::Fenced { view, session, accepted }) => {
+                source.on_fenced(now, view, session, accepted, out)
+            }
+            Input::Note(Note::Serving { view }) => source.on_serving(now, view, out),
+            Input::Note(Note::NotServing { view, .. }) => source.on_not_serving(view, out),
             other => misrouted(&other),
         }
     }
@@ -139,15 +147,13 @@ impl Machine for Sync {
         [begin, self.source.deadline(), self.joiner.deadline()].into_iter().flatten().min()
     }
 
-    fn tick(&mut self, now: Now) -> Effects {
+    fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.has_begun = true;
-        let mut effects = Effects::none();
         if let Some(view) = self.recovered.take() {
-            effects.append(self.on_view(now, &view)); // The same as `ViewChanged`, whichever comes first.
+            self.on_view(now, &view, out); // The same as `ViewChanged`, whichever comes first.
         }
-        effects.append(self.source.tick(now));
-        effects.append(self.joiner.tick(now));
-        effects
+        self.source.on_deadline(now, out);
+        self.joiner.on_deadline(now, out);
     }
 
     fn observe(&self, status: &mut NodeStatus) {

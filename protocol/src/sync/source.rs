@@ -202,9 +202,9 @@ impl Session {
     }
 
     /// Asks the storage; an answer to an earlier question does not count any more.
-    fn ask(&mut self, asked: Asked, bytes_max: usize, effects: &mut Effects) {
+    fn ask(&mut self, asked: Asked, bytes_max: usize, out: &mut Effects) {
         let session = self.id;
-        effects.storage(match &asked {
+        out.storage(match &asked {
             Asked::Chunk(cursor) => StorageRequest::ReadChunk { session, cursor: cursor.clone(), bytes_max },
             Asked::Entries(after) | Asked::End(after, _) => {
                 StorageRequest::ReadLog { session, after: *after, bytes_max }
@@ -254,14 +254,14 @@ impl Progress {
     }
 
     /// Reports progress after each tenth of the snapshot, or after `ANNOUNCE_MS`.
-    fn announce(&mut self, now: Now, node: &Peer, effects: &mut Effects) {
+    fn announce(&mut self, now: Now, node: &Peer, out: &mut Effects) {
         let tenths = (self.bytes * 10).checked_div(self.bytes_total).unwrap_or(0).min(10);
         if tenths <= self.announced_tenths && now.elapsed.since(self.announced_at) < ANNOUNCE_MS {
             return;
         }
         self.announced_tenths = tenths.max(self.announced_tenths);
         self.announced_at = now.elapsed;
-        effects.announce(format!("joining {}: {} so far", node.voter, self.sum()));
+        out.announce(format!("joining {}: {} so far", node.voter, self.sum()));
     }
 
     fn sum(&self) -> String {
@@ -329,27 +329,24 @@ impl Source {
         (others || self.adding.is_some()).then_some(SyncRefusal::Busy)
     }
 
-    pub(super) fn on_begin(&mut self, now: Now, from: Peer, nonce: u64, commit: (Index, Hash)) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_begin(&mut self, now: Now, from: Peer, nonce: u64, commit: (Index, Hash), out: &mut Effects) {
         if from.voter.node().is_none() {
-            return effects; // A witness has nothing to catch up with.
+            return; // A witness has nothing to catch up with.
         }
-        if self.on_begin_again(now, &from, nonce, &mut effects) {
-            return effects;
+        if self.on_begin_again(now, &from, nonce, out) {
+            return;
         }
         if let Some(reason) = self.refusal(&from) {
-            effects.send(&from.address, PeerMessage::SyncRefused { session: None, reason });
-            return effects;
+            return out.send(&from.address, PeerMessage::SyncRefused { session: None, reason });
         }
         if self.members.is_removed(&from) {
-            effects.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
-            return effects;
+            return out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
         }
-        self.end("it begins again", None, &mut effects);
+        self.end("it begins again", None, out);
         let is_slow = self.slow.contains(&from.voter);
         let id = SessionId(self.rng.u64(1..));
         let from_scratch = commit.1 == SCRATCH_HASH;
-        effects.storage(if from_scratch {
+        out.storage(if from_scratch {
             StorageRequest::Pin { session: id }
         } else {
             StorageRequest::ReadLog { session: id, after: commit.0, bytes_max: 1 }
@@ -377,11 +374,10 @@ impl Source {
             counted: None,
             progress: Progress::new(now),
         });
-        effects
     }
 
     /// Handles a repeated `BeginSync`: the `SyncOk` is lost or delayed, or the message is a keep-alive.
-    fn on_begin_again(&mut self, now: Now, from: &Peer, nonce: u64, effects: &mut Effects) -> bool {
+    fn on_begin_again(&mut self, now: Now, from: &Peer, nonce: u64, out: &mut Effects) -> bool {
         let serving = self.serving;
         let Some(session) = self.session.as_mut().filter(|s| s.peer == *from && s.nonce == nonce) else { return false };
         if now.elapsed.since(session.asked_at) < WRITE_TIMEOUTS * self.setup.timing.sync_timeout_ms {
@@ -389,48 +385,45 @@ impl Source {
         }
         if let (Phase::Open(start), false, Some(view)) = (session.phase, session.is_answered, serving) {
             let session = session.id;
-            effects.send(&from.address, PeerMessage::SyncOk { nonce, view, session, from: start });
+            out.send(&from.address, PeerMessage::SyncOk { nonce, view, session, from: start });
         }
         true
     }
 
-    fn on_compared(&mut self, commit: (Index, Hash), read: &Read, effects: &mut Effects) {
+    fn on_compared(&mut self, commit: (Index, Hash), read: &Read, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         if read.hash == Some(commit.1) {
             session.after = commit.0;
-            self.fence(SyncFrom::Log(commit.0), effects);
+            self.fence(SyncFrom::Log(commit.0), out);
         } else {
             session.phase = Phase::Pinning;
-            effects.storage(StorageRequest::Pin { session: session.id });
+            out.storage(StorageRequest::Pin { session: session.id });
         }
     }
 
-    pub(super) fn on_pinned(&mut self, id: SessionId, start: SyncFrom, bytes: u64) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_pinned(&mut self, id: SessionId, start: SyncFrom, bytes: u64, out: &mut Effects) {
         let pinning = self.session.as_mut().filter(|session| session.id == id && session.phase == Phase::Pinning);
         if let Some(session) = pinning {
             session.progress.bytes_total = bytes;
-            self.fence(start, &mut effects);
+            self.fence(start, out);
         }
-        effects
     }
 
-    fn fence(&mut self, start: SyncFrom, effects: &mut Effects) {
+    fn fence(&mut self, start: SyncFrom, out: &mut Effects) {
         let (Some(session), Some(view)) = (&mut self.session, self.serving) else { return };
         session.phase = Phase::Fencing(start);
-        effects.tell(Note::Fence { view, session: session.id });
+        out.tell(Note::Fence { view, session: session.id });
     }
 
-    pub(super) fn on_fenced(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_fenced(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool, out: &mut Effects) {
         let serving = self.serving == Some(view);
-        let Some(session) = self.session.as_mut().filter(|session| serving && session.id == id) else { return effects };
-        let Phase::Fencing(start) = session.phase else { return effects };
+        let Some(session) = self.session.as_mut().filter(|session| serving && session.id == id) else { return };
+        let Phase::Fencing(start) = session.phase else { return };
         if accepted {
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
-            self.end("the next view is half decided", Some(SyncRefusal::NotPrimary), &mut effects);
-            effects.tell(Note::SetOffline { view, reasons });
-            return effects;
+            self.end("the next view is half decided", Some(SyncRefusal::NotPrimary), out);
+            out.tell(Note::SetOffline { view, reasons });
+            return;
         }
         session.phase = Phase::Open(start);
         session.heard_at = now.elapsed;
@@ -440,21 +433,20 @@ impl Source {
                 format!("it needs a snapshot, at entry {index}, about {} bytes", session.progress.bytes_total)
             }
         };
-        effects.announce(format!("{} at {} joins: {begins}", session.peer.voter, session.peer.address));
+        out.announce(format!("{} at {} joins: {begins}", session.peer.voter, session.peer.address));
         let ok = PeerMessage::SyncOk { nonce: session.nonce, view, session: id, from: start };
-        effects.send(&session.peer.address, ok);
-        effects
+        out.send(&session.peer.address, ok);
     }
 
     // the transfer.
 
     /// Finds the session of a message, and resets its timeout. Returns `None` for an unknown session, which is refused.
     /// Also returns `None` while this node does not serve: the joiner will retry.
-    fn heard(&mut self, now: Now, from: &Peer, id: SessionId, effects: &mut Effects) -> Option<&mut Session> {
+    fn heard(&mut self, now: Now, from: &Peer, id: SessionId, out: &mut Effects) -> Option<&mut Session> {
         let is_serving = self.serving.is_some();
         let Some(session) = self.session.as_mut().filter(|session| session.is(from, id) && session.is_open()) else {
             let refused = PeerMessage::SyncRefused { session: Some(id), reason: SyncRefusal::NoSession };
-            effects.send(&from.address, refused);
+            out.send(&from.address, refused);
             return None;
         };
         (session.heard_at, session.asked_at) = (now.elapsed, now.elapsed);
@@ -462,15 +454,20 @@ impl Source {
         is_serving.then_some(session)
     }
 
-    pub(super) fn on_give_data(&mut self, now: Now, from: &Peer, id: SessionId, cursor: Option<Vec<u8>>) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_give_data(
+        &mut self,
+        now: Now,
+        from: &Peer,
+        id: SessionId,
+        cursor: Option<Vec<u8>>,
+        out: &mut Effects,
+    ) {
         let bytes_max = self.setup.limits.chunk_bytes;
-        let Some(session) = self.heard(now, from, id, &mut effects) else { return effects };
+        let Some(session) = self.heard(now, from, id, out) else { return };
         let asked = Asked::Chunk(cursor);
         if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_given(&asked) {
-            session.ask(asked, bytes_max, &mut effects);
+            session.ask(asked, bytes_max, out);
         }
-        effects
     }
 
     pub(super) fn on_chunk_read(
@@ -479,67 +476,59 @@ impl Source {
         id: SessionId,
         cursor: Option<Vec<u8>>,
         chunk: Option<(Vec<Pair>, bool)>,
-    ) -> Effects {
-        let mut effects = Effects::none();
+        out: &mut Effects,
+    ) {
         let is_serving = self.serving.is_some();
-        let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return effects };
+        let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return };
         let expected = session.answered() == Some(Asked::Chunk(cursor.clone()));
         if !expected || !is_serving {
-            return effects;
+            return;
         }
         let Some((pairs, last)) = chunk else {
-            self.end("its snapshot is gone", Some(SyncRefusal::NoSession), &mut effects);
-            return effects;
+            return self.end("its snapshot is gone", Some(SyncRefusal::NoSession), out);
         };
         session.given = Some(Asked::Chunk(cursor.clone()));
         session.progress.bytes += bytes_of(&pairs);
         let checksum = chunk_checksum(&pairs);
         let letter = PeerMessage::Chunk { session: id, cursor, pairs, checksum, last };
-        effects.send(&session.peer.address, letter);
-        session.progress.announce(now, &session.peer, &mut effects);
-        effects
+        out.send(&session.peer.address, letter);
+        session.progress.announce(now, &session.peer, out);
     }
 
-    pub(super) fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
         let prompt_ms = self.setup.timing.slow_replica_limit_ms.saturating_mul(PROMPT_LIMITS);
         let bytes_max = self.setup.limits.chunk_bytes;
-        let Some(session) = self.heard(now, from, id, &mut effects) else { return effects };
+        let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (after, true);
         session.measure_round(now, after, prompt_ms);
         if session.is_on_its_way() {
-            return effects;
+            return;
         }
         let asked = Asked::Entries(after);
         // If the lock is pending, answer once it is granted.
         if !session.is_waiting() && session.asked.as_ref() != Some(&asked) {
-            session.ask(asked, bytes_max, &mut effects);
+            session.ask(asked, bytes_max, out);
         }
-        effects
     }
 
-    pub(super) fn on_log_read(&mut self, now: Now, id: SessionId, read: Read) -> Effects {
-        let mut effects = Effects::none();
-        let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return effects };
+    pub(super) fn on_log_read(&mut self, now: Now, id: SessionId, read: Read, out: &mut Effects) {
+        let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return };
         match session.phase {
-            Phase::Comparing { commit } => self.on_compared(commit, &read, &mut effects),
+            Phase::Comparing { commit } => self.on_compared(commit, &read, out),
             Phase::Open(_) => match session.answered() {
-                Some(Asked::Entries(after)) if after == read.after => self.on_round(now, read, &mut effects),
-                Some(Asked::End(index, hash)) if index == read.after => {
-                    self.on_end_read(now, hash, read, &mut effects);
-                }
+                Some(Asked::Entries(after)) if after == read.after => self.on_round(now, read, out),
+                Some(Asked::End(index, hash)) if index == read.after => self.on_end_read(now, hash, read, out),
                 Some(Asked::Chunk(_) | Asked::Entries(_) | Asked::End(..)) | None => {}
             },
             Phase::Pinning | Phase::Fencing(_) => {}
         }
-        effects
     }
 
     /// sends a round. Requests the lock if only this round is left, and sends the last round under it.
-    fn on_round(&mut self, now: Now, read: Read, effects: &mut Effects) {
+    fn on_round(&mut self, now: Now, read: Read, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
         if read.hash.is_none() {
-            return self.end("the log does not reach back to it any more", Some(SyncRefusal::NoSession), effects);
+            return self.end("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);
         }
         let end = read.entries.last().map_or(read.after, |entry| entry.index);
         let left = read.applied.0.saturating_sub(end.0);
@@ -553,13 +542,13 @@ impl Source {
             session.acquisition = self.acquisitions;
             session.lock = Lock::Waiting { until: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
             let locks = vec![(Resource::Store, Mode::Shared)];
-            return effects.tell(Note::Acquire { owner: session.owner(), locks });
+            return out.tell(Note::Acquire { owner: session.owner(), locks });
         }
         if is_slow && !is_needed {
             // The joiner itself is slow, so pausing writes would not help it.
-            Self::end_pace(&mut self.pace_ms, effects);
+            Self::end_pace(&mut self.pace_ms, out);
         } else if left > 0 && session.counted.replace(read.after) != Some(read.after) {
-            Self::pace(session, &mut self.pace_ms, left, rounds_max, effects);
+            Self::pace(session, &mut self.pace_ms, left, rounds_max, out);
         }
         if left == 0 && read.entries.is_empty() && !is_held {
             return; // The joiner has all entries. It retries until the lock may be requested again.
@@ -568,12 +557,12 @@ impl Source {
         session.sent.get_or_insert((end, now.elapsed));
         let last = is_held && left == 0;
         let letter = PeerMessage::Entries { session: session.id, after: read.after, entries: read.entries, last };
-        effects.send(&session.peer.address, letter);
-        session.progress.announce(now, &session.peer, effects);
+        out.send(&session.peer.address, letter);
+        session.progress.announce(now, &session.peer, out);
     }
 
     /// after `sync_rounds_max` rounds without progress, each further such round lengthens the pause.
-    fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, effects: &mut Effects) {
+    fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, out: &mut Effects) {
         if session.fewest_left.is_none_or(|fewest| left < fewest) {
             session.fewest_left = Some(left);
             session.rounds_in_vain = 0;
@@ -583,102 +572,100 @@ impl Source {
         let longer = (*pace_ms * 2).clamp(PACE_FIRST_MS, PACE_MAX_MS);
         if session.rounds_in_vain >= rounds_max && longer != *pace_ms {
             *pace_ms = longer;
-            effects.tell(Note::Pace { delay_ms: longer });
+            out.tell(Note::Pace { delay_ms: longer });
         }
     }
 
-    fn end_pace(pace_ms: &mut u64, effects: &mut Effects) {
+    fn end_pace(pace_ms: &mut u64, out: &mut Effects) {
         if std::mem::take(pace_ms) > 0 {
-            effects.tell(Note::Pace { delay_ms: 0 });
+            out.tell(Note::Pace { delay_ms: 0 });
         }
     }
 
     /// a removed node may not join. If the campaign to list it has begun, the next view may still include it. The
     /// primary of that view leaves it out again.
-    pub(super) fn on_members(&mut self, members: Members) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_members(&mut self, members: Members, out: &mut Effects) {
         self.members = members;
         let joiner = self.session.as_ref().map(|session| session.peer.clone());
         if let Some(joiner) = joiner.filter(|joiner| self.members.is_removed(joiner)) {
-            effects.send(&joiner.address, PeerMessage::Removed { incarnation: joiner.incarnation });
-            self.end("it was removed", None, &mut effects);
+            out.send(&joiner.address, PeerMessage::Removed { incarnation: joiner.incarnation });
+            self.end("it was removed", None, out);
         }
-        effects
     }
 
     // the end of a join.
 
-    pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
         if self.adding.as_ref().is_some_and(|adding| adding.owner == owner) {
-            return effects; // A repeated grant.
+            return; // A repeated grant.
         }
         let session = self.session.as_mut().filter(|session| session.owner() == owner);
         match (session, self.serving) {
             (Some(session), Some(view)) if session.is_waiting() => {
                 let until = now.elapsed.plus(self.setup.timing.vote_timeout_ms * LOCK_VOTE_TIMEOUTS);
                 session.lock = Lock::Held { view, since: now.elapsed, until };
-                session.ask(Asked::Entries(session.after), self.setup.limits.chunk_bytes, &mut effects);
+                session.ask(Asked::Entries(session.after), self.setup.limits.chunk_bytes, out);
             }
             (Some(session), _) if session.holds(self.serving) => {} // A repeated grant.
-            (Some(_) | None, _) => effects.tell(Note::Release { owner }), // It was given up meanwhile.
+            (Some(_) | None, _) => out.tell(Note::Release { owner }), // It was given up meanwhile.
         }
-        effects
     }
 
     /// After the lock was released or the view has changed, `EndSync` counts only as a request for further entries.
-    pub(super) fn on_end(&mut self, now: Now, from: &Peer, id: SessionId, (index, hash): (Index, Hash)) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_end(
+        &mut self,
+        now: Now,
+        from: &Peer,
+        id: SessionId,
+        (index, hash): (Index, Hash),
+        out: &mut Effects,
+    ) {
         let (serving, is_adding) = (self.serving, self.adding.is_some());
         let bytes_max = self.setup.limits.chunk_bytes;
-        let Some(session) = self.heard(now, from, id, &mut effects) else { return effects };
+        let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (index, true);
         if is_adding || session.is_waiting() {
-            return effects;
+            return;
         }
         let asked = if session.holds(serving) { Asked::End(index, hash) } else { Asked::Entries(index) };
         if session.asked.as_ref() != Some(&asked) {
-            session.ask(asked, bytes_max, &mut effects);
+            session.ask(asked, bytes_max, out);
         }
-        effects
     }
 
     /// checks the joiner's last entry against the log, which was read under the lock.
-    fn on_end_read(&mut self, now: Now, hash: Hash, read: Read, effects: &mut Effects) {
+    fn on_end_read(&mut self, now: Now, hash: Hash, read: Read, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         if read.hash.is_some_and(|ours| ours != hash) {
-            return self.end("its history is another", Some(SyncRefusal::NoSession), effects);
+            return self.end("its history is another", Some(SyncRefusal::NoSession), out);
         }
         let is_whole = read.hash == Some(hash) && read.entries.is_empty() && read.applied == read.after;
         let Some(view) = self.serving.filter(|view| is_whole && session.holds(Some(*view))) else {
-            return self.on_round(now, read, effects);
+            return self.on_round(now, read, out);
         };
         let nudge_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms);
         let (owner, peer) = (session.owner(), session.peer.clone());
         let locked_at = session.locked_at().unwrap_or(now.elapsed);
         assert!(self.adding.is_none(), "one AddReplica at a time");
         self.adding = Some(Adding { view, peer: peer.clone(), owner, nudge_at });
-        effects.tell(Note::AddReplica { view, peer, locked_at });
+        out.tell(Note::AddReplica { view, peer, locked_at });
     }
 
-    pub(super) fn on_add_failed(&mut self, now: Now, view: ViewNumber, peer: &Peer) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_add_failed(&mut self, now: Now, view: ViewNumber, peer: &Peer, out: &mut Effects) {
         let Some(adding) = self.adding.take_if(|adding| adding.view == view && adding.peer == *peer) else {
-            return effects;
+            return;
         };
-        effects.tell(Note::Release { owner: adding.owner });
+        out.tell(Note::Release { owner: adding.owner });
         if let Some(session) = self.session.as_mut().filter(|session| session.owner() == adding.owner) {
             session.lock = Lock::Free { retry_at: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
         }
-        effects
     }
 
     // View changes and aborted sessions.
 
-    pub(super) fn on_view(&mut self, now: Now, view: &Arc<View>) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
         if self.view.as_ref().is_some_and(|known| known.number >= view.number) {
-            return effects;
+            return;
         }
         self.view = Some(view.clone());
         self.serving = None;
@@ -686,28 +673,27 @@ impl Source {
         self.slow.extend(view.cause.reasons.iter().filter_map(left_out_as_slow));
         let released = self.adding.take().map(|adding| adding.owner);
         if let Some(owner) = released {
-            effects.tell(Note::Release { owner });
+            out.tell(Note::Release { owner });
         }
-        let Some(session) = &mut self.session else { return effects };
+        let Some(session) = &mut self.session else { return };
         let owner = session.owner();
         let lock = std::mem::replace(&mut session.lock, Lock::Free { retry_at: now.elapsed });
         let is_locked = !matches!(lock, Lock::Free { .. });
         if is_locked && released != Some(owner) {
-            effects.tell(Note::Release { owner });
+            out.tell(Note::Release { owner });
         }
         if view.lists(&session.peer) {
-            self.end_joined(now, view, lock, &mut effects);
+            self.end_joined(now, view, lock, out);
         } else if view.seat(&session.peer.voter).is_some() {
-            self.end("the view lists its id under another disk", Some(SyncRefusal::Listed), &mut effects);
+            self.end("the view lists its id under another disk", Some(SyncRefusal::Listed), out);
         } else if !view.is_primary(&self.setup.me) {
-            self.end("this node is not the primary any more", Some(SyncRefusal::NotPrimary), &mut effects);
+            self.end("this node is not the primary any more", Some(SyncRefusal::NotPrimary), out);
         } else if !session.is_open() {
-            self.end("the view has changed", None, &mut effects);
+            self.end("the view has changed", None, out);
         }
-        effects
     }
 
-    fn end_joined(&mut self, now: Now, view: &View, lock: Lock, effects: &mut Effects) {
+    fn end_joined(&mut self, now: Now, view: &View, lock: Lock, out: &mut Effects) {
         let Some(session) = &self.session else { return };
         let took = now.elapsed.since(session.progress.began_at);
         let locked = match lock {
@@ -716,77 +702,71 @@ impl Source {
         };
         let (node, sent) = (&session.peer.voter, session.progress.sum());
         let line = format!("{node} has joined in view {}, after {took} ms: {sent}; writes waited", view.number);
-        effects.announce(format!("{line} {locked} ms for it"));
-        self.drop_session(effects);
+        out.announce(format!("{line} {locked} ms for it"));
+        self.drop_session(out);
     }
 
-    pub(super) fn on_serving(&mut self, now: Now, view: ViewNumber) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_serving(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
         let is_mine = |known: &Arc<View>| known.number == view && known.is_primary(&self.setup.me);
         if !self.view.as_ref().is_some_and(is_mine) {
-            return effects;
+            return;
         }
         self.serving = Some(view);
         if let Some(session) = &mut self.session {
             session.heard_at = now.elapsed; // The joiner got no answers meanwhile, so its timeout starts now.
             if self.pace_ms > 0 {
-                effects.tell(Note::Pace { delay_ms: self.pace_ms });
+                out.tell(Note::Pace { delay_ms: self.pace_ms });
             }
         }
-        effects
     }
 
-    pub(super) fn on_not_serving(&mut self, view: ViewNumber) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_not_serving(&mut self, view: ViewNumber, out: &mut Effects) {
         if self.serving == Some(view) {
             self.serving = None;
-            self.end("this node has stopped serving", Some(SyncRefusal::NotPrimary), &mut effects);
+            self.end("this node has stopped serving", Some(SyncRefusal::NotPrimary), out);
         }
-        effects
     }
 
     /// A crashed joiner need not be waited for with the store locked. The session stays: it may only have lost a connection.
-    pub(super) fn on_unreachable(&mut self, now: Now, address: &Address) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         if self.session.as_ref().is_some_and(|session| session.peer.address == *address) {
-            self.unlock(now, &mut effects);
+            self.unlock(now, out);
         }
-        effects
     }
 
     /// Releases the lock for now, unless the campaign relies on it.
-    fn unlock(&mut self, now: Now, effects: &mut Effects) {
+    fn unlock(&mut self, now: Now, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.adding.is_none()) else { return };
         if !matches!(session.lock, Lock::Free { .. }) {
             session.lock = Lock::Free { retry_at: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
-            effects.tell(Note::Release { owner: session.owner() });
+            out.tell(Note::Release { owner: session.owner() });
         }
     }
 
     /// Aborts the session, and logs the reason.
-    fn end(&mut self, why: &str, refusal: Option<SyncRefusal>, effects: &mut Effects) {
+    fn end(&mut self, why: &str, refusal: Option<SyncRefusal>, out: &mut Effects) {
         let Some(session) = &self.session else { return };
         if let Some(reason) = refusal {
             let refused = PeerMessage::SyncRefused { session: Some(session.id), reason };
-            effects.send(&session.peer.address, refused);
+            out.send(&session.peer.address, refused);
         }
         if session.is_open() {
             let (node, sent) = (&session.peer.voter, session.progress.sum());
-            effects.announce(format!("{node} has not joined: {why} ({sent})"));
+            out.announce(format!("{node} has not joined: {why} ({sent})"));
         }
-        self.drop_session(effects);
+        self.drop_session(out);
     }
 
-    fn drop_session(&mut self, effects: &mut Effects) {
+    fn drop_session(&mut self, out: &mut Effects) {
         let Some(session) = self.session.take() else { return };
         if session.has_pin() {
-            effects.storage(StorageRequest::Unpin { session: session.id });
+            out.storage(StorageRequest::Unpin { session: session.id });
         }
         let is_kept = self.adding.as_ref().is_some_and(|adding| adding.owner == session.owner());
         if !matches!(session.lock, Lock::Free { .. }) && !is_kept {
-            effects.tell(Note::Release { owner: session.owner() });
+            out.tell(Note::Release { owner: session.owner() });
         }
-        Self::end_pace(&mut self.pace_ms, effects);
+        Self::end_pace(&mut self.pace_ms, out);
     }
 
     // Time.
@@ -807,30 +787,28 @@ impl Source {
         [self.silent_at(), self.unlock_at(), nudge_at].into_iter().flatten().min()
     }
 
-    pub(super) fn tick(&mut self, now: Now) -> Effects {
-        let mut effects = Effects::none();
+    pub(super) fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         let is_due = |at: Option<Millis>| at.is_some_and(|at| at <= now.elapsed);
         if is_due(self.silent_at()) {
-            self.end("it is silent", Some(SyncRefusal::NoSession), &mut effects);
+            self.end("it is silent", Some(SyncRefusal::NoSession), out);
         }
         if is_due(self.unlock_at()) {
-            self.on_lock_late(now, &mut effects);
+            self.on_lock_late(now, out);
         }
         if let Some(adding) = self.adding.as_mut().filter(|adding| adding.nudge_at <= now.elapsed) {
             adding.nudge_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms);
-            effects.announce(format!("writes wait for the end of the join of {}", adding.peer.voter));
+            out.announce(format!("writes wait for the end of the join of {}", adding.peer.voter));
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
-            effects.tell(Note::SetOffline { view: adding.view, reasons });
+            out.tell(Note::SetOffline { view: adding.view, reasons });
         }
-        effects
     }
 
     /// Writes have waited long enough. Sends an ordinary round, and retries the lock later.
-    fn on_lock_late(&mut self, now: Now, effects: &mut Effects) {
-        self.unlock(now, effects);
+    fn on_lock_late(&mut self, now: Now, out: &mut Effects) {
+        self.unlock(now, out);
         let bytes_max = self.setup.limits.chunk_bytes;
         if let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) {
-            session.ask(Asked::Entries(session.after), bytes_max, effects);
+            session.ask(Asked::Entries(session.after), bytes_max, out);
         }
     }
 }
