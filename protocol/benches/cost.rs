@@ -188,7 +188,7 @@ impl Cluster {
 
 /// Acquires and releases one channel's lock for `count` tickets.
 fn locking(count: u64) -> Cost {
-    let mut table = LockTable::new();
+    let mut table = LockTable::default();
     let now = Now { elapsed: Millis(0), wall: Timestamp(0) };
     let locks = || vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel()), Mode::Exclusive)];
     Cost::of(|| {

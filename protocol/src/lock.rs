@@ -3,12 +3,10 @@
 //! Strict two-phase locking (section 6): on every replica, an operation takes its locks before it is prepared. It keeps
 //! them until its commit or abort is applied. So no reader sees a write that could still be aborted (S2).
 //!
-//! - An owner takes its locks one by one, in canonical order. So owners that ask only once cannot deadlock. `Granted`
+//! - An owner asks once, and takes its locks one by one, in canonical order. So owners cannot deadlock. `Granted`
 //!   follows when the owner holds all its locks.
 //! - A request waits if it conflicts with a holder or with an earlier waiting request. So no request starves, and a
 //!   reader can pass a waiting join (R-21: writes wait, reads go on).
-//! - A lock upgrade goes before all waiters, because they would wait for its owner anyway. Two upgrades on one resource
-//!   wait for each other until one times out.
 //!
 //! Locks are never written to disk. After a restart they are taken again for the entry in doubt.
 //!
@@ -22,7 +20,7 @@ use crate::machine::{Effects, Input, Machine, Note, misrouted};
 use crate::operation::ChannelName;
 use crate::status::NodeStatus;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Declared in canonical order: the store before its channels.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -46,7 +44,6 @@ pub enum Mode {
 }
 
 impl Mode {
-    /// Weakest first.
     pub const ALL: [Self; 4] = [Self::IntentShared, Self::IntentExclusive, Self::Shared, Self::Exclusive];
 
     /// Whether two owners may hold these at the same time.
@@ -56,15 +53,6 @@ impl Mode {
             (Self::IntentShared, _) | (_, Self::IntentShared) => true,
             (Self::Shared, Self::Shared) | (Self::IntentExclusive, Self::IntentExclusive) => true,
             (Self::Shared, Self::IntentExclusive) | (Self::IntentExclusive, Self::Shared) => false,
-        }
-    }
-
-    /// The weakest mode that allows what either allows. There is no SIX here: S and IX make X.
-    #[must_use]
-    pub fn join(self, other: Self) -> Self {
-        match (self, other) {
-            (Self::Shared, Self::IntentExclusive) | (Self::IntentExclusive, Self::Shared) => Self::Exclusive,
-            (a, b) => a.max(b),
         }
     }
 }
@@ -92,7 +80,7 @@ impl Tally {
     }
 
     fn take(&mut self, mode: Mode) {
-        assert!(self.0[mode as usize] > 0, "a mode is taken away that was never added");
+        assert!(self.0[mode as usize] > 0, "only a counted lock is released");
         self.0[mode as usize] -= 1;
     }
 
@@ -109,85 +97,49 @@ impl Tally {
 /// The holders and waiters of one resource. An empty queue is removed.
 #[derive(Clone, Debug, Default)]
 struct Queue {
-    holders: BTreeMap<LockOwner, Mode>,
     held: Tally,
-    /// Ordered by place. Later requests have higher places, and upgrades have negative ones.
-    waiters: BTreeMap<i64, (LockOwner, Mode)>,
+    /// By place. Later requests have higher places.
+    waiters: BTreeMap<u64, (LockOwner, Mode)>,
     waiting: Tally,
 }
 
 impl Queue {
-    /// Whether `owner` may hold `mode` beside the other holders and those that wait before it.
-    fn admits(&self, owner: LockOwner, mode: Mode, before: Tally) -> bool {
-        let mut others = self.held;
-        if let Some(own) = self.holders.get(&owner) {
-            others.take(*own);
+    /// Takes the lock, or returns the owner's place among the waiters.
+    fn request(&mut self, owner: LockOwner, mode: Mode) -> Option<u64> {
+        if self.held.admits(mode) && self.waiting.admits(mode) {
+            self.held.add(mode);
+            return None;
         }
-        others.admits(mode) && before.admits(mode)
-    }
-
-    fn hold(&mut self, owner: LockOwner, mode: Mode) {
-        if let Some(weaker) = self.holders.insert(owner, mode) {
-            self.held.take(weaker);
-        }
-        self.held.add(mode);
-        debug_assert!(self.is_consistent(), "two incompatible holders");
-    }
-
-    /// Adds a waiter, and returns its place.
-    fn wait(&mut self, owner: LockOwner, mode: Mode) -> i64 {
-        let holds = self.holders.contains_key(&owner);
-        let first = self.waiters.first_key_value().map_or(0, |(place, _)| *place);
-        let last = self.waiters.last_key_value().map_or(0, |(place, _)| *place);
-        let place = if holds { first.min(0) - 1 } else { last.max(0) + 1 };
+        let place = self.waiters.last_key_value().map_or(0, |(place, _)| place + 1);
         self.waiters.insert(place, (owner, mode));
         self.waiting.add(mode);
-        place
+        Some(place)
     }
 
-    fn leave(&mut self, place: i64) {
-        if let Some((_, mode)) = self.waiters.remove(&place) {
-            self.waiting.take(mode);
-        }
-    }
-
-    fn let_go(&mut self, owner: LockOwner) {
-        if let Some(mode) = self.holders.remove(&owner) {
-            self.held.take(mode);
-        }
+    fn leave(&mut self, place: u64) -> LockOwner {
+        let (owner, mode) = self.waiters.remove(&place).expect("a waiting owner has its place in the queue");
+        self.waiting.take(mode);
+        owner
     }
 
     /// Grants the lock to all waiters that may have it now, in order, and returns them.
-    fn promote(&mut self) -> Vec<(LockOwner, Mode)> {
-        let mut ahead = Tally::default();
-        let mut unseen = self.waiting;
-        let mut granted = Vec::new();
-        for (place, (owner, mode)) in &self.waiters {
-            // An upgrade (negative place) may be admitted where other requests are not.
-            if *place > 0 && !Mode::ALL.into_iter().any(|m| unseen.has(m) && self.held.admits(m) && ahead.admits(m)) {
-                break;
+    fn promote(&mut self) -> Vec<LockOwner> {
+        let (mut ahead, mut behind, mut granted) = (Tally::default(), self.waiting, Vec::new());
+        for (place, (_, mode)) in &self.waiters {
+            let may_go = |mode| self.held.admits(mode) && ahead.admits(mode);
+            if !Mode::ALL.into_iter().any(|mode| behind.has(mode) && may_go(mode)) {
+                break; // Otherwise each release would walk the whole queue.
             }
-            unseen.take(*mode);
-            if self.admits(*owner, *mode, ahead) {
-                granted.push((*place, *owner, *mode));
-                // Hold it at once, so that the next waiter is checked against it.
-                if let Some(weaker) = self.holders.insert(*owner, *mode) {
-                    self.held.take(weaker);
-                }
+            behind.take(*mode);
+            if may_go(*mode) {
                 self.held.add(*mode);
+                granted.push(*place);
             } else {
                 ahead.add(*mode);
             }
         }
-        for (place, _, _) in &granted {
-            self.leave(*place);
-        }
-        debug_assert!(self.is_consistent(), "two incompatible holders");
-        granted.into_iter().map(|(_, owner, mode)| (owner, mode)).collect()
-    }
-
-    fn is_empty(&self) -> bool {
-        self.holders.is_empty() && self.waiters.is_empty()
+        assert!(self.is_consistent(), "the holders of a lock are compatible");
+        granted.into_iter().map(|place| self.leave(place)).collect()
     }
 
     fn is_consistent(&self) -> bool {
@@ -199,32 +151,14 @@ impl Queue {
     }
 }
 
-/// The locks of one owner.
-#[derive(Clone, Debug, Default)]
+/// The locks of one owner, in canonical order.
+#[derive(Clone, Debug)]
 struct Claim {
-    held: BTreeMap<Resource, Mode>,
-    /// The one resource that it waits for, the mode, and its place there.
-    waits: Option<(Resource, Mode, i64)>,
-    /// The locks to request after `waits`.
-    wanted: BTreeMap<Resource, Mode>,
-}
-
-impl Claim {
-    fn is_complete(&self) -> bool {
-        self.waits.is_none() && self.wanted.is_empty()
-    }
-
-    /// Adds a wanted lock, unless the owner already holds or awaits one that is as strong.
-    fn want(&mut self, resource: Resource, mode: Mode) {
-        let held = self.held.get(&resource).copied();
-        let waited = self.waits.as_ref().filter(|(r, _, _)| *r == resource).map(|(_, m, _)| *m);
-        let had = held.into_iter().chain(waited).reduce(Mode::join);
-        let needed = had.map_or(mode, |had| had.join(mode));
-        if had != Some(needed) {
-            let wanted = self.wanted.entry(resource).or_insert(needed);
-            *wanted = wanted.join(needed);
-        }
-    }
+    locks: Vec<(Resource, Mode)>,
+    /// The owner holds this many of the first locks.
+    held: usize,
+    /// The owner's place in the queue of the next lock. `None` once it holds all.
+    place: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -234,83 +168,52 @@ pub struct LockTable {
 }
 
 impl LockTable {
-    pub fn new() -> Self {
-        Self::default()
+    fn acquire(&mut self, owner: LockOwner, mut locks: Vec<(Resource, Mode)>, out: &mut Effects) {
+        locks.sort_unstable();
+        assert!(locks.is_sorted_by(|a, b| a.0 < b.0), "an owner locks each resource once");
+        let earlier = self.claims.insert(owner, Claim { locks, held: 0, place: None });
+        assert!(earlier.is_none(), "an owner asks for its locks once");
+        self.advance(owner, out);
     }
 
-    fn acquire(&mut self, owner: LockOwner, locks: Vec<(Resource, Mode)>, out: &mut Effects) {
-        if locks.is_empty() && !self.claims.contains_key(&owner) {
-            return granted(owner, out); // An abort or a view entry needs no locks and no claim.
-        }
-        let claim = self.claims.entry(owner).or_default();
-        for (resource, mode) in locks {
-            claim.want(resource, mode);
-        }
-        if self.advance(owner) {
-            granted(owner, out)
-        }
-    }
-
-    /// Takes one lock after the other, until one must be waited for. True when all are held.
-    fn advance(&mut self, owner: LockOwner) -> bool {
-        let Some(claim) = self.claims.get_mut(&owner) else { return false };
-        while claim.waits.is_none() {
-            let Some((resource, mode)) = claim.wanted.pop_first() else { break };
-            let queue = self.queues.entry(resource.clone()).or_default();
-            // An upgrade goes before all waiters, so only the holders matter.
-            let before = if queue.holders.contains_key(&owner) { Tally::default() } else { queue.waiting };
-            if queue.admits(owner, mode, before) {
-                queue.hold(owner, mode);
-                claim.held.insert(resource, mode);
-            } else {
-                let place = queue.wait(owner, mode);
-                claim.waits = Some((resource, mode, place));
+    /// Takes one lock after the other, until the owner must wait. A waiting owner has just been promoted.
+    fn advance(&mut self, owner: LockOwner, out: &mut Effects) {
+        let claim = self.claims.get_mut(&owner).expect("each waiter has a claim");
+        claim.held += usize::from(claim.place.take().is_some());
+        while let Some((resource, mode)) = claim.locks.get(claim.held) {
+            claim.place = self.queues.entry(resource.clone()).or_default().request(owner, *mode);
+            if claim.place.is_some() {
+                return;
             }
+            claim.held += 1;
         }
-        claim.is_complete()
+        out.tell(Note::Granted { owner });
     }
 
     /// Releases the owner's locks, and promotes the waiters of each resource in order.
     fn release(&mut self, owner: LockOwner, out: &mut Effects) {
-        let Some(claim) = self.claims.remove(&owner) else { return };
-        let mut freed = BTreeSet::new();
-        if let Some((resource, _, place)) = claim.waits {
-            if let Some(queue) = self.queues.get_mut(&resource) {
-                queue.leave(place);
-            }
-            freed.insert(resource);
+        let Some(Claim { locks, held, place }) = self.claims.remove(&owner) else { return };
+        for (resource, mode) in &locks[..held] {
+            self.queue(resource).held.take(*mode);
         }
-        for resource in claim.held.into_keys() {
-            if let Some(queue) = self.queues.get_mut(&resource) {
-                queue.let_go(owner);
-            }
-            freed.insert(resource);
+        if let Some(place) = place {
+            self.queue(&locks[held].0).leave(place);
         }
-        for resource in freed {
-            self.promote(&resource, out);
+        // A promoted owner takes its remaining locks. That frees nothing, so one pass is enough.
+        for (resource, _) in locks.iter().take(held + 1) {
+            let queue = self.queue(resource);
+            let promoted = queue.promote();
+            if queue.held == Tally::default() {
+                assert!(queue.waiters.is_empty(), "no owner waits for a free lock");
+                self.queues.remove(resource);
+            }
+            promoted.into_iter().for_each(|owner| self.advance(owner, out));
         }
     }
 
-    /// A promoted owner takes its remaining locks. That frees nothing, so one pass is enough.
-    fn promote(&mut self, resource: &Resource, out: &mut Effects) {
-        let Some(queue) = self.queues.get_mut(resource) else { return };
-        let promoted = queue.promote();
-        if queue.is_empty() {
-            self.queues.remove(resource);
-        }
-        for (owner, mode) in promoted {
-            let Some(claim) = self.claims.get_mut(&owner) else { continue };
-            claim.waits = None;
-            claim.held.insert(resource.clone(), mode);
-            if self.advance(owner) {
-                granted(owner, out);
-            }
-        }
+    fn queue(&mut self, resource: &Resource) -> &mut Queue {
+        self.queues.get_mut(resource).expect("a held or awaited resource has a queue")
     }
-}
-
-fn granted(owner: LockOwner, out: &mut Effects) {
-    out.tell(Note::Granted { owner })
 }
 
 impl Machine for LockTable {
@@ -330,8 +233,8 @@ impl Machine for LockTable {
     fn on_deadline(&mut self, _: Now, _: &mut Effects) {}
 
     fn observe(&self, status: &mut NodeStatus) {
-        status.locks_held = self.claims.values().map(|claim| claim.held.len() as u64).sum();
-        status.locks_waiting = self.claims.values().filter(|claim| claim.waits.is_some()).count() as u64;
+        status.locks_held = self.claims.values().map(|claim| claim.held as u64).sum();
+        status.locks_waiting = self.claims.values().filter(|claim| claim.place.is_some()).count() as u64;
     }
 }
 
@@ -409,20 +312,6 @@ mod tests {
     }
 
     #[test]
-    fn section_6_join_of_modes_allows_no_more_company_than_either() {
-        for a in Mode::ALL {
-            for b in Mode::ALL {
-                assert_eq!(a.join(b), b.join(a));
-                for other in Mode::ALL {
-                    let both = a.is_compatible(other) && b.is_compatible(other);
-                    assert!(!a.join(b).is_compatible(other) || both, "{a:?} {b:?} {other:?}");
-                }
-            }
-        }
-        assert_eq!((S.join(IX), IS.join(S), IS.join(IX), X.join(S)), (X, S, IX, X));
-    }
-
-    #[test]
     fn section_6_writers_of_one_channel_go_in_order_of_arrival() {
         let mut locks = Table::default();
         assert_eq!(locks.write(1, "a"), [1]);
@@ -472,34 +361,11 @@ mod tests {
     }
 
     #[test]
-    fn section_6_asking_again_changes_nothing_and_tells_again() {
+    #[should_panic(expected = "an owner asks for its locks once")]
+    fn section_6_a_second_request_of_an_owner_is_a_bug() {
         let mut locks = Table::default();
         assert_eq!(locks.write(1, "a"), [1]);
-        assert_eq!(locks.write(1, "a"), [1]);
-        assert_eq!(locks.read(1, "a"), [1], "less than it holds");
-        assert_eq!(locks.write(2, "a"), NONE);
-        assert_eq!(locks.write(2, "a"), NONE);
-        assert_eq!(locks.counts(), (3, 1));
-        assert_eq!(locks.write(1, "b"), [1], "more is added");
-        assert_eq!(locks.counts(), (4, 1));
-        assert_eq!(locks.release(1), [2]);
-        assert_eq!(locks.acquire(7, &[]), [7], "an entry without locks");
-        assert_eq!(locks.counts(), (2, 0));
-    }
-
-    #[test]
-    fn section_6_a_lock_upgrade_goes_before_all_waiters() {
-        let mut locks = Table::default();
-        let a = channel("a");
-        assert_eq!(locks.acquire(1, &[(a.clone(), S)]), [1]);
-        assert_eq!(locks.acquire(2, &[(a.clone(), S)]), [2]);
-        assert_eq!(locks.acquire(3, &[(a.clone(), X)]), NONE);
-        assert_eq!(locks.acquire(1, &[(a.clone(), X)]), NONE, "2 reads still");
-        assert_eq!(locks.release(2), [1]);
-        assert_eq!(locks.release(1), [3]);
-        assert_eq!(locks.acquire(4, &[(Resource::Store, IS)]), [4]);
-        assert_eq!(locks.acquire(4, &[(Resource::Store, IX)]), [4], "at once when it can");
-        assert_eq!(locks.counts(), (2, 0));
+        locks.write(1, "b");
     }
 
     #[test]
@@ -514,26 +380,23 @@ mod tests {
 
     /// The invariants: all holders are compatible, no request waits without need, and claims and queues agree.
     fn check(table: &LockTable) {
+        let held = || table.claims.values().flat_map(|claim| &claim.locks[..claim.held]);
+        assert!(held().all(|(resource, _)| table.queues.contains_key(resource)));
+        assert!(table.claims.values().all(|claim| claim.place.is_some() == (claim.held < claim.locks.len())));
         for (resource, queue) in &table.queues {
-            assert!(!queue.is_empty(), "{resource:?} is remembered for nobody");
-            for (a, mode) in &queue.holders {
-                assert_eq!(table.claims[a].held.get(resource), Some(mode));
-                let mut others = queue.holders.iter().filter(|(b, _)| *b != a);
-                assert!(others.all(|(_, other)| mode.is_compatible(*other)), "{resource:?}: {:?}", queue.holders);
+            let mut ahead = Tally::default();
+            for (_, mode) in held().filter(|(known, _)| known == resource) {
+                assert!(ahead.admits(*mode), "{resource:?} has incompatible holders");
+                ahead.add(*mode);
             }
-            let mut before: Vec<Mode> = Vec::new();
+            assert_eq!(ahead, queue.held);
+            assert_ne!(ahead, Tally::default(), "{resource:?} has a queue and no holder");
             for (place, (owner, mode)) in &queue.waiters {
-                assert_eq!(table.claims[owner].waits.as_ref(), Some(&(resource.clone(), *mode, *place)));
-                let mut holders = queue.holders.iter().filter(|(o, _)| *o != owner);
-                let free =
-                    holders.all(|(_, m)| m.is_compatible(*mode)) && before.iter().all(|m| m.is_compatible(*mode));
-                assert!(!free, "{owner:?} waits for {resource:?} {mode:?} and could go");
-                before.push(*mode);
+                let claim = &table.claims[owner];
+                assert_eq!((claim.place, &claim.locks[claim.held]), (Some(*place), &(resource.clone(), *mode)));
+                assert!(!ahead.admits(*mode), "{owner:?} waits for {resource:?} {mode:?} without need");
+                ahead.add(*mode);
             }
-        }
-        for (owner, claim) in &table.claims {
-            assert!(claim.held.keys().all(|r| table.queues[r].holders.contains_key(owner)));
-            assert!(claim.waits.is_some() || claim.wanted.is_empty(), "{owner:?} wants and does not wait");
         }
     }
 
@@ -541,13 +404,14 @@ mod tests {
     fn section_6_random_steps_keep_the_invariants_and_all_come_to_their_turn() {
         for seed in 0..60 {
             let mut rng = fastrand::Rng::with_seed(seed);
-            let mut table = LockTable::new();
+            let mut table = LockTable::default();
             let mut live: Vec<u64> = Vec::new();
             for n in 0..300 {
                 if rng.u32(..100) < 55 || live.is_empty() {
                     let mut locks: Vec<_> = (0..rng.usize(1..3))
                         .map(|_| (channel(["a", "b", "c"][rng.usize(..3)]), [S, X][rng.usize(..2)]))
                         .collect();
+                    locks.dedup_by_key(|(resource, _)| resource.clone());
                     let store = if locks.iter().any(|(_, mode)| *mode == X) { IX } else { IS };
                     locks.push((Resource::Store, if rng.u32(..20) == 0 { S } else { store }));
                     drop(table.step(Now::default(), Input::Note(Note::Acquire { owner: owner(n), locks })));
@@ -559,47 +423,13 @@ mod tests {
                 check(&table);
             }
             while !live.is_empty() {
-                let done = live.iter().position(|n| table.claims[&owner(*n)].is_complete());
+                let done = live.iter().position(|n| table.claims[&owner(*n)].place.is_none());
                 let done = done.expect("somebody can always go: there is no circle");
                 drop(table.step(Now::default(), Input::Note(Note::Release { owner: owner(live.swap_remove(done)) })));
                 check(&table);
             }
             assert!(table.claims.is_empty() && table.queues.is_empty());
         }
-    }
-
-    #[test]
-    fn section_6_random_requests_for_more_keep_the_invariants() {
-        for seed in 0..60 {
-            let mut rng = fastrand::Rng::with_seed(seed);
-            let mut table = LockTable::new();
-            for _ in 0..400 {
-                let owner = owner(rng.u64(..8));
-                let resource = [Resource::Store, channel("a"), channel("b")][rng.usize(..3)].clone();
-                let input = match rng.u32(..3) {
-                    0 => Input::Note(Note::Release { owner }),
-                    _ => Input::Note(Note::Acquire { owner, locks: vec![(resource, Mode::ALL[rng.usize(..4)])] }),
-                };
-                drop(table.step(Now::default(), input));
-                check(&table);
-            }
-            for n in 0..8 {
-                drop(table.step(Now::default(), Input::Note(Note::Release { owner: owner(n) })));
-            }
-            assert!(table.claims.is_empty() && table.queues.is_empty());
-        }
-    }
-
-    #[test]
-    fn section_6_an_entry_without_locks_is_granted_unless_its_owner_waits() {
-        let mut locks = Table::default();
-        assert_eq!(locks.acquire(7, &[]), [7]);
-        assert!(locks.0.claims.is_empty(), "nothing is remembered of it");
-        assert_eq!(locks.write(1, "a"), [1]);
-        assert_eq!(locks.acquire(1, &[]), [1], "told again");
-        assert_eq!(locks.write(2, "a"), NONE);
-        assert_eq!(locks.acquire(2, &[]), NONE, "it waits as before");
-        assert_eq!(locks.release(1), [2]);
     }
 
     #[test]

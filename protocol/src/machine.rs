@@ -146,7 +146,7 @@ pub enum Note {
     CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
     /// Campaign, election, bootstrap or a peer message, to replica: this view is decided.
     Learnt { view: View },
-    /// Owner to lock table: take these locks, and wait if necessary. The owner keeps the locks that it holds.
+    /// Owner to lock table: take these locks, and wait if necessary. Each owner asks once.
     Acquire { owner: LockOwner, locks: Vec<(Resource, Mode)> },
     /// Owner to lock table: release all locks, held or awaited. An unknown owner is ignored.
     Release { owner: LockOwner },

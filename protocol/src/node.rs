@@ -36,7 +36,7 @@ impl Machines {
         Self {
             replica: Replica::new(setup, recovered),
             coordinator: Coordinator::new(setup),
-            locks: LockTable::new(),
+            locks: LockTable::default(),
             reads: Reads::new(setup),
             heartbeat: Heartbeats::new(setup),
             election: Election::new(setup),
