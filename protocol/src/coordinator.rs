@@ -9,7 +9,9 @@
 //!
 //! - `queue.rs`: waiting writes and their locks.
 //! - `flight.rs`: the entry in flight.
-//! - `leaving.rs`: removal and drain.
+//! - `sending.rs`: its votes and acknowledgements.
+//! - `lead.rs`: the start and the end of a view.
+//! - `leaving.rs`: hand-over, removal and drain.
 //! - `course.rs`: the record of a view change.
 //!
 //! Not here: this node's own vote, which is cast like any other (`replica.rs`), and deciding the next view
@@ -33,7 +35,6 @@ use crate::change::Leave;
 use crate::ids::{
     Attempt, DIGITS_MAX, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp, ViewNumber, Voter,
 };
-use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage as P;
@@ -46,11 +47,11 @@ use crate::tally::Tally;
 use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
 use course::Courses;
-use flight::{Flight, Own, Stage};
+use flight::{Flight, Stage};
 use leaving::Leaving;
 use lockstep_chat::ops::Operation as _;
 use lockstep_chat::unread::mentioned;
-use queue::{Pending, Queue};
+use queue::{Own, Pending, Queue};
 use slow::Laggard;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -162,10 +163,9 @@ impl Coordinator {
 
     /// The reason to refuse an operation before it is queued, if any.
     fn refusal(&self) -> Option<OperationError> {
-        let view = self.view.as_ref()?;
-        if let Phase::Idle | Phase::HandingOver { .. } = self.phase {
+        let (Some(view), Phase::Recovering | Phase::Serving) = (&self.view, &self.phase) else {
             return Some(self.not_primary());
-        }
+        };
         let replicas = u32::try_from(view.replicas.len()).unwrap_or(u32::MAX);
         if replicas < self.limits.replicas_min {
             return Some(OperationError::TooFewReplicas { replicas, needed: self.limits.replicas_min });
@@ -176,10 +176,8 @@ impl Coordinator {
     fn on_submit(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
         let unquoted = operation.owner.key.unquoted().filter(|_| self.upgrade.version >= UNQUOTED_SINCE);
         let quoted = unquoted.map(|key| std::mem::replace(&mut operation.owner.key, key));
-        let refusal = if self.view.is_none() { Some(self.not_primary()) } else { self.refusal() };
         let is_early = operation.action.since() > self.upgrade.version;
-        let refusal = refusal.or_else(|| is_early.then_some(OperationError::UpgradeUnfinished));
-        if let Some(error) = refusal {
+        if let Some(error) = self.refusal().or_else(|| is_early.then_some(OperationError::UpgradeUnfinished)) {
             return out.answer(request, Answer::Failed(error));
         }
         if let Some(pending) = self.sent_with_key(&operation.owner) {
@@ -212,7 +210,7 @@ impl Coordinator {
         let flights = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
         let settled = self.settled.iter_mut().map(|(_, own)| own);
         let mut owns = flights.filter_map(|flight| flight.own.as_mut()).chain(settled);
-        owns.find_map(|own| own.picked.with_key(key))
+        owns.find_map(|own| own.with_key(key))
     }
 
     /// Asks the store to validate the new operations.
@@ -230,14 +228,14 @@ impl Coordinator {
         self.keys_clock_base.get_or_insert((keys_at, now.elapsed));
         let refused = self.queue.seen(round, verdicts, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {
-            match verdict {
-                Verdict::Known(outcome, index) => {
-                    tell_when_confirmed(pending.requests, &self.answer(Some(outcome), index), out);
-                }
-                Verdict::Failed(error) => {
-                    tell_when_confirmed(pending.requests, &Answer::Failed(error), out);
-                }
-                Verdict::Valid(_) => {} // It waits for its locks.
+            let answer = match verdict {
+                Verdict::Known(outcome, index) => self.answer(Some(outcome), index),
+                Verdict::Failed(error) => Answer::Failed(error),
+                Verdict::Valid(_) => continue, // It waits for its locks.
+            };
+            // The store may be out of date: a later primary may have changed the message of a repeated post.
+            for request in pending.requests {
+                out.tell(Note::AnswerWhenConfirmed { request, answer: answer.clone() });
             }
         }
         self.ask_store(out);
@@ -251,20 +249,18 @@ impl Coordinator {
             return;
         }
         let until = now.elapsed.plus(self.timing.lock_timeout_ms);
-        let picked = self.queue.pick(self.limits.batch_ops_max, self.limits.batch_bytes_max, until, out);
-        let mut logged = Vec::with_capacity(picked.operations.len());
-        for (channel, pending) in &picked.operations {
+        let own = self.queue.pick(self.limits.batch_ops_max, self.limits.batch_bytes_max, until, out);
+        let mut logged = Vec::with_capacity(own.operations.len());
+        for (channel, pending) in &own.operations {
             let at = self.next_timestamp(now, pending.operation.action.ids());
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
             self.complete(&mut operation.action, at, now.wall);
             logged.push(LoggedOperation { operation, channel: channel.clone(), at });
         }
-        let instants = logged.iter().map(|logged| logged.at).collect();
         let keys_at = self.keys_clock(now);
         let expire_keys_before = Timestamp(keys_at.0.saturating_sub(self.limits.idempotency_retention_us));
         let batch = Batch::Operations { operations: logged, keys_at, expire_keys_before };
         let entry = Entry::new(self.end.0.next(), self.end.1, batch);
-        let own = Own { picked, instants, attempts: 0, outcomes: None, aborted: false };
         self.send_for_votes(now, Flight::new(entry.into(), Some(own)), out);
     }
 
@@ -329,12 +325,12 @@ impl Coordinator {
     /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless a view change
     /// settled the batch.
     fn tell_all(&mut self, index: Index, own: Own, out: &mut Effects) {
-        self.tally.finished(own.aborted, own.picked.operations.len(), own.picked.bytes());
-        release(own.picked.tickets, out);
+        self.tally.finished(own.aborted, own.operations.len(), own.bytes());
+        out.release(own.tickets);
         let outcomes = own.outcomes.unwrap_or_default();
-        for (at, (_, pending)) in own.picked.operations.iter().enumerate() {
+        for (at, (_, pending)) in own.operations.iter().enumerate() {
             let outcome = if own.aborted { Some(Outcome::Aborted) } else { outcomes.get(at).cloned() };
-            fail_or(pending.requests.iter().copied(), &self.answer(outcome, index), out);
+            out.answer_all(pending.requests.iter().copied(), &self.answer(outcome, index));
         }
     }
 
@@ -366,27 +362,12 @@ impl Coordinator {
             Phase::Serving => self.form_or_tell(now, out),
             Phase::Recovering | Phase::HandingOver { .. } if !self.committing.is_empty() => {}
             Phase::Recovering => self.recover(now, out),
-            Phase::HandingOver { to, leaves, since } => self.hand_over_now(now, (to, leaves), since, out),
+            Phase::HandingOver { .. } if self.campaign_until.is_some() => {}
+            Phase::HandingOver { to, leaves, since } => {
+                self.campaign_until = Some(now.elapsed.plus(self.timing.vote_timeout_ms.max(1)));
+                out.tell(Note::HandOverNow { view: self.number(), to, leaves, since });
+            }
         }
-    }
-}
-
-/// The store may be out of date: a later primary may have changed the message of a repeated post. So the primary confirms its view before the answer.
-fn tell_when_confirmed(requests: Vec<RequestId>, answer: &Answer, out: &mut Effects) {
-    for request in requests {
-        out.tell(Note::AnswerWhenConfirmed { request, answer: answer.clone() });
-    }
-}
-
-fn release(owners: Vec<LockOwner>, out: &mut Effects) {
-    for owner in owners {
-        out.tell(Note::Release { owner });
-    }
-}
-
-fn fail_or(requests: impl Iterator<Item = RequestId>, answer: &Answer, out: &mut Effects) {
-    for request in requests {
-        out.answer(request, answer.clone());
     }
 }
 
@@ -422,7 +403,7 @@ impl Machine for Coordinator {
                 self.on_campaign_failed(now, view, no_quorum, &reason, out)
             }
             Input::Note(Note::Decided { view, decision }) => self.courses.decided(now.elapsed, view, decision),
-            Input::Note(Note::HandOver { to }) => self.on_hand_over(now, to, out),
+            Input::Note(Note::HandOver { to }) => self.hand_over(now, to, to.is_none().then_some(Leave::Stops), out),
             Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view, out),
             Input::Note(Note::Pace { delay_ms }) => self.pace_ms = delay_ms,
             Input::Operator { request, call } => self.on_operator(now, request, call, out),
@@ -451,7 +432,7 @@ impl Machine for Coordinator {
         self.on_flight_deadlines(now, out);
         if self.is_idle() {
             for pending in self.queue.expire(now.elapsed, out) {
-                fail_or(pending.requests.into_iter(), &Answer::Failed(OperationError::Overloaded), out);
+                out.answer_all(pending.requests, &Answer::Failed(OperationError::Overloaded));
             }
         }
         self.next(now, out);
@@ -466,7 +447,7 @@ impl Machine for Coordinator {
         status.members = self.leaving.members.clone();
         status.replicas_min = self.limits.replicas_min;
         let in_flight = self.committing.iter().chain(&self.flight).filter_map(|flight| flight.own.as_ref());
-        let sent = in_flight.map(|own| own.picked.operations.len()).sum::<usize>();
+        let sent = in_flight.map(|own| own.operations.len()).sum::<usize>();
         status.writes_waiting = (self.queue.len() + sent) as u64;
         status.tally.clone_from(&self.tally);
     }

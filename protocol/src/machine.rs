@@ -222,6 +222,14 @@ impl Effects {
         self.push(Effect::Answer { request, answer });
     }
 
+    pub fn answer_all(&mut self, requests: impl IntoIterator<Item = RequestId>, answer: &Answer) {
+        requests.into_iter().for_each(|request| self.answer(request, answer.clone()));
+    }
+
+    pub fn release(&mut self, owners: impl IntoIterator<Item = LockOwner>) {
+        owners.into_iter().for_each(|owner| self.tell(Note::Release { owner }));
+    }
+
     pub fn announce(&mut self, text: impl Into<String>) {
         self.push(Effect::Announce(text.into()));
     }

@@ -192,6 +192,6 @@ impl Coordinator {
                 && matches!(flight.entry.batch, Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_))
         };
         let unsent = self.flight.take_if(unsent);
-        super::release(unsent.and_then(|flight| flight.inherited_lock).into_iter().collect(), out)
+        out.release(unsent.and_then(|flight| flight.inherited_lock))
     }
 }

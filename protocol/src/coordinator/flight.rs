@@ -2,12 +2,11 @@
 //!
 //! Not here: what follows from a vote (`coordinator.rs`).
 
-use super::queue::Picked;
-use crate::ids::{Attempt, Index, Millis, NodeId, Now, Timestamp, ViewNumber};
+use super::queue::Own;
+use crate::ids::{Attempt, Index, Millis, NodeId, Now, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::message::PeerMessage;
-use crate::operation::Outcome;
 use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,20 +18,6 @@ pub(super) enum Stage {
     Voting,
     /// Decided; acknowledgements of the commit come in.
     Committing,
-}
-
-/// A batch that this primary formed itself, with no other primary since, and its waiting clients.
-#[derive(Clone, Debug)]
-pub(super) struct Own {
-    pub picked: Picked,
-    /// The timestamp of each operation, in the same order.
-    pub instants: Vec<Timestamp>,
-    /// Voting attempts so far.
-    pub attempts: u32,
-    /// Set once the batch is applied.
-    pub outcomes: Option<Vec<Outcome>>,
-    /// An abort entry has replaced the batch.
-    pub aborted: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -122,7 +107,7 @@ impl Flight {
 
     /// Returns the lock owners of a decided entry. Release them only after the store was asked to apply it.
     pub fn locks_to_release(&mut self) -> Vec<LockOwner> {
-        let tickets = self.own.as_mut().map(|own| std::mem::take(&mut own.picked.tickets));
+        let tickets = self.own.as_mut().map(|own| std::mem::take(&mut own.tickets));
         tickets.into_iter().flatten().chain(self.inherited_lock.take()).collect()
     }
 
@@ -134,11 +119,12 @@ impl Flight {
 
     /// Turns it into an abort of the same slot, to be sent under the next attempt.
     pub fn abort(&mut self) {
-        let keys_at = self.entry.keys_at().unwrap_or_default();
-        let Some(own) = &mut self.own else { return };
+        assert!(self.may_abort(), "a primary aborts only an undecided batch of its own (R-9)");
+        let (Some(own), &Batch::Operations { ref operations, keys_at, .. }) = (&mut self.own, &self.entry.batch) else {
+            return;
+        };
         own.aborted = true;
-        let operations = own.picked.operations.iter();
-        let keys = operations.zip(&own.instants).map(|((_, p), at)| (p.operation.owner.clone(), *at)).collect();
+        let keys = operations.iter().map(|logged| (logged.operation.owner.clone(), logged.at)).collect();
         self.entry = Entry::new(self.entry.index, self.entry.prev_hash, Batch::Abort { keys, keys_at }).into();
     }
 }

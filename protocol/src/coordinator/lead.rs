@@ -1,6 +1,6 @@
 //! Becoming primary, staying primary across a view change, and stepping down (R-10, R-16, section 2).
 
-use super::{Coordinator, Flight, Phase, Stage, fail_or};
+use super::{Coordinator, Flight, Phase, Stage};
 use crate::ids::{Attempt, Hash, Index, Millis, Now, Timestamp, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
@@ -91,7 +91,7 @@ impl Coordinator {
                 end = (flight.entry.index, flight.entry.hash);
                 self.inherited.push_back(flight);
             } else {
-                super::release(flight.inherited_lock.into_iter().collect(), out);
+                out.release(flight.inherited_lock);
             }
         }
         for flight in &mut self.inherited {
@@ -128,7 +128,7 @@ impl Coordinator {
         if let Some(error @ OperationError::TooFewReplicas { .. }) = self.refusal() {
             self.turn_away(&Answer::Failed(error), out);
         }
-        self.queue.serve(now.elapsed.plus(self.timing.lock_timeout_ms), out);
+        self.queue.serve(now.elapsed.plus(self.timing.lock_timeout_ms));
         self.ask_store(out);
         self.form_or_tell(now, out);
         self.see_off(now, out);
@@ -147,12 +147,9 @@ impl Coordinator {
         if !matches!(self.phase, Phase::Serving | Phase::HandingOver { .. }) {
             return;
         }
-        let (told, waiting) = std::mem::take(&mut self.settled).into_iter().partition(|(_, own)| {
-            own.outcomes.is_some() // Applied here; for an abort that is an empty list.
-        });
-        self.settled = waiting;
-        let told: Vec<_> = told;
-        for (index, own) in told {
+        // An applied abort has an empty list of outcomes.
+        let applied: Vec<_> = self.settled.extract_if(.., |(_, own)| own.outcomes.is_some()).collect();
+        for (index, own) in applied {
             self.tell_all(index, own, out);
         }
     }
@@ -163,15 +160,13 @@ impl Coordinator {
         let flights = self.committing.drain(..).chain(self.flight.take()).chain(self.inherited.drain(..));
         let mut owns: Vec<_> = self.settled.drain(..).map(|(_, own)| own).collect();
         for flight in flights {
-            super::release(flight.inherited_lock.into_iter().collect(), out);
+            out.release(flight.inherited_lock);
             owns.extend(flight.own);
         }
         for own in owns {
-            super::release(own.picked.tickets, out);
-            for (_, pending) in own.picked.operations {
-                let answer = Answer::Failed(OperationError::OutcomeUnknown);
-                fail_or(pending.requests.into_iter(), &answer, out);
-            }
+            out.release(own.tickets);
+            let requests = own.operations.into_iter().flat_map(|(_, pending)| pending.requests);
+            out.answer_all(requests, &Answer::Failed(OperationError::OutcomeUnknown));
         }
         self.leaving.give_up(out);
         self.upgrade.give_up(out);
@@ -184,7 +179,7 @@ impl Coordinator {
     /// Gives this answer to all unsent operations. They never took effect.
     pub(super) fn turn_away(&mut self, answer: &Answer, out: &mut Effects) {
         let requests = self.queue.clear(out).into_iter().flat_map(|pending| pending.requests);
-        fail_or(requests, answer, out);
+        out.answer_all(requests, answer);
     }
 
     ///

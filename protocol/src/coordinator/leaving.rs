@@ -1,4 +1,4 @@
-//! Planned departures: permanent removal and temporary drain.
+//! Planned departures: hand-over, permanent removal and temporary drain.
 //!
 //! - A removal is first a log entry, and then a view change. The entry is final. Every later primary finds it in its
 //!   store, and changes the view if that is still needed.
@@ -21,7 +21,7 @@ use crate::operation::{Answer, OperationError};
 use crate::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};
 use crate::version::Speakers;
 use crate::view::View;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
 /// The limit on waiting removals.
 const WAITING_MAX: usize = 16;
@@ -31,7 +31,7 @@ const WAITING_MAX: usize = 16;
 pub(super) struct Leaving {
     pub members: Members,
     /// Unanswered removals. The first may be in flight.
-    waiting: VecDeque<(RequestId, Voter)>,
+    waiting: Vec<(RequestId, Voter)>,
     /// Replicas of the view in force that asked to be let go.
     drained: BTreeSet<NodeId>,
     /// This node itself is drained.
@@ -59,15 +59,12 @@ impl Leaving {
     /// Answers waiting removals with an unknown outcome. Their callers ask the next primary.
     pub fn give_up(&mut self, out: &mut Effects) {
         let requests = std::mem::take(&mut self.waiting).into_iter().map(|(request, _)| request);
-        super::fail_or(requests, &Answer::Failed(OperationError::OutcomeUnknown), out)
+        out.answer_all(requests, &Answer::Failed(OperationError::OutcomeUnknown))
     }
 
     fn done(&mut self, voter: &Voter, answer: &OperatorAnswer, out: &mut Effects) {
-        let (told, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(|(_, whom)| whom == voter);
-        self.waiting = waiting;
-        let told: VecDeque<_> = told;
-        let requests = told.into_iter().map(|(request, _)| request);
-        super::fail_or(requests, &Answer::Operator(answer.clone()), out)
+        let requests = self.waiting.extract_if(.., |(_, removed)| removed == voter).map(|(request, _)| request);
+        out.answer_all(requests, &Answer::Operator(answer.clone()))
     }
 }
 
@@ -134,7 +131,7 @@ impl Coordinator {
         if let Some(answer) = known {
             return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
         }
-        self.leaving.waiting.push_back((request, voter));
+        self.leaving.waiting.push((request, voter));
         if self.phase == Phase::Serving {
             self.next(now, out);
         }
@@ -142,7 +139,7 @@ impl Coordinator {
 
     /// Starts the next removal. Its entry is sent once its lock is held.
     pub(super) fn form_removal(&mut self, now: Now, out: &mut Effects) {
-        while let Some((_, voter)) = self.leaving.waiting.front().cloned() {
+        while let Some((_, voter)) = self.leaving.waiting.first().cloned() {
             let refusal = self.view.as_ref().and_then(|view| self.objection(view, &voter));
             let answer = match refusal {
                 // Committed by an earlier view's primary, and so by every replica of the view that serves now.
@@ -230,7 +227,7 @@ impl Coordinator {
         }
         self.leaving.again_at = Some(now.elapsed.plus(self.timing.election_retry_ms));
         match own.filter(|_| reasons.is_empty()) {
-            Some(why) => self.leave(now, why, out),
+            Some(why) => self.hand_over(now, None, Some(why), out),
             None => self.ask_next_view(now, reasons, out),
         }
     }
@@ -239,6 +236,26 @@ impl Coordinator {
     pub(super) fn see_off_again(&mut self, now: Now, out: &mut Effects) {
         if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) {
             self.see_off(now, out)
+        }
+    }
+
+    /// finishes the entries in flight, then requests the next view. `None` picks the highest other replica.
+    pub(super) fn hand_over(&mut self, now: Now, to: Option<NodeId>, leaves: Option<Leave>, out: &mut Effects) {
+        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
+        let others = || view.replicas.keys().copied().filter(|id| Voter::Replica(*id) != self.me.voter);
+        let wanted = to.map_or_else(|| others().max(), |to| others().find(|id| *id == to));
+        let Some(target) = wanted else { return };
+        self.phase = Phase::HandingOver { to: target, leaves, since: now.elapsed };
+        self.untell(out);
+        self.turn_away(&Answer::Failed(self.not_primary()), out);
+        out.announce(format!("hands over to node {target}"));
+        self.next(now, out);
+    }
+
+    pub(super) fn on_take_over(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {
+        let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
+        if let Some(id) = known.and(from.voter.node()) {
+            self.hand_over(now, Some(id), None, out);
         }
     }
 }

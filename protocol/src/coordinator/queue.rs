@@ -13,7 +13,7 @@
 use crate::ids::{Millis, RequestId};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Note};
-use crate::operation::{ChannelName, IdempotencyKey, KeyOwner, Operation};
+use crate::operation::{ChannelName, IdempotencyKey, KeyOwner, Operation, Outcome};
 use crate::storage::Verdict;
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::xxh3_64;
@@ -42,40 +42,35 @@ impl Pending {
 #[derive(Clone, Debug)]
 struct Ticket {
     channel: ChannelName,
-    /// Whether its locks are asked for.
-    asked: bool,
     granted: bool,
     /// When the wait for its locks fails.
     until: Millis,
-    arrivals: BTreeSet<Arrival>,
+    /// In order, and never empty.
+    arrivals: Vec<Arrival>,
 }
 
-impl Ticket {
-    fn acquire(&mut self, number: u64, out: &mut Effects) {
-        if !std::mem::replace(&mut self.asked, true) {
-            let channel = Resource::Channel(self.channel.clone());
-            let locks = vec![(Resource::Store, Mode::IntentExclusive), (channel, Mode::Exclusive)];
-            out.tell(Note::Acquire { owner: LockOwner::Ticket(number), locks });
-        }
-    }
-}
-
-/// Operations that were picked for a batch, in order of arrival, and the tickets that cover them.
+/// The waiting clients of a batch that this primary formed itself, with no other primary since.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Picked {
+pub(super) struct Own {
     /// In order of arrival, each with the channel that it touches.
     pub operations: Vec<(ChannelName, Pending)>,
     /// Held until the batch is committed or aborted.
     pub tickets: Vec<LockOwner>,
     /// Sorted hashes of the operations' keys. A key lookup skips most batches with them.
     keys: Vec<u64>,
+    /// Voting attempts so far.
+    pub attempts: u32,
+    /// Set once the batch is applied.
+    pub outcomes: Option<Vec<Outcome>>,
+    /// An abort entry has replaced the batch.
+    pub aborted: bool,
 }
 
 fn key_hash(key: &KeyOwner) -> u64 {
     xxh3_64(key.key.as_str().as_bytes())
 }
 
-impl Picked {
+impl Own {
     /// The total size of the operations' texts.
     pub fn bytes(&self) -> usize {
         self.operations.iter().map(|(_, pending)| pending.operation.action.text_bytes()).sum()
@@ -170,23 +165,18 @@ impl Queue {
         refused
     }
 
+    /// Adds the operation to its channel's ticket. A new ticket requests its locks.
     fn join(&mut self, arrival: Arrival, channel: ChannelName, until: Millis, out: &mut Effects) {
-        let number = match self.open.get(&channel) {
-            Some(number) => *number,
-            None => {
-                let number = self.new_ticket();
-                self.open.insert(channel.clone(), number);
-                let mut ticket = Ticket { channel, asked: false, granted: false, until, arrivals: BTreeSet::new() };
-                if self.asks {
-                    ticket.acquire(number, out);
-                }
-                self.tickets.insert(number, ticket);
-                number
-            }
-        };
-        if let Some(ticket) = self.tickets.get_mut(&number) {
-            ticket.arrivals.insert(arrival);
+        assert!(self.asks, "clients get locks only while the primary serves (R-16)");
+        if let Some(ticket) = self.open.get(&channel).and_then(|number| self.tickets.get_mut(number)) {
+            return ticket.arrivals.push(arrival);
         }
+        let number = self.new_ticket();
+        let locks =
+            vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel.clone()), Mode::Exclusive)];
+        out.tell(Note::Acquire { owner: LockOwner::Ticket(number), locks });
+        self.open.insert(channel.clone(), number);
+        self.tickets.insert(number, Ticket { channel, granted: false, until, arrivals: vec![arrival] });
     }
 
     fn take(&mut self, arrival: Arrival) -> Option<Pending> {
@@ -202,47 +192,41 @@ impl Queue {
 
     /// Whether a batch could be formed now.
     pub fn is_ready(&self) -> bool {
-        self.tickets.values().any(|ticket| ticket.granted && !ticket.arrivals.is_empty())
+        self.tickets.values().any(|ticket| ticket.granted)
     }
 
     /// Picks the next batch: granted operations in order of arrival, up to the limits, but at least one.
-    pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis, out: &mut Effects) -> Picked {
+    pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis, out: &mut Effects) -> Own {
         let granted = self.tickets.iter().filter(|(_, ticket)| ticket.granted);
         let granted = granted.flat_map(|(number, ticket)| {
             ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channel.clone())))
         });
         let granted: BTreeMap<Arrival, (u64, ChannelName)> = granted.collect();
-        let mut picked = Picked::default();
-        let (mut used, mut done) = (BTreeSet::new(), BTreeSet::new());
+        let mut own = Own::default();
+        let mut used = BTreeSet::new();
         let mut bytes = 0;
         for (arrival, (number, channel)) in granted {
             bytes += self.waiting.get(&arrival).map_or(0, |pending| pending.operation.action.weight());
-            let full = picked.operations.len() >= ops_max || bytes > bytes_max;
-            if full && !picked.operations.is_empty() {
+            let full = own.operations.len() >= ops_max || bytes > bytes_max;
+            if full && !own.operations.is_empty() {
                 break;
             }
             used.insert(number);
-            done.insert(arrival);
-            picked.operations.extend(self.take(arrival).map(|pending| (channel, pending)));
+            own.operations.extend(self.take(arrival).map(|pending| (channel, pending)));
         }
-        picked.tickets = used.iter().map(|number| LockOwner::Ticket(*number)).collect();
-        picked.keys = picked.operations.iter().map(|(_, pending)| key_hash(&pending.operation.owner)).collect();
-        picked.keys.sort_unstable();
-        self.close(&used, &done, until, out);
-        picked
+        own.tickets = used.iter().map(|number| LockOwner::Ticket(*number)).collect();
+        own.keys = own.operations.iter().map(|(_, pending)| key_hash(&pending.operation.owner)).collect();
+        own.keys.sort_unstable();
+        used.into_iter().for_each(|number| self.close(number, until, out));
+        own
     }
 
-    /// Closes the tickets of a batch. Their remaining operations queue again under new tickets.
-    fn close(&mut self, used: &BTreeSet<u64>, done: &BTreeSet<Arrival>, until: Millis, out: &mut Effects) {
-        for number in used {
-            let Some(ticket) = self.tickets.remove(number) else { continue };
-            if self.open.get(&ticket.channel) == Some(number) {
-                self.open.remove(&ticket.channel);
-            }
-            for arrival in ticket.arrivals.difference(done) {
-                self.join(*arrival, ticket.channel.clone(), until, out);
-            }
-        }
+    /// Closes a ticket of a batch. Its remaining operations queue again under a new ticket.
+    fn close(&mut self, number: u64, until: Millis, out: &mut Effects) {
+        let Some(Ticket { channel, mut arrivals, .. }) = self.tickets.remove(&number) else { return };
+        self.open.remove(&channel);
+        arrivals.retain(|arrival| self.waiting.contains_key(arrival));
+        arrivals.into_iter().for_each(|arrival| self.join(arrival, channel.clone(), until, out));
     }
 
     /// Suspends validation and lock requests until [`Self::serve`]. A lock granted meanwhile could block an inherited
@@ -254,13 +238,10 @@ impl Queue {
         self.unseen.splice(..0, asked);
     }
 
-    /// Resumes lock requests, also for waiting tickets. Their timeouts start now.
-    pub fn serve(&mut self, until: Millis, out: &mut Effects) {
+    /// Resumes validation and lock requests. The timeouts of waiting tickets start now.
+    pub fn serve(&mut self, until: Millis) {
         self.asks = true;
         self.restart_waits(until);
-        for (number, ticket) in &mut self.tickets {
-            ticket.acquire(*number, out);
-        }
     }
 
     /// Restarts the lock timeouts, so that time spent behind a batch in flight does not count.
@@ -277,11 +258,9 @@ impl Queue {
 
     /// Releases the tickets that timed out, and returns their operations.
     pub fn expire(&mut self, now: Millis, out: &mut Effects) -> Vec<Pending> {
-        let late: Vec<u64> =
-            self.tickets.iter().filter(|(_, t)| !t.granted && t.until <= now).map(|(number, _)| *number).collect();
+        let late: Vec<_> = self.tickets.extract_if(.., |_, ticket| !ticket.granted && ticket.until <= now).collect();
         let mut failed = Vec::new();
-        for number in late {
-            let Some(ticket) = self.tickets.remove(&number) else { continue };
+        for (number, ticket) in late {
             self.open.remove(&ticket.channel);
             out.tell(Note::Release { owner: LockOwner::Ticket(number) });
             failed.extend(ticket.arrivals.into_iter().filter_map(|arrival| self.take(arrival)));
@@ -291,9 +270,7 @@ impl Queue {
 
     /// Releases all tickets, and returns all waiting operations.
     pub fn clear(&mut self, out: &mut Effects) -> Vec<Pending> {
-        for number in std::mem::take(&mut self.tickets).into_keys() {
-            out.tell(Note::Release { owner: LockOwner::Ticket(number) });
-        }
+        out.release(std::mem::take(&mut self.tickets).into_keys().map(LockOwner::Ticket));
         self.open.clear();
         self.keys.clear();
         self.unseen.clear();

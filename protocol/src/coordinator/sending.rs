@@ -1,12 +1,12 @@
 //! An entry's way through votes, decision and acknowledgements (R-4..R-9).
 
-use super::{Coordinator, Flight, Phase, SENT_ENTRIES_MAX, Stage};
-use crate::change::{Fault, Leave, Reason};
+use super::{Coordinator, Flight, SENT_ENTRIES_MAX, Stage};
+use crate::change::{Fault, Reason};
 use crate::ids::{Address, Attempt, Index, Millis, NodeId, Now, Peer, ViewNumber, Voter};
 use crate::lock::LockOwner;
 use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, Refusal};
-use crate::operation::{Answer, Outcome};
+use crate::operation::Outcome;
 use crate::view::View;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -49,10 +49,8 @@ impl Coordinator {
     fn send_stage(&self, flight: &Flight, out: &mut Effects) {
         let Some(view) = &self.view else { return };
         let Some(letter) = flight.letter(view.number, self.end.0) else { return };
-        for id in flight.missing(view) {
-            if let Some(seat) = view.replicas.get(&id) {
-                out.send(&seat.address, letter.clone());
-            }
+        for (_, seat) in view.replicas.iter().filter(|(id, _)| !flight.heard.contains(id)) {
+            out.send(&seat.address, letter.clone());
         }
     }
 
@@ -160,7 +158,7 @@ impl Coordinator {
         let decided = self.committing.iter_mut().filter(|flight| flight.stage == Stage::Committing);
         for flight in decided.filter(|flight| flight.entry.index <= index) {
             flight.ordered = true;
-            super::release(flight.locks_to_release(), out);
+            out.release(flight.locks_to_release());
         }
         self.queue.restart_waits(now.elapsed.plus(self.timing.lock_timeout_ms));
         self.next(now, out);
@@ -193,7 +191,7 @@ impl Coordinator {
         }
         for mut flight in done {
             self.tally.entry_ms.add(now.elapsed.since(flight.sent_at.unwrap_or(now.elapsed)));
-            super::release(flight.locks_to_release(), out);
+            out.release(flight.locks_to_release());
             self.removed(&flight.entry.batch, out);
             if let Some(own) = flight.own {
                 self.tell_all(flight.entry.index, own, out);
@@ -297,51 +295,6 @@ impl Coordinator {
         });
         if let Some(id) = crashed {
             self.set_offline(now, &[id], Fault::Reset, out);
-        }
-    }
-
-    /// finishes the entries in flight, then requests the next view. `to` is `None` if this node is about to stop.
-    pub(super) fn on_hand_over(&mut self, now: Now, to: Option<NodeId>, out: &mut Effects) {
-        match to {
-            Some(to) => self.hand_over(now, Some(to), None, out),
-            None => self.leave(now, Leave::Stops, out),
-        }
-    }
-
-    /// Hands over to the other replica with the highest id, and leaves the view.
-    pub(super) fn leave(&mut self, now: Now, why: Leave, out: &mut Effects) {
-        self.hand_over(now, None, Some(why), out)
-    }
-
-    fn hand_over(&mut self, now: Now, to: Option<NodeId>, leaves: Option<Leave>, out: &mut Effects) {
-        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
-        let others = || view.replicas.keys().copied().filter(|id| Voter::Replica(*id) != self.me.voter);
-        let wanted = to.map_or_else(|| others().max(), |to| others().find(|id| *id == to));
-        let Some(target) = wanted else { return };
-        self.phase = Phase::HandingOver { to: target, leaves, since: now.elapsed };
-        self.untell(out);
-        self.turn_away(&Answer::Failed(self.not_primary()), out);
-        out.announce(format!("hands over to node {target}"));
-        self.next(now, out);
-    }
-
-    pub(super) fn on_take_over(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {
-        let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
-        if let Some(id) = known.and(from.voter.node()) {
-            self.hand_over(now, Some(id), None, out);
-        }
-    }
-
-    pub(super) fn hand_over_now(
-        &mut self,
-        now: Now,
-        (to, leaves): (NodeId, Option<Leave>),
-        since: Millis,
-        out: &mut Effects,
-    ) {
-        if self.campaign_until.is_none() {
-            self.campaign_until = Some(now.elapsed.plus(self.timing.vote_timeout_ms.max(1)));
-            out.tell(Note::HandOverNow { view: self.number(), to, leaves, since });
         }
     }
 }

@@ -9,6 +9,7 @@ use super::*;
 use crate::change::{Fault, Leave, Reason};
 use crate::ids::Hash;
 use crate::ids::Peer;
+use crate::lock::LockOwner;
 use crate::machine::Effect;
 use crate::message::{PeerMessage, Refusal};
 use crate::operation::{Action, ChannelName, CreateChannel, KeyOwner, Message, Post, Star};

@@ -5,7 +5,7 @@
 //!
 //! Not here: what the version allows (`version.rs`), and how processes say what they know (their peer ports).
 
-use super::{Coordinator, Phase, fail_or};
+use super::{Coordinator, Phase};
 use crate::ids::{Now, RequestId};
 use crate::log::Batch;
 use crate::machine::{Effects, Note};
@@ -40,7 +40,7 @@ impl Upgrade {
     /// This node leads no more. It does not know what becomes of the entry, so its callers ask the next primary.
     pub fn give_up(&mut self, out: &mut Effects) {
         self.wanted = false;
-        fail_or(std::mem::take(&mut self.waiting).into_iter(), &Answer::Failed(OperationError::OutcomeUnknown), out)
+        out.answer_all(self.waiting.drain(..), &Answer::Failed(OperationError::OutcomeUnknown))
     }
 
     /// The version is committed on every replica.
@@ -48,7 +48,7 @@ impl Upgrade {
         self.wanted = false;
         self.version = self.version.max(version);
         let answer = Answer::Operator(OperatorAnswer::Upgraded { version });
-        fail_or(std::mem::take(&mut self.waiting).into_iter(), &answer, out)
+        out.answer_all(self.waiting.drain(..), &answer)
     }
 }
 
@@ -67,12 +67,12 @@ impl Coordinator {
 
     /// Raises the version, or says why not. Without a request, this node is about to found a cluster.
     pub(super) fn on_upgrade(&mut self, now: Now, request: Option<RequestId>, speakers: &Speakers, out: &mut Effects) {
-        if request.is_none() {
+        let Some(request) = request else {
             self.upgrade.founding = self.view.is_none() && self.behind(speakers).is_empty();
             return;
-        }
+        };
         if self.phase != Phase::Serving {
-            return fail_or(request.into_iter(), &Answer::Failed(self.not_primary()), out);
+            return out.answer(request, Answer::Failed(self.not_primary()));
         }
         let behind = self.behind(speakers);
         let known = match self.upgrade.version {
@@ -81,13 +81,10 @@ impl Coordinator {
             _ => Some(OperatorAnswer::Refused(OperatorRefusal::Behind { needed: NEWEST, processes: behind })),
         };
         if let Some(answer) = known {
-            if let Some(request) = request {
-                out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
-            }
-            return;
+            return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
         }
         self.upgrade.wanted = true;
-        self.upgrade.waiting.extend(request);
+        self.upgrade.waiting.push(request);
         self.next(now, out);
     }
 
