@@ -76,35 +76,7 @@ impl Observer {
             Note::Serving { view } => self.seen().serving = Some(*view),
             Note::NotServing { .. } => self.seen().serving = None,
             Note::Version { version } => self.version.store(*version, Ordering::Relaxed),
-            Note::Trusted { .. }
-            | Note::Suspected { .. }
-            | Note::Decided { .. }
-            | Note::Lead { .. }
-            | Note::Silent { .. }
-            | Note::Campaign { .. }
-            | Note::SetOffline { .. }
-            | Note::AddReplica { .. }
-            | Note::AddFailed { .. }
-            | Note::Fence { .. }
-            | Note::Fenced { .. }
-            | Note::AddWitness { .. }
-            | Note::HandOver { .. }
-            | Note::HandOverNow { .. }
-            | Note::CampaignFailed { .. }
-            | Note::Learnt { .. }
-            | Note::Acquire { .. }
-            | Note::Release { .. }
-            | Note::Granted { .. }
-            | Note::CommitSeen { .. }
-            | Note::Applying { .. }
-            | Note::LogPosition { .. }
-            | Note::SyncBegan { .. }
-            | Note::Synced { .. }
-            | Note::Pace { .. }
-            | Note::AnswerWhenConfirmed { .. }
-            | Note::Members { .. }
-            | Note::Draining { .. }
-            | Note::Diverged => {}
+            _ => {} // No other note changes the published state.
         }
     }
 

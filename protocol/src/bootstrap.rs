@@ -41,13 +41,6 @@ struct SeedAnswer {
     at: Millis,
 }
 
-/// Whether to found a cluster, or why to wait.
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Verdict {
-    Found,
-    Wait(String),
-}
-
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
     setup: Setup,
@@ -119,18 +112,15 @@ impl Bootstrap {
     }
 
     fn judge(&mut self, now: Now, out: &mut Effects) {
-        match self.verdict() {
-            Verdict::Found => self.found(now, out),
-            Verdict::Wait(reason) => {
-                if reason != self.waiting_for {
-                    out.announce(format!("no cluster yet: {reason}"));
-                    self.waiting_for = reason;
-                }
-            }
+        let Some(reason) = self.obstacle() else { return self.found(now, out) };
+        if reason != self.waiting_for {
+            out.announce(format!("no cluster yet: {reason}"));
+            self.waiting_for = reason;
         }
     }
 
-    fn verdict(&self) -> Verdict {
+    /// The first reason not to found a cluster.
+    fn obstacle(&self) -> Option<String> {
         let obstacles = [
             self.known_elsewhere(),
             self.twins(),
@@ -140,7 +130,7 @@ impl Bootstrap {
             self.unheard(),
             self.outranked(),
         ];
-        obstacles.into_iter().flatten().next().map_or(Verdict::Found, Verdict::Wait)
+        obstacles.into_iter().flatten().next()
     }
 
     fn known_elsewhere(&self) -> Option<String> {

@@ -21,7 +21,7 @@ mod tests;
 
 use crate::ids::{Ballot, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
-use crate::message::{PeerMessage, PeerMessage as P};
+use crate::message::PeerMessage;
 use crate::status::NodeStatus;
 use crate::view::View;
 use account::{Account, Closed};
@@ -364,15 +364,7 @@ impl Machine for Campaign {
                 self.goals.hand_over(now, (known.primary, to), leaves, since);
                 self.pursue(now, out)
             }
-            Input::Peer(from, P::TrialAnswer { view, campaign, willing, promised, sign }) => {
-                self.on_trial_answer(now, &from, view, campaign, (willing, promised, sign), out)
-            }
-            Input::Peer(from, P::Promised { view, ballot, answer }) => {
-                self.on_promised(now, &from, view, ballot, answer, out)
-            }
-            Input::Peer(from, P::Accepted { view, ballot, answer }) => {
-                self.on_accepted(now, &from, view, ballot, &answer, out)
-            }
+            Input::Peer(from, message) => self.on_answer(now, from, message, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead, out),
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, &view, out),

@@ -42,6 +42,18 @@ enum Phase {
     },
 }
 
+impl Phase {
+    fn deadline(&self) -> Option<Millis> {
+        match *self {
+            Self::Idle => None,
+            Self::Asking { until, .. }
+            | Self::AwaitingVictory { until }
+            | Self::Campaigning { until }
+            | Self::Resting { until } => Some(until),
+        }
+    }
+}
+
 /// a higher replica checks that it reaches all voters, then asks the primary to hand over.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TakeOver {
@@ -179,19 +191,12 @@ impl Election {
 
     fn on_alive(&mut self, now: Now, from: &Peer, view: ViewNumber, can_lead: bool, out: &mut Effects) {
         let known = self.electorate().is_some_and(|(known, _)| known.number == view && known.lists_replica(from));
-        let asked = match (&self.phase, from.voter.node()) {
-            (Phase::Asking { waiting, .. }, Some(id)) => waiting.contains(&id).then_some(id),
-            (Phase::Asking { .. } | Phase::Idle | Phase::AwaitingVictory { .. }, _) => None,
-            (Phase::Campaigning { .. } | Phase::Resting { .. }, _) => None,
-        };
-        match asked.filter(|_| known) {
-            Some(_) if can_lead => {
-                let until = now.elapsed.plus(self.timing.election_victory_timeout_ms);
-                self.phase = Phase::AwaitingVictory { until };
-            }
-            Some(id) => self.cross_off(now, id, out),
-            None => {}
+        let Phase::Asking { waiting, .. } = &self.phase else { return };
+        let Some(id) = from.voter.node().filter(|id| known && waiting.contains(id)) else { return };
+        if !can_lead {
+            return self.cross_off(now, id, out);
         }
+        self.phase = Phase::AwaitingVictory { until: now.elapsed.plus(self.timing.election_victory_timeout_ms) };
     }
 
     /// The primary of this view still leads: the suspicion was wrong, or this node's link is bad. Heartbeats will show
@@ -316,35 +321,20 @@ impl Machine for Election {
     }
 
     fn deadline(&self) -> Option<Millis> {
-        let phase = match self.phase {
-            Phase::Idle => None,
-            Phase::Asking { until, .. }
-            | Phase::AwaitingVictory { until }
-            | Phase::Campaigning { until }
-            | Phase::Resting { until } => Some(until),
-        };
-        phase.into_iter().chain(self.take_over.as_ref().map(|take_over| take_over.at)).min()
+        self.phase.deadline().into_iter().chain(self.take_over.as_ref().map(|take_over| take_over.at)).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         if self.take_over.as_ref().is_some_and(|take_over| take_over.at <= now.elapsed) {
             self.on_take_over_due(now, out);
         }
-        match self.phase {
-            Phase::Asking { until, .. } if until <= now.elapsed => self.campaign(now, out),
-            Phase::AwaitingVictory { until } | Phase::Campaigning { until } | Phase::Resting { until }
-                if until <= now.elapsed =>
-            {
-                self.phase = Phase::Idle;
-                if self.suspected.is_some() {
-                    self.begin(now, out)
-                }
-            }
-            Phase::Idle
-            | Phase::Asking { .. }
-            | Phase::AwaitingVictory { .. }
-            | Phase::Campaigning { .. }
-            | Phase::Resting { .. } => {}
+        if self.phase.deadline().is_none_or(|until| now.elapsed < until) {
+            return;
+        }
+        if let Phase::Asking { .. } = std::mem::replace(&mut self.phase, Phase::Idle) {
+            self.campaign(now, out);
+        } else if self.suspected.is_some() {
+            self.begin(now, out);
         }
     }
 

@@ -113,9 +113,7 @@ fn chain_hash(index: Index, prev_hash: Hash, batch: &Batch) -> Hash {
     hasher.update(&prev_hash.0);
     hasher.update(&index.0.to_be_bytes());
     // Postcard has one encoding for one value, and its wire format is fixed since 1.0: the chain can be recomputed for ever.
-    let encoded = postcard::to_extend(batch, Vec::with_capacity(batch.room())).unwrap_or_default();
-    debug_assert!(!encoded.is_empty(), "a batch always encodes");
-    hasher.update(&encoded);
+    hasher.update(&postcard::to_extend(batch, Vec::with_capacity(batch.room())).expect("a batch always encodes"));
     Hash(*hasher.finalize().as_bytes())
 }
 
@@ -164,11 +162,9 @@ pub(crate) fn seal_record(record: &LogRecord) -> Vec<u8> {
 
 fn seal_in<T: Serialize>(mut bytes: Vec<u8>, value: &T) -> Vec<u8> {
     bytes.extend_from_slice(&[0; CHECKSUM_BYTES]);
-    let mut bytes = postcard::to_extend(value, bytes).unwrap_or_default();
-    debug_assert!(bytes.len() > CHECKSUM_BYTES, "what is sealed always encodes");
-    if let Some((sum, body)) = bytes.split_at_mut_checked(CHECKSUM_BYTES) {
-        sum.copy_from_slice(&checksum(body));
-    }
+    let mut bytes = postcard::to_extend(value, bytes).expect("a stored value always encodes");
+    let (sum, body) = bytes.split_at_mut(CHECKSUM_BYTES);
+    sum.copy_from_slice(&checksum(body));
     bytes
 }
 

@@ -191,39 +191,19 @@ impl PeerMessage {
     /// Messages of one lane to one address stay in order, unless one is lost.
     pub fn lane(&self) -> Lane {
         match self {
-            Self::Prepare { .. }
-            | Self::Vote { .. }
-            | Self::Commit { .. }
-            | Self::Committed { .. }
-            | Self::Confirm { .. }
-            | Self::Confirmed { .. } => Lane::Work,
-            Self::Heartbeat { .. }
-            | Self::HeartbeatAnswer { .. }
-            | Self::Election { .. }
-            | Self::Alive { .. }
-            | Self::Victory { .. }
-            | Self::TakeOver { .. }
-            | Self::Trial { .. }
-            | Self::TrialAnswer { .. }
-            | Self::Promise { .. }
-            | Self::Promised { .. }
-            | Self::Accept { .. }
-            | Self::Accepted { .. }
-            | Self::AskView
-            | Self::ViewIs { .. }
-            | Self::ListMe { .. }
-            | Self::Removed { .. }
-            | Self::LetMeGo { .. }
-            | Self::Hello { .. }
-            | Self::HelloAnswer { .. } => Lane::Vital,
-            Self::BeginSync { .. }
-            | Self::SyncOk { .. }
-            | Self::SyncRefused { .. }
-            | Self::GiveMeAllData { .. }
-            | Self::Chunk { .. }
-            | Self::GiveEntries { .. }
-            | Self::Entries { .. }
-            | Self::EndSync { .. } => Lane::Bulk,
+            Self::Prepare { .. } | Self::Vote { .. } | Self::Commit { .. } | Self::Committed { .. } => Lane::Work,
+            Self::Confirm { .. } | Self::Confirmed { .. } => Lane::Work,
+            Self::Heartbeat { .. } | Self::HeartbeatAnswer { .. } | Self::AskView | Self::ViewIs { .. } => Lane::Vital,
+            Self::Election { .. } | Self::Alive { .. } | Self::Victory { .. } | Self::TakeOver { .. } => Lane::Vital,
+            Self::Trial { .. } | Self::Promise { .. } | Self::Accept { .. } => Lane::Vital,
+            Self::TrialAnswer { .. } | Self::Promised { .. } | Self::Accepted { .. } => Lane::Vital,
+            Self::ListMe { .. } | Self::Removed { .. } | Self::LetMeGo { .. } => Lane::Vital,
+            Self::Hello { .. } | Self::HelloAnswer { .. } => Lane::Vital,
+            Self::BeginSync { .. } | Self::SyncOk { .. } | Self::SyncRefused { .. } | Self::EndSync { .. } => {
+                Lane::Bulk
+            }
+            Self::GiveMeAllData { .. } | Self::Chunk { .. } => Lane::Bulk,
+            Self::GiveEntries { .. } | Self::Entries { .. } => Lane::Bulk,
         }
     }
 }

@@ -141,7 +141,6 @@ impl Reads {
     }
 
     fn on_located(&mut self, now: Now, request: RequestId, channel: Option<ChannelName>, out: &mut Effects) {
-        // Request ids are shared with the coordinator, whose requests are unknown here.
         let Some(Read { stage: Stage::Locating(query), .. }) = self.reads.get(&request) else { return };
         let query = query.clone();
         self.lock(now, request, query, channel, out);
@@ -232,20 +231,11 @@ impl Reads {
         };
         round.answered.insert(from.voter.clone());
         let are_others_needed = no.is_some() && round.asked.take().is_some();
-        match no {
-            None => {
-                round.yes.insert(from.voter.clone());
-            }
-            Some(Refusal::Accepted(_)) => self.on_half_decided(now, view, &from.voter, out),
-            // The later view arrives in a separate message. The other refusals do not apply to `Confirm`.
-            Some(
-                Refusal::StaleView
-                | Refusal::StaleAttempt
-                | Refusal::Gap(_)
-                | Refusal::LockTimeout
-                | Refusal::Storage
-                | Refusal::Malformed,
-            ) => {}
+        // After `StaleView`, the later view arrives in a separate message.
+        if no.is_none() {
+            round.yes.insert(from.voter.clone());
+        } else if let Some(Refusal::Accepted(_)) = no {
+            self.on_half_decided(now, view, &from.voter, out);
         }
         if self.is_confirmed(&current) {
             self.finish_round(now, out);
@@ -303,13 +293,8 @@ impl Reads {
         };
         self.take(request);
         out.tell(Note::Release { owner: LockOwner::Read(request) });
-        out.answer(
-            request,
-            match found {
-                Ok(found) => Answer::Read(found, Receipt { view, index, copies: 0 }),
-                Err(error) => Answer::Failed(error),
-            },
-        );
+        let receipt = Receipt { view, index, copies: 0 };
+        out.answer(request, found.map_or_else(Answer::Failed, |found| Answer::Read(found, receipt)));
     }
 
     fn on_view_changed(&mut self, view: Arc<View>, out: &mut Effects) {

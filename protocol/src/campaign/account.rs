@@ -22,13 +22,6 @@ pub(super) struct Account {
 }
 
 impl Account {
-    /// A voter answered the trial, in time or a little late.
-    pub fn saw(&mut self, voter: &Voter, sign: Option<Sign>) {
-        if let Some(sign) = sign {
-            self.seen.insert(voter.clone(), sign);
-        }
-    }
-
     pub fn gathered(&mut self, promised: &BTreeSet<Voter>) {
         self.promised = promised.iter().take(LIST_MAX).cloned().collect();
     }

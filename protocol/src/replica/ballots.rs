@@ -3,7 +3,7 @@
 //! Not here: the candidate's side (`campaign.rs`), which asks this machine as it asks every other voter.
 
 use super::{AfterWrite, Replica};
-use crate::ids::{Ballot, NodeId, Peer, ViewNumber};
+use crate::ids::{Ballot, Peer, ViewNumber};
 use crate::machine::Effects;
 use crate::message::{BallotAnswer, PeerMessage};
 use crate::view::View;
@@ -32,7 +32,7 @@ impl Replica {
 
     /// R-13, phase 1. The promise is durable before it is sent.
     pub(super) fn on_promise(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, out: &mut Effects) {
-        let Some(known) = self.electorate(from, view).filter(|_| stands_for_itself(from, ballot)) else {
+        let Some(known) = self.electorate(from, view).filter(|_| from.voter.node() == Some(ballot.node)) else {
             return;
         };
         let answer = |answer| PeerMessage::Promised { view, ballot, answer };
@@ -52,7 +52,7 @@ impl Replica {
         proposal: View,
         out: &mut Effects,
     ) {
-        let fits = proposal.number == view.next() && stands_for_itself(from, ballot);
+        let fits = proposal.number == view.next() && from.voter.node() == Some(ballot.node);
         let Some(known) = self.electorate(from, view).filter(|known| fits && proposal.cluster == known.cluster) else {
             return;
         };
@@ -70,8 +70,4 @@ impl Replica {
         let after = AfterWrite::Say { to: to.address.clone(), view: view.number, message };
         self.write_vote(self.vote_record(view), after, out)
     }
-}
-
-fn stands_for_itself(from: &Peer, ballot: Ballot) -> bool {
-    from.voter.node().is_some_and(|id: NodeId| id == ballot.node)
 }

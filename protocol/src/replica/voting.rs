@@ -40,29 +40,29 @@ pub(super) struct Waiting {
 }
 
 impl Replica {
-    /// the reasons to vote no that do not depend on the log. The outer `None` drops the message.
-    fn refusal(&self, ask: &Ask) -> Option<Option<Refusal>> {
-        let known = self.view.as_ref()?;
-        if ask.view < known.number || self.adopting.is_some() {
-            return Some(Some(Refusal::StaleView));
-        }
-        if !known.is_primary(&ask.from) || !known.lists_replica(&self.me) {
-            return None;
+    /// the reasons to vote no that do not depend on the log.
+    fn refusal(&self, ask: &Ask) -> Option<Refusal> {
+        if ask.view < self.number() || self.adopting.is_some() {
+            return Some(Refusal::StaleView);
         }
         if let Some((ballot, _)) = &self.accepted {
-            return Some(Some(Refusal::Accepted(*ballot)));
+            return Some(Refusal::Accepted(*ballot));
         }
         if self.diverged {
-            return Some(Some(Refusal::Storage));
+            return Some(Refusal::Storage);
         }
-        Some((ask.from != self.me && !ask.entry.is_intact()).then_some(Refusal::Malformed))
+        (ask.from != self.me && !ask.entry.is_intact()).then_some(Refusal::Malformed)
     }
 
     pub(super) fn on_prepare(&mut self, now: Now, ask: Ask, out: &mut Effects) {
-        match self.refusal(&ask) {
-            None => return,
-            Some(Some(refusal)) => return vote(&ask, Some(refusal), out),
-            Some(None) => {}
+        let Some(known) = &self.view else { return };
+        let refusal = self.refusal(&ask);
+        // Only the view's primary gets a vote, but an earlier primary learns that it is behind.
+        if refusal != Some(Refusal::StaleView) && !(known.is_primary(&ask.from) && known.lists_replica(&self.me)) {
+            return;
+        }
+        if refusal.is_some() {
+            return vote(&ask, refusal, out);
         }
         let judgement = self.slots.judge(ask.view, ask.attempt, &ask.entry);
         if !matches!(judgement, Judgement::Refuse(_)) && ask.commit_index < ask.entry.index {
@@ -164,7 +164,7 @@ impl Replica {
     pub(super) fn on_granted(&mut self, owner: LockOwner, out: &mut Effects) {
         let waited = self.waiting.take_if(|waiting| LockOwner::Slot(waiting.lock) == owner);
         let Some(Waiting { ask, lock, .. }) = waited else { return }; // Already in the log.
-        if let Some(Some(refusal)) = self.refusal(&ask) {
+        if let Some(refusal) = self.refusal(&ask) {
             out.tell(Note::Release { owner });
             vote(&ask, Some(refusal), out);
             return;
@@ -201,17 +201,13 @@ impl Replica {
     }
 
     fn stop_waiting(&mut self, out: &mut Effects) {
-        if let Some(waiting) = self.waiting.take() {
-            out.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
-        }
+        out.release(self.waiting.take().map(|waiting| LockOwner::Slot(waiting.lock)));
     }
 
     /// releases the locks of the entries that are about to be replaced.
     fn unlock_from(&mut self, index: Index, out: &mut Effects) {
         let behind = self.slots.tail_mut().filter(|slot| slot.entry.index >= index);
-        for lock in behind.filter_map(|slot| slot.lock.take()) {
-            out.tell(Note::Release { owner: LockOwner::Slot(lock) });
-        }
+        out.release(behind.filter_map(|slot| slot.lock.take()).map(LockOwner::Slot));
     }
 
     /// Resets the locks of the entries in doubt for a new view (section 6). An ordinary replica takes them again here,
@@ -222,16 +218,14 @@ impl Replica {
         if !view.lists_replica(&self.me) || self.leads(view) {
             return;
         }
-        let mut last = self.last_lock;
         for slot in self.slots.tail_mut() {
             let locks = slot.entry.locks();
             if !locks.is_empty() {
-                last += 1;
-                slot.lock = Some(last);
-                out.tell(Note::Acquire { owner: LockOwner::Slot(last), locks });
+                self.last_lock += 1;
+                slot.lock = Some(self.last_lock);
+                out.tell(Note::Acquire { owner: LockOwner::Slot(self.last_lock), locks });
             }
         }
-        self.last_lock = last;
     }
 
     fn new_lock(&mut self) -> u64 {
@@ -283,9 +277,7 @@ impl Replica {
             self.apply_committed(out);
         }
         // Strict locking: no reader can reach the store before the request to apply these entries.
-        for lock in committed.iter().filter_map(|slot| slot.lock) {
-            out.tell(Note::Release { owner: LockOwner::Slot(lock) });
-        }
+        out.release(committed.iter().filter_map(|slot| slot.lock).map(LockOwner::Slot));
         if leads {
             out.tell(Note::Applying { index: last });
         }

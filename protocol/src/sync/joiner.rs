@@ -136,7 +136,7 @@ impl Session {
 }
 
 impl Joiner {
-    pub(super) fn new(setup: &Setup, recovered: &Recovered, rng: fastrand::Rng) -> Self {
+    pub fn new(setup: &Setup, recovered: &Recovered, rng: fastrand::Rng) -> Self {
         Self {
             setup: setup.clone(),
             rng,
@@ -156,7 +156,7 @@ impl Joiner {
         }
     }
 
-    pub(super) fn observe(&self, status: &mut NodeStatus) {
+    pub fn observe(&self, status: &mut NodeStatus) {
         if self.draining && status.role == Role::Syncing {
             status.role = Role::Drained;
             DRAINED.clone_into(&mut status.waiting_for);
@@ -183,14 +183,14 @@ impl Joiner {
         }
     }
 
-    pub(super) fn on_log_position(&mut self, committed: (Index, Hash)) {
+    pub fn on_log_position(&mut self, committed: (Index, Hash)) {
         if !self.is_driving {
             self.position = committed;
         }
     }
 
     /// Nothing happens until a view leaves this node out, because its log and its vote still count.
-    pub(super) fn on_diverged(&mut self, now: Now, out: &mut Effects) {
+    pub fn on_diverged(&mut self, now: Now, out: &mut Effects) {
         if matches!(&self.state, State::Taking(session) if matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. }))
         {
             return; // Already joining from scratch.
@@ -203,7 +203,7 @@ impl Joiner {
 
     // Views.
 
-    pub(super) fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
+    pub fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
         let is_news = self.view.as_ref().is_none_or(|known| known.number < view.number);
         if !is_news || self.setup.me.voter.node().is_none() {
             return;
@@ -251,7 +251,7 @@ impl Joiner {
 
     //
 
-    pub(super) fn on_draining(&mut self, now: Now, on: bool, out: &mut Effects) {
+    pub fn on_draining(&mut self, now: Now, on: bool, out: &mut Effects) {
         let is_listed = self.view.as_ref().is_none_or(|view| view.lists_replica(&self.setup.me));
         if self.setup.me.voter.node().is_none() || std::mem::replace(&mut self.draining, on) == on || is_listed {
             return;
@@ -310,7 +310,7 @@ impl Joiner {
         }
     }
 
-    pub(super) fn on_members(&mut self, members: Members) {
+    pub fn on_members(&mut self, members: Members) {
         self.members = members;
     }
 
@@ -327,14 +327,7 @@ impl Joiner {
         }
     }
 
-    pub(super) fn on_refused(
-        &mut self,
-        now: Now,
-        from: &Peer,
-        id: Option<SessionId>,
-        reason: SyncRefusal,
-        out: &mut Effects,
-    ) {
+    pub fn on_refused(&mut self, now: Now, from: &Peer, id: Option<SessionId>, reason: SyncRefusal, out: &mut Effects) {
         let why = match reason {
             SyncRefusal::Busy => "another node is joining",
             SyncRefusal::Listed => "the view lists this id, under another data directory or not yet set offline",
@@ -352,7 +345,7 @@ impl Joiner {
         }
     }
 
-    pub(super) fn on_sync_ok(
+    pub fn on_sync_ok(
         &mut self,
         now: Now,
         from: Peer,
@@ -464,7 +457,7 @@ impl Joiner {
         WriteId(self.writes)
     }
 
-    pub(super) fn on_chunk(&mut self, now: Now, from: &Peer, id: SessionId, chunk: Chunk, out: &mut Effects) {
+    pub fn on_chunk(&mut self, now: Now, from: &Peer, id: SessionId, chunk: Chunk, out: &mut Effects) {
         let write = self.next_write();
         let sign_ms = self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE;
         let Some(session) = self.heard(now, from, id) else { return };
@@ -494,7 +487,7 @@ impl Joiner {
         }
     }
 
-    pub(super) fn on_durable(&mut self, now: Now, durable: WriteId, out: &mut Effects) {
+    pub fn on_durable(&mut self, now: Now, durable: WriteId, out: &mut Effects) {
         let Some(session) = self.session() else { return };
         match &mut session.phase {
             Phase::Snapshot { is_asking, in_flight, .. } => {
@@ -531,7 +524,7 @@ impl Joiner {
     }
 
     /// The storage rejected a write: the snapshot is wrong, or the entries do not follow the applied ones.
-    pub(super) fn on_mismatch(&mut self, now: Now, failed: WriteId, out: &mut Effects) {
+    pub fn on_mismatch(&mut self, now: Now, failed: WriteId, out: &mut Effects) {
         let delay_ms = self.setup.timing.seek_interval_ms;
         match self.session().map(|session| &session.phase) {
             Some(Phase::Installing { write, .. }) if *write == failed => {
@@ -541,19 +534,12 @@ impl Joiner {
                 self.is_scratch = true;
                 self.seek(now, delay_ms, "the primary's entries do not follow those here", out);
             }
-            Some(
-                Phase::Snapshot { .. }
-                | Phase::Installing { .. }
-                | Phase::Asking
-                | Phase::Writing { .. }
-                | Phase::Ending,
-            )
-            | None => {} // An earlier session's.
+            Some(_) | None => {} // An earlier session's.
         }
     }
 
     /// Entries may also arrive in `Ending`: R-20 is repeated after the lock was released or the view has changed.
-    pub(super) fn on_entries(&mut self, now: Now, from: &Peer, id: SessionId, given: Entries, out: &mut Effects) {
+    pub fn on_entries(&mut self, now: Now, from: &Peer, id: SessionId, given: Entries, out: &mut Effects) {
         let position = self.position;
         let Some(session) = self.heard(now, from, id) else { return };
         let is_ending = matches!(session.phase, Phase::Ending);
@@ -600,7 +586,7 @@ impl Joiner {
     // Time.
 
     /// A primary that refuses a connection may be dead, and another node may lead.
-    pub(super) fn on_unreachable(&mut self, address: &Address, out: &mut Effects) {
+    pub fn on_unreachable(&mut self, address: &Address, out: &mut Effects) {
         let asked = match &self.state {
             State::Idle => None,
             State::Seeking { .. } => self.view.as_ref().and_then(|view| view.primary_peer()).map(|peer| peer.address),
@@ -611,7 +597,7 @@ impl Joiner {
         }
     }
 
-    pub(super) fn deadline(&self) -> Option<Millis> {
+    pub fn deadline(&self) -> Option<Millis> {
         match &self.state {
             State::Idle => None,
             State::Seeking { ask_at, .. } => Some(*ask_at),
@@ -624,7 +610,7 @@ impl Joiner {
         if session.is_writing() { Millis(u64::MAX) } else { session.heard_at.plus(self.setup.timing.sync_timeout_ms) }
     }
 
-    pub(super) fn on_deadline(&mut self, now: Now, out: &mut Effects) {
+    pub fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         match &self.state {
             State::Idle => {}
             State::Seeking { ask_at, .. } => {

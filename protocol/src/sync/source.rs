@@ -280,7 +280,7 @@ fn left_out_as_slow(reason: &Reason) -> Option<Voter> {
 }
 
 impl Source {
-    pub(super) fn new(setup: &Setup, rng: fastrand::Rng) -> Self {
+    pub fn new(setup: &Setup, rng: fastrand::Rng) -> Self {
         let setup = setup.clone();
         Self {
             setup,
@@ -296,7 +296,7 @@ impl Source {
         }
     }
 
-    pub(super) fn observe(&self, status: &mut NodeStatus) {
+    pub fn observe(&self, status: &mut NodeStatus) {
         let Some(session) = &self.session else { return };
         let Some(node) = session.peer.voter.node() else { return };
         let phase = match (session.phase, session.lock) {
@@ -329,7 +329,7 @@ impl Source {
         (others || self.adding.is_some()).then_some(SyncRefusal::Busy)
     }
 
-    pub(super) fn on_begin(&mut self, now: Now, from: Peer, nonce: u64, commit: (Index, Hash), out: &mut Effects) {
+    pub fn on_begin(&mut self, now: Now, from: Peer, nonce: u64, commit: (Index, Hash), out: &mut Effects) {
         if from.voter.node().is_none() {
             return; // A witness has nothing to catch up with.
         }
@@ -401,7 +401,7 @@ impl Source {
         }
     }
 
-    pub(super) fn on_pinned(&mut self, id: SessionId, start: SyncFrom, bytes: u64, out: &mut Effects) {
+    pub fn on_pinned(&mut self, id: SessionId, start: SyncFrom, bytes: u64, out: &mut Effects) {
         let pinning = self.session.as_mut().filter(|session| session.id == id && session.phase == Phase::Pinning);
         if let Some(session) = pinning {
             session.progress.bytes_total = bytes;
@@ -415,7 +415,7 @@ impl Source {
         out.tell(Note::Fence { view, session: session.id });
     }
 
-    pub(super) fn on_fenced(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool, out: &mut Effects) {
+    pub fn on_fenced(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool, out: &mut Effects) {
         let serving = self.serving == Some(view);
         let Some(session) = self.session.as_mut().filter(|session| serving && session.id == id) else { return };
         let Phase::Fencing(start) = session.phase else { return };
@@ -454,14 +454,7 @@ impl Source {
         is_serving.then_some(session)
     }
 
-    pub(super) fn on_give_data(
-        &mut self,
-        now: Now,
-        from: &Peer,
-        id: SessionId,
-        cursor: Option<Vec<u8>>,
-        out: &mut Effects,
-    ) {
+    pub fn on_give_data(&mut self, now: Now, from: &Peer, id: SessionId, cursor: Option<Vec<u8>>, out: &mut Effects) {
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
         let asked = Asked::Chunk(cursor);
@@ -470,7 +463,7 @@ impl Source {
         }
     }
 
-    pub(super) fn on_chunk_read(
+    pub fn on_chunk_read(
         &mut self,
         now: Now,
         id: SessionId,
@@ -495,7 +488,7 @@ impl Source {
         session.progress.announce(now, &session.peer, out);
     }
 
-    pub(super) fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
+    pub fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
         let prompt_ms = self.setup.timing.slow_replica_limit_ms.saturating_mul(PROMPT_LIMITS);
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
@@ -511,7 +504,7 @@ impl Source {
         }
     }
 
-    pub(super) fn on_log_read(&mut self, now: Now, id: SessionId, read: Read, out: &mut Effects) {
+    pub fn on_log_read(&mut self, now: Now, id: SessionId, read: Read, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return };
         match session.phase {
             Phase::Comparing { commit } => self.on_compared(commit, &read, out),
@@ -584,7 +577,7 @@ impl Source {
 
     /// a removed node may not join. If the campaign to list it has begun, the next view may still include it. The
     /// primary of that view leaves it out again.
-    pub(super) fn on_members(&mut self, members: Members, out: &mut Effects) {
+    pub fn on_members(&mut self, members: Members, out: &mut Effects) {
         self.members = members;
         let joiner = self.session.as_ref().map(|session| session.peer.clone());
         if let Some(joiner) = joiner.filter(|joiner| self.members.is_removed(joiner)) {
@@ -595,7 +588,7 @@ impl Source {
 
     // the end of a join.
 
-    pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
+    pub fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
         if self.adding.as_ref().is_some_and(|adding| adding.owner == owner) {
             return; // A repeated grant.
         }
@@ -612,14 +605,7 @@ impl Source {
     }
 
     /// After the lock was released or the view has changed, `EndSync` counts only as a request for further entries.
-    pub(super) fn on_end(
-        &mut self,
-        now: Now,
-        from: &Peer,
-        id: SessionId,
-        (index, hash): (Index, Hash),
-        out: &mut Effects,
-    ) {
+    pub fn on_end(&mut self, now: Now, from: &Peer, id: SessionId, (index, hash): (Index, Hash), out: &mut Effects) {
         let (serving, is_adding) = (self.serving, self.adding.is_some());
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
@@ -651,7 +637,7 @@ impl Source {
         out.tell(Note::AddReplica { view, peer, locked_at });
     }
 
-    pub(super) fn on_add_failed(&mut self, now: Now, view: ViewNumber, peer: &Peer, out: &mut Effects) {
+    pub fn on_add_failed(&mut self, now: Now, view: ViewNumber, peer: &Peer, out: &mut Effects) {
         let Some(adding) = self.adding.take_if(|adding| adding.view == view && adding.peer == *peer) else {
             return;
         };
@@ -663,7 +649,7 @@ impl Source {
 
     // View changes and aborted sessions.
 
-    pub(super) fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
+    pub fn on_view(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
         if self.view.as_ref().is_some_and(|known| known.number >= view.number) {
             return;
         }
@@ -706,7 +692,7 @@ impl Source {
         self.drop_session(out);
     }
 
-    pub(super) fn on_serving(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
+    pub fn on_serving(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
         let is_mine = |known: &Arc<View>| known.number == view && known.is_primary(&self.setup.me);
         if !self.view.as_ref().is_some_and(is_mine) {
             return;
@@ -720,7 +706,7 @@ impl Source {
         }
     }
 
-    pub(super) fn on_not_serving(&mut self, view: ViewNumber, out: &mut Effects) {
+    pub fn on_not_serving(&mut self, view: ViewNumber, out: &mut Effects) {
         if self.serving == Some(view) {
             self.serving = None;
             self.end("this node has stopped serving", Some(SyncRefusal::NotPrimary), out);
@@ -728,7 +714,7 @@ impl Source {
     }
 
     /// A crashed joiner need not be waited for with the store locked. The session stays: it may only have lost a connection.
-    pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
+    pub fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         if self.session.as_ref().is_some_and(|session| session.peer.address == *address) {
             self.unlock(now, out);
         }
@@ -782,12 +768,12 @@ impl Source {
         }
     }
 
-    pub(super) fn deadline(&self) -> Option<Millis> {
+    pub fn deadline(&self) -> Option<Millis> {
         let nudge_at = self.adding.as_ref().map(|adding| adding.nudge_at);
         [self.silent_at(), self.unlock_at(), nudge_at].into_iter().flatten().min()
     }
 
-    pub(super) fn on_deadline(&mut self, now: Now, out: &mut Effects) {
+    pub fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         let is_due = |at: Option<Millis>| at.is_some_and(|at| at <= now.elapsed);
         if is_due(self.silent_at()) {
             self.end("it is silent", Some(SyncRefusal::NoSession), out);
