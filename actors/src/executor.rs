@@ -155,7 +155,7 @@ impl Executor {
     }
 
     pub fn halt(&self, why: &str) {
-        log::error!("this cannot be, the node stops: {why}");
+        log::error!("invariant violated: {why}; shutting down");
         (self.on_end)(End::Halted(why));
     }
 

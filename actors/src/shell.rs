@@ -190,24 +190,23 @@ mod tests {
     }
 
     impl Machine for Script {
-        fn step(&mut self, _: Now, input: Input) -> Effects {
+        fn on_input(&mut self, _: Now, input: Input, out: &mut Effects) {
             self.asked.send(Asked::Step(Box::new(MachineName::Reads.gets(input)))).expect("the test listens");
-            let mut effects = Effects::none();
-            self.on_step.drain(..).for_each(|effect| effects.push(effect));
-            effects
+            self.on_step.drain(..).for_each(|effect| out.push(effect));
         }
 
         fn deadline(&self) -> Option<Millis> {
             self.ticks_ms.first().map(|ms| Millis(*ms))
         }
 
-        fn tick(&mut self, now: Now) -> Effects {
+        fn on_deadline(&mut self, now: Now, _: &mut Effects) {
             while self.ticks_ms.first().is_some_and(|ms| *ms <= now.elapsed.0) {
                 self.ticks_ms.remove(0);
                 self.asked.send(Asked::Tick).expect("the test listens");
             }
-            Effects::none()
         }
+
+        fn check(&self) {}
 
         fn observe(&self, status: &mut NodeStatus) {
             status.locks_held = 7;

@@ -201,7 +201,8 @@ impl Bootstrap {
             witnesses: BTreeMap::new(),
             cause: Cause::new(now.wall, id, vec![Reason::Founded]).into(),
         };
-        debug_assert!(view.is_well_formed());
+        assert_eq!(self.answers.len() + 1, self.seeds.len(), "all other seeds have answered (section 9)");
+        assert!(self.answers.values().all(|answer| !answer.knows_view), "no seed knows a cluster (section 9)");
         out.announce(format!("founded cluster {}: all seeds answered, and none knew of one", view.cluster));
         out.tell(Note::Learnt { view });
     }
@@ -248,6 +249,11 @@ impl Machine for Bootstrap {
         if self.is_asking() && self.ask_at <= now.elapsed {
             self.ask(now, out)
         }
+    }
+
+    fn check(&self) {
+        assert!(self.answers.keys().all(|seed| self.seeds.contains(seed)), "only answers of seeds count (section 9)");
+        assert!(self.answers.values().all(|answer| answer.round <= self.rounds.1), "an answer follows its request");
     }
 
     fn observe(&self, status: &mut NodeStatus) {

@@ -229,6 +229,7 @@ impl Campaign {
     /// proposes the view accepted under the highest ballot, or else this campaign's own.
     fn propose(&mut self, now: Now, view: &View, out: &mut Effects) {
         let Some(run) = &mut self.run else { return };
+        assert!(view.is_quorum(&run.yes), "a quorum has promised before a proposal (R-14)");
         let accepted = run.accepted.clone().map(|(_, view)| view);
         if accepted.is_none() && self.goals.can_wait() && !view.voters().all(|peer| run.yes.contains(&peer.voter)) {
             return self.fail(view, false, "a witness is listed once everybody answers", out); // It asks again.
@@ -246,6 +247,7 @@ impl Campaign {
     fn decide(&mut self, now: Now, view: &View, out: &mut Effects) {
         let Some(mut run) = self.run.take() else { return };
         let Some(next) = run.proposal.take() else { return };
+        assert!(view.is_quorum(&run.yes), "only a quorum decides a view (R-14)");
         let closed = run.account.close(now.elapsed, &self.goals, view, (run.ballot, &run.yes));
         let decision = closed.decision();
         self.decided = Some(closed);
@@ -399,6 +401,19 @@ impl Machine for Campaign {
             run.no.clear(); // An unreachable voter may be back.
         }
         self.ask(&view, out)
+    }
+
+    fn check(&self) {
+        assert!(self.outbid_tries <= OUTBID_TRIES_MAX, "retries after a higher ballot are bounded");
+        let (Some(view), Some(run)) = (&self.view, &self.run) else { return };
+        assert!(view.lists_replica(&self.me), "only a replica of the view campaigns (R-13)");
+        assert!(self.retry_at.is_none() && self.decided.is_none(), "one campaign runs at a time");
+        assert!(run.yes.iter().all(|voter| view.seat(voter).is_some()), "only the view's voters count (R-13)");
+        assert!(run.stage == Stage::Trial || run.ballot.round == self.round, "a ballot has the highest known round");
+        let asks_others = matches!(run.stage, Stage::Promise | Stage::Accept);
+        assert!(!asks_others || run.yes.contains(&self.me.voter), "the candidate's own vote is durable first (R-14)");
+        let is_phase_2 = matches!(run.stage, Stage::AcceptSelf | Stage::Accept);
+        assert_eq!(run.proposal.is_some(), is_phase_2, "a view is proposed only after the promises (R-14)");
     }
 
     fn observe(&self, status: &mut NodeStatus) {

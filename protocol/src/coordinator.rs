@@ -250,6 +250,8 @@ impl Coordinator {
         }
         let until = now.elapsed.plus(self.timing.lock_timeout_ms);
         let own = self.queue.pick(self.limits.batch_ops_max, self.limits.batch_bytes_max, until, out);
+        assert!(!own.operations.is_empty(), "a batch has an operation (R-1)");
+        assert!(self.view_entry_done, "the view entry comes before the first batch (R-16)");
         let mut logged = Vec::with_capacity(own.operations.len());
         for (channel, pending) in &own.operations {
             let at = self.next_timestamp(now, pending.operation.action.ids());
@@ -302,11 +304,7 @@ impl Coordinator {
     /// Section 4: the clock of the idempotency keys. It continues from the log's value, and advances while this node
     /// leads. It ignores wall clocks, so no key expires early (S3).
     fn keys_clock(&self, now: Now) -> Timestamp {
-        assert!(
-            self.keys_clock_base.is_some(),
-            "the store was asked about what is in a batch, and said how late it is"
-        );
-        let (base, since) = self.keys_clock_base.unwrap_or_default();
+        let (base, since) = self.keys_clock_base.expect("the store reports the clock when it validates a batch");
         let elapsed_us = now.elapsed.since(since).saturating_mul(1_000);
         Timestamp(base.0.saturating_add(elapsed_us))
     }
@@ -327,7 +325,7 @@ impl Coordinator {
     fn tell_all(&mut self, index: Index, own: Own, out: &mut Effects) {
         self.tally.finished(own.aborted, own.operations.len(), own.bytes());
         out.release(own.tickets);
-        let outcomes = own.outcomes.unwrap_or_default();
+        let outcomes = own.outcomes.expect("clients are answered after the batch is applied (R-7)");
         for (at, (_, pending)) in own.operations.iter().enumerate() {
             let outcome = if own.aborted { Some(Outcome::Aborted) } else { outcomes.get(at).cloned() };
             out.answer_all(pending.requests.iter().copied(), &self.answer(outcome, index));
@@ -437,6 +435,26 @@ impl Machine for Coordinator {
         }
         self.next(now, out);
         self.see_off_again(now, out);
+    }
+
+    fn check(&self) {
+        let is_primary = || self.view.as_ref().is_some_and(|view| Voter::Replica(view.primary) == self.me.voter);
+        assert!(!self.is_leading() || is_primary(), "only the view's primary leads");
+        assert!(self.committing.len() <= COMMITTING_MAX, "the pipeline is bounded");
+        assert!(self.committing.iter().all(|flight| flight.decided), "only a decided entry is committed (R-6)");
+        assert!(self.committing.iter().is_sorted_by_key(|flight| flight.entry.index), "entries commit in order");
+        if let Some(flight) = self.flight.as_ref().filter(|flight| flight.stage != Stage::Locking) {
+            assert!(self.is_leading(), "a primary that stepped down asks for no votes (R-10)");
+            assert_eq!((flight.stage, flight.attempt), (Stage::Voting, self.attempt), "one attempt runs at a time");
+            assert_eq!(flight.entry.index, self.end.0.next(), "only the slot after the decided ones is in doubt");
+        }
+        match self.phase {
+            Phase::Serving => assert!(self.inherited.is_empty(), "a primary finishes its log before it serves (R-16)"),
+            Phase::HandingOver { .. } => assert_eq!(self.queue.len(), 0, "a hand-over takes no writes (R-17)"),
+            Phase::Idle | Phase::Recovering => {}
+        }
+        assert!(self.queue.len() <= self.limits.queue_ops_max, "waiting writes are bounded");
+        self.queue.check();
     }
 
     fn observe(&self, status: &mut NodeStatus) {

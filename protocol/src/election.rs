@@ -338,6 +338,18 @@ impl Machine for Election {
         }
     }
 
+    fn check(&self) {
+        let Some((view, own)) = self.electorate() else {
+            return assert_eq!(self.phase, Phase::Idle, "only a replica of the view holds an election (R-12)");
+        };
+        assert!(!self.leading || view.primary == own, "only the view's primary leads");
+        assert!(!self.leading || self.suspected.is_none(), "a leading primary does not suspect itself");
+        assert!(self.take_over.is_none() || view.primary < own, "only a higher id takes over (R-12.5)");
+        if let Phase::Asking { waiting, .. } = &self.phase {
+            assert!(waiting.first() > Some(&own), "a candidate waits only for higher ids (R-12.1)");
+        }
+    }
+
     fn observe(&self, status: &mut NodeStatus) {
         if let (Some(suspicion), true) = (&self.suspected, status.waiting_for.is_empty()) {
             status.waiting_for = format!("a primary: the last one is suspected ({})", suspicion.sign);

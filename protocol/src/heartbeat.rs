@@ -391,6 +391,16 @@ impl Machine for Heartbeats {
         }
     }
 
+    fn check(&self) {
+        let Some(view) = &self.view else { return };
+        assert!(!self.leading || view.is_primary(&self.me), "only the view's primary answers that it leads (R-11)");
+        assert!(!self.leading || !self.suspected, "a leading primary does not suspect itself");
+        assert!(!self.suspected || view.lists(&self.me), "only a voter suspects the primary (R-11)");
+        assert!(self.heard.keys().all(|voter| view.seat(voter).is_some()), "the primary watches only voters");
+        assert!(self.committed.0 <= self.log_end, "the log holds all committed entries");
+        assert!(self.unanswered.back().is_none_or(|(beat, _)| *beat == self.beats), "heartbeats expire in order");
+    }
+
     fn observe(&self, status: &mut NodeStatus) {
         if self.leading {
             status.peers.clone_from(&self.heard);

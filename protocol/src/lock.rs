@@ -232,6 +232,10 @@ impl Machine for LockTable {
 
     fn on_deadline(&mut self, _: Now, _: &mut Effects) {}
 
+    fn check(&self) {
+        assert!(!self.claims.is_empty() || self.queues.is_empty(), "no lock outlives its owner");
+    }
+
     fn observe(&self, status: &mut NodeStatus) {
         status.locks_held = self.claims.values().map(|claim| claim.held as u64).sum();
         status.locks_waiting = self.claims.values().filter(|claim| claim.place.is_some()).count() as u64;

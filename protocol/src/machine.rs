@@ -30,18 +30,24 @@ pub trait Machine {
     /// Called at its deadline or later. Called too early, it does nothing.
     fn on_deadline(&mut self, now: Now, out: &mut Effects);
 
+    /// Asserts the machine's invariants. Runs after every step, also in a release build, so it must be cheap. A failure
+    /// ends the process before any effect of that step is carried out.
+    fn check(&self);
+
     /// Fills in this machine's part of the node's status.
     fn observe(&self, status: &mut NodeStatus);
 
     fn step(&mut self, now: Now, input: Input) -> Effects {
         let mut out = Effects::none();
         self.on_input(now, input, &mut out);
+        self.check();
         out
     }
 
     fn tick(&mut self, now: Now) -> Effects {
         let mut out = Effects::none();
         self.on_deadline(now, &mut out);
+        self.check();
         out
     }
 }

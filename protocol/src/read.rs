@@ -320,7 +320,6 @@ impl Reads {
         for request in self.reads.keys().copied().collect::<Vec<_>>() {
             self.give_up(request, answer.clone(), out);
         }
-        assert!(self.reads.is_empty() && self.timers.is_empty(), "a read outlived its view");
     }
 
     fn give_up(&mut self, request: RequestId, answer: Answer, out: &mut Effects) {
@@ -446,6 +445,17 @@ impl Machine for Reads {
         if let Some(round) = self.round.as_mut().filter(|round| round.resend_at <= now.elapsed) {
             round.asked = None; // Some voters are late, so ask all.
             self.ask(now, out);
+        }
+    }
+
+    fn check(&self) {
+        assert_eq!(self.serving.is_some(), self.serving_view().is_some(), "a primary serves only the view in force");
+        assert!(self.serving.is_some() || self.reads.is_empty(), "no read outlives its view (S2)");
+        assert!(self.timers.len() <= self.reads.len(), "a finished read has no timeout");
+        assert!(self.ready.is_empty() || self.round.is_some(), "a read waits only for a running confirmation");
+        if let Some(round) = &self.round {
+            assert_eq!(round.number, self.round_count, "only the latest confirmation counts (S2)");
+            assert!(!round.reads.is_empty(), "a confirmation serves a read");
         }
     }
 

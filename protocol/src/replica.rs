@@ -312,6 +312,24 @@ impl Machine for Replica {
         self.on_lock_deadline(now, out);
     }
 
+    fn check(&self) {
+        let number = self.number();
+        if let Some((ballot, next)) = &self.accepted {
+            assert!(self.promised >= Some(*ballot), "an accepted ballot is also promised (R-14)");
+            assert_eq!(next.number, number.next(), "a voter accepts only the next view (R-14)");
+        }
+        assert!(self.promised.is_none() || self.view.is_some(), "only a voter of a view promises (R-13)");
+        assert!(self.adopting.as_ref().is_none_or(|view| view.number > number), "view numbers only grow");
+        assert!(self.held.len() <= HELD_LETTERS_MAX, "messages of later views are bounded");
+        assert_eq!(self.unapplied.is_empty(), self.apply_at.is_none(), "committed entries are due to be applied");
+        let (mut index, mut hash) = self.slots.committed;
+        assert!(self.unapplied.last().is_none_or(|entry| entry.index == index), "only committed entries are applied");
+        for entry in self.slots.tail().map(|slot| &slot.entry) {
+            assert_eq!((entry.index, entry.prev_hash), (index.next(), hash), "the log is one chain (section 4)");
+            (index, hash) = (entry.index, entry.hash);
+        }
+    }
+
     fn observe(&self, status: &mut NodeStatus) {
         status.view.clone_from(&self.view);
         status.log_end = self.slots.end().0;

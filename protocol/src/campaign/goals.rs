@@ -156,6 +156,7 @@ impl Goals {
             let spare = spare.or_else(|| witnesses.keys().next_back()).cloned()?;
             witnesses.remove(&spare);
         }
+        assert!(replicas.len() <= view.replicas.len() + 1, "one replica joins at a time (R-22)");
         let number = view.number.next();
         Some(View { cluster: view.cluster, number, primary, replicas, witnesses, cause: cause.into() })
     }

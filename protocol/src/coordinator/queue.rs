@@ -104,6 +104,14 @@ impl Queue {
         self.waiting.len()
     }
 
+    pub fn check(&self) {
+        assert_eq!(self.keys.len(), self.waiting.len(), "an idempotency key waits at most once (S3)");
+        assert_eq!(self.open.len(), self.tickets.len(), "a channel has at most one waiting ticket");
+        let validated = self.waiting.len().checked_sub(self.unseen.len() + self.asked.len());
+        assert!(validated >= Some(self.tickets.len()), "each ticket has a validated operation");
+        assert!(self.asks || self.asked.is_empty(), "only a serving primary validates operations (R-16)");
+    }
+
     /// A number that no ticket of this process has had.
     pub fn new_ticket(&mut self) -> u64 {
         self.last_ticket += 1;

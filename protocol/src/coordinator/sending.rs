@@ -19,7 +19,9 @@ const LATE_PART: u64 = 20;
 impl Coordinator {
     /// Sends an entry for votes under the next attempt; the third failed attempt is followed by an abort.
     pub(super) fn send_for_votes(&mut self, now: Now, mut flight: Flight, out: &mut Effects) {
-        assert!(self.is_leading(), "only who leads the view in force numbers attempts in it");
+        assert!(self.is_leading(), "only the primary of the view in force asks for votes (R-4)");
+        assert!(self.flight.is_none(), "one entry is out for votes at a time (R-1)");
+        assert!(flight.inherited_lock.is_none() || flight.lock_held, "an entry is sent under its locks (section 6)");
         let attempts = flight.own.as_ref().map_or(0, |own| own.attempts);
         if flight.may_abort() && attempts >= self.limits.attempts_max {
             flight.abort();
@@ -94,6 +96,8 @@ impl Coordinator {
 
     /// the entry is decided. The decision needs no record of its own.
     fn decide(&mut self, now: Now, mut flight: Flight, out: &mut Effects) {
+        assert_eq!(flight.stage, Stage::Voting, "only votes decide an entry (R-6)");
+        assert!(self.me.voter.node().is_some_and(|id| flight.heard.contains(&id)), "the primary has voted too (R-6)");
         flight.decided = true;
         self.end = (flight.entry.index, flight.entry.hash);
         self.sent.push_back((flight.attempt, flight.entry.clone()));

@@ -116,15 +116,16 @@ impl Replica {
     fn put(&mut self, ask: Ask, lock: Option<u64>, out: &mut Effects) {
         let stamp = (ask.view, ask.attempt);
         let dropped = self.slots.put(Slot { entry: ask.entry.clone(), stamp, durable: false, lock });
-        debug_assert!(
-            dropped.iter().all(|slot| slot.lock.is_none()),
-            "what is replaced lets go of its locks first (R-5)"
-        );
+        assert!(dropped.iter().all(|slot| slot.lock.is_none()), "a replaced entry has released its locks (R-5)");
         self.write(&ask, out);
         self.log_position(out);
     }
 
     fn write(&mut self, ask: &Ask, out: &mut Effects) {
+        assert_eq!(ask.view, self.number(), "a replica votes only in the view in force (R-5)");
+        assert!(self.accepted.is_none(), "a replica logs no entry after it accepted the next view (R-14)");
+        assert!(ask.entry.index > self.slots.committed.0, "a committed entry is never replaced (S5)");
+        assert!(!self.diverged, "a replica with a diverged history does not vote (R-11)");
         let record = LogRecord {
             entry: ask.entry.clone(),
             view: ask.view,

@@ -156,6 +156,21 @@ impl Joiner {
         }
     }
 
+    pub fn check(&self) {
+        if matches!(self.state, State::Idle) {
+            return;
+        }
+        assert!(self.view.as_ref().is_some_and(|view| !view.lists(&self.setup.me)), "only an unlisted node joins");
+        assert!(!self.draining, "a drained node does not join (R-26)");
+        let State::Taking(session) = &self.state else { return };
+        assert!(self.is_driving, "only the session advances a joiner's log");
+        let installs = matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. });
+        assert_eq!(installs, self.is_scratch, "entries are applied only to a whole store (R-19)");
+        if let Phase::Snapshot { in_flight, .. } = &session.phase {
+            assert!(in_flight.len() <= CHUNKS_IN_FLIGHT_MAX, "unwritten chunks are bounded");
+        }
+    }
+
     pub fn observe(&self, status: &mut NodeStatus) {
         if self.draining && status.role == Role::Syncing {
             status.role = Role::Drained;
@@ -226,15 +241,15 @@ impl Joiner {
     }
 
     fn on_listed(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
+        let state = std::mem::replace(&mut self.state, State::Idle);
         if self.is_driving && self.is_scratch {
             return out.halt(format!("view {view} lists this node, whose store is not whole"));
         }
-        if !matches!(self.state, State::Idle) {
+        if !matches!(state, State::Idle) {
             self.joined_at = Some(now.elapsed);
             out.announce(format!("joined in view {view}, at entry {}", self.position.0));
         }
         self.is_driving = false;
-        self.state = State::Idle;
     }
 
     /// the back-off doubles each time that the node is set offline soon after it joined.

@@ -156,6 +156,11 @@ impl Machine for Sync {
         self.joiner.on_deadline(now, out);
     }
 
+    fn check(&self) {
+        self.source.check();
+        self.joiner.check();
+    }
+
     fn observe(&self, status: &mut NodeStatus) {
         self.source.observe(status);
         self.joiner.observe(status);

@@ -296,6 +296,21 @@ impl Source {
         }
     }
 
+    pub fn check(&self) {
+        let Some(view) = &self.view else { return };
+        assert!(self.serving.is_none_or(|serving| serving == view.number), "a primary serves only the view in force");
+        assert!(self.adding.as_ref().is_none_or(|adding| adding.view == view.number), "a join ends in one view (R-22)");
+        assert!(self.pace_ms == 0 || self.session.is_some(), "writes are paced only for a joiner (R-20)");
+        let Some(session) = &self.session else { return };
+        assert!(view.is_primary(&self.setup.me), "only the primary is a source (R-18)");
+        assert!(view.seat(&session.peer.voter).is_none(), "a listed node does not join (R-18)");
+        assert_eq!(session.asked.is_some(), session.unanswered > 0, "the storage answers each request");
+        if let Lock::Held { view: locked, .. } = session.lock {
+            assert_eq!(locked, view.number, "the store's lock counts only in its view (R-22)");
+            assert!(session.is_open(), "the store is locked only for the last round (R-21)");
+        }
+    }
+
     pub fn observe(&self, status: &mut NodeStatus) {
         let Some(session) = &self.session else { return };
         let Some(node) = session.peer.voter.node() else { return };
@@ -425,6 +440,7 @@ impl Source {
             out.tell(Note::SetOffline { view, reasons });
             return;
         }
+        assert!(self.adding.is_none(), "a joiner drops no data that a proposed view relies on (R-18)");
         session.phase = Phase::Open(start);
         session.heard_at = now.elapsed;
         let begins = match start {
