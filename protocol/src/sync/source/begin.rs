@@ -1,0 +1,133 @@
+//! The start of a session: the source compares histories, pins a snapshot if needed, and sends `SyncOk`.
+
+use super::{Lock, Phase, Progress, Read, Session, Source, WRITE_TIMEOUTS};
+use crate::change::Reason;
+use crate::ids::{Hash, Index, Now, Peer, SessionId, ViewNumber};
+use crate::machine::{Effects, Note};
+use crate::message::{PeerMessage, SyncFrom, SyncRefusal};
+use crate::storage::StorageRequest;
+use crate::sync::SCRATCH_HASH;
+
+impl Source {
+    fn refusal(&self, from: &Peer) -> Option<SyncRefusal> {
+        let Some(view) = self.view.as_ref().filter(|view| self.serving == Some(view.number)) else {
+            return Some(SyncRefusal::NotPrimary);
+        };
+        if view.seat(&from.voter).is_some() {
+            return Some(SyncRefusal::Listed);
+        }
+        let others = self.session.as_ref().is_some_and(|session| session.peer.voter != from.voter);
+        // While an `AddReplica` is open, the node may be in the next view: it must not be told to drop anything.
+        (others || self.adding.is_some()).then_some(SyncRefusal::Busy)
+    }
+
+    pub fn on_begin(&mut self, now: Now, from: Peer, nonce: u64, commit: (Index, Hash), out: &mut Effects) {
+        if from.voter.node().is_none() {
+            return; // A witness has nothing to catch up with.
+        }
+        if self.on_begin_again(now, &from, nonce, out) {
+            return;
+        }
+        if let Some(reason) = self.refusal(&from) {
+            return out.send(&from.address, PeerMessage::SyncRefused { session: None, reason });
+        }
+        if self.members.is_removed(&from) {
+            return out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
+        }
+        self.end("it begins again", None, out);
+        let is_slow = self.slow.contains(&from.voter);
+        let id = SessionId(self.rng.u64(1..));
+        let from_scratch = commit.1 == SCRATCH_HASH;
+        out.storage(if from_scratch {
+            StorageRequest::Pin { session: id }
+        } else {
+            StorageRequest::ReadLog { session: id, after: commit.0, bytes_max: 1 }
+        });
+        self.session = Some(Session {
+            id,
+            peer: from,
+            nonce,
+            phase: if from_scratch { Phase::Pinning } else { Phase::Comparing { commit } },
+            is_answered: false,
+            heard_at: now.elapsed,
+            asked_at: now.elapsed,
+            asked: None,
+            unanswered: 0,
+            lock: Lock::Free { retry_at: now.elapsed },
+            acquisition: 0,
+            after: Index(0),
+            takes_entries: false,
+            given: None,
+            sent: None,
+            repeats: 0,
+            slow_rounds: u32::from(is_slow),
+            fewest_left: None,
+            rounds_in_vain: 0,
+            counted: None,
+            progress: Progress::new(now),
+        });
+    }
+
+    /// Handles a repeated `BeginSync`: the `SyncOk` is lost or delayed, or the message is a keep-alive.
+    fn on_begin_again(&mut self, now: Now, from: &Peer, nonce: u64, out: &mut Effects) -> bool {
+        let serving = self.serving;
+        let Some(session) = self.session.as_mut().filter(|s| s.peer == *from && s.nonce == nonce) else { return false };
+        if now.elapsed.since(session.asked_at) < WRITE_TIMEOUTS * self.setup.timing.sync_timeout_ms {
+            session.heard_at = now.elapsed;
+        }
+        if let (Phase::Open(start), false, Some(view)) = (session.phase, session.is_answered, serving) {
+            let session = session.id;
+            out.send(&from.address, PeerMessage::SyncOk { nonce, view, session, from: start });
+        }
+        true
+    }
+
+    pub(super) fn on_compared(&mut self, commit: (Index, Hash), read: &Read, out: &mut Effects) {
+        let Some(session) = &mut self.session else { return };
+        if read.hash == Some(commit.1) {
+            session.after = commit.0;
+            self.fence(SyncFrom::Log(commit.0), out);
+        } else {
+            session.phase = Phase::Pinning;
+            out.storage(StorageRequest::Pin { session: session.id });
+        }
+    }
+
+    pub fn on_pinned(&mut self, id: SessionId, start: SyncFrom, bytes: u64, out: &mut Effects) {
+        let pinning = self.session.as_mut().filter(|session| session.id == id && session.phase == Phase::Pinning);
+        if let Some(session) = pinning {
+            session.progress.bytes_total = bytes;
+            self.fence(start, out);
+        }
+    }
+
+    fn fence(&mut self, start: SyncFrom, out: &mut Effects) {
+        let (Some(session), Some(view)) = (&mut self.session, self.serving) else { return };
+        session.phase = Phase::Fencing(start);
+        out.tell(Note::Fence { view, session: session.id });
+    }
+
+    pub fn on_fenced(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool, out: &mut Effects) {
+        let serving = self.serving == Some(view);
+        let Some(session) = self.session.as_mut().filter(|session| serving && session.id == id) else { return };
+        let Phase::Fencing(start) = session.phase else { return };
+        if accepted {
+            let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
+            self.end("the next view is half decided", Some(SyncRefusal::NotPrimary), out);
+            out.tell(Note::SetOffline { view, reasons });
+            return;
+        }
+        assert!(self.adding.is_none(), "a joiner drops no data that a proposed view relies on (R-18)");
+        session.phase = Phase::Open(start);
+        session.heard_at = now.elapsed;
+        let begins = match start {
+            SyncFrom::Log(index) => format!("it needs the entries after {index}"),
+            SyncFrom::Snapshot { index, .. } => {
+                format!("it needs a snapshot, at entry {index}, about {} bytes", session.progress.bytes_total)
+            }
+        };
+        out.announce(format!("{} at {} joins: {begins}", session.peer.voter, session.peer.address));
+        let ok = PeerMessage::SyncOk { nonce: session.nonce, view, session: id, from: start };
+        out.send(&session.peer.address, ok);
+    }
+}

@@ -1,0 +1,145 @@
+//! The source sends the snapshot in chunks, and then the entries in rounds.
+
+use super::{Asked, COPIES_MIN, Lock, PACE_FIRST_MS, PACE_MAX_MS, PROMPT_LIMITS, Phase, Read, Session, Source};
+use crate::ids::{Index, Now, Peer, SessionId};
+use crate::lock::{Mode, Resource};
+use crate::machine::{Effects, Note};
+use crate::message::{Pair, PeerMessage, SyncRefusal};
+use crate::sync::{bytes_of, chunk_checksum};
+
+impl Source {
+    /// Finds the session of a message, and resets its timeout. Returns `None` for an unknown session, which is refused.
+    /// Also returns `None` while this node does not serve: the joiner will retry.
+    pub(super) fn heard(&mut self, now: Now, from: &Peer, id: SessionId, out: &mut Effects) -> Option<&mut Session> {
+        let is_serving = self.serving.is_some();
+        let Some(session) = self.session.as_mut().filter(|session| session.is(from, id) && session.is_open()) else {
+            let refused = PeerMessage::SyncRefused { session: Some(id), reason: SyncRefusal::NoSession };
+            out.send(&from.address, refused);
+            return None;
+        };
+        (session.heard_at, session.asked_at) = (now.elapsed, now.elapsed);
+        session.is_answered = true;
+        is_serving.then_some(session)
+    }
+
+    pub fn on_give_data(&mut self, now: Now, from: &Peer, id: SessionId, cursor: Option<Vec<u8>>, out: &mut Effects) {
+        let bytes_max = self.setup.limits.chunk_bytes;
+        let Some(session) = self.heard(now, from, id, out) else { return };
+        let asked = Asked::Chunk(cursor);
+        if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_given(&asked) {
+            session.ask(asked, bytes_max, out);
+        }
+    }
+
+    pub fn on_chunk_read(
+        &mut self,
+        now: Now,
+        id: SessionId,
+        cursor: Option<Vec<u8>>,
+        chunk: Option<(Vec<Pair>, bool)>,
+        out: &mut Effects,
+    ) {
+        let is_serving = self.serving.is_some();
+        let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return };
+        let expected = session.answered() == Some(Asked::Chunk(cursor.clone()));
+        if !expected || !is_serving {
+            return;
+        }
+        let Some((pairs, last)) = chunk else {
+            return self.end("its snapshot is gone", Some(SyncRefusal::NoSession), out);
+        };
+        session.given = Some(Asked::Chunk(cursor.clone()));
+        session.progress.bytes += bytes_of(&pairs);
+        let checksum = chunk_checksum(&pairs);
+        let letter = PeerMessage::Chunk { session: id, cursor, pairs, checksum, last };
+        out.send(&session.peer.address, letter);
+        session.progress.announce(now, &session.peer, out);
+    }
+
+    pub fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
+        let prompt_ms = self.setup.timing.slow_replica_limit_ms.saturating_mul(PROMPT_LIMITS);
+        let bytes_max = self.setup.limits.chunk_bytes;
+        let Some(session) = self.heard(now, from, id, out) else { return };
+        (session.after, session.takes_entries) = (after, true);
+        session.measure_round(now, after, prompt_ms);
+        if session.is_on_its_way() {
+            return;
+        }
+        let asked = Asked::Entries(after);
+        // If the lock is pending, answer once it is granted.
+        if !session.is_waiting() && session.asked.as_ref() != Some(&asked) {
+            session.ask(asked, bytes_max, out);
+        }
+    }
+
+    pub fn on_log_read(&mut self, now: Now, id: SessionId, read: Read, out: &mut Effects) {
+        let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return };
+        match session.phase {
+            Phase::Comparing { commit } => self.on_compared(commit, &read, out),
+            Phase::Open(_) => match session.answered() {
+                Some(Asked::Entries(after)) if after == read.after => self.on_round(now, read, out),
+                Some(Asked::End(index, hash)) if index == read.after => self.on_end_read(now, hash, read, out),
+                Some(Asked::Chunk(_) | Asked::Entries(_) | Asked::End(..)) | None => {}
+            },
+            Phase::Pinning | Phase::Fencing(_) => {}
+        }
+    }
+
+    /// sends a round. Requests the lock if only this round is left, and sends the last round under it.
+    pub(super) fn on_round(&mut self, now: Now, read: Read, out: &mut Effects) {
+        let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
+        if read.hash.is_none() {
+            return self.end("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);
+        }
+        let end = read.entries.last().map_or(read.after, |entry| entry.index);
+        let left = read.applied.0.saturating_sub(end.0);
+        let is_held = session.holds(self.serving);
+        let is_needed = self.view.as_ref().is_some_and(|view| view.replicas.len() < COPIES_MIN);
+        let rounds_max = self.setup.limits.sync_rounds_max;
+        let is_slow = session.slow_rounds > rounds_max;
+        let is_prompt = session.slow_rounds == 0 || is_slow && is_needed || read.entries.is_empty();
+        if left == 0 && is_prompt && session.may_lock(now) {
+            self.acquisitions += 1;
+            session.acquisition = self.acquisitions;
+            session.lock = Lock::Waiting { until: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
+            let locks = vec![(Resource::Store, Mode::Shared)];
+            return out.tell(Note::Acquire { owner: session.owner(), locks });
+        }
+        if is_slow && !is_needed {
+            // The joiner itself is slow, so pausing writes would not help it.
+            Self::end_pace(&mut self.pace_ms, out);
+        } else if left > 0 && session.counted.replace(read.after) != Some(read.after) {
+            Self::pace(session, &mut self.pace_ms, left, rounds_max, out);
+        }
+        if left == 0 && read.entries.is_empty() && !is_held {
+            return; // The joiner has all entries. It retries until the lock may be requested again.
+        }
+        session.progress.entries += read.entries.len() as u64;
+        session.sent.get_or_insert((end, now.elapsed));
+        let last = is_held && left == 0;
+        let letter = PeerMessage::Entries { session: session.id, after: read.after, entries: read.entries, last };
+        out.send(&session.peer.address, letter);
+        session.progress.announce(now, &session.peer, out);
+    }
+
+    /// after `sync_rounds_max` rounds without progress, each further such round lengthens the pause.
+    fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, out: &mut Effects) {
+        if session.fewest_left.is_none_or(|fewest| left < fewest) {
+            session.fewest_left = Some(left);
+            session.rounds_in_vain = 0;
+            return;
+        }
+        session.rounds_in_vain += 1;
+        let longer = (*pace_ms * 2).clamp(PACE_FIRST_MS, PACE_MAX_MS);
+        if session.rounds_in_vain >= rounds_max && longer != *pace_ms {
+            *pace_ms = longer;
+            out.tell(Note::Pace { delay_ms: longer });
+        }
+    }
+
+    pub(super) fn end_pace(pace_ms: &mut u64, out: &mut Effects) {
+        if std::mem::take(pace_ms) > 0 {
+            out.tell(Note::Pace { delay_ms: 0 });
+        }
+    }
+}
