@@ -116,7 +116,7 @@ impl Executor {
     pub fn deliver_surely(&self, deliveries: Vec<Delivery>) {
         match self.mailboxes.get() {
             Some(mailboxes) => mailboxes.deliver_surely(deliveries),
-            None => log::error!("inputs came before there were actors"),
+            None => log::error!("inputs arrived before the actors started"),
         }
     }
 
@@ -173,7 +173,7 @@ impl Executor {
         match self.mailboxes.get() {
             Some(mailboxes) if is_state => mailboxes.deliver_with_next(deliveries),
             Some(mailboxes) => mailboxes.deliver_surely(deliveries),
-            None => log::error!("a note came before there were actors"),
+            None => log::error!("a note arrived before the actors started"),
         }
     }
 
@@ -193,7 +193,7 @@ impl Executor {
         }
         match self.open(letter) {
             Ok(deliveries) => self.deliver_surely(deliveries),
-            Err(refused) => log::error!("this node refused its own letter: {refused}"),
+            Err(refused) => log::error!("this node refused its own peer message: {refused}"),
         }
     }
 }

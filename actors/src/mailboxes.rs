@@ -91,7 +91,7 @@ impl Mailboxes {
         match recipient.try_send(Deliver(deliveries)) {
             Ok(()) => {}
             Err(SendError::Full(deliver)) => {
-                self.count_overflow(actor, "waits all the same");
+                self.count_overflow(actor, "a note was queued above the limit");
                 #[allow(clippy::disallowed_methods, reason = "the one place that may ignore the capacity")]
                 recipient.do_send(deliver);
             }
@@ -108,7 +108,7 @@ impl Mailboxes {
             match self.recipients[actor as usize].try_send(Deliver(deliveries)) {
                 Ok(()) => {}
                 Err(SendError::Full(_)) => {
-                    self.count_overflow(actor, "a letter or call was dropped");
+                    self.count_overflow(actor, "a peer message or a call was dropped");
                     result = Err(Dropped);
                 }
                 Err(SendError::Closed(_)) => result = Err(Dropped),

@@ -130,7 +130,7 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
             }
             executor.deliver_surely(events.into_iter().flat_map(route::storage).collect());
         }
-        None => log::error!("the storage spoke before it was asked"),
+        None => log::error!("the storage sent an event before the actors started"),
     };
     let on_failure = move |failure: TableError| {
         log::error!("{failure}{}", failure.remedy());
@@ -252,9 +252,9 @@ async fn aside<T: Send + 'static>(
         let _ = reply.send(read()); // The reader may have gone.
     });
     thread.map_err(|error| format!("the node cannot start a thread: {error}"))?;
-    let read = done.await.map_err(|_| "the reading was given up".to_owned())?;
+    let read = done.await.map_err(|_| "the reading thread ended without a result".to_owned())?;
     read.map_err(|error| {
-        log::error!("a {what} of what is stored here: {error}");
+        log::error!("a {what} of the stored data failed: {error}");
         error.to_string()
     })
 }
@@ -553,7 +553,7 @@ impl Node {
                 }
             };
             if actix_rt::time::timeout(patience, handed_over).await.is_err() {
-                log::warn!("nobody took over within {} ms", patience.as_millis());
+                log::warn!("no replica took over within {} ms", patience.as_millis());
             }
             self.executor.fall_silent();
         }

@@ -232,12 +232,12 @@ impl Campaign {
         assert!(view.is_quorum(&run.yes), "a quorum has promised before a proposal (R-14)");
         let accepted = run.accepted.clone().map(|(_, view)| view);
         if accepted.is_none() && self.goals.can_wait() && !view.voters().all(|peer| run.yes.contains(&peer.voter)) {
-            return self.fail(view, false, "a witness is listed once everybody answers", out); // It asks again.
+            return self.fail(view, false, "a witness is listed only when all voters answer", out); // It asks again.
         }
         run.account.gathered(&run.yes);
         let cause = self.goals.cause(view, &self.me, &run.yes, &run.account.seen);
         let Some(proposal) = accepted.or_else(|| self.goals.proposal(view, &self.me, &run.yes, cause)) else {
-            return self.fail(view, false, "the node that was to lead did not answer", out);
+            return self.fail(view, false, "the intended primary did not answer", out);
         };
         run.proposal = Some(proposal);
         self.enter(now, view, Stage::AcceptSelf, out)

@@ -280,8 +280,8 @@ impl Heartbeats {
     fn retire(&self, out: &mut Effects) {
         if let Some(view) = self.view.as_ref().filter(|view| !view.lists(&self.me)) {
             out.retire(format!(
-                "{} was removed from cluster {} for good: what its data directory holds is of no use to it any more. With an \
-                 empty one it joins as a new node",
+                "{} was removed from cluster {} for good: its data is obsolete. Start it with an empty data \
+                 directory to join as a new node",
                 self.me.voter, view.cluster
             ));
         }

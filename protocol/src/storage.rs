@@ -175,7 +175,7 @@ pub enum StorageEvent {
     Members { members: Members },
     /// the cluster version has changed.
     Version { version: u16 },
-    /// the snapshot did not end where it should; begin again from scratch.
+    /// the snapshot did not end at the announced entry; begin again from scratch.
     Mismatch { write: WriteId },
 }
 

@@ -103,7 +103,7 @@ fn r12_a_candidate_whose_trial_came_too_early_can_still_lead() {
         no_quorum
     };
     assert!(!fails(None), "its own heartbeat will tell it soon");
-    assert!(fails(Some(Sign::Reset)), "it suspects, and is unwilling: its history is another");
+    assert!(fails(Some(Sign::Reset)), "it suspects, and is unwilling: its history has diverged");
 }
 
 #[test]

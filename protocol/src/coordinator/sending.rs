@@ -257,7 +257,7 @@ impl Coordinator {
     /// A primary whose own vote fails steps down.
     pub(super) fn set_offline(&mut self, now: Now, who: &[NodeId], fault: Fault, out: &mut Effects) {
         if who.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
-            return self.step_down("this node cannot commit itself", out);
+            return self.step_down("this node's own vote failed", out);
         }
         let reason = |id: &NodeId| Reason::SetOffline { voter: Voter::Replica(*id), fault };
         self.ask_next_view(now, who.iter().map(reason).collect(), out)

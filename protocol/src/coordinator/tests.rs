@@ -591,7 +591,7 @@ fn r17_a_witness_that_is_not_listed_stops_no_hand_over() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.machine.step(at(11), Input::Note(Note::HandOver { to: None }));
-    let reason = "a witness is listed once everybody answers".to_owned();
+    let reason = "a witness is listed only when all voters answer".to_owned();
     let _ = primary
         .machine
         .step(at(12), Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: false, reason }));

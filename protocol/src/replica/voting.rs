@@ -259,7 +259,7 @@ impl Replica {
             Some(_) if index == self.slots.committed.0 && !self.diverged => {
                 self.diverged = true;
                 out.announce(format!(
-                    "this node's history is not the primary's at index {index}: it serves no more, and joins from \
+                    "this node's history is not the primary's at index {index}: it stops voting, and joins from \
                      scratch once it is set offline (R-11)"
                 ));
             }

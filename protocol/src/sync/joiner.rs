@@ -379,7 +379,7 @@ impl Joiner {
             SyncFrom::Snapshot { .. } => true,
         };
         if !is_usable {
-            return self.seek(now, 0, "what was offered does not fit any more", out);
+            return self.seek(now, 0, "the offered entries no longer fit this log", out);
         }
         self.begin(now, from, answered, (id, start), out);
     }
@@ -543,11 +543,11 @@ impl Joiner {
         let delay_ms = self.setup.timing.seek_interval_ms;
         match self.session().map(|session| &session.phase) {
             Some(Phase::Installing { write, .. }) if *write == failed => {
-                self.seek(now, delay_ms, "the snapshot did not end where it should", out);
+                self.seek(now, delay_ms, "the snapshot did not end at the announced entry", out);
             }
             Some(Phase::Writing { write, .. }) if *write == failed => {
                 self.is_scratch = true;
-                self.seek(now, delay_ms, "the primary's entries do not follow those here", out);
+                self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
             }
             Some(_) | None => {} // An earlier session's.
         }
@@ -565,7 +565,7 @@ impl Joiner {
         let Some(end) = end_of_chain(position, &given.entries) else {
             self.is_scratch = true;
             let delay_ms = self.setup.timing.seek_interval_ms;
-            self.seek(now, delay_ms, "the primary's entries do not follow those here", out);
+            self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
             return;
         };
         if given.entries.is_empty() {
@@ -586,7 +586,7 @@ impl Joiner {
 
     /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
     fn end(&mut self, now: Now, out: &mut Effects) {
-        assert!(!self.is_scratch, "a node that holds nothing is no replica");
+        assert!(!self.is_scratch, "a join ends only with a whole store (R-21)");
         let (index, hash) = self.position;
         out.tell(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
         if let Some(session) = self.session() {

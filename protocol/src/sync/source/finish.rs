@@ -42,7 +42,7 @@ impl Source {
     pub(super) fn on_end_read(&mut self, now: Now, hash: Hash, read: Read, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         if read.hash.is_some_and(|ours| ours != hash) {
-            return self.end("its history is another", Some(SyncRefusal::NoSession), out);
+            return self.end("its history has diverged", Some(SyncRefusal::NoSession), out);
         }
         let is_whole = read.hash == Some(hash) && read.entries.is_empty() && read.applied == read.after;
         let Some(view) = self.serving.filter(|view| is_whole && session.holds(Some(*view))) else {
@@ -51,7 +51,7 @@ impl Source {
         let nudge_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms);
         let (owner, peer) = (session.owner(), session.peer.clone());
         let locked_at = session.locked_at().unwrap_or(now.elapsed);
-        assert!(self.adding.is_none(), "one AddReplica at a time");
+        assert!(self.adding.is_none(), "one replica joins at a time (R-22)");
         self.adding = Some(Adding { view, peer: peer.clone(), owner, nudge_at });
         out.tell(Note::AddReplica { view, peer, locked_at });
     }
