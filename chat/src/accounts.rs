@@ -4,14 +4,10 @@
 //! - Only the hash of a token is stored. Password links and browser sessions are tokens, too.
 //! - A disabled account has no tokens. So most requests need only the token's record.
 
-use crate::caller::TokenHash;
-use crate::changes::{Changes, damaged, decode, encode};
-use crate::keys;
-use crate::kv::{Direction, ReadKv, TableError};
-use crate::model::Found;
-use crate::names::{ChannelName, Label, Password, UserName};
+use crate::changes::{damaged, decode, encode};
+use crate::kv::Direction;
 use crate::query::page_of;
-use crate::time::Timestamp;
+use crate::{Changes, ChannelName, Found, Label, Password, ReadKv, TableError, Timestamp, TokenHash, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How long a password link is valid.

@@ -1,16 +1,11 @@
 //! Applies the operations of one log entry. The result depends only on the table and the operations, so all replicas
 //! agree.
 
-use crate::audit::{self, AccountChange};
-use crate::changes::Changes;
-use crate::events::{self, Change, Event};
-use crate::hints::Hints;
-use crate::kv::{ReadKv, TableError};
-use crate::messages::{self, NewMessages, Segment};
-use crate::model::Outcome;
-use crate::names::{ChannelName, UserName};
-use crate::ops::Action;
-use crate::time::Timestamp;
+use crate::messages::NewMessages;
+use crate::{
+    AccountChange, Action, Change, Changes, ChannelName, Event, Hints, Outcome, ReadKv, Segment, TableError, Timestamp,
+    UserName, audit, events, messages,
+};
 
 /// Applies the operations of one log entry in order.
 pub struct Applier<'e> {

@@ -1,13 +1,9 @@
 //! Account changes. Gateways get them as events, and admins read them in the audit trail.
 
-use crate::accounts::TokenKind;
-use crate::changes::{Changes, decode, encode};
-use crate::keys;
-use crate::kv::{Direction, ReadKv, TableError};
-use crate::model::Found;
-use crate::names::UserName;
+use crate::changes::{decode, encode};
+use crate::kv::Direction;
 use crate::query::page_of;
-use crate::time::Timestamp;
+use crate::{Changes, Found, ReadKv, TableError, Timestamp, TokenKind, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How many entries the trail keeps.

@@ -1,6 +1,6 @@
 //! The caller of a request, and the proof of the caller's identity.
 
-use crate::names::UserName;
+use crate::UserName;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

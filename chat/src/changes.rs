@@ -2,7 +2,8 @@
 //!
 //! Each operation of a batch sees the writes of the earlier ones. All writes reach the disk atomically.
 
-use crate::kv::{Direction, KeyRange, ReadKv, Table, TableError, WriteBatch};
+use crate::kv::{Direction, KeyRange, Table, WriteBatch};
+use crate::{ReadKv, TableError};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;

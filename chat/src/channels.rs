@@ -1,11 +1,7 @@
 //! Channels: one record each, under its name.
 
-use crate::changes::{Changes, encode};
-use crate::keys;
-use crate::kv::{ReadKv, TableError};
-use crate::model::Channel;
-use crate::names::{ChannelName, UserName};
-use crate::time::Timestamp;
+use crate::changes::encode;
+use crate::{Changes, Channel, ChannelName, ReadKv, TableError, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,17 +4,15 @@
 //! - All users see a public channel. Membership only puts the channel into the user's list.
 //! - Each membership has two records: one by channel, one by user. No record grows with the number of members.
 
-use crate::apply::Turn;
-use crate::changes::{Changes, damaged, decode, encode};
-use crate::channels;
-use crate::events::Change;
-use crate::keys;
-use crate::kv::{Direction, ReadKv, Table, TableError};
-use crate::model::{Channel, Found, Outcome, PAGE_MAX, Refusal};
-use crate::names::{ChannelName, Label, Topic, UserName};
+use crate::changes::{damaged, decode, encode};
+use crate::kv::{Direction, Table};
+use crate::model::PAGE_MAX;
+use crate::names::Topic;
 use crate::query::page_of;
-use crate::time::Timestamp;
-use crate::{threads, unread};
+use crate::{
+    Change, Changes, Channel, ChannelName, Found, Label, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn,
+    UserName, channels, keys, threads, unread,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;

@@ -3,17 +3,11 @@
 //! A deleted message keeps its id, author and stars, because answers to repeated requests refer to them. Its text is
 //! removed from the table at once. Logs and old files of the engine keep the text for longer.
 
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::conversations;
-use crate::kv::{ReadKv, TableError};
-use crate::messages::{self, Place};
-use crate::model::{Outcome, Refusal};
-use crate::names::{Extras, Text, UserName};
-use crate::notes::{self, Note};
-use crate::reactions;
-use crate::time::Timestamp;
-use crate::{files, keys, query};
+use crate::messages::Place;
+use crate::{
+    Changes, Extras, Note, Outcome, ReadKv, Refusal, TableError, Text, Timestamp, Turn, UserName, conversations, files,
+    keys, messages, notes, query, reactions,
+};
 
 /// A message that may change.
 pub(crate) struct Changeable {

@@ -5,18 +5,13 @@
 //!
 //! The crate `protocol` decides the order of events, and how long they are kept.
 
-use crate::accounts::{self, Account};
-use crate::audit::AccountChange;
-use crate::changes::{Changes, damaged};
-use crate::conversations::{self, Details};
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Channel, Found, Message, Page, Query};
-use crate::names::{ChannelName, Emoji, Invalid, Text, UserName};
-use crate::notes::{Note, Notes};
+use crate::changes::damaged;
 use crate::page::Messages;
 use crate::query::{Reader, find_all};
-use crate::time::Timestamp;
-use crate::{channels, keys};
+use crate::{
+    Account, AccountChange, Changes, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Notes, Page,
+    Query, ReadKv, TableError, Text, Timestamp, UserName, accounts, channels, conversations, keys,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::LazyLock;

@@ -4,12 +4,10 @@
 //! This costs two seeks for each such channel, regardless of its messages and of other users' stars.
 
 use crate::changes::damaged;
-use crate::keys;
-use crate::kv::{Direction, ReadKv, Table, TableError};
-use crate::model::{PAGE_MAX, Page};
-use crate::names::{ChannelName, UserName};
+use crate::kv::{Direction, Table};
+use crate::model::PAGE_MAX;
 use crate::query::id_of;
-use crate::time::Timestamp;
+use crate::{ChannelName, Page, ReadKv, TableError, Timestamp, UserName, keys};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 

@@ -1,18 +1,13 @@
 //! Reads for an export, without a check of rights. Only operators can get the copy of the store that they need.
 
-use crate::accounts::{self, Account};
-use crate::changes::{Changes, damaged};
-use crate::channels;
-use crate::conversations::{self, Details};
-use crate::imports;
-use crate::keys;
-use crate::kv::{Direction, ReadKv, Table, TableError};
-use crate::model::{Channel, Found, Query, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::notes::Note;
+use crate::changes::damaged;
+use crate::kv::{Direction, Table};
 use crate::query::{Reader, find_all};
-use crate::reactions::{self, Reaction};
-use crate::time::Timestamp;
+use crate::reactions::Reaction;
+use crate::{
+    Account, Changes, Channel, ChannelName, Details, Found, Note, Query, ReadKv, Refusal, TableError, Timestamp,
+    UserName, accounts, channels, conversations, imports, keys, reactions,
+};
 use std::ops::ControlFlow;
 
 /// A conversation with its members.

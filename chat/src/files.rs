@@ -5,13 +5,10 @@
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
 //! - A file that is still unattached after one day is removed by the next `Expire`.
 
-use crate::changes::{Changes, damaged, encode};
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Found, Refusal};
-use crate::names::{ChannelName, FileKind, FileName, UserName};
+use crate::changes::{damaged, encode};
+use crate::names::{FileKind, FileName};
 use crate::packed::Packed;
-use crate::time::Timestamp;
-use crate::{conversations, keys};
+use crate::{Changes, ChannelName, Found, ReadKv, Refusal, TableError, Timestamp, UserName, conversations, keys};
 use serde::{Deserialize, Serialize};
 
 pub const FILE_BYTES_MAX: u32 = 10 << 20;

@@ -2,8 +2,7 @@
 //!
 //! Replicas may have different hints. So hints must affect only speed, never the contents of the store.
 
-use crate::names::ChannelName;
-use crate::time::Timestamp;
+use crate::{ChannelName, Timestamp};
 use std::collections::BTreeSet;
 
 /// A set of channels is cleared when it would exceed this size.

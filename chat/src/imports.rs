@@ -2,17 +2,11 @@
 //!
 //! These records are never removed. So a second import adds only new messages, and brings no deleted one back.
 
-use crate::apply::Turn;
-use crate::changes::{Changes, encode};
-use crate::keys;
-use crate::kv::{ReadKv, TableError};
-use crate::names::{ChannelName, Label};
-use crate::notes::{self, Note};
+use crate::changes::encode;
 use crate::ops::{Imported, ImportedWith};
-use crate::reactions;
-use crate::stars;
-use crate::threads;
-use crate::time::Timestamp;
+use crate::{
+    Changes, ChannelName, Label, Note, ReadKv, TableError, Timestamp, Turn, keys, notes, reactions, stars, threads,
+};
 
 /// The channel for the messages of a channel elsewhere.
 pub(crate) fn channel_of<K: ReadKv>(store: &Changes<'_, K>, source: &Label) -> Result<Option<ChannelName>, TableError> {

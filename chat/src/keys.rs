@@ -44,11 +44,8 @@
 //! The letters `a`, `b`, `e`, `f`, `g`, `k`, `n`, `t`, `v` and `x` belong to the crate `protocol`. A letter never
 //! changes its meaning.
 
-use crate::caller::TokenHash;
 use crate::kv::{Direction, KeyRange};
-use crate::model::Page;
-use crate::names::{ChannelName, Label, UserName};
-use crate::time::Timestamp;
+use crate::{ChannelName, Label, Page, Timestamp, TokenHash, UserName};
 
 const ID_BYTES: usize = 8;
 

@@ -53,6 +53,9 @@ mod threads;
 pub mod time;
 pub mod unread;
 
+use apply::Turn;
+use rights::Right;
+
 pub use accounts::{Account, Scope, Token, TokenKind};
 pub use apply::Applier;
 pub use audit::{AccountChange, AuditEntry};
@@ -61,9 +64,10 @@ pub use changes::Changes;
 pub use conversations::{ChannelChange, Conversation, Details};
 pub use events::{Change, Event, Subject, Subjects};
 pub use hints::Hints;
+pub use kv::{ReadKv, TableError};
 pub use messages::{Segment, locate};
 pub use model::{Channel, Found, Message, Outcome, Page, Query, Refusal};
-pub use names::{ChannelName, Invalid, Label, Password, Text, UserName};
+pub use names::{ChannelName, Emoji, Extras, Invalid, Label, Password, Text, UserName};
 pub use notes::{Note, Notes};
 pub use ops::{Action, admit, examine};
 pub use places::Places;

@@ -11,14 +11,12 @@
 //!
 //! `query.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
 
-use crate::changes::{Changes, damaged, encode};
-use crate::hints::Hints;
-use crate::keys;
-use crate::kv::{Direction, KeyRange, ReadKv, Table, TableError};
-use crate::model::{Message, Page};
-use crate::names::{ChannelName, Invalid, Text, UserName};
-use crate::page::{self, Record};
-use crate::time::Timestamp;
+use crate::changes::{damaged, encode};
+use crate::kv::{Direction, KeyRange, Table};
+use crate::page::Record;
+use crate::{
+    Changes, ChannelName, Hints, Invalid, Message, Page, ReadKv, TableError, Text, Timestamp, UserName, keys, page,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;

@@ -3,17 +3,13 @@
 //! These types are sent between processes. Never add, remove or reorder a field. For new data, add a variant at the end
 //! of an enum.
 
-use crate::accounts::{Account, Token};
-use crate::audit::AuditEntry;
-use crate::caller::{Caller, TokenHash};
-use crate::conversations::{Conversation, Details};
 use crate::files::File;
-use crate::names::{ChannelName, Password, Text, UserName};
-use crate::notes::{Note, Notes};
 use crate::packed::Packed;
 use crate::page::Messages;
-use crate::search::Term;
-use crate::time::Timestamp;
+use crate::{
+    Account, AuditEntry, Caller, ChannelName, Conversation, Details, Note, Notes, Password, Term, Text, Timestamp,
+    Token, TokenHash, UserName,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

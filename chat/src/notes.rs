@@ -2,15 +2,13 @@
 //!
 //! Before cluster version 9, no note is written or sent.
 
-use crate::changes::{Changes, damaged, decode, encode};
+use crate::changes::{damaged, decode, encode};
 use crate::files::File;
-use crate::keys;
-use crate::kv::{Direction, ReadKv, Table, TableError};
-use crate::model::{Found, Outcome, PAGE_BYTES_MAX};
-use crate::names::{ChannelName, Extras};
+use crate::kv::{Direction, Table};
+use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
-use crate::reactions::{self, Reaction, USERS_BYTES_MAX};
-use crate::time::Timestamp;
+use crate::reactions::{Reaction, USERS_BYTES_MAX};
+use crate::{Changes, ChannelName, Extras, Found, Outcome, ReadKv, TableError, Timestamp, keys, reactions};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,10 +4,8 @@
 //!
 //! The store uses the same encoding (`messages.rs`). `query.rs` selects the messages of a page.
 
-use crate::model::Message;
-use crate::names::{ChannelName, Text, UserName};
 use crate::packed::Packed;
-use crate::time::Timestamp;
+use crate::{ChannelName, Message, Text, Timestamp, UserName};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use simdutf8::basic::from_utf8;

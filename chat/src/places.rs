@@ -4,12 +4,9 @@
 //! a bitmap over the places. So a change writes only a few names, however many users there are. A message has
 //! [`STARS_MAX`] places, which bounds the size of each write and answer.
 
-use crate::changes::{Changes, damaged, encode};
-use crate::keys;
-use crate::kv::{ReadKv, TableError};
+use crate::changes::{damaged, encode};
 use crate::model::STARS_MAX;
-use crate::names::{ChannelName, UserName};
-use crate::time::Timestamp;
+use crate::{Changes, ChannelName, ReadKv, TableError, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How many users one record holds.

@@ -5,17 +5,17 @@
 //!
 //! `protocol/src/read.rs` ensures that a query sees the last committed state.
 
-use crate::caller::{Caller, Proof};
-use crate::changes::{Changes, damaged, decode};
-use crate::channels::{self, ChannelRecord};
-use crate::kv::{Direction, KeyRange, ReadKv, Table, TableError};
-use crate::model::{Found, Message, PAGE_BYTES_MAX, PAGE_MAX, Page, Query, Refusal};
-use crate::names::{ChannelName, Text, UserName};
-use crate::page::{self, Messages};
-use crate::rights::{Gate, Right};
+use crate::changes::{damaged, decode};
+use crate::channels::ChannelRecord;
+use crate::kv::{Direction, KeyRange, Table};
+use crate::model::{PAGE_BYTES_MAX, PAGE_MAX};
+use crate::page::Messages;
 use crate::threads::LeftOut;
-use crate::time::Timestamp;
-use crate::{accounts, audit, conversations, everywhere, files, keys, messages, notes, retention, search, stars};
+use crate::{
+    Caller, Changes, ChannelName, Found, Gate, Message, Page, Proof, Query, ReadKv, Refusal, Right, TableError, Text,
+    Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, keys, messages, notes, page,
+    retention, search, stars,
+};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 

@@ -3,12 +3,10 @@
 //! They are stored like stars, with one bit per user. A note marks messages with reactions, so other messages cost no
 //! extra read.
 
-use crate::changes::{Changes, encode};
-use crate::keys;
-use crate::kv::{ReadKv, TableError};
-use crate::names::{ChannelName, EMOJI_BYTES_MAX, Emoji, UserName};
-use crate::places::{Places, Roll};
-use crate::time::Timestamp;
+use crate::changes::encode;
+use crate::names::EMOJI_BYTES_MAX;
+use crate::places::Roll;
+use crate::{Changes, ChannelName, Emoji, Places, ReadKv, TableError, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// Distinct reactions per message.

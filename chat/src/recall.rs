@@ -5,15 +5,11 @@
 //!
 //! The crate `protocol` manages idempotency keys and their expiry.
 
-use crate::changes::{Changes, damaged};
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Message, Outcome};
-use crate::names::{ChannelName, UserName};
-use crate::ops::Action;
-use crate::places::Places;
-use crate::stars;
-use crate::time::Timestamp;
-use crate::{channels, conversations, keys, messages, notes};
+use crate::changes::damaged;
+use crate::{
+    Action, Changes, ChannelName, Message, Outcome, Places, ReadKv, TableError, Timestamp, UserName, channels,
+    conversations, keys, messages, notes, stars,
+};
 use serde::{Deserialize, Serialize};
 
 const FINGERPRINT_BYTES: usize = 16;

@@ -3,13 +3,12 @@
 //! An expired message is removed with its related records. Its id is never reused. Replies can outlive the first
 //! message of their thread. The cutoff depends on the operation's timestamp, so all replicas remove the same messages.
 
-use crate::changes::{Changes, damaged, decode};
-use crate::kv::{Direction, ReadKv, Table, TableError};
-use crate::model::Found;
-use crate::names::ChannelName;
-use crate::notes::{self, Note};
-use crate::time::Timestamp;
-use crate::{conversations, files, keys, messages, reactions, stars, threads};
+use crate::changes::{damaged, decode};
+use crate::kv::{Direction, Table};
+use crate::{
+    Changes, ChannelName, Found, Note, ReadKv, TableError, Timestamp, conversations, files, keys, messages, notes,
+    reactions, stars, threads,
+};
 use std::ops::ControlFlow;
 
 /// Roughly how many messages one operation removes. Limited because nothing else is applied meanwhile.

@@ -3,12 +3,9 @@
 //! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But tokens,
 //! passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 
-use crate::accounts::{self, Scope, Token, TokenKind};
-use crate::caller::{Proof, TokenHash};
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::Refusal;
-use crate::names::{ChannelName, UserName};
+use crate::{
+    Changes, ChannelName, Proof, ReadKv, Refusal, Scope, TableError, Token, TokenHash, TokenKind, UserName, accounts,
+};
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 

@@ -6,14 +6,10 @@
 //! A search word matches the beginning of a word: `deploy` finds `deployed`. In scripts without spaces, it matches
 //! anywhere.
 
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::messages;
-use crate::model::{Found, PAGE_MAX, Page};
-use crate::names::{ChannelName, UserName};
+use crate::model::PAGE_MAX;
 use crate::page::Record;
 use crate::query::{Reader, read_each};
-use crate::time::Timestamp;
+use crate::{Changes, ChannelName, Found, Page, ReadKv, TableError, Timestamp, UserName, messages};
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

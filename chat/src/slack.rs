@@ -5,7 +5,8 @@
 //! pads short ids, because some clients mistake a short id for a name. The name of a private conversation is an id
 //! already.
 
-use crate::names::{ChannelName, UserName, is_private_key};
+use crate::names::is_private_key;
+use crate::{ChannelName, UserName};
 use std::fmt::Write as _;
 
 /// The minimum length of an id, including its prefix.

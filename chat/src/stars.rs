@@ -3,18 +3,12 @@
 //! Stars are a bitmap (`places.rs`). So an idempotency key needs only one bit per user to repeat its first answer
 //! exactly.
 
-use crate::apply::Turn;
-use crate::changes::{Changes, encode};
-use crate::conversations;
-use crate::events::Change;
-use crate::keys;
-use crate::kv::{ReadKv, TableError};
-use crate::messages;
-use crate::model::{Message, Outcome};
-use crate::names::{ChannelName, UserName};
-use crate::notes;
-use crate::places::{Places, Roll};
-use crate::time::Timestamp;
+use crate::changes::encode;
+use crate::places::Roll;
+use crate::{
+    Change, Changes, ChannelName, Message, Outcome, Places, ReadKv, TableError, Timestamp, Turn, UserName,
+    conversations, keys, messages, notes,
+};
 
 /// The current stars of a message.
 pub(crate) fn now<K: ReadKv>(

@@ -6,14 +6,14 @@
 //! - One index lists the replies of each thread. Another lists the *hidden* replies, which the channel does not show.
 //!   So a page can skip them without reading notes.
 
-use crate::changes::{Changes, decode, encode};
-use crate::kv::{ReadKv, Table, TableError};
-use crate::model::{PAGE_MAX, Page, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::notes::{self, Note};
+use crate::changes::{decode, encode};
+use crate::kv::Table;
+use crate::model::PAGE_MAX;
 use crate::query::id_of;
-use crate::time::Timestamp;
-use crate::{conversations, keys, messages};
+use crate::{
+    Changes, ChannelName, Note, Page, ReadKv, Refusal, TableError, Timestamp, UserName, conversations, keys, messages,
+    notes,
+};
 use std::ops::ControlFlow;
 
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.

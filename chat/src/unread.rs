@@ -1,12 +1,11 @@
 //! Read positions and mentions: how far a user has read a conversation, and which messages there mention the user.
 
-use crate::changes::{Changes, encode};
-use crate::kv::{ReadKv, Table, TableError};
-use crate::model::Page;
-use crate::names::{ChannelName, UserName};
-use crate::notes::{self, Note};
-use crate::time::Timestamp;
-use crate::{accounts, conversations, keys, messages, slack};
+use crate::changes::encode;
+use crate::kv::Table;
+use crate::{
+    Changes, ChannelName, Note, Page, ReadKv, TableError, Timestamp, UserName, accounts, conversations, keys, messages,
+    notes, slack,
+};
 use std::ops::ControlFlow;
 
 /// Mentions per message. Further names are plain text.

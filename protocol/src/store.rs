@@ -32,8 +32,8 @@ use crate::storage::Verdict;
 use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::changes::{decode, encode};
-use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, WriteBatch};
-use lockstep_chat::{Applier, Changes, Gate};
+use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, TableError, WriteBatch};
+use lockstep_chat::{Applier, Changes, Gate, ReadKv};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 

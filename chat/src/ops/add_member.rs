@@ -1,13 +1,7 @@
 //! Add a member to a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::accounts;
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::conversations;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
+use crate::{Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts, conversations};
 use serde::{Deserialize, Serialize};
 
 /// In a public channel, users can add only themselves. In a private channel, members add others.

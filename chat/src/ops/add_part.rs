@@ -1,15 +1,8 @@
 //! Add a part to a file.
 
 use super::{Examined, Operation};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::files;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
 use crate::packed::Packed;
-use crate::rights::Right;
-use crate::time::Timestamp;
+use crate::{Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName, files};
 use serde::{Deserialize, Serialize};
 
 /// Adds the next part to the file `id`. A repeated part changes nothing.

@@ -1,15 +1,11 @@
 //! Add a user.
 
 use super::{Examined, Operation};
-use crate::accounts::{self, Record, Token, TokenKind};
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::caller::TokenHash;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
+use crate::accounts::Record;
+use crate::{
+    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Token, TokenHash, TokenKind,
+    Turn, UserName, accounts,
+};
 use serde::{Deserialize, Serialize};
 
 /// Adds an account, with a link for its first password. Messages and stars that are stored under this name belong to it.

@@ -1,15 +1,10 @@
 //! Add a member to a private channel, as an operator.
 
 use super::{Examined, Operation, channel_request};
-use crate::accounts;
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::channels;
-use crate::conversations;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
+use crate::{
+    Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts, channels,
+    conversations,
+};
 use serde::{Deserialize, Serialize};
 
 /// The caller need not be a member. Operators use this when all members have left.

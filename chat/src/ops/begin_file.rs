@@ -1,14 +1,11 @@
 //! Begin the upload of a file.
 
 use super::{Examined, Operation, channel_request};
-use crate::apply::Turn;
-use crate::changes::{Changes, encode};
-use crate::files::{self, FileInfo};
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
-use crate::{conversations, keys};
+use crate::changes::encode;
+use crate::files::FileInfo;
+use crate::{
+    Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, conversations, files, keys,
+};
 use serde::{Deserialize, Serialize};
 
 /// Reserves space for a file that the caller will attach to a message in this channel. The timestamp of the operation

@@ -1,15 +1,10 @@
 //! Begin the import of a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::conversations::{self, Details};
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, Label, UserName};
-use crate::rights::Right;
-use crate::{accounts, channels, imports, keys, messages};
+use crate::{
+    Change, Changes, ChannelName, Details, Label, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName,
+    accounts, channels, conversations, imports, keys, messages,
+};
 use serde::{Deserialize, Serialize};
 
 /// A channel of another program.

@@ -1,16 +1,11 @@
 //! Change the title or the topic of a channel, or archive it.
 
 use super::{Examined, Operation};
-use crate::apply::Turn;
-use crate::changes::Changes;
 use crate::changes::encode;
-use crate::conversations::{self, ChannelChange};
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
-use crate::{accounts, channels};
+use crate::{
+    Change, Changes, ChannelChange, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts,
+    channels, conversations,
+};
 use serde::{Deserialize, Serialize};
 
 /// Changes the details of a channel. In a closed cluster, this needs an admin who may read the channel.

@@ -1,13 +1,7 @@
 //! Star or unstar a message, and refuse if nothing would change.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, Star, Unstar};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::UserName;
-use crate::stars;
-use crate::time::Timestamp;
+use crate::{Changes, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, stars};
 use serde::{Deserialize, Serialize};
 
 /// Like [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients expect this.

@@ -1,15 +1,11 @@
 //! Change the display name of a user, or make the user an admin.
 
 use super::{Examined, Operation};
-use crate::accounts::{self, UserChange};
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::changes::{Changes, encode};
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
+use crate::accounts::UserChange;
+use crate::changes::encode;
+use crate::{
+    AccountChange, Change, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts,
+};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

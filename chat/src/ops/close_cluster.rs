@@ -1,14 +1,7 @@
 //! Close the cluster: from then on, callers must authenticate.
 
 use super::{Examined, Operation};
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::Outcome;
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
-use crate::{accounts, keys};
+use crate::{AccountChange, Changes, ChannelName, Outcome, ReadKv, Right, TableError, Turn, UserName, accounts, keys};
 use serde::{Deserialize, Serialize};
 
 /// Cannot be undone, because an open cluster would expose its private conversations.

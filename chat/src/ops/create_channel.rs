@@ -1,13 +1,7 @@
 //! Create a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::channels;
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
+use crate::{Change, Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Turn, UserName, channels};
 use serde::{Deserialize, Serialize};
 
 /// Creates a channel. If it exists, nothing changes.

@@ -1,16 +1,10 @@
 //! Create a token for the caller.
 
 use super::{Examined, Operation};
-use crate::accounts::{self, Token, TokenKind};
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::caller::TokenHash;
-use crate::changes::Changes;
-use crate::conversations;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
+use crate::{
+    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Token, TokenHash, TokenKind,
+    Turn, UserName, accounts, conversations,
+};
 use serde::{Deserialize, Serialize};
 
 /// Browser sessions per user. A further sign-in ends the oldest session.

@@ -1,16 +1,11 @@
 //! Delete a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::accounts;
-use crate::apply::Turn;
-use crate::audit::{self, AccountChange};
-use crate::changes::Changes;
-use crate::edits::{self, Changeable};
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::UserName;
-use crate::time::Timestamp;
+use crate::edits::Changeable;
+use crate::{
+    AccountChange, Change, Changes, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, accounts, audit,
+    edits,
+};
 use serde::{Deserialize, Serialize};
 
 /// Removes the content of a message, and leaves a placeholder. Allowed for the author, and for admins who may read the

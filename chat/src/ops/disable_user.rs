@@ -1,14 +1,9 @@
 //! Disable a user's account.
 
 use super::{Examined, Operation};
-use crate::accounts;
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
+use crate::{
+    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts,
+};
 use serde::{Deserialize, Serialize};
 
 /// Removes the user's password and all tokens. Messages and stars stay. A new password link enables the account again.

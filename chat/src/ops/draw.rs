@@ -1,8 +1,7 @@
 //! Random operations, for the simulator's clients.
 
-use super::{Action, DRAWERS};
-use crate::names::ChannelName;
-use crate::time::Timestamp;
+use super::DRAWERS;
+use crate::{Action, ChannelName, Timestamp};
 use fastrand::Rng;
 
 /// The objects that a random operation may refer to.

@@ -1,15 +1,12 @@
 //! Change the text of a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::apply::Turn;
-use crate::changes::{Changes, encode};
-use crate::conversations;
-use crate::edits::{self, Changeable};
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{Extras, Text, UserName};
-use crate::time::Timestamp;
+use crate::changes::encode;
+use crate::edits::Changeable;
+use crate::{
+    Change, Changes, Extras, Outcome, ReadKv, Refusal, TableError, Text, Timestamp, Turn, UserName, conversations,
+    edits,
+};
 use serde::{Deserialize, Serialize};
 
 /// Only the author may edit a message.

@@ -1,13 +1,7 @@
 //! Remove the messages of a channel that are too old.
 
 use super::{Examined, Operation, channel_request};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::Outcome;
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
-use crate::{files, retention};
+use crate::{Changes, ChannelName, Outcome, ReadKv, Right, TableError, Turn, UserName, files, retention};
 use serde::{Deserialize, Serialize};
 
 /// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.

@@ -1,16 +1,12 @@
 //! Import messages.
 
 use super::{Examined, Operation};
-use crate::apply::Turn;
-use crate::changes::{Changes, encode};
-use crate::events::Change;
-use crate::imports;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, Emoji, Extras, Text, USER_BYTES_MAX, UserName};
-use crate::rights::Right;
-use crate::time::Timestamp;
-use crate::{channels, keys};
+use crate::changes::encode;
+use crate::names::USER_BYTES_MAX;
+use crate::{
+    Change, Changes, ChannelName, Emoji, Extras, Outcome, ReadKv, Refusal, Right, TableError, Text, Timestamp, Turn,
+    UserName, channels, imports, keys,
+};
 use serde::{Deserialize, Serialize};
 
 /// A message of another program.

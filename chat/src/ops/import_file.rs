@@ -1,17 +1,13 @@
 //! Import a part of a file.
 
 use super::{Examined, Operation};
-use crate::apply::Turn;
-use crate::changes::{Changes, encode};
-use crate::files::{self, FILES_MAX, File, FileInfo};
-use crate::imports;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::notes::{self, Note};
+use crate::changes::encode;
+use crate::files::{FILES_MAX, File, FileInfo};
 use crate::packed::Packed;
-use crate::rights::Right;
-use crate::time::Timestamp;
+use crate::{
+    Changes, ChannelName, Note, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName, files, imports,
+    notes,
+};
 use serde::{Deserialize, Serialize};
 
 /// Adds the next part of a file to an imported message. The first part also attaches the file.

@@ -1,15 +1,10 @@
 //! Make a link with which a user sets a new password.
 
 use super::{Examined, Operation};
-use crate::accounts::{self, Token, TokenKind};
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::caller::TokenHash;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
+use crate::{
+    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Token, TokenHash, TokenKind,
+    Turn, UserName, accounts,
+};
 use serde::{Deserialize, Serialize};
 
 /// Creates a password link, and revokes the user's earlier links. Also enables a disabled account.

@@ -1,14 +1,10 @@
 //! Note how far a user has read a conversation.
 
 use super::{Examined, Operation, channel_request};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::time::Timestamp;
-use crate::{conversations, unread};
+use crate::{
+    Change, Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, conversations,
+    unread,
+};
 use serde::{Deserialize, Serialize};
 
 /// Sets the caller's read position to message `id`. The position may move back, to mark messages as unread.

@@ -69,14 +69,9 @@ pub use set_password::SetPassword;
 pub use star::Star;
 pub use unstar::Unstar;
 
-use crate::apply::Turn;
-use crate::caller::Proof;
-use crate::changes::Changes;
-use crate::conversations;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::{Gate, Right};
+use crate::{
+    Changes, ChannelName, Gate, Outcome, Proof, ReadKv, Refusal, Right, TableError, Turn, UserName, conversations,
+};
 use serde::de::{EnumAccess, Error, VariantAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;

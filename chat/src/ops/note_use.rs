@@ -1,14 +1,7 @@
 //! Note that a token was used.
 
 use super::{Examined, Operation};
-use crate::accounts;
-use crate::apply::Turn;
-use crate::caller::TokenHash;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
+use crate::{Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, TokenHash, Turn, UserName, accounts};
 use serde::{Deserialize, Serialize};
 
 /// Records the last use of a token and the last activity of its user. A gateway sends this at most once an hour for

@@ -1,14 +1,11 @@
 //! Begin a private channel or a direct conversation.
 
 use super::{Examined, Operation};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::conversations::{self, DIRECT_MAX, Details};
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, Label, UserName};
-use crate::{accounts, channels};
+use crate::conversations::DIRECT_MAX;
+use crate::{
+    Change, Changes, ChannelName, Details, Label, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts,
+    channels, conversations,
+};
 use serde::{Deserialize, Serialize};
 
 /// The initial state of a conversation.

@@ -1,14 +1,10 @@
 //! Post a message.
 
 use super::{Examined, Operation, channel_request};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Message, Outcome};
-use crate::names::{ChannelName, Text, UserName};
-use crate::rights::Right;
-use crate::{channels, conversations};
+use crate::{
+    Change, Changes, ChannelName, Message, Outcome, ReadKv, Right, TableError, Text, Turn, UserName, channels,
+    conversations,
+};
 use serde::{Deserialize, Serialize};
 
 /// From this cluster version on, the answer says whether a post created its channel.

@@ -1,16 +1,11 @@
 //! React to a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::conversations;
-use crate::edits::{self, Changeable};
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{Emoji, UserName};
-use crate::reactions;
-use crate::time::Timestamp;
+use crate::edits::Changeable;
+use crate::{
+    Change, Changes, Emoji, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, conversations, edits,
+    reactions,
+};
 use serde::{Deserialize, Serialize};
 
 /// Adds (`on`) or removes the caller's reaction to a message. Idempotent.

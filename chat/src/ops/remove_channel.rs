@@ -1,14 +1,10 @@
 //! Remove an empty channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::events::Change;
-use crate::keys;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::{accounts, channels, conversations, messages};
+use crate::{
+    Change, Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts, channels,
+    conversations, keys, messages,
+};
 use serde::{Deserialize, Serialize};
 
 /// Removes a channel that has never had a message, for instance one whose name was mistyped. Posting to it or creating it brings it

@@ -1,14 +1,9 @@
 //! Remove a member from a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::accounts;
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::conversations;
-use crate::events::Change;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
+use crate::{
+    Change, Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts, conversations,
+};
 use serde::{Deserialize, Serialize};
 
 /// Every member may leave. Removing another member needs an admin who may read the channel, or the creator of a private

@@ -1,15 +1,10 @@
 //! Revoke a token.
 
 use super::{Examined, Operation};
-use crate::accounts;
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, UserName};
-use crate::rights::Right;
-use crate::time::Timestamp;
+use crate::{
+    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName,
+    accounts,
+};
 use serde::{Deserialize, Serialize};
 
 /// Revokes a token: the next request with it is refused, at every gateway.

@@ -1,16 +1,12 @@
 //! Post a message with more than a text.
 
 use super::{Examined, Operation, Post};
-use crate::apply::Turn;
-use crate::changes::{Changes, encode};
-use crate::files::{self, File};
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, Extras, UserName};
-use crate::notes::{self, Note};
-use crate::rights::Right;
-use crate::time::Timestamp;
-use crate::{keys, threads, unread};
+use crate::changes::encode;
+use crate::files::File;
+use crate::{
+    Changes, ChannelName, Extras, Note, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName, files,
+    keys, notes, threads, unread,
+};
 use serde::{Deserialize, Serialize};
 
 /// Posts a message with additional parts. A plain message uses [`Post`], which keeps the encoding of the first release.

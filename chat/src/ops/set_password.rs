@@ -1,14 +1,10 @@
 //! Set the caller's password.
 
 use super::{Examined, Operation};
-use crate::accounts::{self, TokenKind};
-use crate::apply::Turn;
-use crate::audit::AccountChange;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::model::{Outcome, Refusal};
-use crate::names::{ChannelName, Password, UserName};
-use crate::rights::Right;
+use crate::{
+    AccountChange, Changes, ChannelName, Outcome, Password, ReadKv, Refusal, Right, TableError, TokenKind, Turn,
+    UserName, accounts,
+};
 use serde::{Deserialize, Serialize};
 
 /// Also revokes the caller's password links and browser sessions. Tokens of programs stay valid.

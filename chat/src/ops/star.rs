@@ -1,14 +1,7 @@
 //! Star a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, seen_by};
-use crate::apply::Turn;
-use crate::changes::Changes;
-use crate::kv::{ReadKv, TableError};
-use crate::messages;
-use crate::model::{Outcome, Refusal};
-use crate::names::UserName;
-use crate::stars;
-use crate::time::Timestamp;
+use crate::{Changes, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, messages, stars};
 use serde::{Deserialize, Serialize};
 
 /// Stars a message for the caller. A second star changes nothing.

@@ -11,9 +11,9 @@ use crate::ids::{Index, Timestamp};
 use crate::operation::{KeyOwner, LoggedOperation, Operation, OperationError, Outcome};
 use crate::storage::Verdict;
 use crate::version::UNQUOTED_SINCE;
-use lockstep_chat::changes::{Changes, damaged, encode};
+use lockstep_chat::changes::{damaged, encode};
 use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, TableError};
-use lockstep_chat::{Memory, recall};
+use lockstep_chat::{Changes, Memory, recall};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 

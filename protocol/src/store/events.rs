@@ -10,9 +10,9 @@
 use super::keys;
 use super::views::{VIEWS_MAX, make_room};
 use crate::ids::{Index, ViewNumber};
-use lockstep_chat::Event;
-use lockstep_chat::changes::{Changes, damaged, decode, encode};
-use lockstep_chat::kv::{Direction, KeyRange, ReadKv, Table, TableError};
+use lockstep_chat::changes::{damaged, decode, encode};
+use lockstep_chat::kv::{Direction, KeyRange, Table, TableError};
+use lockstep_chat::{Changes, Event, ReadKv};
 use std::ops::ControlFlow;
 
 pub(super) fn put<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index, events: &[Event]) {

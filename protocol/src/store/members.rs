@@ -9,7 +9,8 @@ use super::keys;
 use crate::ids::Voter;
 use crate::member::{Member, Members};
 use crate::view::View;
-use lockstep_chat::changes::{Changes, decode, encode};
+use lockstep_chat::Changes;
+use lockstep_chat::changes::{decode, encode};
 use lockstep_chat::kv::{Direction, Kv, Table, TableError};
 use std::ops::ControlFlow;
 

@@ -7,8 +7,9 @@
 use super::keys;
 use crate::change::{Change, Course};
 use crate::view::View;
-use lockstep_chat::changes::{Changes, decode, encode};
-use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError};
+use lockstep_chat::changes::{decode, encode};
+use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, TableError};
+use lockstep_chat::{Changes, ReadKv};
 use std::ops::ControlFlow;
 
 /// How many view changes are kept.
