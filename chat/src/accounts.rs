@@ -7,7 +7,7 @@
 use crate::changes::{damaged, decode, encode};
 use crate::kv::Direction;
 use crate::query::page_of;
-use crate::{Changes, ChannelName, Found, Label, Password, ReadKv, TableError, Timestamp, TokenHash, UserName, keys};
+use crate::{Changes, ChannelName, Found, Label, Password, ReadKv, Result, Timestamp, TokenHash, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How long a password link is valid.
@@ -113,33 +113,33 @@ impl Record {
 }
 
 /// Whether callers must authenticate.
-pub(crate) fn is_closed<K: ReadKv>(store: &Changes<'_, K>) -> Result<bool, TableError> {
+pub(crate) fn is_closed(store: &Changes<'_>) -> Result<bool> {
     Ok(store.get(keys::CLOSED)?.is_some())
 }
 
-pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<Option<Record>, TableError> {
+pub(crate) fn find(store: &Changes<'_>, user: &UserName) -> Result<Option<Record>> {
     store.read(&keys::account(user))
 }
 
-pub(crate) fn find_active<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<Option<Record>, TableError> {
+pub(crate) fn find_active(store: &Changes<'_>, user: &UserName) -> Result<Option<Record>> {
     Ok(find(store, user)?.filter(|account| !account.is_disabled))
 }
 
-pub(crate) fn put<K: ReadKv>(store: &mut Changes<'_, K>, user: &UserName, record: &Record) {
+pub(crate) fn put(store: &mut Changes<'_>, user: &UserName, record: &Record) {
     store.put(keys::account(user), encode(record));
 }
 
 /// Whether a user may manage the channels of others. In an open cluster, every user may.
-pub(crate) fn may_manage<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<bool, TableError> {
+pub(crate) fn may_manage(store: &Changes<'_>, user: &UserName) -> Result<bool> {
     Ok(!is_closed(store)? || is_admin(store, user)?)
 }
 
-pub(crate) fn is_admin<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<bool, TableError> {
+pub(crate) fn is_admin(store: &Changes<'_>, user: &UserName) -> Result<bool> {
     Ok(find_active(store, user)?.is_some_and(|account| account.is_admin))
 }
 
 /// Disabled admins do not count.
-pub(crate) fn has_other_admin<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<bool, TableError> {
+pub(crate) fn has_other_admin(store: &Changes<'_>, user: &UserName) -> Result<bool> {
     for (key, value) in store.pairs(&keys::accounts(None))? {
         let record: Record = decode(&key, &value)?;
         if record.is_admin && !record.is_disabled && keys::account(user) != key {
@@ -149,21 +149,17 @@ pub(crate) fn has_other_admin<K: ReadKv>(store: &Changes<'_, K>, user: &UserName
     Ok(false)
 }
 
-pub(crate) fn token<K: ReadKv>(store: &Changes<'_, K>, hash: &TokenHash) -> Result<Option<Token>, TableError> {
+pub(crate) fn token(store: &Changes<'_>, hash: &TokenHash) -> Result<Option<Token>> {
     store.read(&keys::token(hash))
 }
 
-pub(crate) fn put_token<K: ReadKv>(store: &mut Changes<'_, K>, hash: TokenHash, token: &Token) {
+pub(crate) fn put_token(store: &mut Changes<'_>, hash: TokenHash, token: &Token) {
     store.put(keys::token(&hash), encode(token));
     store.put(keys::token_of(&token.user, token.id), encode(&hash));
 }
 
 /// Updates `used_at` of the token and `seen_at` of its user. Returns false if the token does not exist.
-pub(crate) fn note_use<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    hash: &TokenHash,
-    at: Timestamp,
-) -> Result<bool, TableError> {
+pub(crate) fn note_use(store: &mut Changes<'_>, hash: &TokenHash, at: Timestamp) -> Result<bool> {
     let Some(mut token) = token(store, hash)? else { return Ok(false) };
     token.used_at = Some(at);
     store.put(keys::token(hash), encode(&token));
@@ -174,16 +170,12 @@ pub(crate) fn note_use<K: ReadKv>(
     Ok(true)
 }
 
-pub(crate) fn has_token<K: ReadKv>(store: &Changes<'_, K>, user: &UserName, id: Timestamp) -> Result<bool, TableError> {
+pub(crate) fn has_token(store: &Changes<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
     Ok(store.get(&keys::token_of(user, id))?.is_some())
 }
 
 /// Returns false if the token does not exist.
-pub(crate) fn revoke<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    user: &UserName,
-    id: Timestamp,
-) -> Result<bool, TableError> {
+pub(crate) fn revoke(store: &mut Changes<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
     let key = keys::token_of(user, id);
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
     store.delete(keys::token(&hash));
@@ -191,11 +183,11 @@ pub(crate) fn revoke<K: ReadKv>(
     Ok(true)
 }
 
-pub(crate) fn revoke_all<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+pub(crate) fn revoke_all(
+    store: &mut Changes<'_>,
     user: &UserName,
     is_chosen: impl Fn(&TokenKind) -> bool,
-) -> Result<(), TableError> {
+) -> Result<()> {
     for token in tokens(store, user)?.iter().filter(|token| is_chosen(&token.kind)) {
         revoke(store, user, token.id)?;
     }
@@ -203,7 +195,7 @@ pub(crate) fn revoke_all<K: ReadKv>(
 }
 
 /// A user's tokens, the newest first.
-pub(crate) fn tokens<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<Vec<Token>, TableError> {
+pub(crate) fn tokens(store: &Changes<'_>, user: &UserName) -> Result<Vec<Token>> {
     let mut found = Vec::new();
     for (key, hash) in store.pairs(&keys::tokens_of(user))? {
         found.extend(token(store, &decode(&key, &hash)?)?);
@@ -212,7 +204,7 @@ pub(crate) fn tokens<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Resu
 }
 
 /// A page of accounts, by name.
-pub(crate) fn list<K: ReadKv>(kv: &K, limit: u32, after: Option<&UserName>) -> Result<Found, TableError> {
+pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&UserName>) -> Result<Found> {
     let (accounts, has_more) = page_of(kv, &keys::accounts(after), (limit, Direction::Forward), |key, value| {
         let name = keys::user_of(key).ok_or_else(|| damaged(key, "names no user"))?;
         Ok(decode::<Record>(key, value)?.named(name))
@@ -220,6 +212,6 @@ pub(crate) fn list<K: ReadKv>(kv: &K, limit: u32, after: Option<&UserName>) -> R
     Ok(Found::Accounts { accounts, has_more })
 }
 
-pub(crate) fn one<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<Option<Account>, TableError> {
+pub(crate) fn one(store: &Changes<'_>, user: &UserName) -> Result<Option<Account>> {
     Ok(find(store, user)?.map(|record| record.named(user.clone())))
 }

@@ -3,8 +3,8 @@
 
 use crate::messages::NewMessages;
 use crate::{
-    AccountChange, Action, Change, Changes, ChannelName, Event, Hints, Outcome, ReadKv, Segment, TableError, Timestamp,
-    UserName, audit, events, messages,
+    AccountChange, Action, Change, Changes, ChannelName, Event, Hints, Outcome, Result, Segment, Timestamp, UserName,
+    audit, events, messages,
 };
 
 /// Applies the operations of one log entry in order.
@@ -15,9 +15,9 @@ pub struct Applier<'e> {
 }
 
 /// The context in which one operation is applied.
-pub struct Turn<'t, 'k, 'e, K> {
+pub struct Turn<'t, 'k, 'e> {
     /// The table, with the changes of the operations before this one.
-    pub store: &'t mut Changes<'k, K>,
+    pub store: &'t mut Changes<'k>,
     /// The new messages of this entry. They are written after its last operation.
     pub(crate) messages: &'t mut NewMessages<'e>,
     pub(crate) hints: &'t mut Hints,
@@ -32,18 +32,16 @@ pub struct Turn<'t, 'k, 'e, K> {
     pub follows: bool,
 }
 
-impl<K> Turn<'_, '_, '_, K> {
+impl Turn<'_, '_, '_> {
     /// Emits an event for clients.
     pub(crate) fn tell(&mut self, change: Change) {
         if self.version >= events::SINCE {
             self.events.push(Event { at: self.at, user: self.user.clone(), change });
         }
     }
-}
 
-impl<K: ReadKv> Turn<'_, '_, '_, K> {
     /// The newest message of a channel, including the posts of this entry.
-    pub(crate) fn last_message(&self, channel: &ChannelName) -> Result<Option<Timestamp>, TableError> {
+    pub(crate) fn last_message(&self, channel: &ChannelName) -> Result<Option<Timestamp>> {
         match self.messages.last(channel) {
             Some(id) => Ok(Some(id)),
             None => messages::newest(self.store.kv(), channel, None),
@@ -51,7 +49,7 @@ impl<K: ReadKv> Turn<'_, '_, '_, K> {
     }
 
     /// Finishes an account operation: adds the change to the audit trail, and emits an event for gateways.
-    pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome, TableError> {
+    pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome> {
         audit::add(self.store, (self.user, self.at), change.clone())?;
         self.tell(Change::Account(change));
         Ok(Outcome::Done(self.at))
@@ -64,13 +62,13 @@ impl<'e> Applier<'e> {
         Self { version, messages: NewMessages::after(last), events: Vec::new() }
     }
 
-    pub fn apply<K: ReadKv>(
+    pub fn apply(
         &mut self,
-        store: &mut Changes<'_, K>,
+        store: &mut Changes<'_>,
         hints: &mut Hints,
         (user, at): (&'e UserName, Timestamp),
         action: &'e Action,
-    ) -> Result<Outcome, TableError> {
+    ) -> Result<Outcome> {
         let first = Timestamp(at.0.saturating_sub(action.ids() - 1));
         let (version, follows) = (self.version, self.messages.follows(first, at));
         let (messages, events) = (&mut self.messages, &mut self.events);
@@ -78,12 +76,7 @@ impl<'e> Applier<'e> {
     }
 
     /// Writes the messages of the entry. Returns the segment for the next messages, and the events of the entry.
-    pub fn finish<K: ReadKv>(
-        self,
-        store: &mut Changes<'_, K>,
-        segment: Segment,
-        hints: &mut Hints,
-    ) -> (Segment, Vec<Event>) {
+    pub fn finish(self, store: &mut Changes<'_>, segment: Segment, hints: &mut Hints) -> (Segment, Vec<Event>) {
         (self.messages.finish(store, segment, hints), self.events)
     }
 }

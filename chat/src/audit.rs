@@ -3,7 +3,7 @@
 use crate::changes::{decode, encode};
 use crate::kv::Direction;
 use crate::query::page_of;
-use crate::{Changes, Found, ReadKv, TableError, Timestamp, TokenKind, UserName, keys};
+use crate::{Changes, Found, ReadKv, Result, Timestamp, TokenKind, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How many entries the trail keeps.
@@ -96,11 +96,7 @@ pub struct AuditEntry {
 }
 
 /// Adds an entry, and drops the oldest one if the trail is full.
-pub(crate) fn add<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    (by, at): (&UserName, Timestamp),
-    change: AccountChange,
-) -> Result<(), TableError> {
+pub(crate) fn add(store: &mut Changes<'_>, (by, at): (&UserName, Timestamp), change: AccountChange) -> Result<()> {
     let number = store.read::<u64>(keys::AUDITED)?.unwrap_or_default() + 1;
     store.put(keys::AUDITED.to_vec(), encode(&number));
     store.put(keys::audit(number), encode(&AuditEntry { number, at, by: by.clone(), change }));
@@ -111,7 +107,7 @@ pub(crate) fn add<K: ReadKv>(
 }
 
 /// A page of entries with numbers below `before`, newest first.
-pub(crate) fn list<K: ReadKv>(kv: &K, limit: u32, before: Option<u64>) -> Result<Found, TableError> {
+pub(crate) fn list(kv: &dyn ReadKv, limit: u32, before: Option<u64>) -> Result<Found> {
     let (entries, has_more) =
         page_of(kv, &keys::audits(before), (limit, Direction::Reverse), |key, value| decode(key, value))?;
     Ok(Found::Audit { entries, has_more })

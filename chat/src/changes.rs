@@ -3,13 +3,13 @@
 //! Each operation of a batch sees the writes of the earlier ones. All writes reach the disk atomically.
 
 use crate::kv::{Direction, KeyRange, Table, WriteBatch};
-use crate::{ReadKv, TableError};
+use crate::{ReadKv, Result, TableError};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-pub struct Changes<'a, K> {
-    kv: &'a K,
+pub struct Changes<'a> {
+    kv: &'a dyn ReadKv,
     writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
 }
 
@@ -28,12 +28,12 @@ pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     bytes
 }
 
-pub fn decode<'b, T: Deserialize<'b>>(key: &[u8], bytes: &'b [u8]) -> Result<T, TableError> {
+pub fn decode<'b, T: Deserialize<'b>>(key: &[u8], bytes: &'b [u8]) -> Result<T> {
     postcard::from_bytes(bytes).map_err(|error| damaged(key, error.to_string()))
 }
 
-impl<'a, K: ReadKv> Changes<'a, K> {
-    pub fn new(kv: &'a K) -> Self {
+impl<'a> Changes<'a> {
+    pub fn new(kv: &'a dyn ReadKv) -> Self {
         Self { kv, writes: BTreeMap::new() }
     }
 
@@ -42,19 +42,19 @@ impl<'a, K: ReadKv> Changes<'a, K> {
         self.writes.get(key).map(Option::as_deref)
     }
 
-    pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, TableError> {
+    pub fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>> {
         match self.writes.get(key) {
             Some(written) => Ok(written.clone()),
             None => self.kv.get(Table::Store, key),
         }
     }
 
-    pub fn read<T: for<'b> Deserialize<'b>>(&self, key: &[u8]) -> Result<Option<T>, TableError> {
+    pub fn read<T: for<'b> Deserialize<'b>>(&self, key: &[u8]) -> Result<Option<T>> {
         self.get(key)?.map(|bytes| decode(key, &bytes)).transpose()
     }
 
     /// Loads all pairs of a range into memory, so the range must be small.
-    pub fn pairs(&self, range: &KeyRange) -> Result<BTreeMap<Vec<u8>, Vec<u8>>, TableError> {
+    pub fn pairs(&self, range: &KeyRange) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
         let mut pairs = BTreeMap::new();
         self.kv.scan(Table::Store, range, Direction::Forward, &mut |key, value| {
             pairs.insert(key.to_vec(), value.to_vec());
@@ -79,7 +79,7 @@ impl<'a, K: ReadKv> Changes<'a, K> {
     }
 
     /// The table without the changes.
-    pub fn kv(&self) -> &'a K {
+    pub fn kv(&self) -> &'a dyn ReadKv {
         self.kv
     }
 

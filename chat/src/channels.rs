@@ -1,7 +1,7 @@
 //! Channels: one record each, under its name.
 
 use crate::changes::encode;
-use crate::{Changes, Channel, ChannelName, ReadKv, TableError, Timestamp, UserName, keys};
+use crate::{Changes, Channel, ChannelName, Result, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,32 +16,29 @@ impl ChannelRecord {
     }
 }
 
-pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, name: &ChannelName) -> Result<Option<Channel>, TableError> {
+pub(crate) fn find(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Channel>> {
     let known = find_or_removed(store, name)?;
     let is_removed = known.is_some() && store.get(&keys::removed(name))?.is_some();
     Ok(known.filter(|_| !is_removed))
 }
 
 /// Also finds a removed channel, because the answer to a repeated request may refer to it.
-pub(crate) fn find_or_removed<K: ReadKv>(
-    store: &Changes<'_, K>,
-    name: &ChannelName,
-) -> Result<Option<Channel>, TableError> {
+pub(crate) fn find_or_removed(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Channel>> {
     Ok(store.read::<ChannelRecord>(&keys::channel(name))?.map(|record| record.named(name.clone())))
 }
 
 /// Marks a channel as removed. Its record stays.
-pub(crate) fn remove<K: ReadKv>(store: &mut Changes<'_, K>, name: &ChannelName) {
+pub(crate) fn remove(store: &mut Changes<'_>, name: &ChannelName) {
     store.put(keys::removed(name), Vec::new());
 }
 
 /// Returns the channel, and whether it was missing. A removed channel is restored with its old record.
-pub(crate) fn find_or_create<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+pub(crate) fn find_or_create(
+    store: &mut Changes<'_>,
     name: &ChannelName,
     user: &UserName,
     at: Timestamp,
-) -> Result<(Channel, bool), TableError> {
+) -> Result<(Channel, bool)> {
     if let Some(channel) = find_or_removed(store, name)? {
         let is_removed = store.get(&keys::removed(name))?.is_some();
         if is_removed {

@@ -10,8 +10,8 @@ use crate::model::PAGE_MAX;
 use crate::names::Topic;
 use crate::query::page_of;
 use crate::{
-    Change, Changes, Channel, ChannelName, Found, Label, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn,
-    UserName, channels, keys, threads, unread,
+    Change, Changes, Channel, ChannelName, Found, Label, Outcome, ReadKv, Refusal, Result, Timestamp, Turn, UserName,
+    channels, keys, threads, unread,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -77,19 +77,16 @@ pub struct Conversation {
 }
 
 /// `None` if the channel never had details.
-pub(crate) fn known_details<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-) -> Result<Option<Details>, TableError> {
+pub(crate) fn known_details(store: &Changes<'_>, channel: &ChannelName) -> Result<Option<Details>> {
     store.read(&keys::details(channel))
 }
 
-pub(crate) fn details<K: ReadKv>(store: &Changes<'_, K>, channel: &ChannelName) -> Result<Details, TableError> {
+pub(crate) fn details(store: &Changes<'_>, channel: &ChannelName) -> Result<Details> {
     Ok(known_details(store, channel)?.unwrap_or_default())
 }
 
 /// Adds titles and topics to the channels that were found. Most channels have none.
-pub(crate) fn described<K: ReadKv>(store: &Changes<'_, K>, found: Found) -> Result<Found, TableError> {
+pub(crate) fn described(store: &Changes<'_>, found: Found) -> Result<Found> {
     let mut known = BTreeMap::new();
     match &found {
         Found::Channel(channel) => {
@@ -109,24 +106,16 @@ pub(crate) fn described<K: ReadKv>(store: &Changes<'_, K>, found: Found) -> Resu
     Ok(if known.is_empty() { found } else { Found::WithDetails(Box::new(found), known) })
 }
 
-pub(crate) fn put_details<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, details: &Details) {
+pub(crate) fn put_details(store: &mut Changes<'_>, channel: &ChannelName, details: &Details) {
     store.put(keys::details(channel), encode(details));
 }
 
-pub(crate) fn is_member<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    user: &UserName,
-) -> Result<bool, TableError> {
+pub(crate) fn is_member(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
     Ok(store.get(&keys::member(channel, user))?.is_some())
 }
 
 /// Whether the reader may see a conversation. Does not check that it exists.
-pub(crate) fn may_see<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    reader: Option<&UserName>,
-) -> Result<bool, TableError> {
+pub(crate) fn may_see(store: &Changes<'_>, channel: &ChannelName, reader: Option<&UserName>) -> Result<bool> {
     match reader {
         _ if !channel.is_private() => Ok(true),
         Some(user) => is_member(store, channel, user),
@@ -135,21 +124,17 @@ pub(crate) fn may_see<K: ReadKv>(
 }
 
 /// The conversation, if it exists and the reader may see it.
-pub(crate) fn find<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    reader: Option<&UserName>,
-) -> Result<Option<Channel>, TableError> {
+pub(crate) fn find(store: &Changes<'_>, channel: &ChannelName, reader: Option<&UserName>) -> Result<Option<Channel>> {
     if may_see(store, channel, reader)? { channels::find(store, channel) } else { Ok(None) }
 }
 
 /// With `creates`, a public channel need not exist, because the post creates it.
-pub(crate) fn can_post<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn can_post(
+    store: &Changes<'_>,
     channel: &ChannelName,
     user: &UserName,
     creates: bool,
-) -> Result<Result<(), Refusal>, TableError> {
+) -> Result<Result<(), Refusal>> {
     let is_there = (creates && !channel.is_private()) || find(store, channel, Some(user))?.is_some();
     if !is_there {
         return Ok(Err(Refusal::ChannelNotFound(channel.clone())));
@@ -158,17 +143,13 @@ pub(crate) fn can_post<K: ReadKv>(
     Ok(if is_archived { Err(Refusal::ChannelArchived(channel.clone())) } else { Ok(()) })
 }
 
-pub(crate) fn add_member<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, user: &UserName) {
+pub(crate) fn add_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {
     store.put(keys::member(channel, user), Vec::new());
     store.put(keys::joined(user, channel), Vec::new());
 }
 
 /// Finishes an operation that adds a member. Adding an existing member is not an error.
-pub(crate) fn admit<K: ReadKv>(
-    turn: &mut Turn<'_, '_, '_, K>,
-    channel: &ChannelName,
-    member: &UserName,
-) -> Result<Outcome, TableError> {
+pub(crate) fn admit(turn: &mut Turn<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Outcome> {
     if !is_member(turn.store, channel, member)? {
         add_member(turn.store, channel, member);
         turn.tell(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
@@ -176,25 +157,25 @@ pub(crate) fn admit<K: ReadKv>(
     Ok(Outcome::Done(turn.at))
 }
 
-pub(crate) fn remove_member<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, user: &UserName) {
+pub(crate) fn remove_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {
     store.delete(keys::member(channel, user));
     store.delete(keys::joined(user, channel));
 }
 
 /// A page of members, by name.
-pub(crate) fn members<K: ReadKv>(
-    kv: &K,
+pub(crate) fn members(
+    kv: &dyn ReadKv,
     channel: &ChannelName,
     limit: u32,
     after: Option<&UserName>,
-) -> Result<(Vec<UserName>, bool), TableError> {
+) -> Result<(Vec<UserName>, bool)> {
     page_of(kv, &keys::members(channel, after), (limit, Direction::Forward), |key, _| {
         keys::last_name(key).ok_or_else(|| damaged(key, "names no user"))
     })
 }
 
 /// The names of the conversations that a user is in.
-pub(crate) fn joined<K: ReadKv>(kv: &K, user: &UserName) -> Result<Vec<ChannelName>, TableError> {
+pub(crate) fn joined(kv: &dyn ReadKv, user: &UserName) -> Result<Vec<ChannelName>> {
     let mut found = Vec::new();
     kv.scan(Table::Store, &keys::all_joined(user), Direction::Forward, &mut |key, _| {
         found.push(keys::last_channel(key).ok_or_else(|| damaged(key, "names no channel"))?);
@@ -204,7 +185,7 @@ pub(crate) fn joined<K: ReadKv>(kv: &K, user: &UserName) -> Result<Vec<ChannelNa
 }
 
 /// The conversations that a user is in.
-pub(crate) fn list<K: ReadKv>(store: &Changes<'_, K>, user: &UserName) -> Result<Found, TableError> {
+pub(crate) fn list(store: &Changes<'_>, user: &UserName) -> Result<Found> {
     let mut conversations = Vec::new();
     for name in joined(store.kv(), user)? {
         let Some(channel) = channels::find(store, &name)? else { continue };

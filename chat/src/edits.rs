@@ -5,8 +5,8 @@
 
 use crate::messages::Place;
 use crate::{
-    Changes, Extras, Note, Outcome, ReadKv, Refusal, TableError, Text, Timestamp, Turn, UserName, conversations, files,
-    keys, messages, notes, query, reactions,
+    Changes, Extras, Note, Outcome, Refusal, Result, Text, Timestamp, Turn, UserName, conversations, files, keys,
+    messages, notes, query, reactions,
 };
 
 /// A message that may change.
@@ -18,11 +18,11 @@ pub(crate) struct Changeable {
 
 impl Changeable {
     /// Finds a message that the user may see. `refuse` adds the checks of the operation.
-    pub(crate) fn find<K: ReadKv>(
-        store: &Changes<'_, K>,
+    pub(crate) fn find(
+        store: &Changes<'_>,
         (id, user): (Timestamp, &UserName),
-        refuse: impl FnOnce(&Self) -> Result<Option<Refusal>, TableError>,
-    ) -> Result<Result<Self, Refusal>, TableError> {
+        refuse: impl FnOnce(&Self) -> Result<Option<Refusal>>,
+    ) -> Result<Result<Self, Refusal>> {
         let place = messages::place(store, id)?;
         let Some(place) = place else { return Ok(Err(Refusal::MessageNotFound(id))) };
         if !conversations::may_see(store, &place.channel, Some(user))? {
@@ -43,12 +43,12 @@ impl Changeable {
     }
 
     /// Replaces the text. If `extras` is `None`, the old extras stay.
-    pub(crate) fn edit<K: ReadKv>(
+    pub(crate) fn edit(
         mut self,
-        turn: &mut Turn<'_, '_, '_, K>,
+        turn: &mut Turn<'_, '_, '_>,
         id: Timestamp,
         (text, extras): (&Text, Option<&Option<Extras>>),
-    ) -> Result<(), TableError> {
+    ) -> Result<()> {
         messages::set_text(turn.store, &self.place, id, Some(text))?;
         self.notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         self.notes.push(Note::EditedAt(turn.at));
@@ -68,7 +68,7 @@ impl Changeable {
     }
 
     /// Removes the text, files, extras and reactions.
-    pub(crate) fn delete<K: ReadKv>(mut self, turn: &mut Turn<'_, '_, '_, K>, id: Timestamp) -> Result<(), TableError> {
+    pub(crate) fn delete(mut self, turn: &mut Turn<'_, '_, '_>, id: Timestamp) -> Result<()> {
         messages::set_text(turn.store, &self.place, id, None)?;
         for file in self.notes.iter().filter_map(|note| if let Note::Files(all) = note { Some(all) } else { None }) {
             file.iter().try_for_each(|file| files::remove(turn.store, file.id))?;
@@ -81,7 +81,7 @@ impl Changeable {
         Ok(())
     }
 
-    pub(crate) fn note_reactions<K: ReadKv>(mut self, store: &mut Changes<'_, K>, id: Timestamp, has_any: bool) {
+    pub(crate) fn note_reactions(mut self, store: &mut Changes<'_>, id: Timestamp, has_any: bool) {
         self.notes.retain(|note| *note != Note::HasReactions);
         self.notes.extend(has_any.then_some(Note::HasReactions));
         notes::put(store, &self.place.channel, id, self.notes);
@@ -89,7 +89,7 @@ impl Changeable {
 }
 
 /// The answer to a change: the updated message.
-pub(crate) fn outcome<K: ReadKv>(turn: &Turn<'_, '_, '_, K>, id: Timestamp) -> Result<Outcome, TableError> {
+pub(crate) fn outcome(turn: &Turn<'_, '_, '_>, id: Timestamp) -> Result<Outcome> {
     match query::find(turn.store, id)? {
         Some(message) => notes::of_outcome(turn.store, Outcome::Message(message)),
         None => Ok(Outcome::Aborted),

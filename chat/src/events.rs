@@ -10,7 +10,7 @@ use crate::page::Messages;
 use crate::query::{Reader, find_all};
 use crate::{
     Account, AccountChange, Changes, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Notes, Page,
-    Query, ReadKv, TableError, Text, Timestamp, UserName, accounts, channels, conversations, keys,
+    Query, ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, conversations, keys,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
@@ -190,23 +190,23 @@ impl Subject {
 }
 
 /// Reads the subjects of events from one state of the table.
-pub struct Subjects<'k, K> {
-    kv: &'k K,
+pub struct Subjects<'k> {
+    kv: &'k dyn ReadKv,
     /// Messages that were read ahead, oldest first.
     ahead: BTreeMap<ChannelName, VecDeque<(Message, Vec<Note>)>>,
 }
 
-impl<'k, K: ReadKv> Subjects<'k, K> {
-    pub fn of(kv: &'k K) -> Self {
+impl<'k> Subjects<'k> {
+    pub fn of(kv: &'k dyn ReadKv) -> Self {
         Self { kv, ahead: BTreeMap::new() }
     }
 
     /// The event must come from this table. Returns `None` if its message has expired.
-    pub fn read(&mut self, event: &Event) -> Result<Option<Subject>, TableError> {
+    pub fn read(&mut self, event: &Event) -> Result<Option<Subject>> {
         Ok(self.read_now(event)?.map(|subject| subject.as_of(event)))
     }
 
-    fn read_now(&mut self, event: &Event) -> Result<Option<Subject>, TableError> {
+    fn read_now(&mut self, event: &Event) -> Result<Option<Subject>> {
         Ok(Some(match &event.change {
             Change::MessagePosted { channel, .. } => return self.posted(channel, event.at),
             Change::MessageStarred { channel, id }
@@ -248,7 +248,7 @@ impl<'k, K: ReadKv> Subjects<'k, K> {
         }))
     }
 
-    fn posted(&mut self, channel: &ChannelName, id: Timestamp) -> Result<Option<Subject>, TableError> {
+    fn posted(&mut self, channel: &ChannelName, id: Timestamp) -> Result<Option<Subject>> {
         let next = self.ahead.get(channel).and_then(VecDeque::front);
         if next.is_none_or(|(message, _)| message.id != id) {
             let ahead = self.read_ahead(channel, id)?;
@@ -259,7 +259,7 @@ impl<'k, K: ReadKv> Subjects<'k, K> {
     }
 
     /// Reads up to `AHEAD` messages, starting at `id`.
-    fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>, TableError> {
+    fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>> {
         let after = id.0.checked_sub(1).map(Timestamp);
         let page = Page { limit: AHEAD, before: None, after, ascending: true };
         let found = find_all(self.kv, &Query::History { channel: channel.clone(), page }, Reader::Gateway)?;

@@ -7,17 +7,17 @@ use crate::changes::damaged;
 use crate::kv::{Direction, Table};
 use crate::model::PAGE_MAX;
 use crate::query::id_of;
-use crate::{ChannelName, Page, ReadKv, TableError, Timestamp, UserName, keys};
+use crate::{ChannelName, Page, ReadKv, Result, Timestamp, UserName, keys};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 /// Returns the messages of the page in order, and whether more follow. Skips channels that the reader may not see.
-pub(crate) fn starred_by<K: ReadKv>(
-    kv: &K,
+pub(crate) fn starred_by(
+    kv: &dyn ReadKv,
     user: &UserName,
     page: &Page,
-    may_see: &dyn Fn(&ChannelName) -> Result<bool, TableError>,
-) -> Result<(Vec<(Timestamp, ChannelName)>, bool), TableError> {
+    may_see: &dyn Fn(&ChannelName) -> Result<bool>,
+) -> Result<(Vec<(Timestamp, ChannelName)>, bool)> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut chosen = BTreeMap::new();
     let mut last = None;
@@ -50,7 +50,7 @@ pub(crate) fn starred_by<K: ReadKv>(
 }
 
 /// The first channel with stars after this one, by name.
-fn next_channel<K: ReadKv>(kv: &K, after: Option<&ChannelName>) -> Result<Option<ChannelName>, TableError> {
+fn next_channel(kv: &dyn ReadKv, after: Option<&ChannelName>) -> Result<Option<ChannelName>> {
     let mut found = None;
     kv.scan(Table::Store, &keys::user_stars(after), Direction::Forward, &mut |key, _| {
         found = Some(keys::channel_of_user_star(key).ok_or_else(|| damaged(key, "names no channel"))?);

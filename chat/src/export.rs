@@ -5,8 +5,8 @@ use crate::kv::{Direction, Table};
 use crate::query::{Reader, find_all};
 use crate::reactions::Reaction;
 use crate::{
-    Account, Changes, Channel, ChannelName, Details, Found, Note, Query, ReadKv, Refusal, TableError, Timestamp,
-    UserName, accounts, channels, conversations, imports, keys, reactions,
+    Account, Changes, Channel, ChannelName, Details, Found, Note, Query, ReadKv, Refusal, Result, Timestamp, UserName,
+    accounts, channels, conversations, imports, keys, reactions,
 };
 use std::ops::ControlFlow;
 
@@ -20,12 +20,12 @@ pub struct Listed {
 }
 
 /// Answers a query about messages for somebody who may see all of them.
-pub fn see<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, Refusal>, TableError> {
+pub fn see(kv: &dyn ReadKv, query: &Query) -> Result<Result<Found, Refusal>> {
     find_all(kv, query, Reader::Gateway)
 }
 
 /// All public channels, or all private conversations, by name.
-pub fn list<K: ReadKv>(kv: &K, is_private: bool) -> Result<Vec<Listed>, TableError> {
+pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<Listed>> {
     let range = if is_private { keys::private_channels() } else { keys::channels(None) };
     let mut names = Vec::new();
     kv.scan(Table::Store, &range, Direction::Forward, &mut |key, _| {
@@ -44,20 +44,20 @@ pub fn list<K: ReadKv>(kv: &K, is_private: bool) -> Result<Vec<Listed>, TableErr
 }
 
 /// A query lists only the first users of a reaction. This lists all.
-pub fn reactions<K: ReadKv>(kv: &K, message: (&ChannelName, Timestamp)) -> Result<Vec<Reaction>, TableError> {
+pub fn reactions(kv: &dyn ReadKv, message: (&ChannelName, Timestamp)) -> Result<Vec<Reaction>> {
     reactions::complete(&Changes::new(kv), message)
 }
 
-pub fn account<K: ReadKv>(kv: &K, user: &UserName) -> Result<Option<Account>, TableError> {
+pub fn account(kv: &dyn ReadKv, user: &UserName) -> Result<Option<Account>> {
     accounts::one(&Changes::new(kv), user)
 }
 
 /// The id of an imported message at its source. None for a message that was posted here.
-pub fn imported_at<K: ReadKv>(
-    kv: &K,
+pub fn imported_at(
+    kv: &dyn ReadKv,
     (channel, id): (&ChannelName, Timestamp),
     notes: &[Note],
-) -> Result<Option<Timestamp>, TableError> {
+) -> Result<Option<Timestamp>> {
     let posted_at = notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None });
     let Some(posted_at) = posted_at else { return Ok(None) };
     let known = imports::id_of(&Changes::new(kv), channel, posted_at)?;

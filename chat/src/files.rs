@@ -8,7 +8,7 @@
 use crate::changes::{damaged, encode};
 use crate::names::{FileKind, FileName};
 use crate::packed::Packed;
-use crate::{Changes, ChannelName, Found, ReadKv, Refusal, TableError, Timestamp, UserName, conversations, keys};
+use crate::{Changes, ChannelName, Found, Refusal, Result, Timestamp, UserName, conversations, keys};
 use serde::{Deserialize, Serialize};
 
 pub const FILE_BYTES_MAX: u32 = 10 << 20;
@@ -67,26 +67,26 @@ impl FileInfo {
     }
 }
 
-pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<Option<Record>, TableError> {
+pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Option<Record>> {
     store.read(&keys::file(id))
 }
 
-fn used<K: ReadKv>(store: &Changes<'_, K>) -> Result<u64, TableError> {
+fn used(store: &Changes<'_>) -> Result<u64> {
     Ok(store.read(keys::FILES)?.unwrap_or_default())
 }
 
 /// `bytes_max` limits the total size of all files.
-pub(crate) fn has_room<K: ReadKv>(store: &Changes<'_, K>, info: &FileInfo, bytes_max: u64) -> Result<bool, TableError> {
+pub(crate) fn has_room(store: &Changes<'_>, info: &FileInfo, bytes_max: u64) -> Result<bool> {
     Ok(used(store)?.saturating_add(info.bytes.into()) <= bytes_max)
 }
 
 /// Reserves space for a file. Its parts follow later.
-pub(crate) fn begin<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+pub(crate) fn begin(
+    store: &mut Changes<'_>,
     id: Timestamp,
     (channel, user): (&ChannelName, &UserName),
     info: &FileInfo,
-) -> Result<(), TableError> {
+) -> Result<()> {
     let used = used(store)? + u64::from(info.bytes);
     store.put(keys::FILES.to_vec(), encode(&used));
     let (info, channel, user) = (info.clone(), channel.clone(), user.clone());
@@ -97,25 +97,22 @@ pub(crate) fn begin<K: ReadKv>(
 }
 
 /// Some of the files that have waited for their message for a day.
-fn abandoned<K: ReadKv>(store: &Changes<'_, K>, now: Timestamp) -> Result<Vec<Timestamp>, TableError> {
+fn abandoned(store: &Changes<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
     let late = store.pairs(&keys::unused_files(Timestamp(now.0.saturating_sub(WAITS_US))))?.into_keys();
     late.take(REMOVED_MAX).map(|key| keys::id_of(&key).ok_or_else(|| damaged(&key, "ends with no id"))).collect()
 }
 
 /// The channel of an abandoned upload, if there is one.
-pub(crate) fn abandoned_in<K: ReadKv>(
-    store: &Changes<'_, K>,
-    now: Timestamp,
-) -> Result<Option<ChannelName>, TableError> {
+pub(crate) fn abandoned_in(store: &Changes<'_>, now: Timestamp) -> Result<Option<ChannelName>> {
     let Some(id) = abandoned(store, now)?.pop() else { return Ok(None) };
     Ok(find(store, id)?.map(|file| file.channel))
 }
 
-pub(crate) fn remove_unused<K: ReadKv>(store: &mut Changes<'_, K>, now: Timestamp) -> Result<(), TableError> {
+pub(crate) fn remove_unused(store: &mut Changes<'_>, now: Timestamp) -> Result<()> {
     abandoned(store, now)?.into_iter().try_for_each(|id| remove(store, id))
 }
 
-pub(crate) fn remove<K: ReadKv>(store: &mut Changes<'_, K>, id: Timestamp) -> Result<(), TableError> {
+pub(crate) fn remove(store: &mut Changes<'_>, id: Timestamp) -> Result<()> {
     let Some(record) = find(store, id)? else { return Ok(()) };
     let used = used(store)?.saturating_sub(record.info.bytes.into());
     store.put(keys::FILES.to_vec(), encode(&used));
@@ -128,11 +125,11 @@ pub(crate) fn remove<K: ReadKv>(store: &mut Changes<'_, K>, id: Timestamp) -> Re
 }
 
 /// Validates a part, and returns its file. The record is `None` if the part is stored already, because clients retry.
-pub(crate) fn expects<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn expects(
+    store: &Changes<'_>,
     user: &UserName,
     (id, offset, bytes): (Timestamp, u32, u32),
-) -> Result<Result<(ChannelName, Option<Record>), Refusal>, TableError> {
+) -> Result<Result<(ChannelName, Option<Record>), Refusal>> {
     let Some(record) = find(store, id)?.filter(|record| record.user == *user) else {
         return Ok(Err(Refusal::FileNotFound(id)));
     };
@@ -151,12 +148,7 @@ pub(crate) fn expects<K: ReadKv>(
 }
 
 /// Stores a part that `expects` has accepted.
-pub(crate) fn add<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    id: Timestamp,
-    mut record: Record,
-    part: &Packed,
-) -> Result<(), TableError> {
+pub(crate) fn add(store: &mut Changes<'_>, id: Timestamp, mut record: Record, part: &Packed) -> Result<()> {
     store.put(keys::file_part(id, record.received), part.0.clone());
     record.parts.push(record.received);
     record.received +=
@@ -166,11 +158,11 @@ pub(crate) fn add<K: ReadKv>(
 }
 
 /// The files that a user can attach to a message in this channel.
-pub(crate) fn attachable<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn attachable(
+    store: &Changes<'_>,
     (channel, user): (&ChannelName, &UserName),
     ids: &[Timestamp],
-) -> Result<Result<Vec<File>, Refusal>, TableError> {
+) -> Result<Result<Vec<File>, Refusal>> {
     let mut files = Vec::new();
     for id in ids {
         let found = find(store, *id)?.filter(|record| record.user == *user && record.channel == *channel);
@@ -188,11 +180,7 @@ pub(crate) fn attachable<K: ReadKv>(
     Ok(Ok(files))
 }
 
-pub(crate) fn attach<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    message: Timestamp,
-    files: &[File],
-) -> Result<(), TableError> {
+pub(crate) fn attach(store: &mut Changes<'_>, message: Timestamp, files: &[File]) -> Result<()> {
     for file in files {
         if let Some(record) = find(store, file.id)? {
             store.put(keys::file(file.id), encode(&Record { message: Some(message), ..record }));
@@ -203,11 +191,11 @@ pub(crate) fn attach<K: ReadKv>(
 }
 
 /// A file and its upload progress. `may_see` says whether the reader may see its channel.
-pub(crate) fn state<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn state(
+    store: &Changes<'_>,
     id: Timestamp,
-    may_see: impl FnOnce(&ChannelName) -> Result<bool, TableError>,
-) -> Result<Result<Found, Refusal>, TableError> {
+    may_see: impl FnOnce(&ChannelName) -> Result<bool>,
+) -> Result<Result<Found, Refusal>> {
     Ok(match find(store, id)? {
         Some(Record { info, channel, received, .. }) if may_see(&channel)? => {
             Ok(Found::File { file: File { id, info }, received })
@@ -217,11 +205,11 @@ pub(crate) fn state<K: ReadKv>(
 }
 
 /// The part of a file that begins at this byte.
-pub(crate) fn part<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn part(
+    store: &Changes<'_>,
     (id, offset): (Timestamp, u32),
-    may_see: impl FnOnce(&ChannelName) -> Result<bool, TableError>,
-) -> Result<Result<Found, Refusal>, TableError> {
+    may_see: impl FnOnce(&ChannelName) -> Result<bool>,
+) -> Result<Result<Found, Refusal>> {
     if let Err(refusal) = state(store, id, may_see)? {
         return Ok(Err(refusal));
     }

@@ -5,51 +5,47 @@
 use crate::changes::encode;
 use crate::ops::{Imported, ImportedWith};
 use crate::{
-    Changes, ChannelName, Label, Note, ReadKv, TableError, Timestamp, Turn, keys, notes, reactions, stars, threads,
+    Changes, ChannelName, Label, Note, ReadKv, Result, Timestamp, Turn, keys, notes, reactions, stars, threads,
 };
 
 /// The channel for the messages of a channel elsewhere.
-pub(crate) fn channel_of<K: ReadKv>(store: &Changes<'_, K>, source: &Label) -> Result<Option<ChannelName>, TableError> {
+pub(crate) fn channel_of(store: &Changes<'_>, source: &Label) -> Result<Option<ChannelName>> {
     store.read(&keys::import_of(source))
 }
 
 /// Notes that a channel takes the messages of a channel elsewhere.
-pub(crate) fn begin<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, source: &Label) {
+pub(crate) fn begin(store: &mut Changes<'_>, channel: &ChannelName, source: &Label) {
     store.put(keys::import_of(source), encode(channel));
     store.put(keys::origin(channel), encode(source));
 }
 
 /// The message here that was posted elsewhere at this instant.
-pub(crate) fn id_of<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    posted_at: Timestamp,
-) -> Result<Option<Timestamp>, TableError> {
+pub(crate) fn id_of(store: &Changes<'_>, channel: &ChannelName, posted_at: Timestamp) -> Result<Option<Timestamp>> {
     store.read(&keys::imported(channel, posted_at))
 }
 
 /// The same, unless retention has removed the message. Every imported message has notes until then.
-pub(crate) fn id_if_kept<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn id_if_kept(
+    store: &Changes<'_>,
     channel: &ChannelName,
     posted_at: Timestamp,
-) -> Result<Option<Timestamp>, TableError> {
+) -> Result<Option<Timestamp>> {
     let Some(id) = id_of(store, channel, posted_at)? else { return Ok(None) };
     Ok(store.get(&keys::notes(channel, id))?.map(|_| id))
 }
 
 /// The instant from which retention counts: the original time of an imported message, and else its id.
-pub(crate) fn age<K: ReadKv>(kv: &K, channel: &ChannelName, id: Timestamp) -> Result<Timestamp, TableError> {
+pub(crate) fn age(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<Timestamp> {
     let notes = notes::of(&Changes::new(kv), channel, id)?;
     Ok(crate::export::imported_at(kv, (channel, id), &notes)?.unwrap_or(id))
 }
 
 /// Adds a message under this id. False when it is here already.
-pub(crate) fn add<'e, K: ReadKv>(
-    turn: &mut Turn<'_, '_, 'e, K>,
+pub(crate) fn add<'e>(
+    turn: &mut Turn<'_, '_, 'e>,
     channel: &'e ChannelName,
     (id, message): (Timestamp, &'e Imported),
-) -> Result<bool, TableError> {
+) -> Result<bool> {
     let known = keys::imported(channel, message.posted_at);
     if turn.store.get(&known)?.is_some() {
         return Ok(false);

@@ -9,6 +9,8 @@
 
 use std::ops::ControlFlow;
 
+pub type Result<T, E = TableError> = std::result::Result<T, E>;
+
 /// A fatal storage error. The process exits, and reads the disk again at its next start.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TableError {
@@ -79,7 +81,7 @@ pub enum Direction {
 }
 
 /// Called with each key and value of a scan. `Break` or an error ends the scan.
-pub type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<ControlFlow<()>, TableError>;
+pub type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<ControlFlow<()>>;
 
 /// Table, key and new value. `None` deletes the key.
 pub type Write = (Table, Vec<u8>, Option<Vec<u8>>);
@@ -103,20 +105,20 @@ impl WriteBatch {
 
 /// Read access to an engine or to a snapshot of it.
 pub trait ReadKv {
-    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, TableError>;
+    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>>;
 
     /// Visits pairs until the visitor breaks or fails. The scan is lazy: unvisited pairs cost nothing.
     /// `visit` must not read the table: the simulator's disk is locked during a scan.
-    fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<(), TableError>;
+    fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<()>;
 }
 
 /// A storage engine. After an error it gets no further calls, because the node shuts down.
 pub trait Kv: ReadKv {
     /// The batch is not durable before the next flush.
-    fn write(&mut self, batch: WriteBatch) -> Result<(), TableError>;
+    fn write(&mut self, batch: WriteBatch) -> Result<()>;
 
     /// Empties a table. After a crash before the next flush, the result is unknown.
-    fn clear(&mut self, table: Table) -> Result<(), TableError>;
+    fn clear(&mut self, table: Table) -> Result<()>;
 
     /// Allows the engine to drop the log below the key `before`. `bytes` is the amount retired since the last call.
     ///
@@ -125,13 +127,13 @@ pub trait Kv: ReadKv {
     fn retire_log(&mut self, before: Vec<u8>, bytes: u64);
 
     /// Makes all earlier writes durable. A failed flush must not be retried.
-    fn flush(&mut self) -> Result<(), TableError>;
+    fn flush(&mut self) -> Result<()>;
 
     /// Takes a snapshot of the store table for [`Kv::scan_pinned`]. It replaces any earlier snapshot.
-    fn pin(&mut self) -> Result<(), TableError>;
+    fn pin(&mut self) -> Result<()>;
 
     /// Scans the pinned snapshot forward. Visits nothing if there is none.
-    fn scan_pinned(&self, range: &KeyRange, visit: Visit<'_>) -> Result<(), TableError>;
+    fn scan_pinned(&self, range: &KeyRange, visit: Visit<'_>) -> Result<()>;
 
     /// Releases the pinned snapshot, if any.
     fn unpin(&mut self);

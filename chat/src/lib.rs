@@ -64,7 +64,7 @@ pub use changes::Changes;
 pub use conversations::{ChannelChange, Conversation, Details};
 pub use events::{Change, Event, Subject, Subjects};
 pub use hints::Hints;
-pub use kv::{ReadKv, TableError};
+pub use kv::{ReadKv, Result, TableError};
 pub use messages::{Segment, locate};
 pub use model::{Channel, Found, Message, Outcome, Page, Query, Refusal};
 pub use names::{ChannelName, Emoji, Extras, Invalid, Label, Password, Text, UserName};

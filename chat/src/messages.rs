@@ -15,7 +15,8 @@ use crate::changes::{damaged, encode};
 use crate::kv::{Direction, KeyRange, Table};
 use crate::page::Record;
 use crate::{
-    Changes, ChannelName, Hints, Invalid, Message, Page, ReadKv, TableError, Text, Timestamp, UserName, keys, page,
+    Changes, ChannelName, Hints, Invalid, Message, Page, ReadKv, Result, TableError, Text, Timestamp, UserName, keys,
+    page,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -46,7 +47,7 @@ impl Place {
     }
 
     /// Returns the key and the contents of the block.
-    pub(crate) fn read<K: ReadKv>(&self, kv: &K) -> Result<(Vec<u8>, Vec<u8>), TableError> {
+    pub(crate) fn read(&self, kv: &dyn ReadKv) -> Result<(Vec<u8>, Vec<u8>)> {
         let key = self.block();
         let block = kv.get(Table::Store, &key)?.ok_or_else(|| gone(&key))?;
         Ok((key, block))
@@ -116,12 +117,7 @@ impl<'e> NewMessages<'e> {
 
     /// Writes the blocks, and returns the segment for the next messages. Runs last, so the entry's own operations do
     /// not find these messages.
-    pub(crate) fn finish<K: ReadKv>(
-        self,
-        changes: &mut Changes<'_, K>,
-        segment: Segment,
-        hints: &mut Hints,
-    ) -> Segment {
+    pub(crate) fn finish(self, changes: &mut Changes<'_>, segment: Segment, hints: &mut Hints) -> Segment {
         let ids = || self.channels.values().flatten().map(|(id, ..)| *id);
         let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return segment };
         let segment = segment.with(oldest, ids().count() as u64);
@@ -156,11 +152,11 @@ fn block_length(posted: &[Record<'_>]) -> usize {
 }
 
 /// The channel of a message, or `None` if the message does not exist.
-pub fn locate<K: ReadKv>(kv: &K, id: Timestamp) -> Result<Option<ChannelName>, TableError> {
+pub fn locate(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<ChannelName>> {
     Ok(place(&Changes::new(kv), id)?.map(|place| place.channel))
 }
 
-pub(crate) fn place<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<Option<Place>, TableError> {
+pub(crate) fn place(store: &Changes<'_>, id: Timestamp) -> Result<Option<Place>> {
     let mut found: Option<Place> = None;
     store.kv().scan(Table::Store, &keys::located_from(id), Direction::Forward, &mut |key, value| {
         let newest = keys::located_of(key).ok_or_else(|| damaged(key, "ends with no id"))?;
@@ -177,18 +173,18 @@ pub(crate) fn place<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<
 }
 
 /// A channel's oldest blocks that hold no message younger than `newest`. Stops once they hold `messages` messages.
-pub(crate) fn old_blocks<K: ReadKv>(
-    kv: &K,
+pub(crate) fn old_blocks(
+    kv: &dyn ReadKv,
     channel: &ChannelName,
     newest: Timestamp,
     messages: usize,
-) -> Result<Vec<Place>, TableError> {
+) -> Result<Vec<Place>> {
     let (mut blocks, mut looked) = (Vec::new(), 0);
     let mut segments = keys::segments(channel, Timestamp(u64::MAX));
     while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| looked < messages) {
         let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
         kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
-            let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>, TableError>>()?;
+            let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
             looked += ids.len();
             let oldest = keys::id_of(key).ok_or_else(|| damaged(key, "ends with no id"))?;
             blocks.push((Place { channel: channel.clone(), segment, oldest }, ids));
@@ -209,10 +205,10 @@ pub(crate) fn old_blocks<K: ReadKv>(
 }
 
 /// Returns the ids of the removed messages. The list is empty if an earlier operation has removed the block.
-pub(crate) fn remove_block<K: ReadKv>(store: &mut Changes<'_, K>, place: &Place) -> Result<Vec<Timestamp>, TableError> {
+pub(crate) fn remove_block(store: &mut Changes<'_>, place: &Place) -> Result<Vec<Timestamp>> {
     let key = place.block();
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
-    let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>, TableError>>()?;
+    let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
     store.delete(key);
     let mut entry = None;
     store.kv().scan(Table::Store, &keys::located_from(place.oldest), Direction::Forward, &mut |key, _| {
@@ -237,11 +233,7 @@ pub(crate) fn remove_block<K: ReadKv>(store: &mut Changes<'_, K>, place: &Place)
 }
 
 /// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
-pub(crate) fn blocks_before<K: ReadKv>(
-    kv: &K,
-    before: Option<Timestamp>,
-    messages: usize,
-) -> Result<Vec<Place>, TableError> {
+pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages: usize) -> Result<Vec<Place>> {
     let (mut found, mut looked) = (Vec::new(), 0);
     let mut range = keys::all_located();
     if let Some(before) = before {
@@ -295,7 +287,7 @@ fn place_of(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str
 }
 
 /// Reads a message without its stars.
-pub(crate) fn read_at<K: ReadKv>(store: &Changes<'_, K>, place: &Place, id: Timestamp) -> Result<Message, TableError> {
+pub(crate) fn read_at(store: &Changes<'_>, place: &Place, id: Timestamp) -> Result<Message> {
     let key = place.block();
     let block = store.get(&key)?;
     let found = block.map(|block| message_in(&key, &block, &place.channel, id)).transpose()?.flatten();
@@ -303,7 +295,7 @@ pub(crate) fn read_at<K: ReadKv>(store: &Changes<'_, K>, place: &Place, id: Time
 }
 
 /// Fills in the text of the last edit.
-fn now<K: ReadKv>(store: &Changes<'_, K>, message: Message) -> Result<Message, TableError> {
+fn now(store: &Changes<'_>, message: Message) -> Result<Message> {
     if !message.text.as_str().is_empty() {
         return Ok(message);
     }
@@ -315,19 +307,14 @@ fn gone(block: &[u8]) -> TableError {
 }
 
 /// `None` deletes the text.
-pub(crate) fn set_text<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    place: &Place,
-    id: Timestamp,
-    text: Option<&Text>,
-) -> Result<(), TableError> {
+pub(crate) fn set_text(store: &mut Changes<'_>, place: &Place, id: Timestamp, text: Option<&Text>) -> Result<()> {
     let key = place.block();
     let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
     let emptied = records(&key, &block).map(|found| {
         let ((at, user, text), _) = found?;
         Ok((at, user, if at == id { "" } else { text }))
     });
-    let emptied = emptied.collect::<Result<Vec<Record<'_>>, TableError>>()?;
+    let emptied = emptied.collect::<Result<Vec<Record<'_>>>>()?;
     store.put(key, page::pack(emptied.into_iter()));
     let own = keys::text(&place.channel, id);
     match text {
@@ -338,11 +325,7 @@ pub(crate) fn set_text<K: ReadKv>(
 }
 
 /// The text of a message whose block holds none: the last edit, or an empty text after a deletion.
-pub(crate) fn later_text<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    id: Timestamp,
-) -> Result<Text, TableError> {
+pub(crate) fn later_text(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Text> {
     let key = keys::text(channel, id);
     let text = String::from_utf8(store.get(&key)?.unwrap_or_default());
     let text = text.map_err(|error| damaged(&key, error.to_string()))?;
@@ -350,11 +333,7 @@ pub(crate) fn later_text<K: ReadKv>(
 }
 
 /// Reads a message without its stars. The message must exist in this channel.
-pub(crate) fn read<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    id: Timestamp,
-) -> Result<Message, TableError> {
+pub(crate) fn read(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Message> {
     let (kv, mut found) = (store.kv(), None);
     if let Some(segment) = first_segment(kv, &keys::segments(channel, id), Direction::Forward)? {
         kv.scan(Table::Store, &keys::blocks(segment, channel, id), Direction::Forward, &mut |key, value| {
@@ -366,23 +345,19 @@ pub(crate) fn read<K: ReadKv>(
     now(store, found.ok_or_else(|| damaged(&keys::segment(channel, id), "its message is known, and it is gone"))?)
 }
 
-pub(crate) fn has_any<K: ReadKv>(kv: &K, channel: &ChannelName) -> Result<bool, TableError> {
+pub(crate) fn has_any(kv: &dyn ReadKv, channel: &ChannelName) -> Result<bool> {
     Ok(first_segment(kv, &keys::segments(channel, Timestamp(u64::MAX)), Direction::Forward)?.is_some())
 }
 
-pub(crate) fn newest<K: ReadKv>(
-    kv: &K,
-    channel: &ChannelName,
-    before: Option<Timestamp>,
-) -> Result<Option<Timestamp>, TableError> {
+pub(crate) fn newest(kv: &dyn ReadKv, channel: &ChannelName, before: Option<Timestamp>) -> Result<Option<Timestamp>> {
     first(kv, channel, &Page { limit: 1, before, after: None, ascending: false })
 }
 
-pub(crate) fn oldest<K: ReadKv>(kv: &K, channel: &ChannelName) -> Result<Option<Timestamp>, TableError> {
+pub(crate) fn oldest(kv: &dyn ReadKv, channel: &ChannelName) -> Result<Option<Timestamp>> {
     first(kv, channel, &Page { limit: 1, before: None, after: None, ascending: true })
 }
 
-fn first<K: ReadKv>(kv: &K, channel: &ChannelName, page: &Page) -> Result<Option<Timestamp>, TableError> {
+fn first(kv: &dyn ReadKv, channel: &ChannelName, page: &Page) -> Result<Option<Timestamp>> {
     let mut found = None;
     walk(kv, channel, page, &mut |(id, ..), _| {
         found = Some(id);
@@ -391,11 +366,7 @@ fn first<K: ReadKv>(kv: &K, channel: &ChannelName, page: &Page) -> Result<Option
     Ok(found)
 }
 
-fn first_segment<K: ReadKv>(
-    kv: &K,
-    segments: &KeyRange,
-    direction: Direction,
-) -> Result<Option<Timestamp>, TableError> {
+fn first_segment(kv: &dyn ReadKv, segments: &KeyRange, direction: Direction) -> Result<Option<Timestamp>> {
     let mut found = None;
     kv.scan(Table::Store, segments, direction, &mut |key, _| {
         found = Some(keys::id_of(key).ok_or_else(|| damaged(key, "ends with no id"))?);
@@ -404,7 +375,7 @@ fn first_segment<K: ReadKv>(
     Ok(found)
 }
 
-fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) -> Result<Option<Message>, TableError> {
+fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) -> Result<Option<Message>> {
     for found in records(key, block) {
         let ((at, user, text), _) = found?;
         if at == id {
@@ -422,7 +393,7 @@ fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) ->
 type Show<'a> = &'a mut dyn FnMut(Record<'_>, &[u8]) -> ControlFlow<()>;
 
 /// Visits a channel's messages within the page's bounds and in its order, until the visitor breaks.
-pub(crate) fn walk<K: ReadKv>(kv: &K, channel: &ChannelName, page: &Page, visit: Show<'_>) -> Result<(), TableError> {
+pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: Show<'_>) -> Result<()> {
     let mut segments = keys::segments(channel, newest_of(page));
     if let Some(after) = page.after.filter(|_| page.ascending) {
         let first = first_segment(kv, &keys::segments(channel, after), Direction::Forward)?;
@@ -443,17 +414,17 @@ pub(crate) fn walk<K: ReadKv>(kv: &K, channel: &ChannelName, page: &Page, visit:
 }
 
 /// Like `walk`, for one segment. Returns `Break` if no further segment is needed.
-fn walk_segment<K: ReadKv>(
-    kv: &K,
+fn walk_segment(
+    kv: &dyn ReadKv,
     (segment, channel): (Timestamp, &ChannelName),
     page: &Page,
     visit: Show<'_>,
-) -> Result<ControlFlow<()>, TableError> {
+) -> Result<ControlFlow<()>> {
     let is_early = |id| page.after.is_some_and(|after| id <= after);
     let is_late = |id| page.before.is_some_and(|before| id >= before);
     let mut flow = ControlFlow::Continue(());
     kv.scan(Table::Store, &blocks_of(kv, segment, channel, page)?, keys::direction(page), &mut |key, value| {
-        let mut records = records(key, value).collect::<Result<Vec<_>, _>>()?;
+        let mut records = records(key, value).collect::<Result<Vec<_>>>()?;
         if page.ascending {
             records.reverse();
         }
@@ -479,12 +450,7 @@ fn newest_of(page: &Page) -> Timestamp {
 }
 
 /// The blocks that may hold messages of the page. The first and the last block may reach beyond its bounds.
-fn blocks_of<K: ReadKv>(
-    kv: &K,
-    segment: Timestamp,
-    channel: &ChannelName,
-    page: &Page,
-) -> Result<KeyRange, TableError> {
+fn blocks_of(kv: &dyn ReadKv, segment: Timestamp, channel: &ChannelName, page: &Page) -> Result<KeyRange> {
     let mut range = keys::blocks(segment, channel, newest_of(page));
     if let Some(after) = page.after.filter(|_| page.ascending) {
         kv.scan(Table::Store, &keys::blocks(segment, channel, after), Direction::Forward, &mut |key, _| {
@@ -496,10 +462,7 @@ fn blocks_of<K: ReadKv>(
 }
 
 /// The messages of a block, both decoded and packed, newest first. Ends at the first malformed one.
-pub(crate) fn records<'v>(
-    key: &[u8],
-    block: &'v [u8],
-) -> impl Iterator<Item = Result<(Record<'v>, &'v [u8]), TableError>> {
+pub(crate) fn records<'v>(key: &[u8], block: &'v [u8]) -> impl Iterator<Item = Result<(Record<'v>, &'v [u8])>> {
     let mut rest = block;
     std::iter::from_fn(move || {
         if rest.is_empty() {

@@ -8,7 +8,7 @@ use crate::kv::{Direction, Table};
 use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
 use crate::reactions::{Reaction, USERS_BYTES_MAX};
-use crate::{Changes, ChannelName, Extras, Found, Outcome, ReadKv, TableError, Timestamp, keys, reactions};
+use crate::{Changes, ChannelName, Extras, Found, Outcome, ReadKv, Result, Timestamp, keys, reactions};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -77,7 +77,7 @@ impl Note {
 /// Notes by message id.
 pub type Notes = BTreeMap<Timestamp, Vec<Note>>;
 
-pub(crate) fn put<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
+pub(crate) fn put(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
     notes.sort_by_key(Note::rank);
     match notes.is_empty() {
         true => store.delete(keys::notes(channel, id)),
@@ -86,12 +86,12 @@ pub(crate) fn put<K: ReadKv>(store: &mut Changes<'_, K>, channel: &ChannelName, 
 }
 
 /// Replaces `HasExtras` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
-fn complete<K: ReadKv>(
-    store: &Changes<'_, K>,
+fn complete(
+    store: &Changes<'_>,
     message: (&ChannelName, Timestamp),
     notes: &mut [Note],
     room: &mut usize,
-) -> Result<(), TableError> {
+) -> Result<()> {
     for note in notes {
         match note {
             Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, room)?),
@@ -102,23 +102,19 @@ fn complete<K: ReadKv>(
     Ok(())
 }
 
-fn extras<K: ReadKv>(store: &Changes<'_, K>, (channel, id): (&ChannelName, Timestamp)) -> Result<Extras, TableError> {
+fn extras(store: &Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<Extras> {
     let key = keys::extras(channel, id);
     let text = String::from_utf8(store.get(&key)?.unwrap_or_default());
     let text = text.map_err(|error| damaged(&key, error.to_string()))?;
     Extras::new(&text).map_err(|invalid| damaged(&key, invalid.to_string()))
 }
 
-pub(crate) fn of<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    id: Timestamp,
-) -> Result<Vec<Note>, TableError> {
+pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {
     Ok(store.read(&keys::notes(channel, id))?.unwrap_or_default())
 }
 
 /// Adds its notes to the answer about one message.
-pub(crate) fn of_outcome<K: ReadKv>(store: &Changes<'_, K>, outcome: Outcome) -> Result<Outcome, TableError> {
+pub(crate) fn of_outcome(store: &Changes<'_>, outcome: Outcome) -> Result<Outcome> {
     let Some(message) = outcome.message() else { return Ok(outcome) };
     let mut room = USERS_BYTES_MAX;
     let mut notes = of(store, &message.channel, message.id)?;
@@ -127,7 +123,7 @@ pub(crate) fn of_outcome<K: ReadKv>(store: &Changes<'_, K>, outcome: Outcome) ->
 }
 
 /// Adds the notes of all messages to a query result. `is_sparse` means that the page skips messages of its channel.
-pub(crate) fn of_found<K: ReadKv>(kv: &K, found: Found, is_sparse: bool) -> Result<Found, TableError> {
+pub(crate) fn of_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result<Found> {
     if let Found::Until(found, last) = found {
         let (found, is_cut) = noted(kv, *found, is_sparse)?;
         return Ok(if is_cut { found } else { Found::Until(found.into(), last) });
@@ -136,7 +132,7 @@ pub(crate) fn of_found<K: ReadKv>(kv: &K, found: Found, is_sparse: bool) -> Resu
 }
 
 /// Adds the notes. Also returns whether the page became too long and was truncated.
-fn noted<K: ReadKv>(kv: &K, mut found: Found, is_sparse: bool) -> Result<(Found, bool), TableError> {
+fn noted(kv: &dyn ReadKv, mut found: Found, is_sparse: bool) -> Result<(Found, bool)> {
     let store = Changes::new(kv);
     let (notes, full_at) = match &found {
         Found::Message(message) => {
@@ -197,12 +193,12 @@ fn end_before(found: &mut Found, id: Timestamp) {
 
 /// The notes of these messages, read one by one unless they are `known`. Also returns the first message whose extras
 /// and files do not fit on the page.
-fn of_each<'m, K: ReadKv>(
-    store: &Changes<'_, K>,
+fn of_each<'m>(
+    store: &Changes<'_>,
     messages: impl Iterator<Item = (&'m ChannelName, Timestamp)>,
     mut known: Option<Notes>,
     mut room: usize,
-) -> Result<(Notes, Option<Timestamp>), TableError> {
+) -> Result<(Notes, Option<Timestamp>)> {
     let (mut notes, mut bytes) = (Notes::new(), 0);
     for message in messages {
         let mut own = match &mut known {
@@ -227,7 +223,7 @@ fn of_each<'m, K: ReadKv>(
 const OTHERS_MAX: u32 = 500;
 
 /// Reads the notes of adjacent messages with one scan. `None` if too many hidden replies lie between them.
-fn of_page<K: ReadKv>(kv: &K, messages: &Messages) -> Result<Option<Notes>, TableError> {
+fn of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Option<Notes>> {
     let ids = || messages.iter().map(|message| message.id);
     let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return Ok(Some(Notes::new())) };
     // Most pages have no notes at all.

@@ -6,7 +6,7 @@
 
 use crate::changes::{damaged, encode};
 use crate::model::STARS_MAX;
-use crate::{Changes, ChannelName, ReadKv, TableError, Timestamp, UserName, keys};
+use crate::{Changes, ChannelName, Result, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How many users one record holds.
@@ -66,11 +66,7 @@ impl Roll<'_> {
     }
 
     /// All users, ordered by place. Reports damage if `places` refers to a missing user.
-    pub(crate) fn users<K: ReadKv>(
-        &self,
-        store: &Changes<'_, K>,
-        places: &Places,
-    ) -> Result<Vec<UserName>, TableError> {
+    pub(crate) fn users(&self, store: &Changes<'_>, places: &Places) -> Result<Vec<UserName>> {
         let mut users = Vec::new();
         for part in 0..PARTS_MAX {
             let more: Vec<UserName> = store.read(&self.key(part))?.unwrap_or_default();
@@ -87,19 +83,14 @@ impl Roll<'_> {
     }
 
     /// Whether the user has a place already, or a place is free.
-    pub(crate) fn has_place_for<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Result<bool, TableError> {
+    pub(crate) fn has_place_for(&self, store: &Changes<'_>, user: &UserName) -> Result<bool> {
         let last: Option<Vec<UserName>> = store.read(&self.key(PARTS_MAX - 1))?;
         let is_full = last.is_some_and(|last| last.len() >= PART_USERS);
         Ok(!is_full || self.users(store, &Places::default())?.contains(user))
     }
 
     /// Gives a new user the next place. Returns false if the list is full.
-    pub(crate) fn add<K: ReadKv>(
-        &self,
-        store: &mut Changes<'_, K>,
-        users: &mut Vec<UserName>,
-        user: &UserName,
-    ) -> bool {
+    pub(crate) fn add(&self, store: &mut Changes<'_>, users: &mut Vec<UserName>, user: &UserName) -> bool {
         let part = users.len() / PART_USERS;
         let Some(number) = u8::try_from(part).ok().filter(|part| *part < PARTS_MAX) else { return false };
         users.push(user.clone());
@@ -107,7 +98,7 @@ impl Roll<'_> {
         true
     }
 
-    pub(crate) fn clear<K: ReadKv>(&self, store: &mut Changes<'_, K>) -> Result<(), TableError> {
+    pub(crate) fn clear(&self, store: &mut Changes<'_>) -> Result<()> {
         for part in 0..PARTS_MAX {
             if store.get(&self.key(part))?.is_none() {
                 break;

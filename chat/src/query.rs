@@ -12,7 +12,7 @@ use crate::model::{PAGE_BYTES_MAX, PAGE_MAX};
 use crate::page::Messages;
 use crate::threads::LeftOut;
 use crate::{
-    Caller, Changes, ChannelName, Found, Gate, Message, Page, Proof, Query, ReadKv, Refusal, Right, TableError, Text,
+    Caller, Changes, ChannelName, Found, Gate, Message, Page, Proof, Query, ReadKv, Refusal, Result, Right, Text,
     Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, keys, messages, notes, page,
     retention, search, stars,
 };
@@ -22,7 +22,7 @@ use std::ops::ControlFlow;
 type Answer = Result<Found, Refusal>;
 
 /// Checks the caller's permission, and answers the query.
-pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Answer, TableError> {
+pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Answer> {
     let (caller, query) = query.split();
     let store = Changes::new(kv);
     if let Some(right) = right(query, caller) {
@@ -48,7 +48,7 @@ pub(crate) enum Reader<'a> {
 }
 
 impl Reader<'_> {
-    pub(crate) fn may_see<K: ReadKv>(self, store: &Changes<'_, K>, channel: &ChannelName) -> Result<bool, TableError> {
+    pub(crate) fn may_see(self, store: &Changes<'_>, channel: &ChannelName) -> Result<bool> {
         match self {
             Self::Is(user) => conversations::may_see(store, channel, user),
             Self::Gateway => Ok(true),
@@ -82,14 +82,14 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
     }
 }
 
-fn access<K: ReadKv>(store: &Changes<'_, K>, caller: Option<&Caller>) -> Result<Found, TableError> {
+fn access(store: &Changes<'_>, caller: Option<&Caller>) -> Result<Found> {
     let proven = caller.filter(|caller| caller.proof != Proof::Claimed);
     let account = proven.map(|caller| accounts::one(store, &caller.user)).transpose()?.flatten();
     Ok(Found::Access { is_closed: accounts::is_closed(store)?, account })
 }
 
 /// Answers a query without checking the caller's permission. `reader` still limits the visible channels.
-pub(crate) fn find_all<K: ReadKv>(kv: &K, query: &Query, reader: Reader<'_>) -> Result<Answer, TableError> {
+pub(crate) fn find_all(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Answer> {
     match answer(kv, query, reader)? {
         Ok(found) => {
             notes::of_found(kv, found, matches!(query.split().1, Query::Stars { .. } | Query::Replies { .. })).map(Ok)
@@ -98,7 +98,7 @@ pub(crate) fn find_all<K: ReadKv>(kv: &K, query: &Query, reader: Reader<'_>) -> 
     }
 }
 
-fn answer<K: ReadKv>(kv: &K, query: &Query, reader: Reader<'_>) -> Result<Answer, TableError> {
+fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Answer> {
     let store = Changes::new(kv);
     match query {
         Query::History { channel, page } => {
@@ -186,12 +186,12 @@ pub fn nothing(query: &Query) -> Answer {
     }
 }
 
-fn within<K: ReadKv>(
-    store: &Changes<'_, K>,
+fn within(
+    store: &Changes<'_>,
     reader: Reader<'_>,
     channel: &ChannelName,
-    read: impl FnOnce() -> Result<Found, TableError>,
-) -> Result<Answer, TableError> {
+    read: impl FnOnce() -> Result<Found>,
+) -> Result<Answer> {
     match channels::find(store, channel)? {
         Some(_) if reader.may_see(store, channel)? => read().map(Ok),
         Some(_) | None => Ok(Err(Refusal::ChannelNotFound(channel.clone()))),
@@ -199,13 +199,13 @@ fn within<K: ReadKv>(
 }
 
 /// A message with its stars.
-pub(crate) fn find<K: ReadKv>(store: &Changes<'_, K>, id: Timestamp) -> Result<Option<Message>, TableError> {
+pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Option<Message>> {
     let Some(place) = messages::place(store, id)? else { return Ok(None) };
     Ok(Some(with_stars(store, messages::read_at(store, &place, id)?)?.0))
 }
 
 /// Adds the stars to a message. Also returns the number of bytes read for them.
-fn with_stars<K: ReadKv>(store: &Changes<'_, K>, message: Message) -> Result<(Message, usize), TableError> {
+fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)> {
     let places = stars::now(store, &message.channel, message.id)?;
     let (starred_by, bytes) = stars::names(store, (&message.channel, message.id), &places)?;
     Ok((Message { starred_by, ..message }, bytes))
@@ -239,12 +239,12 @@ impl Room {
 }
 
 /// One page of a range: the pairs, and whether there are more.
-pub(crate) fn page_of<K: ReadKv, T>(
-    kv: &K,
+pub(crate) fn page_of<T>(
+    kv: &dyn ReadKv,
     range: &KeyRange,
     (limit, direction): (u32, Direction),
-    mut read: impl FnMut(&[u8], &[u8]) -> Result<T, TableError>,
-) -> Result<(Vec<T>, bool), TableError> {
+    mut read: impl FnMut(&[u8], &[u8]) -> Result<T>,
+) -> Result<(Vec<T>, bool)> {
     let (mut found, mut room) = (Vec::new(), Room::of(limit));
     kv.scan(Table::Store, range, direction, &mut |key, value| {
         let taken = room.take(value.len());
@@ -256,16 +256,11 @@ pub(crate) fn page_of<K: ReadKv, T>(
     Ok((found, room.has_more))
 }
 
-pub(crate) fn id_of(key: &[u8]) -> Result<Timestamp, TableError> {
+pub(crate) fn id_of(key: &[u8]) -> Result<Timestamp> {
     keys::id_of(key).ok_or_else(|| damaged(key, "ends with no id"))
 }
 
-fn history<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    page: &Page,
-    left_out: &LeftOut,
-) -> Result<Found, TableError> {
+fn history(store: &Changes<'_>, channel: &ChannelName, page: &Page, left_out: &LeftOut) -> Result<Found> {
     let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Room::of(page.limit));
     let (mut has_edits, mut rest) = (false, *page);
     loop {
@@ -302,12 +297,7 @@ fn history<K: ReadKv>(
 }
 
 /// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
-fn edit<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    shown: &mut Messages,
-    limit: u32,
-) -> Result<bool, TableError> {
+fn edit(store: &Changes<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
     let (mut edited, mut room) = (Messages::new(channel.clone()), Room::of(limit));
     for message in shown.iter() {
         let later =
@@ -328,13 +318,13 @@ type Starred = Vec<(Timestamp, Vec<UserName>)>;
 
 /// Reads the stars of a page with one scan, in page order. Also returns the first message whose stars exceed the byte
 /// limit. This is never the first message of the page.
-fn stars_of<K: ReadKv>(
-    store: &Changes<'_, K>,
+fn stars_of(
+    store: &Changes<'_>,
     channel: &ChannelName,
     ids: &[Timestamp],
     left_out: &LeftOut,
     direction: Direction,
-) -> Result<(Starred, Option<Timestamp>), TableError> {
+) -> Result<(Starred, Option<Timestamp>)> {
     let (mut found, mut starred, mut bytes) = (Vec::new(), Vec::new(), 0);
     let (Some(first), Some(last)) = (ids.iter().min(), ids.iter().max()) else { return Ok((starred, None)) };
     let range = keys::starred_between(channel, *first, *last);
@@ -356,12 +346,7 @@ fn stars_of<K: ReadKv>(
     Ok((starred, None))
 }
 
-fn starred<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    user: Option<&UserName>,
-    page: &Page,
-) -> Result<Found, TableError> {
+fn starred(store: &Changes<'_>, channel: &ChannelName, user: Option<&UserName>, page: &Page) -> Result<Found> {
     let range = match user {
         Some(user) => keys::user_starred(channel, user, page),
         None => keys::starred(channel, page),
@@ -370,24 +355,14 @@ fn starred<K: ReadKv>(
 }
 
 /// A page of the messages that an index lists.
-fn listed<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    page: &Page,
-    range: &KeyRange,
-) -> Result<Found, TableError> {
+fn listed(store: &Changes<'_>, channel: &ChannelName, page: &Page, range: &KeyRange) -> Result<Found> {
     let (ids, has_more) = page_of(store.kv(), range, (page.limit, keys::direction(page)), |key, _| id_of(key))?;
     let messages = read_each(store, ids.iter().map(|id| (*id, channel)))?;
     let has_more = has_more || messages.len() < ids.len();
     Ok(Found::Messages { messages: Messages::of(channel.clone(), &messages), has_more })
 }
 
-fn stars_of_user<K: ReadKv>(
-    store: &Changes<'_, K>,
-    reader: Reader<'_>,
-    user: &UserName,
-    page: &Page,
-) -> Result<Found, TableError> {
+fn stars_of_user(store: &Changes<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Found> {
     let may_see = |channel: &ChannelName| reader.may_see(store, channel);
     let (starred, has_more) = everywhere::starred_by(store.kv(), user, page, &may_see)?;
     let messages = read_each(store, starred.iter().map(|(id, channel)| (*id, channel)))?;
@@ -396,10 +371,10 @@ fn stars_of_user<K: ReadKv>(
 }
 
 /// Reads messages with their stars, up to the byte limit of a page.
-pub(crate) fn read_each<'a, K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn read_each<'a>(
+    store: &Changes<'_>,
     wanted: impl Iterator<Item = (Timestamp, &'a ChannelName)>,
-) -> Result<Vec<Message>, TableError> {
+) -> Result<Vec<Message>> {
     let (mut messages, mut bytes) = (Vec::new(), 0);
     for (id, channel) in wanted {
         if bytes >= PAGE_BYTES_MAX {
@@ -412,7 +387,7 @@ pub(crate) fn read_each<'a, K: ReadKv>(
     Ok(messages)
 }
 
-fn list<K: ReadKv>(kv: &K, limit: u32, after: Option<&ChannelName>) -> Result<Found, TableError> {
+fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<Found> {
     let mut removed = BTreeSet::new();
     kv.scan(Table::Store, &keys::all_removed(after), Direction::Forward, &mut |key, _| {
         removed.insert(key[1..].to_vec());

@@ -6,7 +6,7 @@
 use crate::changes::encode;
 use crate::names::EMOJI_BYTES_MAX;
 use crate::places::Roll;
-use crate::{Changes, ChannelName, Emoji, Places, ReadKv, TableError, Timestamp, UserName, keys};
+use crate::{Changes, ChannelName, Emoji, Places, Result, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// Distinct reactions per message.
@@ -47,16 +47,12 @@ fn roll(message: MessageOf<'_>) -> Roll<'_> {
     Roll { letter: b'W', message }
 }
 
-fn given<K: ReadKv>(store: &Changes<'_, K>, (channel, id): MessageOf<'_>) -> Result<Given, TableError> {
+fn given(store: &Changes<'_>, (channel, id): MessageOf<'_>) -> Result<Given> {
     Ok(store.read(&keys::reactions(channel, id))?.unwrap_or_default())
 }
 
 /// Whether a user has given this reaction.
-pub(crate) fn has<K: ReadKv>(
-    store: &Changes<'_, K>,
-    message: MessageOf<'_>,
-    (user, name): (&UserName, &Emoji),
-) -> Result<bool, TableError> {
+pub(crate) fn has(store: &Changes<'_>, message: MessageOf<'_>, (user, name): (&UserName, &Emoji)) -> Result<bool> {
     let given = given(store, message)?;
     let Some((_, places)) = given.iter().find(|(known, _)| known == name) else { return Ok(false) };
     let users = roll(message).users(store, &Places::default())?;
@@ -64,11 +60,11 @@ pub(crate) fn has<K: ReadKv>(
 }
 
 /// Whether there is room for this user and this name.
-pub(crate) fn has_place_for<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn has_place_for(
+    store: &Changes<'_>,
     message: MessageOf<'_>,
     (user, name): (&UserName, &Emoji),
-) -> Result<bool, TableError> {
+) -> Result<bool> {
     let given = given(store, message)?;
     let has_name = given.len() < NAMES_MAX || given.iter().any(|(known, _)| known == name);
     Ok(has_name && roll(message).has_place_for(store, user)?)
@@ -83,11 +79,11 @@ pub(crate) struct Left {
 }
 
 /// Adds or removes a reaction. `None` if the limit of names or users is reached.
-pub(crate) fn set<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+pub(crate) fn set(
+    store: &mut Changes<'_>,
     message: MessageOf<'_>,
     (user, name, on): (&UserName, &Emoji, bool),
-) -> Result<Option<Left>, TableError> {
+) -> Result<Option<Left>> {
     let mut all = given(store, message)?;
     let mut users = roll(message).users(store, &Places::default())?;
     let known = users.iter().position(|known| known == user);
@@ -115,17 +111,13 @@ pub(crate) fn set<K: ReadKv>(
     Ok(Some(Left { is_news: true, has_any: !all.is_empty() }))
 }
 
-pub(crate) fn clear<K: ReadKv>(store: &mut Changes<'_, K>, message: MessageOf<'_>) -> Result<(), TableError> {
+pub(crate) fn clear(store: &mut Changes<'_>, message: MessageOf<'_>) -> Result<()> {
     store.delete(keys::reactions(message.0, message.1));
     roll(message).clear(store)
 }
 
 /// The reactions of a message. They list their users until the byte budget `room` is used up.
-pub(crate) fn shown<K: ReadKv>(
-    store: &Changes<'_, K>,
-    message: MessageOf<'_>,
-    room: &mut usize,
-) -> Result<Vec<Reaction>, TableError> {
+pub(crate) fn shown(store: &Changes<'_>, message: MessageOf<'_>, room: &mut usize) -> Result<Vec<Reaction>> {
     let users = if *room == 0 { Vec::new() } else { roll(message).users(store, &Places::default())? };
     let shown = given(store, message)?.into_iter().map(|(name, places)| {
         let count = places.count();
@@ -142,7 +134,7 @@ pub(crate) fn shown<K: ReadKv>(
 }
 
 /// The reactions of a message with all their users.
-pub(crate) fn complete<K: ReadKv>(store: &Changes<'_, K>, message: MessageOf<'_>) -> Result<Vec<Reaction>, TableError> {
+pub(crate) fn complete(store: &Changes<'_>, message: MessageOf<'_>) -> Result<Vec<Reaction>> {
     let users = roll(message).users(store, &Places::default())?;
     let all = given(store, message)?.into_iter();
     Ok(all

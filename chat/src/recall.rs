@@ -7,8 +7,8 @@
 
 use crate::changes::damaged;
 use crate::{
-    Action, Changes, ChannelName, Message, Outcome, Places, ReadKv, TableError, Timestamp, UserName, channels,
-    conversations, keys, messages, notes, stars,
+    Action, Changes, ChannelName, Message, Outcome, Places, Result, Timestamp, UserName, channels, conversations, keys,
+    messages, notes, stars,
 };
 use serde::{Deserialize, Serialize};
 
@@ -63,7 +63,7 @@ pub enum Memory {
 
 impl Memory {
     /// Must be called directly after the operation is applied.
-    pub fn of<K: ReadKv>(store: &Changes<'_, K>, action: &Action, outcome: &Outcome) -> Result<Self, TableError> {
+    pub fn of(store: &Changes<'_>, action: &Action, outcome: &Outcome) -> Result<Self> {
         let request = fingerprint(action);
         Ok(match outcome {
             Outcome::WithNotes(outcome, _) => return Self::of(store, action, outcome),
@@ -103,7 +103,7 @@ impl Memory {
 
 /// Rebuilds the first answer. Returns only the id if the user has lost access to the conversation, or if the message
 /// has expired.
-pub fn recall<K: ReadKv>(store: &Changes<'_, K>, user: &UserName, memory: &Memory) -> Result<Outcome, TableError> {
+pub fn recall(store: &Changes<'_>, user: &UserName, memory: &Memory) -> Result<Outcome> {
     if let Memory::Posted { channel, id, .. }
     | Memory::PostedFirst { channel, id, .. }
     | Memory::Starred { channel, id, .. } = memory
@@ -111,7 +111,7 @@ pub fn recall<K: ReadKv>(store: &Changes<'_, K>, user: &UserName, memory: &Memor
     {
         return Ok(Outcome::Done(*id));
     }
-    let noted = |outcome: Result<Outcome, TableError>| notes::of_outcome(store, outcome?);
+    let noted = |outcome: Result<Outcome>| notes::of_outcome(store, outcome?);
     match memory {
         Memory::Aborted => Ok(Outcome::Aborted),
         Memory::Done { id, .. } => Ok(Outcome::Done(*id)),

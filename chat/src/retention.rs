@@ -6,7 +6,7 @@
 use crate::changes::{damaged, decode};
 use crate::kv::{Direction, Table};
 use crate::{
-    Changes, ChannelName, Found, Note, ReadKv, TableError, Timestamp, conversations, files, keys, messages, notes,
+    Changes, ChannelName, Found, Note, ReadKv, Result, Timestamp, conversations, files, keys, messages, notes,
     reactions, stars, threads,
 };
 use std::ops::ControlFlow;
@@ -15,11 +15,7 @@ use std::ops::ControlFlow;
 const REMOVED_MAX: usize = 1_000;
 
 /// Removes the oldest expired messages of a channel.
-pub(crate) fn remove_old<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    channel: &ChannelName,
-    now: Timestamp,
-) -> Result<(), TableError> {
+pub(crate) fn remove_old(store: &mut Changes<'_>, channel: &ChannelName, now: Timestamp) -> Result<()> {
     let Some(kept_us) = conversations::details(store, channel)?.kept_us else { return Ok(()) };
     let newest = Timestamp(now.0.saturating_sub(kept_us));
     for block in messages::old_blocks(store.kv(), channel, newest, REMOVED_MAX)? {
@@ -31,7 +27,7 @@ pub(crate) fn remove_old<K: ReadKv>(
 }
 
 /// Removes the records that belong to a message.
-fn remove<K: ReadKv>(store: &mut Changes<'_, K>, (channel, id): (&ChannelName, Timestamp)) -> Result<(), TableError> {
+fn remove(store: &mut Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
     for note in notes::of(store, channel, id)? {
         match note {
             Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,
@@ -51,7 +47,7 @@ fn remove<K: ReadKv>(store: &mut Changes<'_, K>, (channel, id): (&ChannelName, T
 }
 
 /// The channels that hold expired messages or an abandoned upload.
-pub(crate) fn expired<K: ReadKv>(kv: &K, now: Timestamp) -> Result<Found, TableError> {
+pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp) -> Result<Found> {
     let mut kept = Vec::new();
     kv.scan(Table::Store, &keys::all_details(), Direction::Forward, &mut |key, value| {
         let details: conversations::Details = decode(key, value)?;

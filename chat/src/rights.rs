@@ -3,9 +3,7 @@
 //! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But tokens,
 //! passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 
-use crate::{
-    Changes, ChannelName, Proof, ReadKv, Refusal, Scope, TableError, Token, TokenHash, TokenKind, UserName, accounts,
-};
+use crate::{Changes, ChannelName, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts};
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
@@ -33,21 +31,21 @@ pub enum Right<'a> {
     Token(&'a TokenHash),
 }
 
-type Checked = Result<Result<(), Refusal>, TableError>;
+type Checked = Result<Result<(), Refusal>>;
 
 /// Checks callers against one state of the table, and caches the records that they share.
-pub struct Gate<'s, 'k, K> {
-    store: &'s Changes<'k, K>,
+pub struct Gate<'s> {
+    store: &'s Changes<'s>,
     is_closed: OnceCell<bool>,
     tokens: RefCell<BTreeMap<TokenHash, Option<Token>>>,
 }
 
-impl<'s, 'k, K: ReadKv> Gate<'s, 'k, K> {
-    pub fn of(store: &'s Changes<'k, K>) -> Self {
+impl<'s> Gate<'s> {
+    pub fn of(store: &'s Changes<'s>) -> Self {
         Self { store, is_closed: OnceCell::new(), tokens: RefCell::default() }
     }
 
-    fn is_closed(&self) -> Result<bool, TableError> {
+    fn is_closed(&self) -> Result<bool> {
         match self.is_closed.get() {
             Some(is_closed) => Ok(*is_closed),
             None => {
@@ -57,7 +55,7 @@ impl<'s, 'k, K: ReadKv> Gate<'s, 'k, K> {
         }
     }
 
-    fn token(&self, hash: TokenHash) -> Result<Option<Token>, TableError> {
+    fn token(&self, hash: TokenHash) -> Result<Option<Token>> {
         if let Some(known) = self.tokens.borrow().get(&hash) {
             return Ok(known.clone());
         }

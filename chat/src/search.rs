@@ -9,7 +9,7 @@
 use crate::model::PAGE_MAX;
 use crate::page::Record;
 use crate::query::{Reader, read_each};
-use crate::{Changes, ChannelName, Found, Page, ReadKv, TableError, Timestamp, UserName, messages};
+use crate::{Changes, ChannelName, Found, Page, Result, Timestamp, UserName, messages};
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -81,8 +81,8 @@ struct Step {
 }
 
 /// A walk back in time.
-struct Walk<'w, K> {
-    store: &'w Changes<'w, K>,
+struct Walk<'w> {
+    store: &'w Changes<'w>,
     terms: &'w [Term],
     reader: Reader<'w>,
     /// Caches whether the reader may see each channel.
@@ -90,12 +90,12 @@ struct Walk<'w, K> {
     after: Option<Timestamp>,
 }
 
-impl<K: ReadKv> Walk<'_, K> {
+impl Walk<'_> {
     fn may_fit(&self, (_, user, text): Record<'_>) -> bool {
         text.is_empty() || fits(self.terms, user, text)
     }
 
-    fn may_see(&mut self, channel: &ChannelName) -> Result<bool, TableError> {
+    fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {
         if let Some(known) = self.channels.get(channel) {
             return Ok(*known);
         }
@@ -104,7 +104,7 @@ impl<K: ReadKv> Walk<'_, K> {
         Ok(may_see)
     }
 
-    fn step_in(&self, channel: &ChannelName, before: Option<Timestamp>) -> Result<Step, TableError> {
+    fn step_in(&self, channel: &ChannelName, before: Option<Timestamp>) -> Result<Step> {
         let page = Page { limit: PAGE_MAX, before, after: self.after, ascending: false };
         let mut step = Step::default();
         messages::walk(self.store.kv(), channel, &page, &mut |record, _| {
@@ -118,7 +118,7 @@ impl<K: ReadKv> Walk<'_, K> {
         Ok(step)
     }
 
-    fn step_everywhere(&mut self, before: Option<Timestamp>) -> Result<Step, TableError> {
+    fn step_everywhere(&mut self, before: Option<Timestamp>) -> Result<Step> {
         let blocks = messages::blocks_before(self.store.kv(), before, STEP)?;
         let mut step = Step { last: blocks.iter().map(|place| place.oldest).min(), ..Step::default() };
         let after = self.after;
@@ -143,7 +143,7 @@ impl<K: ReadKv> Walk<'_, K> {
     }
 
     /// Whether the current text of a message matches.
-    fn fits_now(&self, (id, channel): &(Timestamp, ChannelName)) -> Result<bool, TableError> {
+    fn fits_now(&self, (id, channel): &(Timestamp, ChannelName)) -> Result<bool> {
         let message = messages::read(self.store, channel, *id)?;
         Ok(fits(self.terms, message.user.as_str(), message.text.as_str()))
     }
@@ -155,12 +155,7 @@ pub(crate) fn channel_of(terms: &[Term]) -> Option<&ChannelName> {
 }
 
 /// A page of the messages that match all terms, in channels that the reader may see.
-pub(crate) fn find<K: ReadKv>(
-    store: &Changes<'_, K>,
-    reader: Reader<'_>,
-    terms: &[Term],
-    page: &Page,
-) -> Result<Found, TableError> {
+pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page: &Page) -> Result<Found> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after };
     let (mut found, mut looked, mut before) = (Vec::new(), 0, page.before);
@@ -190,11 +185,7 @@ pub(crate) fn find<K: ReadKv>(
     }
 }
 
-fn shown<K: ReadKv>(
-    store: &Changes<'_, K>,
-    found: &[(Timestamp, ChannelName)],
-    has_more: bool,
-) -> Result<Found, TableError> {
+fn shown(store: &Changes<'_>, found: &[(Timestamp, ChannelName)], has_more: bool) -> Result<Found> {
     let messages = read_each(store, found.iter().map(|(id, channel)| (*id, channel)))?;
     let has_more = has_more || messages.len() < found.len();
     Ok(Found::MessagesOfAll { messages, has_more })

@@ -6,16 +6,12 @@
 use crate::changes::encode;
 use crate::places::Roll;
 use crate::{
-    Change, Changes, ChannelName, Message, Outcome, Places, ReadKv, TableError, Timestamp, Turn, UserName,
-    conversations, keys, messages, notes,
+    Change, Changes, ChannelName, Message, Outcome, Places, Result, Timestamp, Turn, UserName, conversations, keys,
+    messages, notes,
 };
 
 /// The current stars of a message.
-pub(crate) fn now<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-    id: Timestamp,
-) -> Result<Places, TableError> {
+pub(crate) fn now(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Places> {
     Ok(store.read(&keys::stars(channel, id))?.unwrap_or_default())
 }
 
@@ -34,11 +30,11 @@ fn names_of(users: &[UserName], places: &Places) -> Vec<UserName> {
 }
 
 /// The sorted names of the users in `places`. Also returns the bytes read, which may be far more than these names.
-pub(crate) fn names<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn names(
+    store: &Changes<'_>,
     message: (&ChannelName, Timestamp),
     places: &Places,
-) -> Result<(Vec<UserName>, usize), TableError> {
+) -> Result<(Vec<UserName>, usize)> {
     if places.is_empty() {
         return Ok((Vec::new(), 0));
     }
@@ -48,30 +44,22 @@ pub(crate) fn names<K: ReadKv>(
 }
 
 /// Whether the user has starred the message before, or a place is free.
-pub(crate) fn has_place_for<K: ReadKv>(
-    store: &Changes<'_, K>,
-    message: (&ChannelName, Timestamp),
-    user: &UserName,
-) -> Result<bool, TableError> {
+pub(crate) fn has_place_for(store: &Changes<'_>, message: (&ChannelName, Timestamp), user: &UserName) -> Result<bool> {
     roll(message).has_place_for(store, user)
 }
 
 /// Whether a user stars a message now.
-pub(crate) fn has<K: ReadKv>(
-    store: &Changes<'_, K>,
-    (channel, id): (&ChannelName, Timestamp),
-    user: &UserName,
-) -> Result<bool, TableError> {
+pub(crate) fn has(store: &Changes<'_>, (channel, id): (&ChannelName, Timestamp), user: &UserName) -> Result<bool> {
     Ok(store.get(&keys::user_star(channel, user, id))?.is_some())
 }
 
 /// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if no place is free.
-pub(crate) fn set<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+pub(crate) fn set(
+    store: &mut Changes<'_>,
     (channel, id): (&ChannelName, Timestamp),
     user: &UserName,
     starred: bool,
-) -> Result<Option<(Vec<UserName>, bool)>, TableError> {
+) -> Result<Option<(Vec<UserName>, bool)>> {
     let mut places = now(store, channel, id)?;
     let mut users = roll((channel, id)).users(store, &places)?;
     let known = users.iter().position(|known| known == user);
@@ -95,10 +83,7 @@ pub(crate) fn set<K: ReadKv>(
     Ok(Some((names_of(&users, &places), true)))
 }
 
-pub(crate) fn clear<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    (channel, id): (&ChannelName, Timestamp),
-) -> Result<(), TableError> {
+pub(crate) fn clear(store: &mut Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
     let (users, _) = names(store, (channel, id), &now(store, channel, id)?)?;
     for user in users {
         store.delete(keys::user_star(channel, &user, id));
@@ -108,11 +93,7 @@ pub(crate) fn clear<K: ReadKv>(
 }
 
 /// Applies a star or an unstar, and returns the updated message.
-pub(crate) fn star<K: ReadKv>(
-    turn: &mut Turn<'_, '_, '_, K>,
-    id: Timestamp,
-    starred: bool,
-) -> Result<Outcome, TableError> {
+pub(crate) fn star(turn: &mut Turn<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome> {
     let Some(place) = messages::place(turn.store, id)? else { return Ok(Outcome::Aborted) };
     // An operation before this one may have removed the user from the channel.
     if !conversations::may_see(turn.store, &place.channel, Some(turn.user))? {

@@ -11,8 +11,7 @@ use crate::kv::Table;
 use crate::model::PAGE_MAX;
 use crate::query::id_of;
 use crate::{
-    Changes, ChannelName, Note, Page, ReadKv, Refusal, TableError, Timestamp, UserName, conversations, keys, messages,
-    notes,
+    Changes, ChannelName, Note, Page, Refusal, Result, Timestamp, UserName, conversations, keys, messages, notes,
 };
 use std::ops::ControlFlow;
 
@@ -20,11 +19,11 @@ use std::ops::ControlFlow;
 const LONG: u32 = 100;
 
 /// The first message of the thread that a reply to this message joins.
-pub(crate) fn first<K: ReadKv>(
-    store: &Changes<'_, K>,
+pub(crate) fn first(
+    store: &Changes<'_>,
     (channel, user): (&ChannelName, &UserName),
     to: Timestamp,
-) -> Result<Result<Timestamp, Refusal>, TableError> {
+) -> Result<Result<Timestamp, Refusal>> {
     let Some(place) = messages::place(store, to)? else { return Ok(Err(Refusal::MessageNotFound(to))) };
     if !conversations::may_see(store, &place.channel, Some(user))? {
         return Ok(Err(Refusal::MessageNotFound(to)));
@@ -42,12 +41,12 @@ pub(crate) fn first<K: ReadKv>(
 }
 
 /// Adds a reply to a thread. `left_out_after` is `Some` for a hidden reply, and holds the channel's previous message.
-pub(crate) fn join<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+pub(crate) fn join(
+    store: &mut Changes<'_>,
     (channel, first): (&ChannelName, Timestamp),
     (id, posted_at): (Timestamp, Timestamp),
     left_out_after: Option<Option<Timestamp>>,
-) -> Result<(), TableError> {
+) -> Result<()> {
     store.put(keys::reply(channel, first, id), Vec::new());
     if let Some(previous) = left_out_after {
         leave_out(store, channel, (id, previous))?;
@@ -69,11 +68,11 @@ pub(crate) fn join<K: ReadKv>(
 ///
 /// Consecutive hidden replies form a run, which a page can skip at once. Each reply names the oldest one of its run,
 /// and one record names the newest. No key is deleted here, because pages would have to scan the tombstones.
-fn leave_out<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+fn leave_out(
+    store: &mut Changes<'_>,
     channel: &ChannelName,
     (id, previous): (Timestamp, Option<Timestamp>),
-) -> Result<(), TableError> {
+) -> Result<()> {
     let run = previous.map(|previous| store.read(&keys::left_out(channel, previous))).transpose()?.flatten();
     let oldest = run.unwrap_or(id);
     store.put(keys::left_out(channel, id), encode(&oldest));
@@ -82,11 +81,7 @@ fn leave_out<K: ReadKv>(
 }
 
 /// Removes a reply from its run, if it is hidden.
-pub(crate) fn forget<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    channel: &ChannelName,
-    id: Timestamp,
-) -> Result<(), TableError> {
+pub(crate) fn forget(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<()> {
     let own = keys::left_out(channel, id);
     if let Some(run) = store.read(&own)?.map(|oldest| keys::run(channel, oldest)) {
         if store.read(&run)? == Some(id) {
@@ -98,10 +93,7 @@ pub(crate) fn forget<K: ReadKv>(
 }
 
 /// The newest message that a channel shows.
-pub(crate) fn newest_shown<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: &ChannelName,
-) -> Result<Option<Timestamp>, TableError> {
+pub(crate) fn newest_shown(store: &Changes<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
     let Some(newest) = messages::newest(store.kv(), channel, None)? else { return Ok(None) };
     match store.read(&keys::left_out(channel, newest))? {
         Some(oldest) => messages::newest(store.kv(), channel, Some(oldest)),
@@ -125,11 +117,7 @@ pub(crate) struct LeftOut(Vec<Run>);
 impl LeftOut {
     /// Reads all runs that the page can reach. A visible message separates any two runs, so the page limit bounds their
     /// number.
-    pub(crate) fn of<K: ReadKv>(
-        store: &Changes<'_, K>,
-        channel: &ChannelName,
-        page: &Page,
-    ) -> Result<Self, TableError> {
+    pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
         let (most, mut runs, mut rest) = (page.limit.min(PAGE_MAX) as usize + 2, Vec::<Run>::new(), *page);
         loop {
             let range = keys::all_left_out(channel, &rest);

@@ -3,7 +3,7 @@
 use crate::changes::encode;
 use crate::kv::Table;
 use crate::{
-    Changes, ChannelName, Note, Page, ReadKv, TableError, Timestamp, UserName, accounts, conversations, keys, messages,
+    Changes, ChannelName, Note, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys, messages,
     notes, slack,
 };
 use std::ops::ControlFlow;
@@ -39,12 +39,12 @@ fn named(before: &str, behind: &str) -> Option<UserName> {
 }
 
 /// Stores a mention for each of the users who can read the message.
-pub(crate) fn mention<K: ReadKv>(
-    store: &mut Changes<'_, K>,
+pub(crate) fn mention(
+    store: &mut Changes<'_>,
     (channel, id): (&ChannelName, Timestamp),
     author: &UserName,
     users: &[UserName],
-) -> Result<(), TableError> {
+) -> Result<()> {
     let is_open = !accounts::is_closed(store)?;
     for user in users.iter().filter(|user| *user != author) {
         let is_there = is_open || accounts::find_active(store, user)?.is_some();
@@ -56,21 +56,12 @@ pub(crate) fn mention<K: ReadKv>(
 }
 
 /// The last message of a conversation that a user has read.
-pub(crate) fn position<K: ReadKv>(
-    store: &Changes<'_, K>,
-    user: &UserName,
-    channel: &ChannelName,
-) -> Result<Option<Timestamp>, TableError> {
+pub(crate) fn position(store: &Changes<'_>, user: &UserName, channel: &ChannelName) -> Result<Option<Timestamp>> {
     store.read(&keys::position(user, channel))
 }
 
 /// Sets the read position. Returns whether it changed.
-pub(crate) fn mark<K: ReadKv>(
-    store: &mut Changes<'_, K>,
-    user: &UserName,
-    channel: &ChannelName,
-    id: Timestamp,
-) -> Result<bool, TableError> {
+pub(crate) fn mark(store: &mut Changes<'_>, user: &UserName, channel: &ChannelName, id: Timestamp) -> Result<bool> {
     let is_news = position(store, user, channel)? != Some(id);
     if is_news {
         store.put(keys::position(user, channel), encode(&id));
@@ -79,12 +70,12 @@ pub(crate) fn mark<K: ReadKv>(
 }
 
 /// How many messages after this one mention a user.
-pub(crate) fn mentions<K: ReadKv>(
-    kv: &K,
+pub(crate) fn mentions(
+    kv: &dyn ReadKv,
     user: &UserName,
     channel: &ChannelName,
     after: Option<Timestamp>,
-) -> Result<u32, TableError> {
+) -> Result<u32> {
     // The record of a mention stays when its message expires or is deleted.
     let Some(oldest) = messages::oldest(kv, channel)? else { return Ok(0) };
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));

@@ -32,8 +32,8 @@ use crate::storage::Verdict;
 use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::changes::{decode, encode};
-use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, TableError, WriteBatch};
-use lockstep_chat::{Applier, Changes, Gate, ReadKv};
+use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
+use lockstep_chat::{Applier, Changes, Gate, ReadKv, Result};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -66,19 +66,19 @@ pub struct Applied {
 }
 
 /// An empty store has the default state.
-pub fn state<K: ReadKv>(kv: &K) -> Result<State, TableError> {
+pub fn state<K: ReadKv>(kv: &K) -> Result<State> {
     let bytes = kv.get(Table::Store, keys::STATE)?;
     Ok(bytes.map(|bytes| decode(keys::STATE, &bytes)).transpose()?.unwrap_or_default())
 }
 
 /// The cluster version.
-pub fn version<K: ReadKv>(kv: &K) -> Result<u16, TableError> {
+pub fn version<K: ReadKv + ?Sized>(kv: &K) -> Result<u16> {
     let bytes = kv.get(Table::Store, keys::VERSION)?;
     Ok(bytes.map(|bytes| decode(keys::VERSION, &bytes)).transpose()?.unwrap_or(FIRST))
 }
 
 /// Computes the effect of an entry. The entry must follow the last applied one.
-pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> Result<Applied, TableError> {
+pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> Result<Applied> {
     assert!(entry.prev_hash == state.hash && entry.index == state.index.next(), "the entry follows the last one");
     let mut changes = Changes::new(kv);
     let (mut segment, mut keys_from, version) = (state.segment, state.keys_from, version(kv)?);
@@ -138,17 +138,13 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
 
 /// Validates operations before they are logged. Only committed data counts, because other waiting operations may
 /// still be aborted.
-pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>, TableError> {
+pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> {
     let store = Changes::new(kv);
     let gate = Gate::of(&store);
     operations.iter().map(|operation| examine_one(&store, &gate, operation)).collect()
 }
 
-fn examine_one<K: Kv>(
-    store: &Changes<'_, K>,
-    gate: &Gate<'_, '_, K>,
-    operation: &Operation,
-) -> Result<Verdict, TableError> {
+fn examine_one(store: &Changes<'_>, gate: &Gate<'_>, operation: &Operation) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
     if let Err(refusal) = lockstep_chat::admit(gate, (&owner.user, *proof), action)? {
         // The first request may have revoked its own token. A retry must still learn that it succeeded.
@@ -167,7 +163,7 @@ fn examine_one<K: Kv>(
     })
 }
 
-pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, OperationError>, TableError> {
+pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, OperationError>> {
     Ok(lockstep_chat::query(kv, query)?.map_err(Into::into))
 }
 
@@ -177,17 +173,17 @@ pub(crate) fn nothing(query: &Query) -> Result<Found, OperationError> {
 }
 
 /// The last view changes, oldest first.
-pub fn view_changes<K: Kv>(kv: &K, limit: usize) -> Result<Vec<Change>, TableError> {
+pub fn view_changes<K: Kv>(kv: &K, limit: usize) -> Result<Vec<Change>> {
     views::last(kv, limit)
 }
 
 /// All past and present voters, including the removed ones.
-pub fn members<K: Kv>(kv: &K) -> Result<Members, TableError> {
+pub fn members<K: Kv>(kv: &K) -> Result<Members> {
     members::all(kv)
 }
 
 /// Reads and hashes the whole store table. The result is equal on replicas that applied the same entries.
-pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash, TableError> {
+pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash> {
     let mut hasher = blake3::Hasher::new();
     kv.scan(Table::Store, &KeyRange::all(), Direction::Forward, &mut |key, value| {
         digest_pair(&mut hasher, key, value);

@@ -1,7 +1,7 @@
 //! Add a member to a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts, conversations};
+use crate::{Changes, ChannelName, Outcome, Refusal, Result, Turn, UserName, accounts, conversations};
 use serde::{Deserialize, Serialize};
 
 /// In a public channel, users can add only themselves. In a private channel, members add others.
@@ -23,7 +23,7 @@ impl Operation for AddMember {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let Self { channel, member } = self;
         if conversations::find(store, channel, Some(user))?.is_none() {
             return Ok(Err(Refusal::ChannelNotFound(channel.clone())));
@@ -36,7 +36,7 @@ impl Operation for AddMember {
         Ok(if is_known { Ok(channel.clone()) } else { Err(Refusal::UserNotFound(member.clone())) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { channel, member } = self;
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);

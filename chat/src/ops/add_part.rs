@@ -2,7 +2,7 @@
 
 use super::{Examined, Operation};
 use crate::packed::Packed;
-use crate::{Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName, files};
+use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files};
 use serde::{Deserialize, Serialize};
 
 /// Adds the next part to the file `id`. A repeated part changes nothing.
@@ -15,11 +15,11 @@ pub struct AddPart {
 }
 
 impl AddPart {
-    fn expected<K: ReadKv>(
+    fn expected(
         &self,
-        store: &Changes<'_, K>,
+        store: &Changes<'_>,
         user: &UserName,
-    ) -> Result<Result<(ChannelName, Option<files::Record>), Refusal>, TableError> {
+    ) -> Result<Result<(ChannelName, Option<files::Record>), Refusal>> {
         let bytes = u32::try_from(self.part.0.len()).unwrap_or(u32::MAX);
         files::expects(store, user, (self.id, self.offset, bytes))
     }
@@ -42,11 +42,11 @@ impl Operation for AddPart {
         Right::GoOn
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         Ok(self.expected(store, user)?.map(|(channel, _)| channel))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Ok((_, record)) = self.expected(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
         if let Some(record) = record {
             files::add(turn.store, self.id, record, &self.part)?;

@@ -3,8 +3,8 @@
 use super::{Examined, Operation};
 use crate::accounts::Record;
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Token, TokenHash, TokenKind,
-    Turn, UserName, accounts,
+    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
+    accounts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -29,12 +29,12 @@ impl Operation for AddUser {
         Right::Admin
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let is_there = accounts::find(store, &self.user)?.is_some();
         Ok(if is_there { Err(Refusal::UserExists(self.user.clone())) } else { Ok(ChannelName::accounts()) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { user, is_admin, link } = self;
         if accounts::find(turn.store, user)?.is_some() {
             return Ok(Outcome::Aborted);

@@ -1,10 +1,7 @@
 //! Add a member to a private channel, as an operator.
 
 use super::{Examined, Operation, channel_request};
-use crate::{
-    Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts, channels,
-    conversations,
-};
+use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels, conversations};
 use serde::{Deserialize, Serialize};
 
 /// The caller need not be a member. Operators use this when all members have left.
@@ -30,7 +27,7 @@ impl Operation for AdmitMember {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let Self { channel, member } = self;
         Ok(if channels::find(store, channel)?.is_none() {
             Err(Refusal::ChannelNotFound(channel.clone()))
@@ -43,7 +40,7 @@ impl Operation for AdmitMember {
         })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);
         }

@@ -3,9 +3,7 @@
 use super::{Examined, Operation, channel_request};
 use crate::changes::encode;
 use crate::files::FileInfo;
-use crate::{
-    Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, conversations, files, keys,
-};
+use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, conversations, files, keys};
 use serde::{Deserialize, Serialize};
 
 /// Reserves space for a file that the caller will attach to a message in this channel. The timestamp of the operation
@@ -19,7 +17,7 @@ pub struct BeginFile {
 }
 
 impl BeginFile {
-    fn check<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Result<Result<(), Refusal>, TableError> {
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<(), Refusal>> {
         match conversations::can_post(store, &self.channel, user, false)? {
             Ok(()) if !files::has_room(store, &self.info, self.bytes_max)? => Ok(Err(Refusal::FilesFull)),
             checked => Ok(checked),
@@ -43,11 +41,11 @@ impl Operation for BeginFile {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         Ok(self.check(store, user)?.map(|()| self.channel.clone()))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let is_taken = !turn.follows || turn.store.get(&keys::file(turn.at))?.is_some();
         if is_taken || self.check(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);

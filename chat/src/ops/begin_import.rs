@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Details, Label, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName,
-    accounts, channels, conversations, imports, keys, messages,
+    Change, Changes, ChannelName, Details, Label, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels,
+    conversations, imports, keys, messages,
 };
 use serde::{Deserialize, Serialize};
 
@@ -44,7 +44,7 @@ impl Operation for BeginImport {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         if let Some(known) = imports::channel_of(store, &self.origin.source)? {
             return Ok(Ok(known));
         }
@@ -62,7 +62,7 @@ impl Operation for BeginImport {
         Ok(if is_taken { Err(Refusal::ChannelTaken(channel)) } else { Ok(channel) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { channel, origin } = self;
         let Ok(found) = self.examine(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
         if imports::channel_of(turn.store, &origin.source)?.is_some() {

@@ -3,8 +3,8 @@
 use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::{
-    Change, Changes, ChannelChange, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts,
-    channels, conversations,
+    Change, Changes, ChannelChange, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels,
+    conversations,
 };
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,7 @@ impl Operation for ChangeChannel {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let channel = self.channel.clone();
         let found = match self.is_of_operator() {
             true => channels::find(store, &channel)?,
@@ -52,7 +52,7 @@ impl Operation for ChangeChannel {
         })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);
         }

@@ -1,7 +1,7 @@
 //! Star or unstar a message, and refuse if nothing would change.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, Star, Unstar};
-use crate::{Changes, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, stars};
+use crate::{Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, stars};
 use serde::{Deserialize, Serialize};
 
 /// Like [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients expect this.
@@ -23,7 +23,7 @@ impl Operation for ChangeStar {
         [&b"j"[..], &self.id.0.to_be_bytes(), &[u8::from(self.on)]].concat()
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let Self { id, on } = *self;
         let examined = if on { Star { id }.examine(store, user)? } else { Unstar { id }.examine(store, user)? };
         let Ok(channel) = examined else { return Ok(examined) };
@@ -31,7 +31,7 @@ impl Operation for ChangeStar {
         Ok(if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id)) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);
         }

@@ -3,9 +3,7 @@
 use super::{Examined, Operation};
 use crate::accounts::UserChange;
 use crate::changes::encode;
-use crate::{
-    AccountChange, Change, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts,
-};
+use crate::{AccountChange, Change, Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -30,7 +28,7 @@ impl Operation for ChangeUser {
         }
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let ends_admin = *self.change == UserChange::Admin(false);
         // A disabled user can lose the admin role, because the account may be enabled again.
         let account = accounts::find(store, &self.user)?.filter(|account| ends_admin || !account.is_disabled);
@@ -40,7 +38,7 @@ impl Operation for ChangeUser {
         Ok(if is_last { Err(Refusal::LastAdmin(self.user.clone())) } else { Ok(ChannelName::accounts()) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);
         }

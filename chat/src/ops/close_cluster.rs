@@ -1,7 +1,7 @@
 //! Close the cluster: from then on, callers must authenticate.
 
 use super::{Examined, Operation};
-use crate::{AccountChange, Changes, ChannelName, Outcome, ReadKv, Right, TableError, Turn, UserName, accounts, keys};
+use crate::{AccountChange, Changes, ChannelName, Outcome, Result, Right, Turn, UserName, accounts, keys};
 use serde::{Deserialize, Serialize};
 
 /// Cannot be undone, because an open cluster would expose its private conversations.
@@ -20,11 +20,11 @@ impl Operation for CloseCluster {
         Right::Secret
     }
 
-    fn examine<K: ReadKv>(&self, _: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
         Ok(Ok(ChannelName::accounts()))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if accounts::is_closed(turn.store)? {
             return Ok(Outcome::Done(turn.at));
         }

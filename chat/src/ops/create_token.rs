@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Token, TokenHash, TokenKind,
-    Turn, UserName, accounts, conversations,
+    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
+    accounts, conversations,
 };
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,7 @@ impl Operation for CreateToken {
         if *self.kind == TokenKind::Browser { Right::SignIn } else { Right::Own(&self.user) }
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let is_active = accounts::find_active(store, &self.user)?.is_some();
         if !is_active || *self.kind == TokenKind::Link {
             return Ok(Err(Refusal::UserNotFound(self.user.clone())));
@@ -53,7 +53,7 @@ impl Operation for CreateToken {
         Ok(if is_full { Err(Refusal::TooManyTokens) } else { Ok(ChannelName::accounts()) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);
         }

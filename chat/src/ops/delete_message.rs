@@ -3,8 +3,7 @@
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::edits::Changeable;
 use crate::{
-    AccountChange, Change, Changes, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, accounts, audit,
-    edits,
+    AccountChange, Change, Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, accounts, audit, edits,
 };
 use serde::{Deserialize, Serialize};
 
@@ -16,11 +15,7 @@ pub struct DeleteMessage {
 }
 
 impl DeleteMessage {
-    fn check<K: ReadKv>(
-        &self,
-        store: &Changes<'_, K>,
-        user: &UserName,
-    ) -> Result<Result<Changeable, Refusal>, TableError> {
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Changeable, Refusal>> {
         Changeable::find(store, (self.id, user), |message| {
             let may_delete = message.author == *user || accounts::is_admin(store, user)?;
             Ok((!may_delete).then_some(Refusal::NotAuthor(self.id)))
@@ -40,11 +35,11 @@ impl Operation for DeleteMessage {
         [&b"z"[..], &self.id.0.to_be_bytes()].concat()
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         Ok(self.check(store, user)?.map(|message| message.place.channel))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Ok(message) = self.check(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
         if !message.is_deleted() {
             let (channel, user) = (message.place.channel.clone(), message.author.clone());

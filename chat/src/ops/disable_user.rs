@@ -1,9 +1,7 @@
 //! Disable a user's account.
 
 use super::{Examined, Operation};
-use crate::{
-    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Turn, UserName, accounts,
-};
+use crate::{AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts};
 use serde::{Deserialize, Serialize};
 
 /// Removes the user's password and all tokens. Messages and stars stay. A new password link enables the account again.
@@ -24,7 +22,7 @@ impl Operation for DisableUser {
         Right::Admin
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let Some(account) = accounts::find(store, &self.user)? else {
             return Ok(Err(Refusal::UserNotFound(self.user.clone())));
         };
@@ -32,7 +30,7 @@ impl Operation for DisableUser {
         Ok(if is_last { Err(Refusal::LastAdmin(self.user.clone())) } else { Ok(ChannelName::accounts()) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         // An operation before this one may have disabled the other admins.
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);

@@ -3,10 +3,7 @@
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::changes::encode;
 use crate::edits::Changeable;
-use crate::{
-    Change, Changes, Extras, Outcome, ReadKv, Refusal, TableError, Text, Timestamp, Turn, UserName, conversations,
-    edits,
-};
+use crate::{Change, Changes, Extras, Outcome, Refusal, Result, Text, Timestamp, Turn, UserName, conversations, edits};
 use serde::{Deserialize, Serialize};
 
 /// Only the author may edit a message.
@@ -23,11 +20,7 @@ pub struct EditMessage {
 }
 
 impl EditMessage {
-    fn check<K: ReadKv>(
-        &self,
-        store: &Changes<'_, K>,
-        user: &UserName,
-    ) -> Result<Result<Changeable, Refusal>, TableError> {
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Changeable, Refusal>> {
         let id = self.id;
         Changeable::find(store, (id, user), |message| {
             let channel = &message.place.channel;
@@ -62,11 +55,11 @@ impl Operation for EditMessage {
         [&b"x"[..], &self.id.0.to_be_bytes(), &beside, self.text.as_str().as_bytes()].concat()
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         Ok(self.check(store, user)?.map(|message| message.place.channel))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Ok(message) = self.check(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
         let channel = message.place.channel.clone();
         message.edit(turn, self.id, (&self.text, self.extras.as_deref()))?;

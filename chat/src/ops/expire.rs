@@ -1,7 +1,7 @@
 //! Remove the messages of a channel that are too old.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Changes, ChannelName, Outcome, ReadKv, Right, TableError, Turn, UserName, files, retention};
+use crate::{Changes, ChannelName, Outcome, Result, Right, Turn, UserName, files, retention};
 use serde::{Deserialize, Serialize};
 
 /// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
@@ -28,11 +28,11 @@ impl Operation for Expire {
     }
 
     /// The channel need not exist: a removed channel can have an abandoned upload.
-    fn examine<K: ReadKv>(&self, _: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
         Ok(Ok(self.channel.clone()))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         files::remove_unused(turn.store, turn.at)?;
         retention::remove_old(turn.store, &self.channel, turn.at)?;
         Ok(Outcome::Done(turn.at))

@@ -4,8 +4,8 @@ use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::names::USER_BYTES_MAX;
 use crate::{
-    Change, Changes, ChannelName, Emoji, Extras, Outcome, ReadKv, Refusal, Right, TableError, Text, Timestamp, Turn,
-    UserName, channels, imports, keys,
+    Change, Changes, ChannelName, Emoji, Extras, Outcome, Refusal, Result, Right, Text, Timestamp, Turn, UserName,
+    channels, imports, keys,
 };
 use serde::{Deserialize, Serialize};
 
@@ -89,13 +89,13 @@ impl Operation for Import {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let channel = self.channel.clone();
         let is_begun = channels::find(store, &channel)?.is_some() && store.get(&keys::origin(&channel))?.is_some();
         Ok(if is_begun { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel)) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if !turn.follows || self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);
         }

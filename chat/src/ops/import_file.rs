@@ -5,8 +5,7 @@ use crate::changes::encode;
 use crate::files::{FILES_MAX, File, FileInfo};
 use crate::packed::Packed;
 use crate::{
-    Changes, ChannelName, Note, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName, files, imports,
-    notes,
+    Changes, ChannelName, Note, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files, imports, notes,
 };
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +38,7 @@ struct Target {
 }
 
 impl ImportFile {
-    fn target<K: ReadKv>(&self, store: &Changes<'_, K>) -> Result<Result<Target, Refusal>, TableError> {
+    fn target(&self, store: &Changes<'_>) -> Result<Result<Target, Refusal>> {
         let ImportedPart { posted_at, position, ref info, offset, ref content, bytes_max } = *self.part;
         let needless = Refusal::NothingToChange(posted_at);
         let Some(id) = imports::id_if_kept(store, &self.channel, posted_at)? else { return Ok(Err(needless)) };
@@ -87,11 +86,11 @@ impl Operation for ImportFile {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         Ok(self.target(store)?.map(|_| self.channel.clone()))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { channel, part } = self;
         let (Ok(Target { id, mut files }), true) = (self.target(turn.store)?, turn.follows) else {
             return Ok(Outcome::Aborted);

@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Token, TokenHash, TokenKind,
-    Turn, UserName, accounts,
+    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
+    accounts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -27,12 +27,12 @@ impl Operation for LinkUser {
         Right::Admin
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let is_there = accounts::find(store, &self.user)?.is_some();
         Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::UserNotFound(self.user.clone())) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { user, link } = self;
         let Some(mut account) = accounts::find(turn.store, user)? else { return Ok(Outcome::Aborted) };
         account.is_disabled = false;

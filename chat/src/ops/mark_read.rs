@@ -1,10 +1,7 @@
 //! Note how far a user has read a conversation.
 
 use super::{Examined, Operation, channel_request};
-use crate::{
-    Change, Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, conversations,
-    unread,
-};
+use crate::{Change, Changes, ChannelName, Outcome, Refusal, Result, Timestamp, Turn, UserName, conversations, unread};
 use serde::{Deserialize, Serialize};
 
 /// Sets the caller's read position to message `id`. The position may move back, to mark messages as unread.
@@ -27,12 +24,12 @@ impl Operation for MarkRead {
     }
 
     /// Locks the accounts instead of the conversation, so that writes to the conversation need not wait.
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let is_there = conversations::find(store, &self.channel, Some(user))?.is_some();
         Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::ChannelNotFound(self.channel.clone())) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { channel, id } = self;
         if conversations::find(turn.store, channel, Some(turn.user))?.is_none() {
             return Ok(Outcome::Aborted);

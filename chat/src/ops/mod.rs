@@ -69,9 +69,7 @@ pub use set_password::SetPassword;
 pub use star::Star;
 pub use unstar::Unstar;
 
-use crate::{
-    Changes, ChannelName, Gate, Outcome, Proof, ReadKv, Refusal, Right, TableError, Turn, UserName, conversations,
-};
+use crate::{Changes, ChannelName, Gate, Outcome, Proof, Refusal, Result, Right, Turn, UserName, conversations};
 use serde::de::{EnumAccess, Error, VariantAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
@@ -80,7 +78,7 @@ use std::fmt;
 const MESSAGE_WEIGHT: usize = 4 << 10;
 
 /// The result of validation: the channel to lock, or the refusal.
-type Examined = Result<Result<ChannelName, Refusal>, TableError>;
+type Examined = Result<Result<ChannelName, Refusal>>;
 
 /// One kind of write.
 pub trait Operation {
@@ -118,9 +116,9 @@ pub trait Operation {
     }
 
     /// Validates the operation before it is logged, and returns the channel to lock.
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined;
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined;
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError>;
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome>;
 
     /// The relative frequency of this operation in the simulator.
     #[cfg(feature = "sim")]
@@ -182,11 +180,11 @@ macro_rules! operations {
                 match self { $(Self::$operation(operation) => operation.right()),* }
             }
 
-            fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+            fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
                 match self { $(Self::$operation(operation) => operation.examine(store, user)),* }
             }
 
-            pub(crate) fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+            pub(crate) fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
                 match self { $(Self::$operation(operation) => operation.apply(turn)),* }
             }
         }
@@ -295,11 +293,7 @@ impl Action {
 }
 
 /// Returns the channel only if the user may see it.
-fn seen_by<K: ReadKv>(
-    store: &Changes<'_, K>,
-    channel: Option<ChannelName>,
-    user: &UserName,
-) -> Result<Option<ChannelName>, TableError> {
+fn seen_by(store: &Changes<'_>, channel: Option<ChannelName>, user: &UserName) -> Result<Option<ChannelName>> {
     match channel {
         Some(channel) if conversations::may_see(store, &channel, Some(user))? => Ok(Some(channel)),
         Some(_) | None => Ok(None),
@@ -312,17 +306,13 @@ fn channel_request(kind: &[u8], channel: &ChannelName, text: &str) -> Vec<u8> {
 }
 
 /// Checks the caller's permission. This is the first check, also for a repeated request.
-pub fn admit<K: ReadKv>(
-    gate: &Gate<'_, '_, K>,
-    caller: (&UserName, Proof),
-    action: &Action,
-) -> Result<Result<(), Refusal>, TableError> {
+pub fn admit(gate: &Gate<'_>, caller: (&UserName, Proof), action: &Action) -> Result<Result<(), Refusal>> {
     gate.check(caller, action.right())
 }
 
 /// Validates an operation before it is logged, and returns the channel to lock. Only committed data counts, because
 /// other waiting operations may still be aborted.
-pub fn examine<K: ReadKv>(store: &Changes<'_, K>, user: &UserName, action: &Action) -> Examined {
+pub fn examine(store: &Changes<'_>, user: &UserName, action: &Action) -> Examined {
     action.examine(store, user)
 }
 

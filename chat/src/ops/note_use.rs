@@ -1,7 +1,7 @@
 //! Note that a token was used.
 
 use super::{Examined, Operation};
-use crate::{Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, TokenHash, Turn, UserName, accounts};
+use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, TokenHash, Turn, UserName, accounts};
 use serde::{Deserialize, Serialize};
 
 /// Records the last use of a token and the last activity of its user. A gateway sends this at most once an hour for
@@ -24,12 +24,12 @@ impl Operation for NoteUse {
         Right::Token(&self.token)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let is_there = accounts::token(store, &self.token)?.is_some();
         Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::Unauthenticated) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let noted = accounts::note_use(turn.store, &self.token, turn.at)?;
         Ok(if noted { Outcome::Done(turn.at) } else { Outcome::Aborted })
     }

@@ -3,8 +3,8 @@
 use super::{Examined, Operation};
 use crate::conversations::DIRECT_MAX;
 use crate::{
-    Change, Changes, ChannelName, Details, Label, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts,
-    channels, conversations,
+    Change, Changes, ChannelName, Details, Label, Outcome, Refusal, Result, Turn, UserName, accounts, channels,
+    conversations,
 };
 use serde::{Deserialize, Serialize};
 
@@ -40,7 +40,7 @@ impl Operation for OpenConversation {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let (channel, members) = (self.channel.clone(), &self.opening.members);
         if !accounts::is_closed(store)? {
             return Ok(Err(Refusal::ClusterOpen));
@@ -58,7 +58,7 @@ impl Operation for OpenConversation {
         Ok(if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel)) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);
         }

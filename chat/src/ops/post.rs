@@ -2,8 +2,7 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Message, Outcome, ReadKv, Right, TableError, Text, Turn, UserName, channels,
-    conversations,
+    Change, Changes, ChannelName, Message, Outcome, Result, Right, Text, Turn, UserName, channels, conversations,
 };
 use serde::{Deserialize, Serialize};
 
@@ -40,12 +39,12 @@ impl Operation for Post {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let allowed = conversations::can_post(store, &self.channel, user, self.create_channel)?;
         Ok(allowed.map(|()| self.channel.clone()))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if !turn.follows {
             return Ok(Outcome::Aborted);
         }

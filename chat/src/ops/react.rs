@@ -3,8 +3,7 @@
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::edits::Changeable;
 use crate::{
-    Change, Changes, Emoji, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, conversations, edits,
-    reactions,
+    Change, Changes, Emoji, Outcome, Refusal, Result, Timestamp, Turn, UserName, conversations, edits, reactions,
 };
 use serde::{Deserialize, Serialize};
 
@@ -19,11 +18,7 @@ pub struct React {
 }
 
 impl React {
-    fn check<K: ReadKv>(
-        &self,
-        store: &Changes<'_, K>,
-        user: &UserName,
-    ) -> Result<Result<Changeable, Refusal>, TableError> {
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Changeable, Refusal>> {
         Changeable::find(store, (self.id, user), |message| {
             let channel = &message.place.channel;
             let has_place = || reactions::has_place_for(store, (channel, self.id), (user, &self.name));
@@ -55,11 +50,11 @@ impl Operation for React {
         [&b"i"[..], &self.id.0.to_be_bytes(), &[kind], self.name.as_str().as_bytes()].concat()
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         Ok(self.check(store, user)?.map(|message| message.place.channel))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Ok(message) = self.check(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
         let Self { id, name, on, .. } = self;
         let channel = message.place.channel.clone();

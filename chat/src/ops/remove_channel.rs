@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts, channels,
-    conversations, keys, messages,
+    Change, Changes, ChannelName, Outcome, Refusal, Result, Turn, UserName, accounts, channels, conversations, keys,
+    messages,
 };
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +26,7 @@ impl Operation for RemoveChannel {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let channel = self.channel.clone();
         Ok(match conversations::find(store, &channel, Some(user))? {
             None => Err(Refusal::ChannelNotFound(channel)),
@@ -38,7 +38,7 @@ impl Operation for RemoveChannel {
         })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { channel: name } = self;
         // An operation before this one may have removed the channel, or posted to it.
         let is_used = turn.messages.has(name) || messages::has_any(turn.store.kv(), name)?;

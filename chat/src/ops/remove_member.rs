@@ -1,9 +1,7 @@
 //! Remove a member from a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::{
-    Change, Changes, ChannelName, Outcome, ReadKv, Refusal, TableError, Turn, UserName, accounts, conversations,
-};
+use crate::{Change, Changes, ChannelName, Outcome, Refusal, Result, Turn, UserName, accounts, conversations};
 use serde::{Deserialize, Serialize};
 
 /// Every member may leave. Removing another member needs an admin who may read the channel, or the creator of a private
@@ -26,7 +24,7 @@ impl Operation for RemoveMember {
         Some(&self.channel)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let Self { channel, member } = self;
         let Some(found) = conversations::find(store, channel, Some(user))? else {
             return Ok(Err(Refusal::ChannelNotFound(channel.clone())));
@@ -39,7 +37,7 @@ impl Operation for RemoveMember {
         Ok(if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Self { channel, member } = self;
         if self.examine(turn.store, turn.user)?.is_err() {
             return Ok(Outcome::Aborted);

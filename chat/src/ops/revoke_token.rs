@@ -2,8 +2,7 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName,
-    accounts,
+    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, accounts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -26,12 +25,12 @@ impl Operation for RevokeToken {
         Right::Own(&self.user)
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, _: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let is_there = accounts::has_token(store, &self.user, self.id)?;
         Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::TokenNotFound(self.id)) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         if !accounts::revoke(turn.store, &self.user, self.id)? {
             return Ok(Outcome::Aborted);
         }

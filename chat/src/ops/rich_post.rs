@@ -4,8 +4,8 @@ use super::{Examined, Operation, Post};
 use crate::changes::encode;
 use crate::files::File;
 use crate::{
-    Changes, ChannelName, Extras, Note, Outcome, ReadKv, Refusal, Right, TableError, Timestamp, Turn, UserName, files,
-    keys, notes, threads, unread,
+    Changes, ChannelName, Extras, Note, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files, keys, notes,
+    threads, unread,
 };
 use serde::{Deserialize, Serialize};
 
@@ -53,7 +53,7 @@ struct Named {
 }
 
 impl RichPost {
-    fn named<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Result<Result<Named, Refusal>, TableError> {
+    fn named(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Named, Refusal>> {
         let (place, mut named) = ((&self.post.channel, user), Named { thread: None, files: Vec::new() });
         for with in &self.with {
             let found = match with {
@@ -106,14 +106,14 @@ impl Operation for RichPost {
         self.post.channel()
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         match self.post.examine(store, user)? {
             Ok(channel) => Ok(self.named(store, user)?.map(|_| channel)),
             refused => Ok(refused),
         }
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Ok(Named { thread, files }) = self.named(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
         // Read this first, because the post itself becomes the last message.
         let left_out_after = match thread {

@@ -2,8 +2,7 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, Password, ReadKv, Refusal, Right, TableError, TokenKind, Turn,
-    UserName, accounts,
+    AccountChange, Changes, ChannelName, Outcome, Password, Refusal, Result, Right, TokenKind, Turn, UserName, accounts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -26,12 +25,12 @@ impl Operation for SetPassword {
         Right::Password
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let is_active = accounts::find_active(store, user)?.is_some();
         Ok(if is_active { Ok(ChannelName::accounts()) } else { Err(Refusal::UserNotFound(user.clone())) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         let Some(mut account) = accounts::find_active(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
         account.password = Some(self.password.clone());
         accounts::put(turn.store, turn.user, &account);

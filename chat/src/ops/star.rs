@@ -1,7 +1,7 @@
 //! Star a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, seen_by};
-use crate::{Changes, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, messages, stars};
+use crate::{Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, messages, stars};
 use serde::{Deserialize, Serialize};
 
 /// Stars a message for the caller. A second star changes nothing.
@@ -22,7 +22,7 @@ impl Operation for Star {
         [&b"s"[..], &self.id.0.to_be_bytes()].concat()
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let channel = messages::locate(store.kv(), self.id)?;
         let Some(channel) = seen_by(store, channel, user)? else {
             return Ok(Err(Refusal::MessageNotFound(self.id)));
@@ -31,7 +31,7 @@ impl Operation for Star {
         Ok(if has_place { Ok(channel) } else { Err(Refusal::TooManyStars(self.id)) })
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         stars::star(turn, self.id, true)
     }
 

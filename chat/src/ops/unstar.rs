@@ -1,7 +1,7 @@
 //! Unstar a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, seen_by};
-use crate::{Changes, Outcome, ReadKv, Refusal, TableError, Timestamp, Turn, UserName, messages, stars};
+use crate::{Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, messages, stars};
 use serde::{Deserialize, Serialize};
 
 /// Removes the caller's star, if there is one.
@@ -22,12 +22,12 @@ impl Operation for Unstar {
         [&b"u"[..], &self.id.0.to_be_bytes()].concat()
     }
 
-    fn examine<K: ReadKv>(&self, store: &Changes<'_, K>, user: &UserName) -> Examined {
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let channel = messages::locate(store.kv(), self.id)?;
         Ok(seen_by(store, channel, user)?.ok_or(Refusal::MessageNotFound(self.id)))
     }
 
-    fn apply<'e, K: ReadKv>(&'e self, turn: &mut Turn<'_, '_, 'e, K>) -> Result<Outcome, TableError> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         stars::star(turn, self.id, false)
     }
 

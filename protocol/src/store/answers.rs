@@ -12,8 +12,8 @@ use crate::operation::{KeyOwner, LoggedOperation, Operation, OperationError, Out
 use crate::storage::Verdict;
 use crate::version::UNQUOTED_SINCE;
 use lockstep_chat::changes::{damaged, encode};
-use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, TableError};
-use lockstep_chat::{Changes, Memory, recall};
+use lockstep_chat::kv::{Direction, KeyRange, Table};
+use lockstep_chat::{Changes, Memory, Result, recall};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -30,7 +30,7 @@ struct KeyRecord {
 }
 
 /// For a known key, returns the first result and its entry, or `KeyReused` if the request differs.
-pub(super) fn known<K: Kv>(store: &Changes<'_, K>, operation: &Operation) -> Result<Option<Verdict>, TableError> {
+pub(super) fn known(store: &Changes<'_>, operation: &Operation) -> Result<Option<Verdict>> {
     let Some(record) = record_of(store, &operation.owner)? else { return Ok(None) };
     if !record.first.is_of(&operation.action) {
         return Ok(Some(Verdict::Failed(OperationError::KeyReused)));
@@ -39,7 +39,7 @@ pub(super) fn known<K: Kv>(store: &Changes<'_, K>, operation: &Operation) -> Res
 }
 
 /// Looks up a quoted key with and without its quotes, because cluster versions below `UNQUOTED_SINCE` stored them.
-fn record_of<K: Kv>(store: &Changes<'_, K>, owner: &KeyOwner) -> Result<Option<KeyRecord>, TableError> {
+fn record_of(store: &Changes<'_>, owner: &KeyOwner) -> Result<Option<KeyRecord>> {
     let record = store.read(&keys::key_place(owner))?;
     let unquoted = if record.is_none() { owner.key.unquoted() } else { None };
     match unquoted {
@@ -63,14 +63,14 @@ impl NewKeys {
         Self { index: entry, at, places: Vec::new() }
     }
 
-    fn put<K: Kv>(&mut self, changes: &mut Changes<'_, K>, place: KeyPlace, first: Memory) {
+    fn put(&mut self, changes: &mut Changes<'_>, place: KeyPlace, first: Memory) {
         let record = KeyRecord { at: self.at, index: self.index, first };
         changes.put(place.to_vec(), encode(&record));
         self.places.push(place);
     }
 
     /// Writes one expiry record for all these keys. Must run last in an entry.
-    pub(super) fn finish<K: Kv>(self, changes: &mut Changes<'_, K>) {
+    pub(super) fn finish(self, changes: &mut Changes<'_>) {
         if !self.places.is_empty() {
             changes.put(keys::age(self.at, self.index), self.places.concat());
         }
@@ -78,23 +78,19 @@ impl NewKeys {
 }
 
 /// Stores the result of an operation. Must run directly after the operation is applied.
-pub(super) fn remember<K: Kv>(
-    changes: &mut Changes<'_, K>,
+pub(super) fn remember(
+    changes: &mut Changes<'_>,
     new: &mut NewKeys,
     logged: &LoggedOperation,
     outcome: &Outcome,
-) -> Result<(), TableError> {
+) -> Result<()> {
     let first = Memory::of(changes, &logged.operation.action, outcome)?;
     new.put(changes, keys::key_place(&logged.operation.owner), first);
     Ok(())
 }
 
 /// Marks a key as aborted, so that its request never takes effect. An earlier result of the key stays.
-pub(super) fn abort<K: Kv>(
-    changes: &mut Changes<'_, K>,
-    new: &mut NewKeys,
-    owner: &KeyOwner,
-) -> Result<(), TableError> {
+pub(super) fn abort(changes: &mut Changes<'_>, new: &mut NewKeys, owner: &KeyOwner) -> Result<()> {
     let place = keys::key_place(owner);
     if changes.get(&place)?.is_none() {
         new.put(changes, place, Memory::Aborted);
@@ -107,13 +103,13 @@ pub(super) fn abort<K: Kv>(
 ///
 /// Must run first in an entry, because it ignores buffered changes. No key is older than `from`. Returns the new value
 /// of this bound.
-pub(super) fn expire<K: Kv>(
-    changes: &mut Changes<'_, K>,
+pub(super) fn expire(
+    changes: &mut Changes<'_>,
     mut from: Timestamp,
     before: Timestamp,
     operations: usize,
     version: u16,
-) -> Result<Timestamp, TableError> {
+) -> Result<Timestamp> {
     let range = KeyRange { from: keys::age_from(from), to: Some(keys::age_from(before)) };
     let count_max = operations.saturating_mul(2).saturating_add(DROPPED_KEYS_MIN);
     let (mut old, mut count) = (Vec::new(), 0);

@@ -11,18 +11,18 @@ use super::keys;
 use super::views::{VIEWS_MAX, make_room};
 use crate::ids::{Index, ViewNumber};
 use lockstep_chat::changes::{damaged, decode, encode};
-use lockstep_chat::kv::{Direction, KeyRange, Table, TableError};
-use lockstep_chat::{Changes, Event, ReadKv};
+use lockstep_chat::kv::{Direction, KeyRange, Table};
+use lockstep_chat::{Changes, Event, ReadKv, Result};
 use std::ops::ControlFlow;
 
-pub(super) fn put<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index, events: &[Event]) {
+pub(super) fn put(changes: &mut Changes<'_>, entry: Index, events: &[Event]) {
     if !events.is_empty() {
         changes.put(keys::events(entry), encode(&events));
     }
 }
 
 /// Drops the events of an entry. Clients can no longer resume from an earlier position.
-pub(super) fn drop_of<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index) -> Result<(), TableError> {
+pub(super) fn drop_of(changes: &mut Changes<'_>, entry: Index) -> Result<()> {
     changes.delete(keys::events(entry));
     let kept_from: Option<Index> = changes.read(keys::KEPT_FROM)?;
     if kept_from.is_some_and(|kept_from| kept_from < entry) {
@@ -32,30 +32,26 @@ pub(super) fn drop_of<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index) -> 
 }
 
 /// Starts to record events at this entry.
-pub(super) fn begin<K: ReadKv>(changes: &mut Changes<'_, K>, entry: Index, view: ViewNumber) -> Result<(), TableError> {
+pub(super) fn begin(changes: &mut Changes<'_>, entry: Index, view: ViewNumber) -> Result<()> {
     changes.put(keys::KEPT_FROM.to_vec(), encode(&entry));
     begin_view(changes, entry, view)
 }
 
 /// From this entry on, entries belong to this view.
-pub(super) fn begin_view<K: ReadKv>(
-    changes: &mut Changes<'_, K>,
-    entry: Index,
-    view: ViewNumber,
-) -> Result<(), TableError> {
+pub(super) fn begin_view(changes: &mut Changes<'_>, entry: Index, view: ViewNumber) -> Result<()> {
     make_room(changes, &keys::view_entries(), VIEWS_MAX)?;
     changes.put(keys::view_entry(entry), encode(&view));
     Ok(())
 }
 
 /// All events after this entry are still stored. `None` before cluster version 9.
-pub(crate) fn kept_from<K: ReadKv>(kv: &K) -> Result<Option<Index>, TableError> {
+pub(crate) fn kept_from(kv: &dyn ReadKv) -> Result<Option<Index>> {
     let bytes = kv.get(Table::Store, keys::KEPT_FROM)?;
     bytes.map(|bytes| decode(keys::KEPT_FROM, &bytes)).transpose()
 }
 
 /// The view of `entry` and all later views, in order, each with its first entry.
-pub(crate) fn views_from<K: ReadKv>(kv: &K, entry: Index) -> Result<Vec<(Index, ViewNumber)>, TableError> {
+pub(crate) fn views_from(kv: &dyn ReadKv, entry: Index) -> Result<Vec<(Index, ViewNumber)>> {
     let mut found = Vec::new();
     let all = keys::view_entries();
     let before = KeyRange { from: all.from, to: Some(keys::view_entry(entry.next())) };
@@ -75,11 +71,11 @@ pub(crate) fn views_from<K: ReadKv>(kv: &K, entry: Index) -> Result<Vec<(Index, 
 }
 
 /// Visits the events of each entry in order, starting at `from`, until the visitor breaks.
-pub(crate) fn walk<K: ReadKv>(
-    kv: &K,
+pub(crate) fn walk(
+    kv: &dyn ReadKv,
     from: Index,
     visit: &mut dyn FnMut(Index, Vec<Event>) -> ControlFlow<()>,
-) -> Result<(), TableError> {
+) -> Result<()> {
     kv.scan(Table::Store, &keys::events_from(from), Direction::Forward, &mut |key, value| {
         let entry = keys::entry_of(key).ok_or_else(|| damaged(key, "names no entry"))?;
         Ok(visit(entry, decode(key, value)?))

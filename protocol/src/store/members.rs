@@ -9,13 +9,13 @@ use super::keys;
 use crate::ids::Voter;
 use crate::member::{Member, Members};
 use crate::view::View;
-use lockstep_chat::Changes;
 use lockstep_chat::changes::{decode, encode};
-use lockstep_chat::kv::{Direction, Kv, Table, TableError};
+use lockstep_chat::kv::{Direction, Table};
+use lockstep_chat::{Changes, ReadKv, Result};
 use std::ops::ControlFlow;
 
 /// Records the voters of a view as members. A removed member stays removed, even if the view still lists it.
-pub(super) fn listed<K: Kv>(changes: &mut Changes<'_, K>, view: &View) -> Result<(), TableError> {
+pub(super) fn listed(changes: &mut Changes<'_>, view: &View) -> Result<()> {
     for peer in view.voters() {
         let key = keys::member(&peer.voter, peer.incarnation);
         let known: Option<Member> = changes.read(&key)?;
@@ -29,7 +29,7 @@ pub(super) fn listed<K: Kv>(changes: &mut Changes<'_, K>, view: &View) -> Result
 }
 
 /// marks all known incarnations of this name as removed. An unknown name changes nothing.
-pub(super) fn remove<K: Kv>(changes: &mut Changes<'_, K>, voter: &Voter) -> Result<(), TableError> {
+pub(super) fn remove(changes: &mut Changes<'_>, voter: &Voter) -> Result<()> {
     for member in all(changes.kv())?.iter().filter(|member| member.peer.voter == *voter && !member.removed) {
         let key = keys::member(voter, member.peer.incarnation);
         changes.put(key, encode(&Member { removed: true, ..member.clone() }));
@@ -37,7 +37,7 @@ pub(super) fn remove<K: Kv>(changes: &mut Changes<'_, K>, voter: &Voter) -> Resu
     Ok(())
 }
 
-pub(super) fn all<K: Kv>(kv: &K) -> Result<Members, TableError> {
+pub(super) fn all(kv: &dyn ReadKv) -> Result<Members> {
     let mut found = Vec::new();
     kv.scan(Table::Store, &keys::members(), Direction::Forward, &mut |key, value| {
         found.push(decode::<Member>(key, value)?);

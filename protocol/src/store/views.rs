@@ -8,15 +8,15 @@ use super::keys;
 use crate::change::{Change, Course};
 use crate::view::View;
 use lockstep_chat::changes::{decode, encode};
-use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, TableError};
-use lockstep_chat::{Changes, ReadKv};
+use lockstep_chat::kv::{Direction, KeyRange, Table};
+use lockstep_chat::{Changes, ReadKv, Result};
 use std::ops::ControlFlow;
 
 /// How many view changes are kept.
 pub const VIEWS_MAX: usize = 1_000;
 
 /// Creates the record of a view, and drops the oldest record if the limit is reached.
-pub(super) fn begin<K: Kv>(changes: &mut Changes<'_, K>, view: &View) -> Result<(), TableError> {
+pub(super) fn begin(changes: &mut Changes<'_>, view: &View) -> Result<()> {
     let key = keys::view(view.number);
     if changes.get(&key)?.is_some() {
         return Ok(()); // A duplicate view entry, which no primary writes.
@@ -27,11 +27,7 @@ pub(super) fn begin<K: Kv>(changes: &mut Changes<'_, K>, view: &View) -> Result<
 }
 
 /// Drops the first records of a range until fewer than `count_max` remain.
-pub(super) fn make_room<K: ReadKv>(
-    changes: &mut Changes<'_, K>,
-    range: &KeyRange,
-    count_max: usize,
-) -> Result<(), TableError> {
+pub(super) fn make_room(changes: &mut Changes<'_>, range: &KeyRange, count_max: usize) -> Result<()> {
     let mut known = Vec::new();
     changes.kv().scan(Table::Store, range, Direction::Forward, &mut |key, _| {
         known.push(key.to_vec());
@@ -43,7 +39,7 @@ pub(super) fn make_room<K: ReadKv>(
 }
 
 /// Completes the records that are still kept, and not complete.
-pub(super) fn complete<K: Kv>(changes: &mut Changes<'_, K>, courses: &[Course]) -> Result<(), TableError> {
+pub(super) fn complete(changes: &mut Changes<'_>, courses: &[Course]) -> Result<()> {
     for course in courses {
         let key = keys::view(course.view);
         let known: Option<Change> = changes.read(&key)?;
@@ -55,7 +51,7 @@ pub(super) fn complete<K: Kv>(changes: &mut Changes<'_, K>, courses: &[Course]) 
 }
 
 /// The last records, oldest first.
-pub(super) fn last<K: Kv>(kv: &K, limit: usize) -> Result<Vec<Change>, TableError> {
+pub(super) fn last(kv: &dyn ReadKv, limit: usize) -> Result<Vec<Change>> {
     let mut found = Vec::new();
     if limit == 0 {
         return Ok(found);
@@ -76,6 +72,7 @@ pub(super) mod tests {
     use crate::sim::disk::SimDisk;
     use crate::store::{Hints, apply, state};
     use crate::testing::view;
+    use lockstep_chat::kv::Kv;
 
     /// Applies one more entry.
     pub(in crate::store) fn enter(disk: &mut SimDisk, batch: Batch) {
