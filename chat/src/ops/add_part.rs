@@ -53,16 +53,4 @@ impl Operation for AddPart {
         }
         Ok(Outcome::Done(turn.at))
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 2;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        let super::draw::SomeFile { id, received, rest, .. } = (scene.file)(rng)?;
-        let bytes = if rng.bool() { rest } else { rng.u32(1..=rest.max(1)) };
-        let part = (0..bytes).map(|_| rng.u8(..)).collect();
-        let offset = if rng.u8(0..8) == 0 { 0 } else { received };
-        Some(Self { id, offset, part: Packed(part).into() })
-    }
 }

@@ -53,16 +53,4 @@ impl Operation for BeginFile {
         files::begin(turn.store, turn.at, (&self.channel, turn.user), &self.info)?;
         Ok(Outcome::Done(turn.at))
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        use crate::names::{FileKind, FileName};
-        let (name, kind) = (FileName::new("plan.pdf").ok()?, FileKind::new("application/pdf").ok()?);
-        let info = FileInfo { name, kind, bytes: rng.u32(1..20), pixels: None };
-        let bytes_max = if rng.u8(0..8) == 0 { 30 } else { 1_000 };
-        Some(Self { channel: scene.channel.clone(), info: info.into(), bytes_max })
-    }
 }

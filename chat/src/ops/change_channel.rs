@@ -63,13 +63,4 @@ impl Operation for ChangeChannel {
         turn.tell(Change::ChannelChanged { channel: self.channel.clone() });
         Ok(Outcome::Done(turn.at))
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        let kept_us = (rng.u8(0..4) > 0).then(|| rng.u64(0..2_000_000));
-        Some(Self { channel: scene.channel.clone(), change: ChannelChange::Kept(kept_us).into() })
-    }
 }

@@ -37,12 +37,4 @@ impl Operation for ChangeStar {
         }
         stars::star(turn, self.id, self.on)
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        Some(Self { id: (scene.message)(rng), on: rng.bool() })
-    }
 }

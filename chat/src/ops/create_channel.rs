@@ -34,12 +34,4 @@ impl Operation for CreateChannel {
         }
         Ok(Outcome::Channel { channel, created })
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(_: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        Some(Self { channel: scene.channel.clone() })
-    }
 }

@@ -51,12 +51,4 @@ impl Operation for DeleteMessage {
         }
         edits::outcome(turn, self.id)
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        Some(Self { id: (scene.message)(rng) })
-    }
 }

@@ -1,7 +1,14 @@
 //! Random operations, for the simulator's clients.
 
-use super::DRAWERS;
-use crate::{Action, ChannelName, Timestamp};
+use super::Operation as _;
+use super::{
+    AddPart, BeginFile, ChangeChannel, ChangeStar, CreateChannel, DeleteMessage, EditMessage, Expire, MarkRead, Post,
+    React, RemoveChannel, RichPost, Star, Unstar, With,
+};
+use crate::files::FileInfo;
+use crate::names::{FileKind, FileName};
+use crate::packed::Packed;
+use crate::{Action, ChannelChange, ChannelName, Emoji, Extras, Text, Timestamp};
 use fastrand::Rng;
 
 /// The objects that a random operation may refer to.
@@ -25,24 +32,97 @@ pub struct SomeFile {
     pub rest: u32,
 }
 
-/// How one kind of operation is drawn.
-pub(super) struct Drawer {
-    pub(super) draws: u8,
-    pub(super) since: u16,
-    pub(super) draw: fn(&mut Rng, &Scene<'_>) -> Option<Action>,
-}
+type Draw = fn(&mut Rng, &Scene<'_>) -> Option<Action>;
+
+/// The relative frequency, the first cluster version and the generator of each operation that the simulator sends.
+/// A change here, even of the order, changes the run of every seed.
+const DRAWS: &[(u8, u16, Draw)] = &[
+    (6, Post::SINCE, |rng, scene| post(rng, scene).map(Action::Post)),
+    (2, Star::SINCE, |rng, scene| Some(Star { id: (scene.message)(rng) }.into())),
+    (1, Unstar::SINCE, |rng, scene| Some(Unstar { id: (scene.message)(rng) }.into())),
+    (1, CreateChannel::SINCE, |_, scene| Some(CreateChannel { channel: scene.channel.clone() }.into())),
+    (1, RemoveChannel::SINCE, |_, scene| Some(RemoveChannel { channel: scene.channel.clone() }.into())),
+    (3, RichPost::SINCE, rich_post),
+    (1, ChangeChannel::SINCE, change_channel),
+    (2, EditMessage::SINCE, edit_message),
+    (1, DeleteMessage::SINCE, |rng, scene| Some(DeleteMessage { id: (scene.message)(rng) }.into())),
+    (2, React::SINCE, react),
+    (1, MarkRead::SINCE, |rng, scene| {
+        Some(MarkRead { channel: scene.channel.clone(), id: (scene.message)(rng) }.into())
+    }),
+    (1, BeginFile::SINCE, begin_file),
+    (2, AddPart::SINCE, add_part),
+    (1, Expire::SINCE, |_, scene| Some(Expire { channel: scene.channel.clone() }.into())),
+    (1, ChangeStar::SINCE, |rng, scene| Some(ChangeStar { id: (scene.message)(rng), on: rng.bool() }.into())),
+];
 
 impl Action {
     /// Draws an operation that this cluster version knows.
     pub fn draw(rng: &mut Rng, scene: &Scene<'_>, version: u16) -> Option<Self> {
-        let known = || DRAWERS.iter().filter(|drawer| drawer.since <= version);
-        let mut dice = rng.u8(0..known().map(|drawer| drawer.draws).sum());
-        for drawer in known() {
-            match dice.checked_sub(drawer.draws) {
-                Some(rest) => dice = rest,
-                None => return (drawer.draw)(rng, scene),
-            }
-        }
-        None
+        let known = DRAWS.iter().filter(|(_, since, _)| *since <= version);
+        let dice = rng.u8(0..known.clone().map(|(frequency, ..)| frequency).sum());
+        let mut faces = known.flat_map(|(frequency, _, draw)| std::iter::repeat_n(draw, usize::from(*frequency)));
+        faces.nth(dice.into())?(rng, scene)
     }
+}
+
+fn rich_post(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+    let mut post = Box::new(post(rng, scene)?);
+    let with = match rng.u8(0..6) {
+        0 => With::Extras(Extras::new(&format!(r#"{{"n":{}}}"#, rng.u32(..))).ok()?),
+        1 => {
+            let file = (scene.file)(rng)?;
+            post.channel = file.channel;
+            With::Files(vec![file.id])
+        }
+        _ if rng.u8(0..3) == 0 => With::PostedAt(Timestamp(rng.u64(..1 << 50))),
+        _ => {
+            let to = (scene.message)(rng);
+            post.channel = (scene.channel_of)(to).unwrap_or(post.channel);
+            With::Reply { to, is_shown: rng.u8(0..4) == 0 }
+        }
+    };
+    Some(RichPost { post, with: vec![with] }.into())
+}
+
+fn post(rng: &mut Rng, scene: &Scene<'_>) -> Option<Post> {
+    let mention = if rng.u8(0..4) == 0 { " @u1" } else { "" };
+    let text = Text::new(&format!("text {}{mention}", rng.u32(..))).ok()?;
+    Some(Post { channel: scene.channel.clone(), text, create_channel: rng.u8(0..8) > 0 })
+}
+
+fn change_channel(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+    let kept_us = (rng.u8(0..4) > 0).then(|| rng.u64(0..2_000_000));
+    Some(ChangeChannel { channel: scene.channel.clone(), change: ChannelChange::Kept(kept_us).into() }.into())
+}
+
+fn edit_message(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+    let text = Text::new(&format!("edit {}", rng.u32(..))).ok()?.into();
+    let known_edit = (rng.u8(0..4) == 0).then_some(None);
+    let extras = match rng.u8(0..8) {
+        0 => Some(Box::new(Extras::new(&format!(r#"{{"edit":{}}}"#, rng.u32(..))).ok())),
+        1 => Some(Box::new(None)),
+        _ => None,
+    };
+    Some(EditMessage { id: (scene.message)(rng), text, known_edit, extras }.into())
+}
+
+fn react(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+    let name = Emoji::new(["tada", "+1", "eyes"][rng.usize(0..3)]).ok()?;
+    Some(React { id: (scene.message)(rng), name, on: rng.u8(0..3) > 0, is_strict: rng.u8(0..4) == 0 }.into())
+}
+
+fn begin_file(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+    let (name, kind) = (FileName::new("plan.pdf").ok()?, FileKind::new("application/pdf").ok()?);
+    let info = FileInfo { name, kind, bytes: rng.u32(1..20), pixels: None };
+    let bytes_max = if rng.u8(0..8) == 0 { 30 } else { 1_000 };
+    Some(BeginFile { channel: scene.channel.clone(), info: info.into(), bytes_max }.into())
+}
+
+fn add_part(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+    let SomeFile { id, received, rest, .. } = (scene.file)(rng)?;
+    let bytes = if rng.bool() { rest } else { rng.u32(1..=rest.max(1)) };
+    let part = (0..bytes).map(|_| rng.u8(..)).collect();
+    let offset = if rng.u8(0..8) == 0 { 0 } else { received };
+    Some(AddPart { id, offset, part: Packed(part).into() }.into())
 }

@@ -66,19 +66,4 @@ impl Operation for EditMessage {
         turn.tell(Change::MessageEdited { channel, id: self.id });
         edits::outcome(turn, self.id)
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 2;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        let text = Text::new(&format!("edit {}", rng.u32(..))).ok()?.into();
-        let known_edit = (rng.u8(0..4) == 0).then_some(None);
-        let extras = match rng.u8(0..8) {
-            0 => Some(Box::new(Extras::new(&format!(r#"{{"edit":{}}}"#, rng.u32(..))).ok())),
-            1 => Some(Box::new(None)),
-            _ => None,
-        };
-        Some(Self { id: (scene.message)(rng), text, known_edit, extras })
-    }
 }

@@ -37,12 +37,4 @@ impl Operation for Expire {
         retention::remove_old(turn.store, &self.channel, turn.at)?;
         Ok(Outcome::Done(turn.at))
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(_: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        Some(Self { channel: scene.channel.clone() })
-    }
 }

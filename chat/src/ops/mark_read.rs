@@ -39,12 +39,4 @@ impl Operation for MarkRead {
         }
         Ok(Outcome::Done(turn.at))
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        Some(Self { channel: scene.channel.clone(), id: (scene.message)(rng) })
-    }
 }

@@ -119,19 +119,6 @@ pub trait Operation {
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined;
 
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome>;
-
-    /// The relative frequency of this operation in the simulator.
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 0;
-
-    /// A random instance for the simulator.
-    #[cfg(feature = "sim")]
-    fn draw(_: &mut fastrand::Rng, _: &draw::Scene<'_>) -> Option<Self>
-    where
-        Self: Sized,
-    {
-        None
-    }
 }
 
 macro_rules! operations {
@@ -188,13 +175,6 @@ macro_rules! operations {
                 match self { $(Self::$operation(operation) => operation.apply(turn)),* }
             }
         }
-
-        #[cfg(feature = "sim")]
-        const DRAWERS: &[draw::Drawer] = &[$(draw::Drawer {
-            draws: $operation::DRAWS,
-            since: $operation::SINCE,
-            draw: |rng, scene| $operation::draw(rng, scene).map(Action::$operation),
-        }),*];
 
         $(impl From<$operation> for Action {
             fn from(operation: $operation) -> Self {

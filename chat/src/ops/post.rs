@@ -70,14 +70,4 @@ impl Operation for Post {
         let message = Message { id, channel, user, text, starred_by: Vec::new() };
         Ok(if is_first { Outcome::FirstMessage(message) } else { Outcome::Message(message) })
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 6;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        let mention = if rng.u8(0..4) == 0 { " @u1" } else { "" };
-        let text = Text::new(&format!("text {}{mention}", rng.u32(..))).ok()?;
-        Some(Self { channel: scene.channel.clone(), text, create_channel: rng.u8(0..8) > 0 })
-    }
 }

@@ -67,13 +67,4 @@ impl Operation for React {
         }
         edits::outcome(turn, *id)
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 2;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        let name = Emoji::new(["tada", "+1", "eyes"][rng.usize(0..3)]).ok()?;
-        Some(Self { id: (scene.message)(rng), name, on: rng.u8(0..3) > 0, is_strict: rng.u8(0..4) == 0 })
-    }
 }

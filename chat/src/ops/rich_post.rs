@@ -142,30 +142,4 @@ impl Operation for RichPost {
         notes::put(turn.store, channel, turn.at, own);
         notes::of_outcome(turn.store, outcome)
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 3;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        let mut post = Box::new(Post::draw(rng, scene)?);
-        match rng.u8(0..6) {
-            0 => {
-                let extras = Extras::new(&format!(r#"{{"n":{}}}"#, rng.u32(..))).ok()?;
-                return Some(Self { post, with: vec![With::Extras(extras)] });
-            }
-            1 => {
-                let file = (scene.file)(rng)?;
-                post.channel = file.channel;
-                return Some(Self { post, with: vec![With::Files(vec![file.id])] });
-            }
-            _ => {}
-        }
-        if rng.u8(0..3) == 0 {
-            return Some(Self { post, with: vec![With::PostedAt(Timestamp(rng.u64(..1 << 50)))] });
-        }
-        let to = (scene.message)(rng);
-        post.channel = (scene.channel_of)(to).unwrap_or(post.channel);
-        Some(Self { post, with: vec![With::Reply { to, is_shown: rng.u8(0..4) == 0 }] })
-    }
 }

@@ -34,12 +34,4 @@ impl Operation for Star {
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         stars::star(turn, self.id, true)
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 2;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        Some(Self { id: (scene.message)(rng) })
-    }
 }

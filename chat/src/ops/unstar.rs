@@ -30,12 +30,4 @@ impl Operation for Unstar {
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
         stars::star(turn, self.id, false)
     }
-
-    #[cfg(feature = "sim")]
-    const DRAWS: u8 = 1;
-
-    #[cfg(feature = "sim")]
-    fn draw(rng: &mut fastrand::Rng, scene: &super::draw::Scene<'_>) -> Option<Self> {
-        Some(Self { id: (scene.message)(rng) })
-    }
 }
