@@ -7,7 +7,10 @@
 use crate::changes::{damaged, decode, encode};
 use crate::kv::Direction;
 use crate::query::page_of;
-use crate::{Changes, ChannelName, Found, Label, Password, ReadKv, Result, Timestamp, TokenHash, UserName, keys};
+use crate::{
+    Changes, ChannelName, Failure, Found, Label, Password, ReadKv, Refusal, Result, Timestamp, TokenHash, UserName,
+    keys,
+};
 use serde::{Deserialize, Serialize};
 
 /// How long a password link is valid.
@@ -123,6 +126,14 @@ pub(crate) fn find(store: &Changes<'_>, user: &UserName) -> Result<Option<Record
 
 pub(crate) fn find_active(store: &Changes<'_>, user: &UserName) -> Result<Option<Record>> {
     Ok(find(store, user)?.filter(|account| !account.is_disabled))
+}
+
+pub(crate) fn require_known(store: &Changes<'_>, user: &UserName) -> Result<Record, Failure> {
+    find(store, user)?.ok_or_else(|| Refusal::UserNotFound(user.clone()).into())
+}
+
+pub(crate) fn require_active(store: &Changes<'_>, user: &UserName) -> Result<Record, Failure> {
+    find_active(store, user)?.ok_or_else(|| Refusal::UserNotFound(user.clone()).into())
 }
 
 pub(crate) fn put(store: &mut Changes<'_>, user: &UserName, record: &Record) {

@@ -3,8 +3,8 @@
 
 use crate::messages::NewMessages;
 use crate::{
-    AccountChange, Action, Change, Changes, ChannelName, Event, Hints, Outcome, Result, Segment, Timestamp, UserName,
-    audit, events, messages,
+    AccountChange, Action, Change, Changes, ChannelName, Event, Failure, Hints, Outcome, Result, Segment, Timestamp,
+    UserName, audit, events, messages,
 };
 
 /// Applies the operations of one log entry in order.
@@ -49,7 +49,7 @@ impl Turn<'_, '_, '_> {
     }
 
     /// Finishes an account operation: adds the change to the audit trail, and emits an event for gateways.
-    pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome> {
+    pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome, Failure> {
         audit::add(self.store, (self.user, self.at), change.clone())?;
         self.tell(Change::Account(change));
         Ok(Outcome::Done(self.at))
@@ -72,7 +72,8 @@ impl<'e> Applier<'e> {
         let first = Timestamp(at.0.saturating_sub(action.ids() - 1));
         let (version, follows) = (self.version, self.messages.follows(first, at));
         let (messages, events) = (&mut self.messages, &mut self.events);
-        action.apply(&mut Turn { store, messages, hints, events, user, at, version, follows })
+        let applied = action.apply(&mut Turn { store, messages, hints, events, user, at, version, follows });
+        Ok(Failure::split(applied)?.unwrap_or(Outcome::Aborted))
     }
 
     /// Writes the messages of the entry. Returns the segment for the next messages, and the events of the entry.

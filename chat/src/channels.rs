@@ -1,7 +1,7 @@
 //! Channels: one record each, under its name.
 
 use crate::changes::encode;
-use crate::{Changes, Channel, ChannelName, Result, Timestamp, UserName, keys};
+use crate::{Changes, Channel, ChannelName, Failure, Refusal, Result, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +20,10 @@ pub(crate) fn find(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Cha
     let known = find_or_removed(store, name)?;
     let is_removed = known.is_some() && store.get(&keys::removed(name))?.is_some();
     Ok(known.filter(|_| !is_removed))
+}
+
+pub(crate) fn require_known(store: &Changes<'_>, name: &ChannelName) -> Result<Channel, Failure> {
+    find(store, name)?.ok_or_else(|| Refusal::ChannelNotFound(name.clone()).into())
 }
 
 /// Also finds a removed channel, because the answer to a repeated request may refer to it.

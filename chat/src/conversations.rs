@@ -10,8 +10,8 @@ use crate::model::PAGE_MAX;
 use crate::names::Topic;
 use crate::query::page_of;
 use crate::{
-    Change, Changes, Channel, ChannelName, Found, Label, Outcome, ReadKv, Refusal, Result, Timestamp, Turn, UserName,
-    channels, keys, threads, unread,
+    Change, Changes, Channel, ChannelName, Failure, Found, Label, Outcome, ReadKv, Refusal, Result, Timestamp, Turn,
+    UserName, channels, keys, threads, unread,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -114,18 +114,19 @@ pub(crate) fn is_member(store: &Changes<'_>, channel: &ChannelName, user: &UserN
     Ok(store.get(&keys::member(channel, user))?.is_some())
 }
 
-/// Whether the reader may see a conversation. Does not check that it exists.
-pub(crate) fn may_see(store: &Changes<'_>, channel: &ChannelName, reader: Option<&UserName>) -> Result<bool> {
-    match reader {
-        _ if !channel.is_private() => Ok(true),
-        Some(user) => is_member(store, channel, user),
-        None => Ok(false),
-    }
+/// Whether the user may see a conversation. Does not check that it exists.
+pub(crate) fn may_see(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
+    Ok(!channel.is_private() || is_member(store, channel, user)?)
 }
 
-/// The conversation, if it exists and the reader may see it.
-pub(crate) fn find(store: &Changes<'_>, channel: &ChannelName, reader: Option<&UserName>) -> Result<Option<Channel>> {
-    if may_see(store, channel, reader)? { channels::find(store, channel) } else { Ok(None) }
+/// The conversation, if it exists and the user may see it.
+pub(crate) fn require_visible(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<Channel, Failure> {
+    let found = if may_see(store, channel, user)? { channels::find(store, channel)? } else { None };
+    found.ok_or_else(|| Refusal::ChannelNotFound(channel.clone()).into())
+}
+
+pub(crate) fn require_unarchived(store: &Changes<'_>, channel: &ChannelName) -> Result<(), Failure> {
+    if details(store, channel)?.is_archived { Err(Refusal::ChannelArchived(channel.clone()).into()) } else { Ok(()) }
 }
 
 /// With `creates`, a public channel need not exist, because the post creates it.
@@ -134,13 +135,11 @@ pub(crate) fn can_post(
     channel: &ChannelName,
     user: &UserName,
     creates: bool,
-) -> Result<Result<(), Refusal>> {
-    let is_there = (creates && !channel.is_private()) || find(store, channel, Some(user))?.is_some();
-    if !is_there {
-        return Ok(Err(Refusal::ChannelNotFound(channel.clone())));
+) -> Result<(), Failure> {
+    if !creates || channel.is_private() {
+        require_visible(store, channel, user)?;
     }
-    let is_archived = details(store, channel)?.is_archived;
-    Ok(if is_archived { Err(Refusal::ChannelArchived(channel.clone())) } else { Ok(()) })
+    require_unarchived(store, channel)
 }
 
 pub(crate) fn add_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {
@@ -149,7 +148,7 @@ pub(crate) fn add_member(store: &mut Changes<'_>, channel: &ChannelName, user: &
 }
 
 /// Finishes an operation that adds a member. Adding an existing member is not an error.
-pub(crate) fn admit(turn: &mut Turn<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Outcome> {
+pub(crate) fn admit(turn: &mut Turn<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Outcome, Failure> {
     if !is_member(turn.store, channel, member)? {
         add_member(turn.store, channel, member);
         turn.tell(Change::MemberAdded { channel: channel.clone(), member: member.clone() });

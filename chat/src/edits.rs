@@ -5,8 +5,8 @@
 
 use crate::messages::Place;
 use crate::{
-    Changes, Extras, Note, Outcome, Refusal, Result, Text, Timestamp, Turn, UserName, conversations, files, keys,
-    messages, notes, query, reactions,
+    Changes, Extras, Failure, Note, Outcome, Result, Text, Timestamp, Turn, UserName, files, keys, messages, notes,
+    query, reactions,
 };
 
 /// A message that may change.
@@ -17,21 +17,12 @@ pub(crate) struct Changeable {
 }
 
 impl Changeable {
-    /// Finds a message that the user may see. `refuse` adds the checks of the operation.
-    pub(crate) fn find(
-        store: &Changes<'_>,
-        (id, user): (Timestamp, &UserName),
-        refuse: impl FnOnce(&Self) -> Result<Option<Refusal>>,
-    ) -> Result<Result<Self, Refusal>> {
-        let place = messages::place(store, id)?;
-        let Some(place) = place else { return Ok(Err(Refusal::MessageNotFound(id))) };
-        if !conversations::may_see(store, &place.channel, Some(user))? {
-            return Ok(Err(Refusal::MessageNotFound(id)));
-        }
+    /// Finds a message that the user may see.
+    pub(crate) fn find(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Self, Failure> {
+        let place = messages::require_visible(store, id, user)?;
         let author = messages::read_at(store, &place, id)?.user;
         let notes = notes::of(store, &place.channel, id)?;
-        let message = Self { place, author, notes };
-        Ok(refuse(&message)?.map_or(Ok(message), Err))
+        Ok(Self { place, author, notes })
     }
 
     pub(crate) fn is_deleted(&self) -> bool {
@@ -89,9 +80,6 @@ impl Changeable {
 }
 
 /// The answer to a change: the updated message.
-pub(crate) fn outcome(turn: &Turn<'_, '_, '_>, id: Timestamp) -> Result<Outcome> {
-    match query::find(turn.store, id)? {
-        Some(message) => notes::of_outcome(turn.store, Outcome::Message(message)),
-        None => Ok(Outcome::Aborted),
-    }
+pub(crate) fn outcome(turn: &Turn<'_, '_, '_>, id: Timestamp) -> Result<Outcome, Failure> {
+    Ok(notes::of_outcome(turn.store, Outcome::Message(query::find(turn.store, id)?))?)
 }

@@ -7,10 +7,9 @@
 
 use crate::changes::damaged;
 use crate::page::Messages;
-use crate::query::{Reader, find_all};
 use crate::{
     Account, AccountChange, Changes, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Notes, Page,
-    Query, ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, conversations, keys,
+    Query, ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, conversations, export, keys,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
@@ -214,10 +213,8 @@ impl<'k> Subjects<'k> {
             | Change::MessageEdited { channel, id }
             | Change::MessageDeleted { channel, id }
             | Change::MessageReacted { channel, id, .. } => {
-                let (found, mut notes) = match find_all(self.kv, &Query::Message { id: *id }, Reader::Gateway)? {
-                    Ok(found) => found.split(),
-                    Err(_) => return Ok(None),
-                };
+                let Ok(found) = export::see(self.kv, &Query::Message { id: *id })? else { return Ok(None) };
+                let (found, mut notes) = found.split();
                 let Found::Message(message) = found else { return Err(gone(channel, *id)) };
                 Subject::Message(message, notes.remove(id).unwrap_or_default())
             }
@@ -262,7 +259,7 @@ impl<'k> Subjects<'k> {
     fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>> {
         let after = id.0.checked_sub(1).map(Timestamp);
         let page = Page { limit: AHEAD, before: None, after, ascending: true };
-        let found = find_all(self.kv, &Query::History { channel: channel.clone(), page }, Reader::Gateway)?;
+        let found = export::see(self.kv, &Query::History { channel: channel.clone(), page })?;
         let (found, notes) = found.map_err(|_| gone(channel, id))?.split();
         let Found::Messages { messages, .. } = found else { return Err(gone(channel, id)) };
         one_by_one(&messages, notes).map_err(|invalid| damaged(&keys::channel(channel), invalid.to_string()))

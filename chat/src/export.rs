@@ -5,8 +5,8 @@ use crate::kv::{Direction, Table};
 use crate::query::{Reader, find_all};
 use crate::reactions::Reaction;
 use crate::{
-    Account, Changes, Channel, ChannelName, Details, Found, Note, Query, ReadKv, Refusal, Result, Timestamp, UserName,
-    accounts, channels, conversations, imports, keys, reactions,
+    Account, Changes, Channel, ChannelName, Details, Failure, Found, Note, Query, ReadKv, Refusal, Result, Timestamp,
+    UserName, accounts, channels, conversations, imports, keys, reactions,
 };
 use std::ops::ControlFlow;
 
@@ -21,7 +21,7 @@ pub struct Listed {
 
 /// Answers a query about messages for somebody who may see all of them.
 pub fn see(kv: &dyn ReadKv, query: &Query) -> Result<Result<Found, Refusal>> {
-    find_all(kv, query, Reader::Gateway)
+    Failure::split(find_all(kv, query, Reader::Gateway))
 }
 
 /// All public channels, or all private conversations, by name.

@@ -8,7 +8,8 @@
 use crate::changes::{damaged, encode};
 use crate::names::{FileKind, FileName};
 use crate::packed::Packed;
-use crate::{Changes, ChannelName, Found, Refusal, Result, Timestamp, UserName, conversations, keys};
+use crate::query::Reader;
+use crate::{Changes, ChannelName, Failure, Found, Refusal, Result, Timestamp, UserName, keys, require};
 use serde::{Deserialize, Serialize};
 
 pub const FILE_BYTES_MAX: u32 = 10 << 20;
@@ -48,7 +49,7 @@ impl File {
 /// The stored record of a file. Its parts have records of their own.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Record {
-    info: FileInfo,
+    pub(crate) info: FileInfo,
     pub(crate) channel: ChannelName,
     user: UserName,
     /// The byte offset of each part.
@@ -69,6 +70,11 @@ impl FileInfo {
 
 pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Option<Record>> {
     store.read(&keys::file(id))
+}
+
+/// A file that this user has uploaded.
+pub(crate) fn require_own(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Record, Failure> {
+    Ok(find(store, id)?.filter(|record| record.user == *user).ok_or(Refusal::FileNotFound(id))?)
 }
 
 fn used(store: &Changes<'_>) -> Result<u64> {
@@ -124,30 +130,7 @@ pub(crate) fn remove(store: &mut Changes<'_>, id: Timestamp) -> Result<()> {
     Ok(())
 }
 
-/// Validates a part, and returns its file. The record is `None` if the part is stored already, because clients retry.
-pub(crate) fn expects(
-    store: &Changes<'_>,
-    user: &UserName,
-    (id, offset, bytes): (Timestamp, u32, u32),
-) -> Result<Result<(ChannelName, Option<Record>), Refusal>> {
-    let Some(record) = find(store, id)?.filter(|record| record.user == *user) else {
-        return Ok(Err(Refusal::FileNotFound(id)));
-    };
-    if !conversations::may_see(store, &record.channel, Some(user))? {
-        return Ok(Err(Refusal::FileNotFound(id)));
-    }
-    let channel = record.channel.clone();
-    if offset.saturating_add(bytes) <= record.received {
-        return Ok(Ok((channel, None)));
-    }
-    Ok(if offset == record.received && record.info.takes(offset, bytes) {
-        Ok((channel, Some(record)))
-    } else {
-        Err(Refusal::PartMisplaced(id, record.received))
-    })
-}
-
-/// Stores a part that `expects` has accepted.
+/// Stores the next part, which `FileInfo::takes` has accepted.
 pub(crate) fn add(store: &mut Changes<'_>, id: Timestamp, mut record: Record, part: &Packed) -> Result<()> {
     store.put(keys::file_part(id, record.received), part.0.clone());
     record.parts.push(record.received);
@@ -162,22 +145,16 @@ pub(crate) fn attachable(
     store: &Changes<'_>,
     (channel, user): (&ChannelName, &UserName),
     ids: &[Timestamp],
-) -> Result<Result<Vec<File>, Refusal>> {
+) -> Result<Vec<File>, Failure> {
     let mut files = Vec::new();
-    for id in ids {
-        let found = find(store, *id)?.filter(|record| record.user == *user && record.channel == *channel);
-        let refusal = match found {
-            None => Refusal::FileNotFound(*id),
-            Some(record) if record.message.is_some() => Refusal::FileTaken(*id),
-            Some(record) if record.received < record.info.bytes => Refusal::FileIncomplete(*id),
-            Some(record) => {
-                files.push(File { id: *id, info: record.info });
-                continue;
-            }
-        };
-        return Ok(Err(refusal));
+    for &id in ids {
+        let record = require_own(store, id, user)?;
+        require(record.channel == *channel, Refusal::FileNotFound(id))?;
+        require(record.message.is_none(), Refusal::FileTaken(id))?;
+        require(record.received >= record.info.bytes, Refusal::FileIncomplete(id))?;
+        files.push(File { id, info: record.info });
     }
-    Ok(Ok(files))
+    Ok(files)
 }
 
 pub(crate) fn attach(store: &mut Changes<'_>, message: Timestamp, files: &[File]) -> Result<()> {
@@ -190,29 +167,16 @@ pub(crate) fn attach(store: &mut Changes<'_>, message: Timestamp, files: &[File]
     Ok(())
 }
 
-/// A file and its upload progress. `may_see` says whether the reader may see its channel.
-pub(crate) fn state(
-    store: &Changes<'_>,
-    id: Timestamp,
-    may_see: impl FnOnce(&ChannelName) -> Result<bool>,
-) -> Result<Result<Found, Refusal>> {
-    Ok(match find(store, id)? {
-        Some(Record { info, channel, received, .. }) if may_see(&channel)? => {
-            Ok(Found::File { file: File { id, info }, received })
-        }
-        Some(_) | None => Err(Refusal::FileNotFound(id)),
-    })
+/// A file and its upload progress, if the reader may see its channel.
+pub(crate) fn state(store: &Changes<'_>, reader: Reader<'_>, id: Timestamp) -> Result<Found, Failure> {
+    let Record { info, channel, received, .. } = find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
+    require(reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
+    Ok(Found::File { file: File { id, info }, received })
 }
 
 /// The part of a file that begins at this byte.
-pub(crate) fn part(
-    store: &Changes<'_>,
-    (id, offset): (Timestamp, u32),
-    may_see: impl FnOnce(&ChannelName) -> Result<bool>,
-) -> Result<Result<Found, Refusal>> {
-    if let Err(refusal) = state(store, id, may_see)? {
-        return Ok(Err(refusal));
-    }
-    let part = store.get(&keys::file_part(id, offset))?;
-    Ok(part.map(|part| Found::FilePart(Packed(part))).ok_or(Refusal::FileNotFound(id)))
+pub(crate) fn part(store: &Changes<'_>, reader: Reader<'_>, id: Timestamp, offset: u32) -> Result<Found, Failure> {
+    state(store, reader, id)?;
+    let part = store.get(&keys::file_part(id, offset))?.ok_or(Refusal::FileNotFound(id))?;
+    Ok(Found::FilePart(Packed(part)))
 }

@@ -2,8 +2,8 @@
 //!
 //! This crate knows nothing of nodes, views, the log or sockets. The crate `protocol` replicates its data, and calls:
 //!
-//! - [`admit`] to check the caller's permission.
-//! - [`examine`] to validate an operation before it is logged, and to find the channel to lock.
+//! - [`Gate`] to check the caller's permission.
+//! - [`Action::examine`] to validate an operation before it is logged, and to find the channel to lock.
 //! - [`Applier`] to apply the operations of one log entry. It reads only the table and the operations.
 //! - [`query`](query()) to answer a read.
 //! - [`events`] to tell clients about an applied entry.
@@ -28,6 +28,7 @@ mod edits;
 pub mod events;
 mod everywhere;
 pub mod export;
+mod failure;
 pub mod files;
 mod hints;
 mod imports;
@@ -54,6 +55,7 @@ pub mod time;
 pub mod unread;
 
 use apply::Turn;
+use failure::require;
 use rights::Right;
 
 pub use accounts::{Account, Scope, Token, TokenKind};
@@ -63,13 +65,14 @@ pub use caller::{Caller, Proof, TokenHash};
 pub use changes::Changes;
 pub use conversations::{ChannelChange, Conversation, Details};
 pub use events::{Change, Event, Subject, Subjects};
+pub use failure::Failure;
 pub use hints::Hints;
 pub use kv::{ReadKv, Result, TableError};
 pub use messages::{Segment, locate};
 pub use model::{Channel, Found, Message, Outcome, Page, Query, Refusal};
 pub use names::{ChannelName, Emoji, Extras, Invalid, Label, Password, Text, UserName};
 pub use notes::{Note, Notes};
-pub use ops::{Action, admit, examine};
+pub use ops::Action;
 pub use places::Places;
 pub use query::{nothing, query};
 pub use recall::{Memory, recall};

@@ -15,8 +15,8 @@ use crate::changes::{damaged, encode};
 use crate::kv::{Direction, KeyRange, Table};
 use crate::page::Record;
 use crate::{
-    Changes, ChannelName, Hints, Invalid, Message, Page, ReadKv, Result, TableError, Text, Timestamp, UserName, keys,
-    page,
+    Changes, ChannelName, Failure, Hints, Invalid, Message, Page, ReadKv, Refusal, Result, TableError, Text, Timestamp,
+    UserName, conversations, keys, page, require,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -170,6 +170,13 @@ pub(crate) fn place(store: &Changes<'_>, id: Timestamp) -> Result<Option<Place>>
     })?;
     // An operation before this one may have removed the block.
     Ok(found.filter(|place| store.written(&place.block()) != Some(None)))
+}
+
+/// The block of a message, if the message exists and the user may see it.
+pub(crate) fn require_visible(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Place, Failure> {
+    let place = place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+    require(conversations::may_see(store, &place.channel, user)?, Refusal::MessageNotFound(id))?;
+    Ok(place)
 }
 
 /// A channel's oldest blocks that hold no message younger than `newest`. Stops once they hold `messages` messages.

@@ -12,28 +12,21 @@ use crate::model::{PAGE_BYTES_MAX, PAGE_MAX};
 use crate::page::Messages;
 use crate::threads::LeftOut;
 use crate::{
-    Caller, Changes, ChannelName, Found, Gate, Message, Page, Proof, Query, ReadKv, Refusal, Result, Right, Text,
-    Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, keys, messages, notes, page,
-    retention, search, stars,
+    Caller, Changes, Channel, ChannelName, Failure, Found, Gate, Message, Page, Proof, Query, ReadKv, Refusal, Result,
+    Right, Text, Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, keys, messages,
+    notes, page, require, retention, search, stars,
 };
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-type Answer = Result<Found, Refusal>;
-
 /// Checks the caller's permission, and answers the query.
-pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Answer> {
+pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
     let (caller, query) = query.split();
     let store = Changes::new(kv);
     if let Some(right) = right(query, caller) {
         let anybody = UserName::anonymous();
         let caller = caller.map_or((&anybody, Proof::Claimed), |caller| (&caller.user, caller.proof));
-        if let Err(refusal) = Gate::of(&store).check(caller, right)? {
-            return Ok(Err(refusal));
-        }
-    }
-    if let Query::Access = query {
-        return access(&store, caller).map(Ok);
+        Gate::of(&store).check(caller, right)?;
     }
     find_all(kv, query, Reader::Is(caller.filter(|caller| caller.proof != Proof::Claimed).map(|caller| &caller.user)))
 }
@@ -50,9 +43,15 @@ pub(crate) enum Reader<'a> {
 impl Reader<'_> {
     pub(crate) fn may_see(self, store: &Changes<'_>, channel: &ChannelName) -> Result<bool> {
         match self {
-            Self::Is(user) => conversations::may_see(store, channel, user),
+            Self::Is(None) => Ok(!channel.is_private()),
+            Self::Is(Some(user)) => conversations::may_see(store, channel, user),
             Self::Gateway => Ok(true),
         }
+    }
+
+    fn require_visible(self, store: &Changes<'_>, name: &ChannelName) -> Result<Channel, Failure> {
+        let channel = channels::require_known(store, name)?;
+        if self.may_see(store, name)? { Ok(channel) } else { Err(Refusal::ChannelNotFound(name.clone()).into()) }
     }
 }
 
@@ -82,84 +81,73 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
     }
 }
 
-fn access(store: &Changes<'_>, caller: Option<&Caller>) -> Result<Found> {
-    let proven = caller.filter(|caller| caller.proof != Proof::Claimed);
-    let account = proven.map(|caller| accounts::one(store, &caller.user)).transpose()?.flatten();
-    Ok(Found::Access { is_closed: accounts::is_closed(store)?, account })
-}
-
 /// Answers a query without checking the caller's permission. `reader` still limits the visible channels.
-pub(crate) fn find_all(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Answer> {
-    match answer(kv, query, reader)? {
-        Ok(found) => {
-            notes::of_found(kv, found, matches!(query.split().1, Query::Stars { .. } | Query::Replies { .. })).map(Ok)
-        }
-        refused => Ok(refused),
-    }
+pub(crate) fn find_all(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
+    let is_sparse = matches!(query.split().1, Query::Stars { .. } | Query::Replies { .. });
+    Ok(notes::of_found(kv, answer(kv, query, reader)?, is_sparse)?)
 }
 
-fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Answer> {
-    let store = Changes::new(kv);
-    match query {
+fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
+    let store = &Changes::new(kv);
+    Ok(match query {
         Query::History { channel, page } => {
-            within(&store, reader, channel, || history(&store, channel, page, &LeftOut::default()))
+            reader.require_visible(store, channel)?;
+            history(store, channel, page, &LeftOut::default())?
         }
         Query::WithoutReplies { channel, page } => {
-            within(&store, reader, channel, || history(&store, channel, page, &LeftOut::of(&store, channel, page)?))
+            reader.require_visible(store, channel)?;
+            history(store, channel, page, &LeftOut::of(store, channel, page)?)?
         }
-        Query::Replies { id, page } => match messages::locate(kv, *id)? {
-            Some(channel) if reader.may_see(&store, &channel)? => {
-                listed(&store, &channel, page, &keys::replies(&channel, *id, page)).map(Ok)
-            }
-            Some(_) | None => Ok(Err(Refusal::MessageNotFound(*id))),
-        },
+        Query::Replies { id, page } => {
+            let channel = messages::locate(kv, *id)?.ok_or(Refusal::MessageNotFound(*id))?;
+            require(reader.may_see(store, &channel)?, Refusal::MessageNotFound(*id))?;
+            listed(store, &channel, page, &keys::replies(&channel, *id, page))?
+        }
         Query::Stars { channel, user, page } => {
-            within(&store, reader, channel, || starred(&store, channel, user.as_ref(), page))
+            reader.require_visible(store, channel)?;
+            let of_user = user.as_ref().map(|user| keys::user_starred(channel, user, page));
+            listed(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?
         }
-        Query::Search { terms, page } => match search::channel_of(terms) {
-            Some(channel) => within(&store, reader, channel, || search::find(&store, reader, terms, page)),
-            None => search::find(&store, reader, terms, page).map(Ok),
-        },
-        Query::StarsOf { user, page } => stars_of_user(&store, reader, user, page).map(Ok),
-        Query::Expired(now) => retention::expired(kv, *now).map(Ok),
-        Query::File(id) => files::state(&store, *id, |channel| reader.may_see(&store, channel)),
-        Query::FilePart(id, offset) => files::part(&store, (*id, *offset), |channel| reader.may_see(&store, channel)),
+        Query::Search { terms, page } => {
+            if let Some(channel) = search::channel_of(terms) {
+                reader.require_visible(store, channel)?;
+            }
+            search::find(store, reader, terms, page)?
+        }
+        Query::StarsOf { user, page } => stars_of_user(store, reader, user, page)?,
+        Query::Expired(now) => retention::expired(kv, *now)?,
+        Query::File(id) => files::state(store, reader, *id)?,
+        Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
         Query::Message { id } => {
-            let found = match find(&store, *id)? {
-                Some(message) if reader.may_see(&store, &message.channel)? => Some(message),
-                Some(_) | None => None,
-            };
-            Ok(found.map(Found::Message).ok_or(Refusal::MessageNotFound(*id)))
+            let message = find(store, *id)?;
+            require(reader.may_see(store, &message.channel)?, Refusal::MessageNotFound(*id))?;
+            Found::Message(message)
         }
-        Query::Channels { limit, after } => {
-            let found = list(kv, *limit, after.as_ref())?;
-            conversations::described(&store, found).map(Ok)
+        Query::Channels { limit, after } => conversations::described(store, list(kv, *limit, after.as_ref())?)?,
+        Query::Channel { channel } => {
+            conversations::described(store, Found::Channel(reader.require_visible(store, channel)?))?
         }
-        Query::Channel { channel } => within(&store, reader, channel, || {
-            let found = channels::find(&store, channel)?;
-            let found = found.ok_or_else(|| damaged(&keys::channel(channel), "was there a moment ago"))?;
-            conversations::described(&store, Found::Channel(found))
-        }),
-        Query::Joined(user) => conversations::list(&store, user).map(Ok),
-        Query::Members { channel, limit, after } => within(&store, reader, channel, || {
+        Query::Joined(user) => conversations::list(store, user)?,
+        Query::Members { channel, limit, after } => {
+            reader.require_visible(store, channel)?;
             let (members, has_more) = conversations::members(kv, channel, *limit, after.as_ref())?;
-            Ok(Found::Members { members, has_more })
-        }),
-        Query::Token(hash) => Ok(accounts::token(&store, hash)?.map(Found::Token).ok_or(Refusal::Unauthenticated)),
-        Query::Password(user) => {
-            let account = accounts::find_active(&store, user)?;
-            Ok(Ok(Found::Password(account.and_then(|account| account.password))))
+            Found::Members { members, has_more }
         }
-        Query::Accounts { limit, after } => accounts::list(kv, *limit, after.as_ref()).map(Ok),
-        Query::Tokens(user) => accounts::tokens(&store, user).map(|tokens| Ok(Found::Tokens(tokens))),
-        Query::Audit { limit, before } => audit::list(kv, *limit, *before).map(Ok),
-        Query::Access => access(&store, None).map(Ok),
-        Query::By(_, query) => answer(kv, query, reader),
-    }
+        Query::Token(hash) => Found::Token(accounts::token(store, hash)?.ok_or(Refusal::Unauthenticated)?),
+        Query::Password(user) => Found::Password(accounts::find_active(store, user)?.and_then(|found| found.password)),
+        Query::Accounts { limit, after } => accounts::list(kv, *limit, after.as_ref())?,
+        Query::Tokens(user) => Found::Tokens(accounts::tokens(store, user)?),
+        Query::Audit { limit, before } => audit::list(kv, *limit, *before)?,
+        Query::Access => {
+            let account = if let Reader::Is(Some(user)) = reader { accounts::one(store, user)? } else { None };
+            Found::Access { is_closed: accounts::is_closed(store)?, account }
+        }
+        Query::By(_, query) => answer(kv, query, reader)?,
+    })
 }
 
 /// The answer of an empty store.
-pub fn nothing(query: &Query) -> Answer {
+pub fn nothing(query: &Query) -> Result<Found, Refusal> {
     match query {
         Query::History { channel, .. }
         | Query::WithoutReplies { channel, .. }
@@ -186,22 +174,10 @@ pub fn nothing(query: &Query) -> Answer {
     }
 }
 
-fn within(
-    store: &Changes<'_>,
-    reader: Reader<'_>,
-    channel: &ChannelName,
-    read: impl FnOnce() -> Result<Found>,
-) -> Result<Answer> {
-    match channels::find(store, channel)? {
-        Some(_) if reader.may_see(store, channel)? => read().map(Ok),
-        Some(_) | None => Ok(Err(Refusal::ChannelNotFound(channel.clone()))),
-    }
-}
-
 /// A message with its stars.
-pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Option<Message>> {
-    let Some(place) = messages::place(store, id)? else { return Ok(None) };
-    Ok(Some(with_stars(store, messages::read_at(store, &place, id)?)?.0))
+pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Message, Failure> {
+    let place = messages::place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+    Ok(with_stars(store, messages::read_at(store, &place, id)?)?.0)
 }
 
 /// Adds the stars to a message. Also returns the number of bytes read for them.
@@ -344,14 +320,6 @@ fn stars_of(
         starred.push((id, users));
     }
     Ok((starred, None))
-}
-
-fn starred(store: &Changes<'_>, channel: &ChannelName, user: Option<&UserName>, page: &Page) -> Result<Found> {
-    let range = match user {
-        Some(user) => keys::user_starred(channel, user, page),
-        None => keys::starred(channel, page),
-    };
-    listed(store, channel, page, &range)
 }
 
 /// A page of the messages that an index lists.

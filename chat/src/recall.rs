@@ -107,7 +107,7 @@ pub fn recall(store: &Changes<'_>, user: &UserName, memory: &Memory) -> Result<O
     if let Memory::Posted { channel, id, .. }
     | Memory::PostedFirst { channel, id, .. }
     | Memory::Starred { channel, id, .. } = memory
-        && (!conversations::may_see(store, channel, Some(user))? || messages::place(store, *id)?.is_none())
+        && (!conversations::may_see(store, channel, user)? || messages::place(store, *id)?.is_none())
     {
         return Ok(Outcome::Done(*id));
     }

@@ -3,7 +3,10 @@
 //! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But tokens,
 //! passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 
-use crate::{Changes, ChannelName, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts};
+use crate::{
+    Changes, ChannelName, Failure, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts,
+    require,
+};
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 
@@ -30,8 +33,6 @@ pub enum Right<'a> {
     /// The caller holds this token.
     Token(&'a TokenHash),
 }
-
-type Checked = Result<Result<(), Refusal>>;
 
 /// Checks callers against one state of the table, and caches the records that they share.
 pub struct Gate<'s> {
@@ -64,27 +65,27 @@ impl<'s> Gate<'s> {
         Ok(token)
     }
 
-    pub fn check(&self, (user, proof): (&UserName, Proof), right: Right<'_>) -> Checked {
+    pub fn check(&self, (user, proof): (&UserName, Proof), right: Right<'_>) -> Result<(), Failure> {
         let store = self.store;
         let kind = match proof {
-            Proof::Operator => return Ok(Ok(())),
+            Proof::Operator => return Ok(()),
             Proof::Claimed => None,
             Proof::Token(hash) => match self.token(hash)?.filter(|token| token.user == *user) {
                 Some(token) => Some(token.kind),
-                None => return Ok(Err(Refusal::Unauthenticated)),
+                None => return Err(Refusal::Unauthenticated.into()),
             },
             Proof::Gateway => accounts::find_active(store, user)?.map(|_| TokenKind::Browser),
         };
         let Some(kind) = kind else {
             let is_enough =
                 matches!(right, Right::Read | Right::Write | Right::Post(_) | Right::GoOn) && !self.is_closed()?;
-            return Ok(if is_enough { Ok(()) } else { Err(Refusal::Unauthenticated) });
+            return require(is_enough, Refusal::Unauthenticated);
         };
         let is_gateway = proof == Proof::Gateway;
         let allowed = match (right, &kind) {
             (Right::Password, TokenKind::Link) => true,
-            (_, TokenKind::Link) => return Ok(Err(Refusal::Unauthenticated)),
-            (Right::Secret, _) => return Ok(Err(Refusal::AdminNeeded)),
+            (_, TokenKind::Link) => return Err(Refusal::Unauthenticated.into()),
+            (Right::Secret, _) => return Err(Refusal::AdminNeeded.into()),
             (Right::Token(token), _) => proof == Proof::Token(*token),
             (Right::Password | Right::SignIn, _) => is_gateway,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
@@ -94,10 +95,10 @@ impl<'s> Gate<'s> {
             (_, TokenKind::Program { scope: Scope::Read | Scope::Post, .. } | TokenKind::Webhook { .. }) => false,
             (Right::Own(owner), _) if owner == user => true,
             (Right::Own(_) | Right::Admin, _) => {
-                return Ok(if accounts::is_admin(store, user)? { Ok(()) } else { Err(Refusal::AdminNeeded) });
+                return require(accounts::is_admin(store, user)?, Refusal::AdminNeeded);
             }
             (Right::Read | Right::Write | Right::Post(_) | Right::GoOn, _) => true,
         };
-        Ok(if allowed { Ok(()) } else { Err(Refusal::TokenTooWeak) })
+        require(allowed, Refusal::TokenTooWeak)
     }
 }

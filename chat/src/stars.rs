@@ -6,7 +6,7 @@
 use crate::changes::encode;
 use crate::places::Roll;
 use crate::{
-    Change, Changes, ChannelName, Message, Outcome, Places, Result, Timestamp, Turn, UserName, conversations, keys,
+    Change, Changes, ChannelName, Failure, Message, Outcome, Places, Refusal, Result, Timestamp, Turn, UserName, keys,
     messages, notes,
 };
 
@@ -93,15 +93,11 @@ pub(crate) fn clear(store: &mut Changes<'_>, (channel, id): (&ChannelName, Times
 }
 
 /// Applies a star or an unstar, and returns the updated message.
-pub(crate) fn star(turn: &mut Turn<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome> {
-    let Some(place) = messages::place(turn.store, id)? else { return Ok(Outcome::Aborted) };
+pub(crate) fn star(turn: &mut Turn<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome, Failure> {
     // An operation before this one may have removed the user from the channel.
-    if !conversations::may_see(turn.store, &place.channel, Some(turn.user))? {
-        return Ok(Outcome::Aborted);
-    }
-    let Some((starred_by, is_news)) = set(turn.store, (&place.channel, id), turn.user, starred)? else {
-        return Ok(Outcome::Aborted);
-    };
+    let place = messages::require_visible(turn.store, id, turn.user)?;
+    let (starred_by, is_news) =
+        set(turn.store, (&place.channel, id), turn.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
     if is_news {
         let channel = place.channel.clone();
         turn.tell(match starred {
@@ -110,5 +106,5 @@ pub(crate) fn star(turn: &mut Turn<'_, '_, '_>, id: Timestamp, starred: bool) ->
         });
     }
     let message = messages::read_at(turn.store, &place, id)?;
-    notes::of_outcome(turn.store, Outcome::Message(Message { starred_by, ..message }))
+    Ok(notes::of_outcome(turn.store, Outcome::Message(Message { starred_by, ..message }))?)
 }

@@ -11,7 +11,7 @@ use crate::kv::Table;
 use crate::model::PAGE_MAX;
 use crate::query::id_of;
 use crate::{
-    Changes, ChannelName, Note, Page, Refusal, Result, Timestamp, UserName, conversations, keys, messages, notes,
+    Changes, ChannelName, Failure, Note, Page, Refusal, Result, Timestamp, UserName, keys, messages, notes, require,
 };
 use std::ops::ControlFlow;
 
@@ -23,21 +23,14 @@ pub(crate) fn first(
     store: &Changes<'_>,
     (channel, user): (&ChannelName, &UserName),
     to: Timestamp,
-) -> Result<Result<Timestamp, Refusal>> {
-    let Some(place) = messages::place(store, to)? else { return Ok(Err(Refusal::MessageNotFound(to))) };
-    if !conversations::may_see(store, &place.channel, Some(user))? {
-        return Ok(Err(Refusal::MessageNotFound(to)));
-    }
-    if place.channel != *channel {
-        return Ok(Err(Refusal::ThreadElsewhere(to)));
-    }
+) -> Result<Timestamp, Failure> {
+    require(messages::require_visible(store, to, user)?.channel == *channel, Refusal::ThreadElsewhere(to))?;
     let notes = notes::of(store, channel, to)?;
     let first = notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None });
+    let Some(first) = first else { return Ok(to) };
     // The first message may have expired while its replies still exist.
-    Ok(match first {
-        Some(first) if messages::place(store, first)?.is_none() => Err(Refusal::MessageNotFound(first)),
-        first => Ok(first.unwrap_or(to)),
-    })
+    require(messages::place(store, first)?.is_some(), Refusal::MessageNotFound(first))?;
+    Ok(first)
 }
 
 /// Adds a reply to a thread. `left_out_after` is `Some` for a hidden reply, and holds the channel's previous message.

@@ -48,7 +48,7 @@ pub(crate) fn mention(
     let is_open = !accounts::is_closed(store)?;
     for user in users.iter().filter(|user| *user != author) {
         let is_there = is_open || accounts::find_active(store, user)?.is_some();
-        if is_there && conversations::may_see(store, channel, Some(user))? {
+        if is_there && conversations::may_see(store, channel, user)? {
             store.put(keys::mention(user, channel, id), Vec::new());
         }
     }

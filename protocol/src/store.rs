@@ -33,7 +33,7 @@ use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::changes::{decode, encode};
 use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
-use lockstep_chat::{Applier, Changes, Gate, ReadKv, Result};
+use lockstep_chat::{Applier, Changes, Failure, Gate, ReadKv, Result};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -146,7 +146,8 @@ pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> 
 
 fn examine_one(store: &Changes<'_>, gate: &Gate<'_>, operation: &Operation) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
-    if let Err(refusal) = lockstep_chat::admit(gate, (&owner.user, *proof), action)? {
+    // The permission is checked first, also for a repeated request.
+    if let Err(refusal) = Failure::split(gate.check((&owner.user, *proof), action.right()))? {
         // The first request may have revoked its own token. A retry must still learn that it succeeded.
         return Ok(match answers::known(store, operation)? {
             Some(known @ Verdict::Known(Outcome::Done(_), _)) if action.may_end_its_proof() => known,
@@ -156,15 +157,14 @@ fn examine_one(store: &Changes<'_>, gate: &Gate<'_>, operation: &Operation) -> R
     if let Some(verdict) = answers::known(store, operation)? {
         return Ok(verdict);
     }
-    let examined = lockstep_chat::examine(store, &owner.user, action)?;
-    Ok(match examined {
+    Ok(match Failure::split(action.examine(store, &owner.user))? {
         Ok(channel) => Verdict::Valid(channel),
         Err(refusal) => Verdict::Failed(refusal.into()),
     })
 }
 
 pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, OperationError>> {
-    Ok(lockstep_chat::query(kv, query)?.map_err(Into::into))
+    Ok(Failure::split(lockstep_chat::query(kv, query))?.map_err(Into::into))
 }
 
 /// The answer to a query when nothing at all is stored.

@@ -1,7 +1,9 @@
 //! Add a member to a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Changes, ChannelName, Outcome, Refusal, Result, Turn, UserName, accounts, conversations};
+use crate::{
+    Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, accounts, conversations, require,
+};
 use serde::{Deserialize, Serialize};
 
 /// In a public channel, users can add only themselves. In a private channel, members add others.
@@ -24,23 +26,17 @@ impl Operation for AddMember {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        conversations::require_visible(store, &self.channel, user)?;
+        require(!self.channel.is_direct(), Refusal::MembersFixed)?;
         let Self { channel, member } = self;
-        if conversations::find(store, channel, Some(user))?.is_none() {
-            return Ok(Err(Refusal::ChannelNotFound(channel.clone())));
-        }
-        if channel.is_direct() {
-            return Ok(Err(Refusal::MembersFixed));
-        }
         let is_known =
             if channel.is_private() { accounts::find_active(store, member)?.is_some() } else { member == user };
-        Ok(if is_known { Ok(channel.clone()) } else { Err(Refusal::UserNotFound(member.clone())) })
+        require(is_known, Refusal::UserNotFound(member.clone()))?;
+        Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let Self { channel, member } = self;
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
-        conversations::admit(turn, channel, member)
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(turn.store, turn.user)?;
+        conversations::admit(turn, &self.channel, &self.member)
     }
 }

@@ -2,7 +2,9 @@
 
 use super::{Examined, Operation};
 use crate::packed::Packed;
-use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files};
+use crate::{
+    Changes, Failure, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, conversations, files, require,
+};
 use serde::{Deserialize, Serialize};
 
 /// Adds the next part to the file `id`. A repeated part changes nothing.
@@ -15,13 +17,15 @@ pub struct AddPart {
 }
 
 impl AddPart {
-    fn expected(
-        &self,
-        store: &Changes<'_>,
-        user: &UserName,
-    ) -> Result<Result<(ChannelName, Option<files::Record>), Refusal>> {
+    /// Returns the file, and whether the part is new. It may be stored already, because clients retry.
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<(files::Record, bool), Failure> {
+        let file = files::require_own(store, self.id, user)?;
+        require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(self.id))?;
         let bytes = u32::try_from(self.part.0.len()).unwrap_or(u32::MAX);
-        files::expects(store, user, (self.id, self.offset, bytes))
+        let is_new = self.offset.saturating_add(bytes) > file.received;
+        let fits = !is_new || (self.offset == file.received && file.info.takes(self.offset, bytes));
+        require(fits, Refusal::PartMisplaced(self.id, file.received))?;
+        Ok((file, is_new))
     }
 }
 
@@ -43,12 +47,12 @@ impl Operation for AddPart {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.expected(store, user)?.map(|(channel, _)| channel))
+        Ok(self.check(store, user)?.0.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let Ok((_, record)) = self.expected(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
-        if let Some(record) = record {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let (record, is_new) = self.check(turn.store, turn.user)?;
+        if is_new {
             files::add(turn.store, self.id, record, &self.part)?;
         }
         Ok(Outcome::Done(turn.at))

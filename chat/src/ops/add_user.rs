@@ -3,8 +3,8 @@
 use super::{Examined, Operation};
 use crate::accounts::Record;
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
-    accounts,
+    AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn,
+    UserName, accounts, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -30,15 +30,13 @@ impl Operation for AddUser {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        let is_there = accounts::find(store, &self.user)?.is_some();
-        Ok(if is_there { Err(Refusal::UserExists(self.user.clone())) } else { Ok(ChannelName::accounts()) })
+        require(accounts::find(store, &self.user)?.is_none(), Refusal::UserExists(self.user.clone()))?;
+        Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { user, is_admin, link } = self;
-        if accounts::find(turn.store, user)?.is_some() {
-            return Ok(Outcome::Aborted);
-        }
+        self.examine(turn.store, turn.user)?;
         accounts::put(turn.store, user, &Record::new(turn.at, *is_admin));
         accounts::put_token(turn.store, **link, &Token::new(user.clone(), turn.at, TokenKind::Link));
         turn.audited(AccountChange::Added { user: user.clone(), is_admin: *is_admin })

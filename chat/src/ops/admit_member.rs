@@ -1,7 +1,10 @@
 //! Add a member to a private channel, as an operator.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels, conversations};
+use crate::{
+    Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels, conversations,
+    require,
+};
 use serde::{Deserialize, Serialize};
 
 /// The caller need not be a member. Operators use this when all members have left.
@@ -28,22 +31,14 @@ impl Operation for AdmitMember {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        let Self { channel, member } = self;
-        Ok(if channels::find(store, channel)?.is_none() {
-            Err(Refusal::ChannelNotFound(channel.clone()))
-        } else if channel.is_direct() {
-            Err(Refusal::MembersFixed)
-        } else if accounts::find_active(store, member)?.is_none() {
-            Err(Refusal::UserNotFound(member.clone()))
-        } else {
-            Ok(channel.clone())
-        })
+        channels::require_known(store, &self.channel)?;
+        require(!self.channel.is_direct(), Refusal::MembersFixed)?;
+        accounts::require_active(store, &self.member)?;
+        Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(turn.store, turn.user)?;
         conversations::admit(turn, &self.channel, &self.member)
     }
 }

@@ -3,7 +3,9 @@
 use super::{Examined, Operation, channel_request};
 use crate::changes::encode;
 use crate::files::FileInfo;
-use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, conversations, files, keys};
+use crate::{
+    Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, conversations, files, keys, require,
+};
 use serde::{Deserialize, Serialize};
 
 /// Reserves space for a file that the caller will attach to a message in this channel. The timestamp of the operation
@@ -14,15 +16,6 @@ pub struct BeginFile {
     pub info: Box<FileInfo>,
     /// The limit for all files together. It comes from the gateway's setting `files.max_bytes`, so `request` omits it.
     pub bytes_max: u64,
-}
-
-impl BeginFile {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<(), Refusal>> {
-        match conversations::can_post(store, &self.channel, user, false)? {
-            Ok(()) if !files::has_room(store, &self.info, self.bytes_max)? => Ok(Err(Refusal::FilesFull)),
-            checked => Ok(checked),
-        }
-    }
 }
 
 impl Operation for BeginFile {
@@ -42,14 +35,16 @@ impl Operation for BeginFile {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.check(store, user)?.map(|()| self.channel.clone()))
+        conversations::can_post(store, &self.channel, user, false)?;
+        require(files::has_room(store, &self.info, self.bytes_max)?, Refusal::FilesFull)?;
+        Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let is_taken = !turn.follows || turn.store.get(&keys::file(turn.at))?.is_some();
-        if is_taken || self.check(turn.store, turn.user)?.is_err() {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        if !turn.follows || turn.store.get(&keys::file(turn.at))?.is_some() {
             return Ok(Outcome::Aborted);
         }
+        self.examine(turn.store, turn.user)?;
         files::begin(turn.store, turn.at, (&self.channel, turn.user), &self.info)?;
         Ok(Outcome::Done(turn.at))
     }

@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Details, Label, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels,
-    conversations, imports, keys, messages,
+    Change, Changes, ChannelName, Details, Failure, Label, Outcome, Refusal, Result, Right, Turn, UserName, accounts,
+    channels, conversations, imports, keys, messages, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -46,25 +46,21 @@ impl Operation for BeginImport {
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         if let Some(known) = imports::channel_of(store, &self.origin.source)? {
-            return Ok(Ok(known));
+            return Ok(known);
         }
         let channel = self.channel.clone();
-        if channel.is_private() && !accounts::is_closed(store)? {
-            return Ok(Err(Refusal::ClusterOpen));
-        }
+        require(!channel.is_private() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
         for member in &self.origin.members {
-            if accounts::find(store, member)?.is_none() {
-                return Ok(Err(Refusal::UserNotFound(member.clone())));
-            }
+            accounts::require_known(store, member)?;
         }
         let is_used = channels::find(store, &channel)?.is_some() && messages::has_any(store.kv(), &channel)?;
         let is_taken = is_used || store.get(&keys::origin(&channel))?.is_some();
-        Ok(if is_taken { Err(Refusal::ChannelTaken(channel)) } else { Ok(channel) })
+        if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, origin } = self;
-        let Ok(found) = self.examine(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
+        let found = self.examine(turn.store, turn.user)?;
         if imports::channel_of(turn.store, &origin.source)?.is_some() {
             let (channel, _) = channels::find_or_create(turn.store, &found, turn.user, turn.at)?;
             return Ok(Outcome::Channel { channel, created: false });

@@ -3,8 +3,8 @@
 use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::{
-    Change, Changes, ChannelChange, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels,
-    conversations,
+    Change, Changes, ChannelChange, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts,
+    channels, conversations, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -40,22 +40,17 @@ impl Operation for ChangeChannel {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let channel = self.channel.clone();
-        let found = match self.is_of_operator() {
-            true => channels::find(store, &channel)?,
-            false => conversations::find(store, &channel, Some(user))?,
-        };
-        Ok(match found {
-            None => Err(Refusal::ChannelNotFound(channel)),
-            Some(_) if !self.is_of_operator() && !accounts::may_manage(store, user)? => Err(Refusal::AdminNeeded),
-            Some(_) => Ok(channel),
-        })
+        if self.is_of_operator() {
+            channels::require_known(store, &self.channel)?;
+        } else {
+            conversations::require_visible(store, &self.channel, user)?;
+            require(accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
+        }
+        Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(turn.store, turn.user)?;
         let mut details = conversations::details(turn.store, &self.channel)?;
         details.change(&self.change);
         conversations::put_details(turn.store, &self.channel, &details);

@@ -1,7 +1,7 @@
 //! Star or unstar a message, and refuse if nothing would change.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, Star, Unstar};
-use crate::{Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, stars};
+use crate::{Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, stars};
 use serde::{Deserialize, Serialize};
 
 /// Like [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients expect this.
@@ -25,16 +25,13 @@ impl Operation for ChangeStar {
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let Self { id, on } = *self;
-        let examined = if on { Star { id }.examine(store, user)? } else { Unstar { id }.examine(store, user)? };
-        let Ok(channel) = examined else { return Ok(examined) };
+        let channel = if on { Star { id }.examine(store, user)? } else { Unstar { id }.examine(store, user)? };
         let is_change = stars::has(store, (&channel, id), user)? != on;
-        Ok(if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id)) })
+        if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(turn.store, turn.user)?;
         stars::star(turn, self.id, self.on)
     }
 }

@@ -3,7 +3,10 @@
 use super::{Examined, Operation};
 use crate::accounts::UserChange;
 use crate::changes::encode;
-use crate::{AccountChange, Change, Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts};
+use crate::{
+    AccountChange, Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts,
+    require,
+};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -31,18 +34,16 @@ impl Operation for ChangeUser {
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let ends_admin = *self.change == UserChange::Admin(false);
         // A disabled user can lose the admin role, because the account may be enabled again.
-        let account = accounts::find(store, &self.user)?.filter(|account| ends_admin || !account.is_disabled);
-        let Some(account) = account else { return Ok(Err(Refusal::UserNotFound(self.user.clone()))) };
+        let account = accounts::require_known(store, &self.user)?;
+        require(ends_admin || !account.is_disabled, Refusal::UserNotFound(self.user.clone()))?;
         let is_admin = account.is_admin && !account.is_disabled;
         let is_last = ends_admin && is_admin && !accounts::has_other_admin(store, &self.user)?;
-        Ok(if is_last { Err(Refusal::LastAdmin(self.user.clone())) } else { Ok(ChannelName::accounts()) })
+        if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
-        let Some(mut account) = accounts::find(turn.store, &self.user)? else { return Ok(Outcome::Aborted) };
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(turn.store, turn.user)?;
+        let mut account = accounts::require_known(turn.store, &self.user)?;
         account.change(&self.change);
         accounts::put(turn.store, &self.user, &account);
         let user = self.user.clone();

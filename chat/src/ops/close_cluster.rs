@@ -1,7 +1,7 @@
 //! Close the cluster: from then on, callers must authenticate.
 
 use super::{Examined, Operation};
-use crate::{AccountChange, Changes, ChannelName, Outcome, Result, Right, Turn, UserName, accounts, keys};
+use crate::{AccountChange, Changes, ChannelName, Failure, Outcome, Result, Right, Turn, UserName, accounts, keys};
 use serde::{Deserialize, Serialize};
 
 /// Cannot be undone, because an open cluster would expose its private conversations.
@@ -21,10 +21,10 @@ impl Operation for CloseCluster {
     }
 
     fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
-        Ok(Ok(ChannelName::accounts()))
+        Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         if accounts::is_closed(turn.store)? {
             return Ok(Outcome::Done(turn.at));
         }

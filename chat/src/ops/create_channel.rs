@@ -1,7 +1,7 @@
 //! Create a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Change, Changes, ChannelName, Outcome, Refusal, Result, Turn, UserName, channels};
+use crate::{Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, channels};
 use serde::{Deserialize, Serialize};
 
 /// Creates a channel. If it exists, nothing changes.
@@ -24,10 +24,10 @@ impl Operation for CreateChannel {
 
     fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
         let channel = self.channel.clone();
-        Ok(if channel.is_private() { Err(Refusal::ChannelNotFound(channel)) } else { Ok(channel) })
+        if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let (channel, created) = channels::find_or_create(turn.store, &self.channel, turn.user, turn.at)?;
         if created {
             turn.tell(Change::ChannelCreated { channel: self.channel.clone() });

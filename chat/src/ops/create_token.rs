@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
-    accounts, conversations,
+    AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn,
+    UserName, accounts, conversations, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -40,23 +40,17 @@ impl Operation for CreateToken {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        let is_active = accounts::find_active(store, &self.user)?.is_some();
-        if !is_active || *self.kind == TokenKind::Link {
-            return Ok(Err(Refusal::UserNotFound(self.user.clone())));
-        }
-        if let TokenKind::Webhook { channel } = &*self.kind
-            && let Err(refusal) = conversations::can_post(store, channel, &self.user, false)?
-        {
-            return Ok(Err(refusal));
+        accounts::require_active(store, &self.user)?;
+        require(*self.kind != TokenKind::Link, Refusal::UserNotFound(self.user.clone()))?;
+        if let TokenKind::Webhook { channel } = &*self.kind {
+            conversations::can_post(store, channel, &self.user, false)?;
         }
         let is_full = *self.kind != TokenKind::Browser && accounts::tokens(store, &self.user)?.len() >= TOKENS_MAX;
-        Ok(if is_full { Err(Refusal::TooManyTokens) } else { Ok(ChannelName::accounts()) })
+        if is_full { Err(Refusal::TooManyTokens.into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(turn.store, turn.user)?;
         let Self { user, token, kind } = self;
         if **kind == TokenKind::Browser {
             let mut browsers = accounts::tokens(turn.store, user)?;

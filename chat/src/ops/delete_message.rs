@@ -3,7 +3,8 @@
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::edits::Changeable;
 use crate::{
-    AccountChange, Change, Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, accounts, audit, edits,
+    AccountChange, Change, Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, accounts, audit,
+    edits, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -15,11 +16,10 @@ pub struct DeleteMessage {
 }
 
 impl DeleteMessage {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Changeable, Refusal>> {
-        Changeable::find(store, (self.id, user), |message| {
-            let may_delete = message.author == *user || accounts::is_admin(store, user)?;
-            Ok((!may_delete).then_some(Refusal::NotAuthor(self.id)))
-        })
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Changeable, Failure> {
+        let message = Changeable::find(store, self.id, user)?;
+        require(message.author == *user || accounts::is_admin(store, user)?, Refusal::NotAuthor(self.id))?;
+        Ok(message)
     }
 }
 
@@ -36,11 +36,11 @@ impl Operation for DeleteMessage {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.check(store, user)?.map(|message| message.place.channel))
+        Ok(self.check(store, user)?.place.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let Ok(message) = self.check(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let message = self.check(turn.store, turn.user)?;
         if !message.is_deleted() {
             let (channel, user) = (message.place.channel.clone(), message.author.clone());
             message.delete(turn, self.id)?;

@@ -1,7 +1,7 @@
 //! Disable a user's account.
 
 use super::{Examined, Operation};
-use crate::{AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Turn, UserName, accounts};
+use crate::{AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts};
 use serde::{Deserialize, Serialize};
 
 /// Removes the user's password and all tokens. Messages and stars stay. A new password link enables the account again.
@@ -23,19 +23,15 @@ impl Operation for DisableUser {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        let Some(account) = accounts::find(store, &self.user)? else {
-            return Ok(Err(Refusal::UserNotFound(self.user.clone())));
-        };
+        let account = accounts::require_known(store, &self.user)?;
         let is_last = account.is_admin && !accounts::has_other_admin(store, &self.user)?;
-        Ok(if is_last { Err(Refusal::LastAdmin(self.user.clone())) } else { Ok(ChannelName::accounts()) })
+        if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         // An operation before this one may have disabled the other admins.
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
-        let Some(mut account) = accounts::find(turn.store, &self.user)? else { return Ok(Outcome::Aborted) };
+        self.examine(turn.store, turn.user)?;
+        let mut account = accounts::require_known(turn.store, &self.user)?;
         (account.is_disabled, account.password) = (true, None);
         accounts::put(turn.store, &self.user, &account);
         accounts::revoke_all(turn.store, &self.user, |_| true)?;

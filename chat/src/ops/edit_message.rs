@@ -3,7 +3,10 @@
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::changes::encode;
 use crate::edits::Changeable;
-use crate::{Change, Changes, Extras, Outcome, Refusal, Result, Text, Timestamp, Turn, UserName, conversations, edits};
+use crate::{
+    Change, Changes, Extras, Failure, Outcome, Refusal, Result, Text, Timestamp, Turn, UserName, conversations, edits,
+    require,
+};
 use serde::{Deserialize, Serialize};
 
 /// Only the author may edit a message.
@@ -20,20 +23,13 @@ pub struct EditMessage {
 }
 
 impl EditMessage {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Changeable, Refusal>> {
-        let id = self.id;
-        Changeable::find(store, (id, user), |message| {
-            let channel = &message.place.channel;
-            Ok(match self.known_edit {
-                _ if message.is_deleted() => Some(Refusal::MessageDeleted(id)),
-                _ if message.author != *user => Some(Refusal::NotAuthor(id)),
-                _ if conversations::details(store, channel)?.is_archived => {
-                    Some(Refusal::ChannelArchived(channel.clone()))
-                }
-                Some(known) if known != message.edited_at() => Some(Refusal::EditedMeanwhile(id)),
-                Some(_) | None => None,
-            })
-        })
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Changeable, Failure> {
+        let message = Changeable::find(store, self.id, user)?;
+        require(!message.is_deleted(), Refusal::MessageDeleted(self.id))?;
+        require(message.author == *user, Refusal::NotAuthor(self.id))?;
+        conversations::require_unarchived(store, &message.place.channel)?;
+        require(self.known_edit.is_none_or(|known| known == message.edited_at()), Refusal::EditedMeanwhile(self.id))?;
+        Ok(message)
     }
 }
 
@@ -56,11 +52,11 @@ impl Operation for EditMessage {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.check(store, user)?.map(|message| message.place.channel))
+        Ok(self.check(store, user)?.place.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let Ok(message) = self.check(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let message = self.check(turn.store, turn.user)?;
         let channel = message.place.channel.clone();
         message.edit(turn, self.id, (&self.text, self.extras.as_deref()))?;
         turn.tell(Change::MessageEdited { channel, id: self.id });

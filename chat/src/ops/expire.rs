@@ -1,7 +1,7 @@
 //! Remove the messages of a channel that are too old.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Changes, ChannelName, Outcome, Result, Right, Turn, UserName, files, retention};
+use crate::{Changes, ChannelName, Failure, Outcome, Result, Right, Turn, UserName, files, retention};
 use serde::{Deserialize, Serialize};
 
 /// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
@@ -29,10 +29,10 @@ impl Operation for Expire {
 
     /// The channel need not exist: a removed channel can have an abandoned upload.
     fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
-        Ok(Ok(self.channel.clone()))
+        Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         files::remove_unused(turn.store, turn.at)?;
         retention::remove_old(turn.store, &self.channel, turn.at)?;
         Ok(Outcome::Done(turn.at))

@@ -4,8 +4,8 @@ use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::names::USER_BYTES_MAX;
 use crate::{
-    Change, Changes, ChannelName, Emoji, Extras, Outcome, Refusal, Result, Right, Text, Timestamp, Turn, UserName,
-    channels, imports, keys,
+    Change, Changes, ChannelName, Emoji, Extras, Failure, Outcome, Refusal, Result, Right, Text, Timestamp, Turn,
+    UserName, channels, imports, keys,
 };
 use serde::{Deserialize, Serialize};
 
@@ -92,13 +92,14 @@ impl Operation for Import {
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let channel = self.channel.clone();
         let is_begun = channels::find(store, &channel)?.is_some() && store.get(&keys::origin(&channel))?.is_some();
-        Ok(if is_begun { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel)) })
+        if is_begun { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if !turn.follows || self.examine(turn.store, turn.user)?.is_err() {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        if !turn.follows {
             return Ok(Outcome::Aborted);
         }
+        self.examine(turn.store, turn.user)?;
         let (mut id, mut count) = (Timestamp(turn.at.0 - self.ids()), 0);
         for message in &self.messages {
             id = Timestamp(id.0 + 1);

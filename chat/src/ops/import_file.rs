@@ -5,7 +5,8 @@ use crate::changes::encode;
 use crate::files::{FILES_MAX, File, FileInfo};
 use crate::packed::Packed;
 use crate::{
-    Changes, ChannelName, Note, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files, imports, notes,
+    Changes, ChannelName, Failure, Note, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files, imports,
+    notes, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -38,31 +39,29 @@ struct Target {
 }
 
 impl ImportFile {
-    fn target(&self, store: &Changes<'_>) -> Result<Result<Target, Refusal>> {
+    fn target(&self, store: &Changes<'_>) -> Result<Target, Failure> {
         let ImportedPart { posted_at, position, ref info, offset, ref content, bytes_max } = *self.part;
         let needless = Refusal::NothingToChange(posted_at);
-        let Some(id) = imports::id_if_kept(store, &self.channel, posted_at)? else { return Ok(Err(needless)) };
+        let Some(id) = imports::id_if_kept(store, &self.channel, posted_at)? else { return Err(needless.into()) };
         let mut files = Vec::new();
         for note in notes::of(store, &self.channel, id)? {
             if let Note::DeletedAt(_) = note {
-                return Ok(Err(needless));
+                return Err(needless.into());
             } else if let Note::Files(all) = note {
                 files = all;
             }
         }
         let received = match files.get(position) {
-            Some(file) if file.info != *info => return Ok(Err(Refusal::FileTaken(file.id))),
+            Some(file) if file.info != *info => return Err(Refusal::FileTaken(file.id).into()),
             Some(file) => files::find(store, file.id)?.map_or(info.bytes, |record| record.received),
-            None if position > files.len() || position >= FILES_MAX => return Ok(Err(Refusal::FilesFull)),
-            None if !files::has_room(store, info, bytes_max)? => return Ok(Err(Refusal::FilesFull)),
+            None if position > files.len() || position >= FILES_MAX => return Err(Refusal::FilesFull.into()),
+            None if !files::has_room(store, info, bytes_max)? => return Err(Refusal::FilesFull.into()),
             None => 0,
         };
         let bytes = u32::try_from(content.0.len()).unwrap_or(u32::MAX);
-        Ok(match offset {
-            _ if offset < received => Err(needless),
-            _ if offset == received && info.takes(received, bytes) => Ok(Target { id, files }),
-            _ => Err(Refusal::PartMisplaced(id, received)),
-        })
+        require(offset >= received, needless)?;
+        require(offset == received && info.takes(received, bytes), Refusal::PartMisplaced(id, received))?;
+        Ok(Target { id, files })
     }
 }
 
@@ -87,14 +86,15 @@ impl Operation for ImportFile {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        Ok(self.target(store)?.map(|_| self.channel.clone()))
+        self.target(store).map(|_| self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, part } = self;
-        let (Ok(Target { id, mut files }), true) = (self.target(turn.store)?, turn.follows) else {
+        let Target { id, mut files } = self.target(turn.store)?;
+        if !turn.follows {
             return Ok(Outcome::Aborted);
-        };
+        }
         let file = files.get(part.position).map_or(turn.at, |file| file.id);
         if part.position == files.len() {
             files::begin(turn.store, file, (channel, turn.user), &part.info)?;

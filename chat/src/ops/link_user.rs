@@ -2,7 +2,7 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
+    AccountChange, Changes, ChannelName, Failure, Outcome, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
     accounts,
 };
 use serde::{Deserialize, Serialize};
@@ -28,13 +28,13 @@ impl Operation for LinkUser {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        let is_there = accounts::find(store, &self.user)?.is_some();
-        Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::UserNotFound(self.user.clone())) })
+        accounts::require_known(store, &self.user)?;
+        Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { user, link } = self;
-        let Some(mut account) = accounts::find(turn.store, user)? else { return Ok(Outcome::Aborted) };
+        let mut account = accounts::require_known(turn.store, user)?;
         account.is_disabled = false;
         accounts::put(turn.store, user, &account);
         accounts::revoke_all(turn.store, user, |kind| *kind == TokenKind::Link)?;

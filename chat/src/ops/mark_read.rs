@@ -1,7 +1,7 @@
 //! Note how far a user has read a conversation.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Change, Changes, ChannelName, Outcome, Refusal, Result, Timestamp, Turn, UserName, conversations, unread};
+use crate::{Change, Changes, ChannelName, Failure, Outcome, Result, Timestamp, Turn, UserName, conversations, unread};
 use serde::{Deserialize, Serialize};
 
 /// Sets the caller's read position to message `id`. The position may move back, to mark messages as unread.
@@ -25,15 +25,13 @@ impl Operation for MarkRead {
 
     /// Locks the accounts instead of the conversation, so that writes to the conversation need not wait.
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let is_there = conversations::find(store, &self.channel, Some(user))?.is_some();
-        Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::ChannelNotFound(self.channel.clone())) })
+        conversations::require_visible(store, &self.channel, user)?;
+        Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, id } = self;
-        if conversations::find(turn.store, channel, Some(turn.user))?.is_none() {
-            return Ok(Outcome::Aborted);
-        }
+        self.examine(turn.store, turn.user)?;
         if unread::mark(turn.store, turn.user, channel, *id)? {
             turn.tell(Change::ConversationRead { channel: channel.clone(), reader: turn.user.clone(), id: *id });
         }

@@ -69,7 +69,7 @@ pub use set_password::SetPassword;
 pub use star::Star;
 pub use unstar::Unstar;
 
-use crate::{Changes, ChannelName, Gate, Outcome, Proof, Refusal, Result, Right, Turn, UserName, conversations};
+use crate::{Changes, ChannelName, Failure, Outcome, Result, Right, Turn, UserName};
 use serde::de::{EnumAccess, Error, VariantAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
@@ -78,7 +78,7 @@ use std::fmt;
 const MESSAGE_WEIGHT: usize = 4 << 10;
 
 /// The result of validation: the channel to lock, or the refusal.
-type Examined = Result<Result<ChannelName, Refusal>>;
+type Examined = Result<ChannelName, Failure>;
 
 /// One kind of write.
 pub trait Operation {
@@ -118,7 +118,8 @@ pub trait Operation {
     /// Validates the operation before it is logged, and returns the channel to lock.
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined;
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome>;
+    /// A refusal aborts the operation. Writes are not undone, so all checks must come before the first write.
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure>;
 }
 
 macro_rules! operations {
@@ -163,15 +164,15 @@ macro_rules! operations {
                 match self { $(Self::$operation(operation) => operation.request()),* }
             }
 
-            fn right(&self) -> Right<'_> {
+            pub fn right(&self) -> Right<'_> {
                 match self { $(Self::$operation(operation) => operation.right()),* }
             }
 
-            fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+            pub fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
                 match self { $(Self::$operation(operation) => operation.examine(store, user)),* }
             }
 
-            pub(crate) fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+            pub(crate) fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
                 match self { $(Self::$operation(operation) => operation.apply(turn)),* }
             }
         }
@@ -272,28 +273,9 @@ impl Action {
     }
 }
 
-/// Returns the channel only if the user may see it.
-fn seen_by(store: &Changes<'_>, channel: Option<ChannelName>, user: &UserName) -> Result<Option<ChannelName>> {
-    match channel {
-        Some(channel) if conversations::may_see(store, &channel, Some(user))? => Ok(Some(channel)),
-        Some(_) | None => Ok(None),
-    }
-}
-
 /// The bytes of a request about a channel.
 fn channel_request(kind: &[u8], channel: &ChannelName, text: &str) -> Vec<u8> {
     [kind, channel.as_str().as_bytes(), b"\0", text.as_bytes()].concat()
-}
-
-/// Checks the caller's permission. This is the first check, also for a repeated request.
-pub fn admit(gate: &Gate<'_>, caller: (&UserName, Proof), action: &Action) -> Result<Result<(), Refusal>> {
-    gate.check(caller, action.right())
-}
-
-/// Validates an operation before it is logged, and returns the channel to lock. Only committed data counts, because
-/// other waiting operations may still be aborted.
-pub fn examine(store: &Changes<'_>, user: &UserName, action: &Action) -> Examined {
-    action.examine(store, user)
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Note that a token was used.
 
 use super::{Examined, Operation};
-use crate::{Changes, ChannelName, Outcome, Refusal, Result, Right, TokenHash, Turn, UserName, accounts};
+use crate::{Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, TokenHash, Turn, UserName, accounts};
 use serde::{Deserialize, Serialize};
 
 /// Records the last use of a token and the last activity of its user. A gateway sends this at most once an hour for
@@ -26,10 +26,10 @@ impl Operation for NoteUse {
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let is_there = accounts::token(store, &self.token)?.is_some();
-        Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::Unauthenticated) })
+        if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::Unauthenticated.into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let noted = accounts::note_use(turn.store, &self.token, turn.at)?;
         Ok(if noted { Outcome::Done(turn.at) } else { Outcome::Aborted })
     }

@@ -3,8 +3,8 @@
 use super::{Examined, Operation};
 use crate::conversations::DIRECT_MAX;
 use crate::{
-    Change, Changes, ChannelName, Details, Label, Outcome, Refusal, Result, Turn, UserName, accounts, channels,
-    conversations,
+    Change, Changes, ChannelName, Details, Failure, Label, Outcome, Refusal, Result, Turn, UserName, accounts,
+    channels, conversations, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -42,26 +42,20 @@ impl Operation for OpenConversation {
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let (channel, members) = (self.channel.clone(), &self.opening.members);
-        if !accounts::is_closed(store)? {
-            return Ok(Err(Refusal::ClusterOpen));
-        }
+        require(accounts::is_closed(store)?, Refusal::ClusterOpen)?;
         for member in members {
-            if accounts::find_active(store, member)?.is_none() {
-                return Ok(Err(Refusal::UserNotFound(member.clone())));
-            }
+            accounts::require_active(store, member)?;
         }
         let is_new = channels::find(store, &channel)?.is_none();
         let fits = channel.is_private()
             && members.contains(user)
             && members.is_sorted_by(|one, next| one < next)
             && if channel.is_direct() { members.len() <= DIRECT_MAX } else { is_new };
-        Ok(if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel)) })
+        if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(turn.store, turn.user)?;
         let (channel, created) = channels::find_or_create(turn.store, &self.channel, turn.user, turn.at)?;
         if created {
             let Opening { title, members } = &*self.opening;

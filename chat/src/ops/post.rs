@@ -2,7 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Message, Outcome, Result, Right, Text, Turn, UserName, channels, conversations,
+    Change, Changes, ChannelName, Failure, Message, Outcome, Result, Right, Text, Turn, UserName, channels,
+    conversations,
 };
 use serde::{Deserialize, Serialize};
 
@@ -40,11 +41,11 @@ impl Operation for Post {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let allowed = conversations::can_post(store, &self.channel, user, self.create_channel)?;
-        Ok(allowed.map(|()| self.channel.clone()))
+        conversations::can_post(store, &self.channel, user, self.create_channel)?;
+        Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         if !turn.follows {
             return Ok(Outcome::Aborted);
         }
@@ -52,9 +53,7 @@ impl Operation for Post {
         let mut is_first = false;
         if !turn.hints.has_channel(channel) {
             // Older replicas get the same result: before version 9, no channel is private or archived.
-            if conversations::can_post(turn.store, channel, turn.user, *create_channel)?.is_err() {
-                return Ok(Outcome::Aborted);
-            }
+            self.examine(turn.store, turn.user)?;
             if *create_channel && !channel.is_private() {
                 let (_, created) = channels::find_or_create(turn.store, channel, turn.user, turn.at)?;
                 is_first = created && turn.version >= FIRST_MESSAGES_SINCE;

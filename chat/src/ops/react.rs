@@ -3,7 +3,8 @@
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::edits::Changeable;
 use crate::{
-    Change, Changes, Emoji, Outcome, Refusal, Result, Timestamp, Turn, UserName, conversations, edits, reactions,
+    Change, Changes, Emoji, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, conversations, edits,
+    reactions, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -18,22 +19,16 @@ pub struct React {
 }
 
 impl React {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Changeable, Refusal>> {
-        Changeable::find(store, (self.id, user), |message| {
-            let channel = &message.place.channel;
-            let has_place = || reactions::has_place_for(store, (channel, self.id), (user, &self.name));
-            Ok(if message.is_deleted() {
-                Some(Refusal::MessageDeleted(self.id))
-            } else if conversations::details(store, channel)?.is_archived {
-                Some(Refusal::ChannelArchived(channel.clone()))
-            } else if self.is_strict && reactions::has(store, (channel, self.id), (user, &self.name))? == self.on {
-                Some(Refusal::NothingToChange(self.id))
-            } else if self.on && !has_place()? {
-                Some(Refusal::TooManyReactions(self.id))
-            } else {
-                None
-            })
-        })
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Changeable, Failure> {
+        let message = Changeable::find(store, self.id, user)?;
+        require(!message.is_deleted(), Refusal::MessageDeleted(self.id))?;
+        conversations::require_unarchived(store, &message.place.channel)?;
+        let (target, given) = ((&message.place.channel, self.id), (user, &self.name));
+        if self.is_strict {
+            require(reactions::has(store, target, given)? != self.on, Refusal::NothingToChange(self.id))?;
+        }
+        require(!self.on || reactions::has_place_for(store, target, given)?, Refusal::TooManyReactions(self.id))?;
+        Ok(message)
     }
 }
 
@@ -51,11 +46,11 @@ impl Operation for React {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.check(store, user)?.map(|message| message.place.channel))
+        Ok(self.check(store, user)?.place.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let Ok(message) = self.check(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let message = self.check(turn.store, turn.user)?;
         let Self { id, name, on, .. } = self;
         let channel = message.place.channel.clone();
         let Some(left) = reactions::set(turn.store, (&channel, *id), (turn.user, name, *on))? else {

@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Outcome, Refusal, Result, Turn, UserName, accounts, channels, conversations, keys,
-    messages,
+    Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, accounts, channels, conversations,
+    keys, messages, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -27,18 +27,13 @@ impl Operation for RemoveChannel {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let channel = self.channel.clone();
-        Ok(match conversations::find(store, &channel, Some(user))? {
-            None => Err(Refusal::ChannelNotFound(channel)),
-            Some(found) if found.created_by != *user && !accounts::may_manage(store, user)? => {
-                Err(Refusal::AdminNeeded)
-            }
-            Some(_) if messages::has_any(store.kv(), &channel)? => Err(Refusal::ChannelNotEmpty(channel)),
-            Some(_) => Ok(channel),
-        })
+        let found = conversations::require_visible(store, &self.channel, user)?;
+        require(found.created_by == *user || accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
+        require(!messages::has_any(store.kv(), &self.channel)?, Refusal::ChannelNotEmpty(found.name))?;
+        Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel: name } = self;
         // An operation before this one may have removed the channel, or posted to it.
         let is_used = turn.messages.has(name) || messages::has_any(turn.store.kv(), name)?;

@@ -1,7 +1,9 @@
 //! Remove a member from a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Change, Changes, ChannelName, Outcome, Refusal, Result, Turn, UserName, accounts, conversations};
+use crate::{
+    Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, accounts, conversations, require,
+};
 use serde::{Deserialize, Serialize};
 
 /// Every member may leave. Removing another member needs an admin who may read the channel, or the creator of a private
@@ -26,22 +28,16 @@ impl Operation for RemoveMember {
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let Self { channel, member } = self;
-        let Some(found) = conversations::find(store, channel, Some(user))? else {
-            return Ok(Err(Refusal::ChannelNotFound(channel.clone())));
-        };
-        if channel.is_direct() {
-            return Ok(Err(Refusal::MembersFixed));
-        }
+        let found = conversations::require_visible(store, channel, user)?;
+        require(!channel.is_direct(), Refusal::MembersFixed)?;
         let is_creator = channel.is_private() && found.created_by == *user;
         let may_remove = member == user || is_creator || accounts::is_admin(store, user)?;
-        Ok(if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded) })
+        if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded.into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, member } = self;
-        if self.examine(turn.store, turn.user)?.is_err() {
-            return Ok(Outcome::Aborted);
-        }
+        self.examine(turn.store, turn.user)?;
         if conversations::is_member(turn.store, channel, member)? {
             conversations::remove_member(turn.store, channel, member);
             turn.tell(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });

@@ -2,7 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, accounts,
+    AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, accounts,
+    require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -27,13 +28,11 @@ impl Operation for RevokeToken {
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let is_there = accounts::has_token(store, &self.user, self.id)?;
-        Ok(if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::TokenNotFound(self.id)) })
+        if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::TokenNotFound(self.id).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        if !accounts::revoke(turn.store, &self.user, self.id)? {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        require(accounts::revoke(turn.store, &self.user, self.id)?, Refusal::TokenNotFound(self.id))?;
         turn.audited(AccountChange::TokenRevoked { user: self.user.clone(), id: self.id })
     }
 }

@@ -4,7 +4,7 @@ use super::{Examined, Operation, Post};
 use crate::changes::encode;
 use crate::files::File;
 use crate::{
-    Changes, ChannelName, Extras, Note, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files, keys, notes,
+    Changes, ChannelName, Extras, Failure, Note, Outcome, Result, Right, Timestamp, Turn, UserName, files, keys, notes,
     threads, unread,
 };
 use serde::{Deserialize, Serialize};
@@ -53,21 +53,16 @@ struct Named {
 }
 
 impl RichPost {
-    fn named(&self, store: &Changes<'_>, user: &UserName) -> Result<Result<Named, Refusal>> {
+    fn named(&self, store: &Changes<'_>, user: &UserName) -> Result<Named, Failure> {
         let (place, mut named) = ((&self.post.channel, user), Named { thread: None, files: Vec::new() });
         for with in &self.with {
-            let found = match with {
-                With::Reply { to, is_shown } => {
-                    threads::first(store, place, *to)?.map(|first| named.thread = Some((first, *is_shown)))
-                }
-                With::Files(ids) => files::attachable(store, place, ids)?.map(|files| named.files = files),
-                With::PostedAt(_) | With::Mentions(_) | With::Extras(_) => Ok(()),
-            };
-            if let Err(refusal) = found {
-                return Ok(Err(refusal));
+            match with {
+                With::Reply { to, is_shown } => named.thread = Some((threads::first(store, place, *to)?, *is_shown)),
+                With::Files(ids) => named.files = files::attachable(store, place, ids)?,
+                With::PostedAt(_) | With::Mentions(_) | With::Extras(_) => {}
             }
         }
-        Ok(Ok(named))
+        Ok(named)
     }
 
     fn extras(&self) -> Option<&Extras> {
@@ -107,14 +102,13 @@ impl Operation for RichPost {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        match self.post.examine(store, user)? {
-            Ok(channel) => Ok(self.named(store, user)?.map(|_| channel)),
-            refused => Ok(refused),
-        }
+        let channel = self.post.examine(store, user)?;
+        self.named(store, user)?;
+        Ok(channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let Ok(Named { thread, files }) = self.named(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let Named { thread, files } = self.named(turn.store, turn.user)?;
         // Read this first, because the post itself becomes the last message.
         let left_out_after = match thread {
             Some((_, false)) => Some(turn.last_message(&self.post.channel)?),
@@ -140,6 +134,6 @@ impl Operation for RichPost {
         }
         unread::mention(turn.store, (channel, turn.at), turn.user, self.mentions())?;
         notes::put(turn.store, channel, turn.at, own);
-        notes::of_outcome(turn.store, outcome)
+        Ok(notes::of_outcome(turn.store, outcome)?)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Outcome, Password, Refusal, Result, Right, TokenKind, Turn, UserName, accounts,
+    AccountChange, Changes, ChannelName, Failure, Outcome, Password, Result, Right, TokenKind, Turn, UserName, accounts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -26,12 +26,12 @@ impl Operation for SetPassword {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let is_active = accounts::find_active(store, user)?.is_some();
-        Ok(if is_active { Ok(ChannelName::accounts()) } else { Err(Refusal::UserNotFound(user.clone())) })
+        accounts::require_active(store, user)?;
+        Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
-        let Some(mut account) = accounts::find_active(turn.store, turn.user)? else { return Ok(Outcome::Aborted) };
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let mut account = accounts::require_active(turn.store, turn.user)?;
         account.password = Some(self.password.clone());
         accounts::put(turn.store, turn.user, &account);
         accounts::revoke_all(turn.store, turn.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;

@@ -1,7 +1,7 @@
 //! Star a message.
 
-use super::{Examined, MESSAGE_WEIGHT, Operation, seen_by};
-use crate::{Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, messages, stars};
+use super::{Examined, MESSAGE_WEIGHT, Operation};
+use crate::{Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, messages, stars};
 use serde::{Deserialize, Serialize};
 
 /// Stars a message for the caller. A second star changes nothing.
@@ -23,15 +23,12 @@ impl Operation for Star {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let channel = messages::locate(store.kv(), self.id)?;
-        let Some(channel) = seen_by(store, channel, user)? else {
-            return Ok(Err(Refusal::MessageNotFound(self.id)));
-        };
+        let channel = messages::require_visible(store, self.id, user)?.channel;
         let has_place = stars::has_place_for(store, (&channel, self.id), user)?;
-        Ok(if has_place { Ok(channel) } else { Err(Refusal::TooManyStars(self.id)) })
+        if has_place { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         stars::star(turn, self.id, true)
     }
 }

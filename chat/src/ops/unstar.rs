@@ -1,7 +1,7 @@
 //! Unstar a message.
 
-use super::{Examined, MESSAGE_WEIGHT, Operation, seen_by};
-use crate::{Changes, Outcome, Refusal, Result, Timestamp, Turn, UserName, messages, stars};
+use super::{Examined, MESSAGE_WEIGHT, Operation};
+use crate::{Changes, Failure, Outcome, Result, Timestamp, Turn, UserName, messages, stars};
 use serde::{Deserialize, Serialize};
 
 /// Removes the caller's star, if there is one.
@@ -23,11 +23,10 @@ impl Operation for Unstar {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let channel = messages::locate(store.kv(), self.id)?;
-        Ok(seen_by(store, channel, user)?.ok_or(Refusal::MessageNotFound(self.id)))
+        Ok(messages::require_visible(store, self.id, user)?.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome> {
+    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         stars::star(turn, self.id, false)
     }
 }

@@ -1,0 +1,28 @@
+//! The error of a check, an operation or a query. One type lets `?` pass on both refusals and storage errors.
+
+use crate::{Refusal, Result, TableError};
+
+#[derive(Debug, thiserror::Error)]
+pub enum Failure {
+    /// The client gets this answer.
+    #[error(transparent)]
+    Refused(#[from] Refusal),
+    /// The node shuts down.
+    #[error(transparent)]
+    Table(#[from] TableError),
+}
+
+impl Failure {
+    /// Separates the fatal error from the answer for the client.
+    pub fn split<T>(result: Result<T, Self>) -> Result<Result<T, Refusal>> {
+        match result {
+            Ok(value) => Ok(Ok(value)),
+            Err(Self::Refused(refusal)) => Ok(Err(refusal)),
+            Err(Self::Table(error)) => Err(error),
+        }
+    }
+}
+
+pub(crate) fn require(condition: bool, otherwise: Refusal) -> Result<(), Failure> {
+    if condition { Ok(()) } else { Err(otherwise.into()) }
+}
