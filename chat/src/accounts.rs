@@ -4,12 +4,11 @@
 //! - Only the hash of a token is stored. Password links and browser sessions are tokens, too.
 //! - A disabled account has no tokens. So most requests need only the token's record.
 
-use crate::changes::{damaged, decode, encode};
+use crate::changes::{decode, encode};
 use crate::kv::Direction;
-use crate::query::page_of;
 use crate::{
     Changes, ChannelName, Failure, Found, Label, Password, ReadKv, Refusal, Result, Timestamp, TokenHash, UserName,
-    keys,
+    keys, scan,
 };
 use serde::{Deserialize, Serialize};
 
@@ -216,8 +215,8 @@ pub(crate) fn tokens(store: &Changes<'_>, user: &UserName) -> Result<Vec<Token>>
 
 /// A page of accounts, by name.
 pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&UserName>) -> Result<Found> {
-    let (accounts, has_more) = page_of(kv, &keys::accounts(after), (limit, Direction::Forward), |key, value| {
-        let name = keys::user_of(key).ok_or_else(|| damaged(key, "names no user"))?;
+    let (accounts, has_more) = scan::page(kv, &keys::accounts(after), (limit, Direction::Forward), |key, value| {
+        let name = keys::name_of(key, 0, UserName::new)?;
         Ok(decode::<Record>(key, value)?.named(name))
     })?;
     Ok(Found::Accounts { accounts, has_more })

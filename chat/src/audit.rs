@@ -2,8 +2,7 @@
 
 use crate::changes::{decode, encode};
 use crate::kv::Direction;
-use crate::query::page_of;
-use crate::{Changes, Found, ReadKv, Result, Timestamp, TokenKind, UserName, keys};
+use crate::{Changes, Found, ReadKv, Result, Timestamp, TokenKind, UserName, keys, scan};
 use serde::{Deserialize, Serialize};
 
 /// How many entries the trail keeps.
@@ -109,6 +108,6 @@ pub(crate) fn add(store: &mut Changes<'_>, (by, at): (&UserName, Timestamp), cha
 /// A page of entries with numbers below `before`, newest first.
 pub(crate) fn list(kv: &dyn ReadKv, limit: u32, before: Option<u64>) -> Result<Found> {
     let (entries, has_more) =
-        page_of(kv, &keys::audits(before), (limit, Direction::Reverse), |key, value| decode(key, value))?;
+        scan::page(kv, &keys::audits(before), (limit, Direction::Reverse), |key, value| decode(key, value))?;
     Ok(Found::Audit { entries, has_more })
 }

@@ -2,11 +2,10 @@
 //!
 //! Each operation of a batch sees the writes of the earlier ones. All writes reach the disk atomically.
 
-use crate::kv::{Direction, KeyRange, Table, WriteBatch};
-use crate::{ReadKv, Result, TableError};
+use crate::kv::{KeyRange, Table, WriteBatch};
+use crate::{ReadKv, Result, TableError, scan};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
 
 pub struct Changes<'a> {
     kv: &'a dyn ReadKv,
@@ -14,8 +13,8 @@ pub struct Changes<'a> {
 }
 
 /// The error for a corrupt value.
-pub fn damaged(key: &[u8], reason: impl Into<String>) -> TableError {
-    TableError::Damaged { place: format!("store key \"{}\"", key.escape_ascii()), reason: reason.into() }
+pub fn damaged(key: &[u8], reason: impl ToString) -> TableError {
+    TableError::Damaged { place: format!("store key \"{}\"", key.escape_ascii()), reason: reason.to_string() }
 }
 
 /// The initial buffer capacity, enough for most records.
@@ -29,7 +28,7 @@ pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
 }
 
 pub fn decode<'b, T: Deserialize<'b>>(key: &[u8], bytes: &'b [u8]) -> Result<T> {
-    postcard::from_bytes(bytes).map_err(|error| damaged(key, error.to_string()))
+    postcard::from_bytes(bytes).map_err(|error| damaged(key, error))
 }
 
 impl<'a> Changes<'a> {
@@ -55,11 +54,8 @@ impl<'a> Changes<'a> {
 
     /// Loads all pairs of a range into memory, so the range must be small.
     pub fn pairs(&self, range: &KeyRange) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
-        let mut pairs = BTreeMap::new();
-        self.kv.scan(Table::Store, range, Direction::Forward, &mut |key, value| {
-            pairs.insert(key.to_vec(), value.to_vec());
-            Ok(ControlFlow::Continue(()))
-        })?;
+        let mut pairs =
+            BTreeMap::from_iter(scan::all(self.kv, range, |key, value| Ok((key.to_vec(), value.to_vec())))?);
         let written = self.writes.range(range.from.clone()..);
         for (key, value) in written.take_while(|(key, _)| range.to.as_ref().is_none_or(|to| *key < to)) {
             match value {

@@ -4,18 +4,16 @@
 //! - All users see a public channel. Membership only puts the channel into the user's list.
 //! - Each membership has two records: one by channel, one by user. No record grows with the number of members.
 
-use crate::changes::{damaged, decode, encode};
-use crate::kv::{Direction, Table};
+use crate::changes::{decode, encode};
+use crate::kv::Direction;
 use crate::model::PAGE_MAX;
 use crate::names::Topic;
-use crate::query::page_of;
 use crate::{
     Change, Changes, Channel, ChannelName, Failure, Found, Label, Outcome, ReadKv, Refusal, Result, Timestamp, Turn,
-    UserName, channels, keys, threads, unread,
+    UserName, channels, keys, scan, threads, unread,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
 
 /// How many members a direct conversation has at most.
 pub const DIRECT_MAX: usize = 9;
@@ -96,7 +94,7 @@ pub(crate) fn described(store: &Changes<'_>, found: Found) -> Result<Found> {
         Found::Channels { channels, .. } => {
             if let (Some(first), Some(last)) = (channels.first(), channels.last()) {
                 for (key, details) in store.pairs(&keys::details_between(&first.name, &last.name))? {
-                    let name = keys::last_channel(&key).ok_or_else(|| damaged(&key, "names no channel"))?;
+                    let name = keys::name_of(&key, 1, ChannelName::new)?;
                     known.insert(name, decode(&key, &details)?);
                 }
             }
@@ -168,25 +166,16 @@ pub(crate) fn members(
     limit: u32,
     after: Option<&UserName>,
 ) -> Result<(Vec<UserName>, bool)> {
-    page_of(kv, &keys::members(channel, after), (limit, Direction::Forward), |key, _| {
-        keys::last_name(key).ok_or_else(|| damaged(key, "names no user"))
+    scan::page(kv, &keys::members(channel, after), (limit, Direction::Forward), |key, _| {
+        keys::name_of(key, 2, UserName::new)
     })
-}
-
-/// The names of the conversations that a user is in.
-pub(crate) fn joined(kv: &dyn ReadKv, user: &UserName) -> Result<Vec<ChannelName>> {
-    let mut found = Vec::new();
-    kv.scan(Table::Store, &keys::all_joined(user), Direction::Forward, &mut |key, _| {
-        found.push(keys::last_channel(key).ok_or_else(|| damaged(key, "names no channel"))?);
-        Ok(if found.len() >= JOINED_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
-    })?;
-    Ok(found)
 }
 
 /// The conversations that a user is in.
 pub(crate) fn list(store: &Changes<'_>, user: &UserName) -> Result<Found> {
     let mut conversations = Vec::new();
-    for name in joined(store.kv(), user)? {
+    let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 2, ChannelName::new);
+    for name in scan::take(store.kv(), &keys::all_joined(user), (JOINED_MAX, Direction::Forward), name_of)? {
         let Some(channel) = channels::find(store, &name)? else { continue };
         let members = if name.is_direct() { members(store.kv(), &name, PAGE_MAX, None)?.0 } else { Vec::new() };
         let (details, newest) = (details(store, &name)?, threads::newest_shown(store, &name)?);

@@ -6,10 +6,9 @@
 //! The crate `protocol` decides the order of events, and how long they are kept.
 
 use crate::changes::damaged;
-use crate::page::Messages;
 use crate::{
-    Account, AccountChange, Changes, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Notes, Page,
-    Query, ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, conversations, export, keys,
+    Account, AccountChange, Changes, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Page, Query,
+    ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, conversations, export, keys,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
@@ -260,19 +259,11 @@ impl<'k> Subjects<'k> {
         let after = id.0.checked_sub(1).map(Timestamp);
         let page = Page { limit: AHEAD, before: None, after, ascending: true };
         let found = export::see(self.kv, &Query::History { channel: channel.clone(), page })?;
-        let (found, notes) = found.map_err(|_| gone(channel, id))?.split();
+        let (found, mut notes) = found.map_err(|_| gone(channel, id))?.split();
         let Found::Messages { messages, .. } = found else { return Err(gone(channel, id)) };
-        one_by_one(&messages, notes).map_err(|invalid| damaged(&keys::channel(channel), invalid.to_string()))
+        let all = messages.iter().map(|one| Ok((one.to_message()?, notes.remove(&one.id).unwrap_or_default())));
+        all.collect::<Result<_, Invalid>>().map_err(|invalid| damaged(&keys::channel(channel), invalid))
     }
-}
-
-fn one_by_one(messages: &Messages, mut notes: Notes) -> Result<VecDeque<(Message, Vec<Note>)>, Invalid> {
-    let one = |message: crate::page::MessageRef<'_>| {
-        let (user, text) = (UserName::new(message.user)?, Text::stored(message.text)?);
-        let (id, channel, starred_by) = (message.id, message.channel.clone(), message.starred_by.to_vec());
-        Ok((Message { id, channel, user, text, starred_by }, notes.remove(&id).unwrap_or_default()))
-    };
-    messages.iter().map(one).collect()
 }
 
 fn gone(channel: &ChannelName, id: Timestamp) -> TableError {

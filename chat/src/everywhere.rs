@@ -3,11 +3,10 @@
 //! There is no index for this query. The scan visits each channel that has stars, and looks up the user's stars there.
 //! This costs two seeks for each such channel, regardless of its messages and of other users' stars.
 
-use crate::changes::damaged;
 use crate::kv::{Direction, Table};
 use crate::model::PAGE_MAX;
-use crate::query::id_of;
-use crate::{ChannelName, Page, ReadKv, Result, Timestamp, UserName, keys};
+use crate::scan::stop_if;
+use crate::{ChannelName, Page, ReadKv, Result, Timestamp, UserName, keys, scan};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
@@ -28,7 +27,7 @@ pub(crate) fn starred_by(
         }
         let range = keys::user_starred(&channel, user, page);
         kv.scan(Table::Store, &range, keys::direction(page), &mut |key, _| {
-            let id = id_of(key)?;
+            let id = keys::id_of(key)?;
             chosen.insert(id, channel.clone());
             if chosen.len() <= limit + 1 {
                 return Ok(ControlFlow::Continue(()));
@@ -36,7 +35,7 @@ pub(crate) fn starred_by(
             let dropped = if page.ascending { chosen.pop_last() } else { chosen.pop_first() };
             // This message is beyond the page, and so are all later ones of its channel.
             let is_behind = dropped.is_some_and(|(dropped, _)| dropped == id);
-            Ok(if is_behind { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+            Ok(stop_if(is_behind))
         })?;
         last = Some(channel);
     }
@@ -51,10 +50,5 @@ pub(crate) fn starred_by(
 
 /// The first channel with stars after this one, by name.
 fn next_channel(kv: &dyn ReadKv, after: Option<&ChannelName>) -> Result<Option<ChannelName>> {
-    let mut found = None;
-    kv.scan(Table::Store, &keys::user_stars(after), Direction::Forward, &mut |key, _| {
-        found = Some(keys::channel_of_user_star(key).ok_or_else(|| damaged(key, "names no channel"))?);
-        Ok(ControlFlow::Break(()))
-    })?;
-    Ok(found)
+    scan::first(kv, &keys::user_stars(after), Direction::Forward, |key, _| keys::channel_of_user_star(key))
 }

@@ -1,14 +1,11 @@
 //! Reads for an export, without a check of rights. Only operators can get the copy of the store that they need.
 
-use crate::changes::damaged;
-use crate::kv::{Direction, Table};
 use crate::query::{Reader, find_all};
 use crate::reactions::Reaction;
 use crate::{
     Account, Changes, Channel, ChannelName, Details, Failure, Found, Note, Query, ReadKv, Refusal, Result, Timestamp,
-    UserName, accounts, channels, conversations, imports, keys, reactions,
+    UserName, accounts, channels, conversations, imports, keys, reactions, scan,
 };
-use std::ops::ControlFlow;
 
 /// A conversation with its members.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,13 +24,8 @@ pub fn see(kv: &dyn ReadKv, query: &Query) -> Result<Result<Found, Refusal>> {
 /// All public channels, or all private conversations, by name.
 pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<Listed>> {
     let range = if is_private { keys::private_channels() } else { keys::channels(None) };
-    let mut names = Vec::new();
-    kv.scan(Table::Store, &range, Direction::Forward, &mut |key, _| {
-        names.push(keys::last_channel_of(key).ok_or_else(|| damaged(key, "names no channel"))?);
-        Ok(ControlFlow::Continue(()))
-    })?;
     let (store, mut listed) = (Changes::new(kv), Vec::new());
-    for name in names {
+    for name in scan::all(kv, &range, |key, _| keys::name_of(key, 0, ChannelName::new))? {
         if let Some(channel) = channels::find(&store, &name)? {
             let details = conversations::details(&store, &name)?;
             let members = conversations::members(kv, &name, u32::MAX, None)?.0;

@@ -105,7 +105,7 @@ pub(crate) fn begin(
 /// Some of the files that have waited for their message for a day.
 fn abandoned(store: &Changes<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
     let late = store.pairs(&keys::unused_files(Timestamp(now.0.saturating_sub(WAITS_US))))?.into_keys();
-    late.take(REMOVED_MAX).map(|key| keys::id_of(&key).ok_or_else(|| damaged(&key, "ends with no id"))).collect()
+    late.take(REMOVED_MAX).map(|key| keys::id_of(&key)).collect()
 }
 
 /// The channel of an abandoned upload, if there is one.

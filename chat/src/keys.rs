@@ -44,8 +44,9 @@
 //! The letters `a`, `b`, `e`, `f`, `g`, `k`, `n`, `t`, `v` and `x` belong to the crate `protocol`. A letter never
 //! changes its meaning.
 
+use crate::changes::damaged;
 use crate::kv::{Direction, KeyRange};
-use crate::{ChannelName, Label, Page, Timestamp, TokenHash, UserName};
+use crate::{ChannelName, Invalid, Label, Page, Result, Timestamp, TokenHash, UserName};
 
 const ID_BYTES: usize = 8;
 
@@ -65,6 +66,21 @@ pub fn compose(kind: u8, names: &[&str], last: Option<u64>) -> Vec<u8> {
         key.extend_from_slice(&last.to_be_bytes());
     }
     key
+}
+
+/// The keys with this prefix. With `after`, only the keys that follow it.
+fn under(prefix: &[u8], after: Option<Vec<u8>>) -> KeyRange {
+    KeyRange { from: after.map_or_else(|| prefix.to_vec(), |key| KeyRange::after(&key).from), to: Some(end_of(prefix)) }
+}
+
+/// An upper bound for all names and ids under a prefix.
+fn end_of(prefix: &[u8]) -> Vec<u8> {
+    [prefix, &[0xff; ID_BYTES + 1]].concat()
+}
+
+/// The number at the end of a key.
+pub fn number_of(key: &[u8]) -> Result<u64> {
+    key.last_chunk().copied().map(u64::from_be_bytes).ok_or_else(|| damaged(key, "the key is too short for its id"))
 }
 
 pub(crate) fn channel(name: &ChannelName) -> Vec<u8> {
@@ -91,9 +107,7 @@ pub(crate) fn member(channel: &ChannelName, user: &UserName) -> Vec<u8> {
 
 /// The members of a channel after this one, by name.
 pub(crate) fn members(channel: &ChannelName, after: Option<&UserName>) -> KeyRange {
-    let all = compose(b'r', &["m", channel.as_str()], None);
-    let from = after.map_or_else(|| all.clone(), |user| KeyRange::after(&member(channel, user)).from);
-    KeyRange { from, to: Some(behind_names(&all)) }
+    under(&compose(b'r', &["m", channel.as_str()], None), after.map(|user| member(channel, user)))
 }
 
 pub(crate) fn joined(user: &UserName, channel: &ChannelName) -> Vec<u8> {
@@ -102,51 +116,23 @@ pub(crate) fn joined(user: &UserName, channel: &ChannelName) -> Vec<u8> {
 
 /// All channels that a user is a member of.
 pub(crate) fn all_joined(user: &UserName) -> KeyRange {
-    let all = compose(b'r', &["j", user.as_str()], None);
-    KeyRange { to: Some(behind_names(&all)), from: all }
+    under(&compose(b'r', &["j", user.as_str()], None), None)
 }
 
-/// An upper bound for all names under a prefix. Names are ASCII.
-fn behind_names(prefix: &[u8]) -> Vec<u8> {
-    [prefix, &[0xff]].concat()
-}
-
-fn last(key: &[u8]) -> Option<&str> {
-    std::str::from_utf8(key.strip_suffix(&[0])?.rsplit(|byte| *byte == 0).next()?).ok()
-}
-
-/// The user at the end of a key.
-pub(crate) fn last_name(key: &[u8]) -> Option<UserName> {
-    UserName::new(last(key)?).ok()
-}
-
-/// The channel at the end of a key.
-pub(crate) fn last_channel(key: &[u8]) -> Option<ChannelName> {
-    ChannelName::new(last(key)?).ok()
+/// Parses the last name of a key, which has `skipped` names before it.
+pub(crate) fn name_of<T>(key: &[u8], skipped: usize, parse: fn(&str) -> Result<T, Invalid>) -> Result<T> {
+    let names = key.get(1..).and_then(|names| str::from_utf8(names).ok()?.strip_suffix('\0'));
+    let name = names.and_then(|names| names.splitn(skipped + 1, '\0').nth(skipped));
+    parse(name.unwrap_or_default()).map_err(|invalid| damaged(key, invalid))
 }
 
 /// The channels after this one, by name.
 pub(crate) fn channels(after: Option<&ChannelName>) -> KeyRange {
-    let from = after.map_or_else(|| vec![b'c'], |name| KeyRange::after(&channel(name)).from);
-    KeyRange { from, to: Some(vec![b'c' + 1]) }
+    under(b"c", after.map(channel))
 }
 
 pub(crate) fn private_channels() -> KeyRange {
     KeyRange { from: b"dD".to_vec(), to: Some(b"dH".to_vec()) }
-}
-
-/// The name in the key of a public or private channel.
-pub(crate) fn last_channel_of(key: &[u8]) -> Option<ChannelName> {
-    name_of(key.get(1..)?.strip_suffix(&[0])?)
-}
-
-/// The name in the key of a public channel.
-pub(crate) fn channel_of(key: &[u8]) -> Option<ChannelName> {
-    name_of(key.strip_prefix(b"c")?.strip_suffix(&[0])?)
-}
-
-fn name_of(bytes: &[u8]) -> Option<ChannelName> {
-    ChannelName::new(std::str::from_utf8(bytes).ok()?).ok()
 }
 
 pub(crate) fn removed(name: &ChannelName) -> Vec<u8> {
@@ -155,8 +141,7 @@ pub(crate) fn removed(name: &ChannelName) -> Vec<u8> {
 
 /// The marks of removed channels after this one, by name.
 pub(crate) fn all_removed(after: Option<&ChannelName>) -> KeyRange {
-    let from = after.map_or_else(|| vec![b'l'], |name| KeyRange::after(&removed(name)).from);
-    KeyRange { from, to: Some(vec![b'l' + 1]) }
+    under(b"l", after.map(removed))
 }
 
 /// The index record that locates the messages of one entry.
@@ -169,13 +154,10 @@ pub(crate) fn located_from(id: Timestamp) -> KeyRange {
     KeyRange { from: located(id), to: Some(vec![b'i' + 1]) }
 }
 
-pub(crate) fn all_located() -> KeyRange {
-    located_from(Timestamp(0))
-}
-
 /// The newest message's id in the key of [`located`].
-pub(crate) fn located_of(key: &[u8]) -> Option<Timestamp> {
-    Some(Timestamp(u64::from_be_bytes(key.strip_prefix(b"i")?.try_into().ok()?)))
+pub(crate) fn located_of(key: &[u8]) -> Result<Timestamp> {
+    let id = key.strip_prefix(b"i").and_then(|id| id.try_into().ok());
+    id.map(|id| Timestamp(u64::from_be_bytes(id))).ok_or_else(|| damaged(key, "the key must hold exactly one id"))
 }
 
 /// Marks that a channel has messages in a segment.
@@ -185,7 +167,7 @@ pub(crate) fn segment(channel: &ChannelName, begins: Timestamp) -> Vec<u8> {
 
 /// A channel's segments that begin with this message or an older one.
 pub(crate) fn segments(channel: &ChannelName, newest: Timestamp) -> KeyRange {
-    KeyRange { from: segment(channel, newest), to: Some(end_of_ids(&compose(b'h', &[channel.as_str()], None))) }
+    KeyRange { from: segment(channel, newest), to: Some(end_of(&compose(b'h', &[channel.as_str()], None))) }
 }
 
 /// The key prefix of a channel's blocks in a segment.
@@ -201,7 +183,7 @@ pub(crate) fn block(segment: Timestamp, channel: &ChannelName, oldest: Timestamp
 
 /// The blocks of this message and of all older ones in the segment.
 pub(crate) fn blocks(segment: Timestamp, channel: &ChannelName, newest: Timestamp) -> KeyRange {
-    KeyRange { from: block(segment, channel, newest), to: Some(end_of_ids(&in_segment(segment, channel))) }
+    KeyRange { from: block(segment, channel, newest), to: Some(end_of(&in_segment(segment, channel))) }
 }
 
 pub(crate) fn notes(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
@@ -327,8 +309,8 @@ pub(crate) fn user_stars(after: Option<&ChannelName>) -> KeyRange {
 }
 
 /// The channel in the key of a user's star.
-pub(crate) fn channel_of_user_star(key: &[u8]) -> Option<ChannelName> {
-    name_of(key.strip_prefix(b"u")?.split(|byte| *byte == 0).next()?)
+pub(crate) fn channel_of_user_star(key: &[u8]) -> Result<ChannelName> {
+    name_of(key.split_inclusive(|byte| *byte == 0).next().unwrap_or(key), 0, ChannelName::new)
 }
 
 /// Present if the cluster is closed.
@@ -356,13 +338,7 @@ pub(crate) fn account(user: &UserName) -> Vec<u8> {
 
 /// The accounts after this one, by name.
 pub(crate) fn accounts(after: Option<&UserName>) -> KeyRange {
-    let from = after.map_or_else(|| vec![b'p'], |name| KeyRange::after(&account(name)).from);
-    KeyRange { from, to: Some(vec![b'p' + 1]) }
-}
-
-/// The name in an account's key.
-pub(crate) fn user_of(key: &[u8]) -> Option<UserName> {
-    UserName::new(std::str::from_utf8(key.strip_prefix(b"p")?.strip_suffix(&[0])?).ok()?).ok()
+    under(b"p", after.map(account))
 }
 
 pub(crate) fn token(hash: &TokenHash) -> Vec<u8> {
@@ -374,8 +350,7 @@ pub(crate) fn token_of(user: &UserName, id: Timestamp) -> Vec<u8> {
 }
 
 pub(crate) fn tokens_of(user: &UserName) -> KeyRange {
-    let prefix = compose(b'q', &[user.as_str()], None);
-    KeyRange { to: Some(end_of_ids(&prefix)), from: prefix }
+    under(&compose(b'q', &[user.as_str()], None), None)
 }
 
 pub(crate) fn audit(number: u64) -> Vec<u8> {
@@ -393,14 +368,8 @@ pub(crate) fn direction(page: &Page) -> Direction {
 }
 
 /// Decodes the inverted id at the end of a key.
-pub(crate) fn id_of(key: &[u8]) -> Option<Timestamp> {
-    let at = key.len().checked_sub(ID_BYTES)?;
-    Some(Timestamp(!u64::from_be_bytes(key.get(at..)?.try_into().ok()?)))
-}
-
-/// An upper bound for all ids under a prefix.
-fn end_of_ids(prefix: &[u8]) -> Vec<u8> {
-    [prefix, &[0xff; ID_BYTES + 1]].concat()
+pub(crate) fn id_of(key: &[u8]) -> Result<Timestamp> {
+    Ok(Timestamp(!number_of(key)?))
 }
 
 /// The keys under a prefix whose ids lie strictly between the page's bounds.
@@ -408,7 +377,7 @@ fn ids(prefix: Vec<u8>, page: &Page) -> KeyRange {
     let with = |last: u64| [prefix.as_slice(), &last.to_be_bytes()].concat();
     let to = match page.after {
         Some(after) => with(newest_first(after)),
-        None => end_of_ids(&prefix),
+        None => end_of(&prefix),
     };
     let from = match page.before {
         Some(Timestamp(0)) => to.clone(),
@@ -443,10 +412,11 @@ mod tests {
 
     #[test]
     fn section_4_names_come_back_out_of_keys() {
+        let channel_of = |key: &[u8]| name_of(key, 0, ChannelName::new).ok();
         assert_eq!(channel_of(&channel(&name("general"))), Some(name("general")));
-        assert_eq!(id_of(&stars(&name("general"), Timestamp(9))), Some(Timestamp(9)));
-        assert_eq!(located_of(&located(Timestamp(9))), Some(Timestamp(9)));
-        assert_eq!(located_of(b"i\0"), None);
+        assert_eq!(id_of(&stars(&name("general"), Timestamp(9))), Ok(Timestamp(9)));
+        assert_eq!(located_of(&located(Timestamp(9))), Ok(Timestamp(9)));
+        assert_eq!(located_of(b"i\0").ok(), None);
         for damaged in [&b"x"[..], b"c", b"", b"c\0", b"cA\0"] {
             assert_eq!(channel_of(damaged), None);
         }

@@ -13,7 +13,7 @@
 //!
 //! 1. Types: [`names`], [`time`], [`model`], [`page`].
 //! 2. Operations: [`ops`], one file each.
-//! 3. The table: [`kv`], [`changes`], [`keys`].
+//! 3. The table: [`kv`], [`changes`], [`keys`], [`scan`].
 //! 4. Records: `messages`, `stars`, [`accounts`], [`events`].
 //! 5. Permissions: [`caller`], [`rights`].
 
@@ -47,6 +47,7 @@ pub mod reactions;
 pub mod recall;
 mod retention;
 pub mod rights;
+pub mod scan;
 pub mod search;
 pub mod slack;
 mod stars;

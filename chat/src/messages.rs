@@ -11,12 +11,13 @@
 //!
 //! `query.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
 
-use crate::changes::{damaged, encode};
+use crate::changes::{damaged, decode, encode};
 use crate::kv::{Direction, KeyRange, Table};
-use crate::page::Record;
+use crate::page::{MessageRef, Record};
+use crate::scan::stop_if;
 use crate::{
-    Changes, ChannelName, Failure, Hints, Invalid, Message, Page, ReadKv, Refusal, Result, TableError, Text, Timestamp,
-    UserName, conversations, keys, page, require,
+    Changes, ChannelName, Failure, Hints, Message, Page, ReadKv, Refusal, Result, TableError, Text, Timestamp,
+    UserName, conversations, keys, page, require, scan,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -157,19 +158,15 @@ pub fn locate(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<ChannelName>> {
 }
 
 pub(crate) fn place(store: &Changes<'_>, id: Timestamp) -> Result<Option<Place>> {
-    let mut found: Option<Place> = None;
-    store.kv().scan(Table::Store, &keys::located_from(id), Direction::Forward, &mut |key, value| {
-        let newest = keys::located_of(key).ok_or_else(|| damaged(key, "ends with no id"))?;
-        let age = newest.0.saturating_sub(id.0);
-        let place = place_of(age, value).map_err(|error| damaged(key, error.to_string()))?;
-        if let Some((segment, name, oldest)) = place {
-            let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid.to_string()))?;
-            found = Some(Place { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) });
-        }
-        Ok(ControlFlow::Break(()))
+    let found = scan::first(store.kv(), &keys::located_from(id), Direction::Forward, |key, value| {
+        let newest = keys::located_of(key)?;
+        let place = place_of(newest.0.saturating_sub(id.0), value).map_err(|error| damaged(key, error))?;
+        let Some((segment, name, oldest)) = place else { return Ok(None) };
+        let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
+        Ok(Some(Place { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) }))
     })?;
     // An operation before this one may have removed the block.
-    Ok(found.filter(|place| store.written(&place.block()) != Some(None)))
+    Ok(found.flatten().filter(|place| store.written(&place.block()) != Some(None)))
 }
 
 /// The block of a message, if the message exists and the user may see it.
@@ -193,9 +190,9 @@ pub(crate) fn old_blocks(
         kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
             let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
             looked += ids.len();
-            let oldest = keys::id_of(key).ok_or_else(|| damaged(key, "ends with no id"))?;
+            let oldest = keys::id_of(key)?;
             blocks.push((Place { channel: channel.clone(), segment, oldest }, ids));
-            Ok(if looked < messages { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+            Ok(stop_if(looked >= messages))
         })?;
         segments.to = Some(keys::segment(channel, segment));
     }
@@ -217,16 +214,12 @@ pub(crate) fn remove_block(store: &mut Changes<'_>, place: &Place) -> Result<Vec
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
     let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
     store.delete(key);
-    let mut entry = None;
-    store.kv().scan(Table::Store, &keys::located_from(place.oldest), Direction::Forward, &mut |key, _| {
-        entry = Some(key.to_vec());
-        Ok(ControlFlow::Break(()))
-    })?;
+    let entry =
+        scan::first(store.kv(), &keys::located_from(place.oldest), Direction::Forward, |key, _| Ok(key.to_vec()))?;
     let entry = entry.ok_or_else(|| gone(&place.block()))?;
     let Some(value) = store.get(&entry)? else { return Ok(ids) };
-    let newest = keys::located_of(&entry).ok_or_else(|| damaged(&entry, "ends with no id"))?;
-    let (segment, mut places): (Timestamp, Places<'_>) =
-        postcard::from_bytes(&value).map_err(|error| damaged(&entry, error.to_string()))?;
+    let newest = keys::located_of(&entry)?;
+    let (segment, mut places): (Timestamp, Places<'_>) = decode(&entry, &value)?;
     let age = newest.0.saturating_sub(place.oldest.0);
     for (_, blocks) in places.iter_mut().filter(|(name, _)| *name == place.channel.as_str()) {
         blocks.retain(|ages| ages.first() != Some(&age));
@@ -242,20 +235,16 @@ pub(crate) fn remove_block(store: &mut Changes<'_>, place: &Place) -> Result<Vec
 /// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
 pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages: usize) -> Result<Vec<Place>> {
     let (mut found, mut looked) = (Vec::new(), 0);
-    let mut range = keys::all_located();
+    let mut range = keys::located_from(Timestamp(0));
     if let Some(before) = before {
         // The first entry at or after `before` may hold older messages, too.
-        kv.scan(Table::Store, &keys::located_from(before), Direction::Forward, &mut |key, _| {
-            range.to = Some(KeyRange::after(key).from);
-            Ok(ControlFlow::Break(()))
-        })?;
+        range.to = after_first(kv, &keys::located_from(before))?.or(range.to);
     }
     kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
-        let newest = keys::located_of(key).ok_or_else(|| damaged(key, "ends with no id"))?;
-        let read = postcard::from_bytes::<(Timestamp, Places<'_>)>(value);
-        let (segment, places) = read.map_err(|error| damaged(key, error.to_string()))?;
+        let newest = keys::located_of(key)?;
+        let (segment, places): (Timestamp, Places<'_>) = decode(key, value)?;
         for (name, blocks) in places {
-            let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid.to_string()))?;
+            let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
             for ages in blocks {
                 let oldest = Timestamp(newest.0.saturating_sub(ages.first().copied().unwrap_or_default()));
                 if before.is_none_or(|before| oldest < before) {
@@ -264,7 +253,7 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
                 }
             }
         }
-        Ok(if looked >= messages { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        Ok(stop_if(looked >= messages))
     })?;
     Ok(found)
 }
@@ -296,9 +285,8 @@ fn place_of(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str
 /// Reads a message without its stars.
 pub(crate) fn read_at(store: &Changes<'_>, place: &Place, id: Timestamp) -> Result<Message> {
     let key = place.block();
-    let block = store.get(&key)?;
-    let found = block.map(|block| message_in(&key, &block, &place.channel, id)).transpose()?.flatten();
-    now(store, found.ok_or_else(|| gone(&key))?)
+    let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
+    now(store, message_in(&key, &block, &place.channel, id)?)
 }
 
 /// Fills in the text of the last edit.
@@ -335,21 +323,18 @@ pub(crate) fn set_text(store: &mut Changes<'_>, place: &Place, id: Timestamp, te
 pub(crate) fn later_text(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Text> {
     let key = keys::text(channel, id);
     let text = String::from_utf8(store.get(&key)?.unwrap_or_default());
-    let text = text.map_err(|error| damaged(&key, error.to_string()))?;
-    Text::stored(&text).map_err(|invalid| damaged(&key, invalid.to_string()))
+    let text = text.map_err(|error| damaged(&key, error))?;
+    Text::stored(&text).map_err(|invalid| damaged(&key, invalid))
 }
 
 /// Reads a message without its stars. The message must exist in this channel.
 pub(crate) fn read(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Message> {
-    let (kv, mut found) = (store.kv(), None);
-    if let Some(segment) = first_segment(kv, &keys::segments(channel, id), Direction::Forward)? {
-        kv.scan(Table::Store, &keys::blocks(segment, channel, id), Direction::Forward, &mut |key, value| {
-            let value = store.written(key).flatten().unwrap_or(value);
-            found = message_in(key, value, channel, id)?;
-            Ok(ControlFlow::Break(()))
-        })?;
-    }
-    now(store, found.ok_or_else(|| damaged(&keys::segment(channel, id), "its message is known, and it is gone"))?)
+    let missing = || gone(&keys::segment(channel, id));
+    let segment = first_segment(store.kv(), &keys::segments(channel, id), Direction::Forward)?.ok_or_else(missing)?;
+    let found = scan::first(store.kv(), &keys::blocks(segment, channel, id), Direction::Forward, |key, value| {
+        message_in(key, store.written(key).flatten().unwrap_or(value), channel, id)
+    })?;
+    now(store, found.ok_or_else(missing)?)
 }
 
 pub(crate) fn has_any(kv: &dyn ReadKv, channel: &ChannelName) -> Result<bool> {
@@ -373,27 +358,25 @@ fn first(kv: &dyn ReadKv, channel: &ChannelName, page: &Page) -> Result<Option<T
     Ok(found)
 }
 
-fn first_segment(kv: &dyn ReadKv, segments: &KeyRange, direction: Direction) -> Result<Option<Timestamp>> {
-    let mut found = None;
-    kv.scan(Table::Store, segments, direction, &mut |key, _| {
-        found = Some(keys::id_of(key).ok_or_else(|| damaged(key, "ends with no id"))?);
-        Ok(ControlFlow::Break(()))
-    })?;
-    Ok(found)
+/// The upper bound that just includes the first key of a range.
+fn after_first(kv: &dyn ReadKv, range: &KeyRange) -> Result<Option<Vec<u8>>> {
+    scan::first(kv, range, Direction::Forward, |key, _| Ok(KeyRange::after(key).from))
 }
 
-fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) -> Result<Option<Message>> {
+fn first_segment(kv: &dyn ReadKv, segments: &KeyRange, direction: Direction) -> Result<Option<Timestamp>> {
+    scan::first(kv, segments, direction, |key, _| keys::id_of(key))
+}
+
+fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) -> Result<Message> {
     for found in records(key, block) {
         let ((at, user, text), _) = found?;
         if at == id {
-            let message = || -> Result<_, Invalid> {
-                let (channel, starred_by) = (channel.clone(), Vec::new());
-                Ok(Message { id, channel, user: UserName::new(user)?, text: Text::stored(text)?, starred_by })
-            };
-            return message().map(Some).map_err(|invalid| damaged(key, invalid.to_string()));
+            return MessageRef { id, channel, user, text, starred_by: &[] }
+                .to_message()
+                .map_err(|error| damaged(key, error));
         }
     }
-    Ok(None)
+    Err(gone(key))
 }
 
 /// Called with each message, both decoded and packed.
@@ -403,8 +386,7 @@ type Show<'a> = &'a mut dyn FnMut(Record<'_>, &[u8]) -> ControlFlow<()>;
 pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: Show<'_>) -> Result<()> {
     let mut segments = keys::segments(channel, newest_of(page));
     if let Some(after) = page.after.filter(|_| page.ascending) {
-        let first = first_segment(kv, &keys::segments(channel, after), Direction::Forward)?;
-        segments.to = first.map(|first| KeyRange::after(&keys::segment(channel, first)).from).or(segments.to);
+        segments.to = after_first(kv, &keys::segments(channel, after))?.or(segments.to);
     }
     while let Some(segment) = first_segment(kv, &segments, keys::direction(page))? {
         if walk_segment(kv, (segment, channel), page, visit)?.is_break() {
@@ -429,8 +411,13 @@ fn walk_segment(
 ) -> Result<ControlFlow<()>> {
     let is_early = |id| page.after.is_some_and(|after| id <= after);
     let is_late = |id| page.before.is_some_and(|before| id >= before);
+    // The first and the last block may reach beyond the bounds of the page.
+    let mut blocks = keys::blocks(segment, channel, newest_of(page));
+    if let Some(after) = page.after.filter(|_| page.ascending) {
+        blocks.to = after_first(kv, &keys::blocks(segment, channel, after))?.or(blocks.to);
+    }
     let mut flow = ControlFlow::Continue(());
-    kv.scan(Table::Store, &blocks_of(kv, segment, channel, page)?, keys::direction(page), &mut |key, value| {
+    kv.scan(Table::Store, &blocks, keys::direction(page), &mut |key, value| {
         let mut records = records(key, value).collect::<Result<Vec<_>>>()?;
         if page.ascending {
             records.reverse();
@@ -454,18 +441,6 @@ fn walk_segment(
 /// The highest id that a page may hold.
 fn newest_of(page: &Page) -> Timestamp {
     Timestamp(page.before.map_or(u64::MAX, |before| before.0.saturating_sub(1)))
-}
-
-/// The blocks that may hold messages of the page. The first and the last block may reach beyond its bounds.
-fn blocks_of(kv: &dyn ReadKv, segment: Timestamp, channel: &ChannelName, page: &Page) -> Result<KeyRange> {
-    let mut range = keys::blocks(segment, channel, newest_of(page));
-    if let Some(after) = page.after.filter(|_| page.ascending) {
-        kv.scan(Table::Store, &keys::blocks(segment, channel, after), Direction::Forward, &mut |key, _| {
-            range.to = Some(KeyRange::after(key).from);
-            Ok(ControlFlow::Break(()))
-        })?;
-    }
-    Ok(range)
 }
 
 /// The messages of a block, both decoded and packed, newest first. Ends at the first malformed one.

@@ -8,11 +8,11 @@ use crate::kv::{Direction, Table};
 use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
 use crate::reactions::{Reaction, USERS_BYTES_MAX};
+use crate::scan::stop_if;
 use crate::{Changes, ChannelName, Extras, Found, Outcome, ReadKv, Result, Timestamp, keys, reactions};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
 
 /// Stored and sent: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,8 +105,8 @@ fn complete(
 fn extras(store: &Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<Extras> {
     let key = keys::extras(channel, id);
     let text = String::from_utf8(store.get(&key)?.unwrap_or_default());
-    let text = text.map_err(|error| damaged(&key, error.to_string()))?;
-    Extras::new(&text).map_err(|invalid| damaged(&key, invalid.to_string()))
+    let text = text.map_err(|error| damaged(&key, error))?;
+    Extras::new(&text).map_err(|invalid| damaged(&key, invalid))
 }
 
 pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {
@@ -230,11 +230,11 @@ fn of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Option<Notes>> {
     let shown = LazyCell::new(|| ids().collect::<BTreeSet<_>>());
     let (range, mut notes, mut others) = (keys::notes_between(messages.channel(), oldest, newest), Notes::new(), 0);
     kv.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
-        match keys::id_of(key).filter(|id| shown.contains(id)) {
+        match keys::id_of(key).ok().filter(|id| shown.contains(id)) {
             Some(id) => drop(notes.insert(id, decode(key, value)?)),
             None => others += 1,
         }
-        Ok(if others > OTHERS_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        Ok(stop_if(others > OTHERS_MAX))
     })?;
     Ok((others <= OTHERS_MAX).then_some(notes))
 }

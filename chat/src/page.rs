@@ -5,7 +5,7 @@
 //! The store uses the same encoding (`messages.rs`). `query.rs` selects the messages of a page.
 
 use crate::packed::Packed;
-use crate::{ChannelName, Message, Text, Timestamp, UserName};
+use crate::{ChannelName, Invalid, Message, Text, Timestamp, UserName};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use simdutf8::basic::from_utf8;
@@ -35,6 +35,13 @@ pub struct MessageRef<'a> {
     pub text: &'a str,
     /// Sorted by name.
     pub starred_by: &'a [UserName],
+}
+
+impl MessageRef<'_> {
+    pub(crate) fn to_message(self) -> Result<Message, Invalid> {
+        let (user, text) = (UserName::new(self.user)?, Text::stored(self.text)?);
+        Ok(Message { id: self.id, channel: self.channel.clone(), user, text, starred_by: self.starred_by.to_vec() })
+    }
 }
 
 impl Messages {

@@ -5,16 +5,17 @@
 //!
 //! `protocol/src/read.rs` ensures that a query sees the last committed state.
 
-use crate::changes::{damaged, decode};
+use crate::changes::decode;
 use crate::channels::ChannelRecord;
 use crate::kv::{Direction, KeyRange, Table};
-use crate::model::{PAGE_BYTES_MAX, PAGE_MAX};
+use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
+use crate::scan::{Room, stop_if};
 use crate::threads::LeftOut;
 use crate::{
     Caller, Changes, Channel, ChannelName, Failure, Found, Gate, Message, Page, Proof, Query, ReadKv, Refusal, Result,
     Right, Text, Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, keys, messages,
-    notes, page, require, retention, search, stars,
+    notes, page, require, retention, scan, search, stars,
 };
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -190,52 +191,6 @@ fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)>
 /// The minimum cost of a message that is read individually, because this takes several disk reads.
 const SINGLE_BYTES: usize = 4 << 10;
 
-/// The remaining capacity of a page.
-struct Room {
-    items: usize,
-    bytes: usize,
-    has_more: bool,
-}
-
-impl Room {
-    fn of(limit: u32) -> Self {
-        Self { items: limit.clamp(1, PAGE_MAX) as usize, bytes: PAGE_BYTES_MAX, has_more: false }
-    }
-
-    /// Counts one item. If the page is full already, sets `has_more` and breaks.
-    fn take(&mut self, bytes: usize) -> ControlFlow<()> {
-        if self.items == 0 || self.bytes == 0 {
-            self.has_more = true;
-            return ControlFlow::Break(());
-        }
-        self.items -= 1;
-        self.bytes = self.bytes.saturating_sub(bytes);
-        ControlFlow::Continue(())
-    }
-}
-
-/// One page of a range: the pairs, and whether there are more.
-pub(crate) fn page_of<T>(
-    kv: &dyn ReadKv,
-    range: &KeyRange,
-    (limit, direction): (u32, Direction),
-    mut read: impl FnMut(&[u8], &[u8]) -> Result<T>,
-) -> Result<(Vec<T>, bool)> {
-    let (mut found, mut room) = (Vec::new(), Room::of(limit));
-    kv.scan(Table::Store, range, direction, &mut |key, value| {
-        let taken = room.take(value.len());
-        if taken.is_continue() {
-            found.push(read(key, value)?);
-        }
-        Ok(taken)
-    })?;
-    Ok((found, room.has_more))
-}
-
-pub(crate) fn id_of(key: &[u8]) -> Result<Timestamp> {
-    keys::id_of(key).ok_or_else(|| damaged(key, "ends with no id"))
-}
-
 fn history(store: &Changes<'_>, channel: &ChannelName, page: &Page, left_out: &LeftOut) -> Result<Found> {
     let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Room::of(page.limit));
     let (mut has_edits, mut rest) = (false, *page);
@@ -245,7 +200,7 @@ fn history(store: &Changes<'_>, channel: &ChannelName, page: &Page, left_out: &L
             let (id, _, text) = record;
             if left_out.has(id) {
                 passed = left_out.end_of_long(id, page);
-                return if passed.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) };
+                return stop_if(passed.is_some());
             }
             room.take(packed.len())?;
             has_edits |= text.is_empty();
@@ -305,7 +260,7 @@ fn stars_of(
     let (Some(first), Some(last)) = (ids.iter().min(), ids.iter().max()) else { return Ok((starred, None)) };
     let range = keys::starred_between(channel, *first, *last);
     store.kv().scan(Table::Store, &range, direction, &mut |key, value| {
-        let id = id_of(key)?;
+        let id = keys::id_of(key)?;
         if !left_out.has(id) {
             found.push((id, decode(key, value)?));
         }
@@ -324,7 +279,8 @@ fn stars_of(
 
 /// A page of the messages that an index lists.
 fn listed(store: &Changes<'_>, channel: &ChannelName, page: &Page, range: &KeyRange) -> Result<Found> {
-    let (ids, has_more) = page_of(store.kv(), range, (page.limit, keys::direction(page)), |key, _| id_of(key))?;
+    let (ids, has_more) =
+        scan::page(store.kv(), range, (page.limit, keys::direction(page)), |key, _| keys::id_of(key))?;
     let messages = read_each(store, ids.iter().map(|id| (*id, channel)))?;
     let has_more = has_more || messages.len() < ids.len();
     Ok(Found::Messages { messages: Messages::of(channel.clone(), &messages), has_more })
@@ -356,11 +312,7 @@ pub(crate) fn read_each<'a>(
 }
 
 fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<Found> {
-    let mut removed = BTreeSet::new();
-    kv.scan(Table::Store, &keys::all_removed(after), Direction::Forward, &mut |key, _| {
-        removed.insert(key[1..].to_vec());
-        Ok(ControlFlow::Continue(()))
-    })?;
+    let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
     let (mut channels, mut room) = (Vec::new(), Room::of(limit));
     kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
         if removed.contains(&key[1..]) {
@@ -368,7 +320,7 @@ fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<Foun
         }
         let taken = room.take(value.len());
         if taken.is_continue() {
-            let name = keys::channel_of(key).ok_or_else(|| damaged(key, "names no channel"))?;
+            let name = keys::name_of(key, 0, ChannelName::new)?;
             channels.push(decode::<ChannelRecord>(key, value)?.named(name));
         }
         Ok(taken)

@@ -3,13 +3,11 @@
 //! An expired message is removed with its related records. Its id is never reused. Replies can outlive the first
 //! message of their thread. The cutoff depends on the operation's timestamp, so all replicas remove the same messages.
 
-use crate::changes::{damaged, decode};
-use crate::kv::{Direction, Table};
+use crate::changes::decode;
 use crate::{
-    Changes, ChannelName, Found, Note, ReadKv, Result, Timestamp, conversations, files, keys, messages, notes,
-    reactions, stars, threads,
+    Changes, ChannelName, Details, Found, Note, ReadKv, Result, Timestamp, conversations, files, keys, messages, notes,
+    reactions, scan, stars, threads,
 };
-use std::ops::ControlFlow;
 
 /// Roughly how many messages one operation removes. Limited because nothing else is applied meanwhile.
 const REMOVED_MAX: usize = 1_000;
@@ -48,18 +46,13 @@ fn remove(store: &mut Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> 
 
 /// The channels that hold expired messages or an abandoned upload.
 pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp) -> Result<Found> {
-    let mut kept = Vec::new();
-    kv.scan(Table::Store, &keys::all_details(), Direction::Forward, &mut |key, value| {
-        let details: conversations::Details = decode(key, value)?;
-        if let Some(kept_us) = details.kept_us {
-            let channel = keys::last_channel(key).ok_or_else(|| damaged(key, "names no channel"))?;
-            kept.push((channel, Timestamp(now.0.saturating_sub(kept_us))));
-        }
-        Ok(ControlFlow::Continue(()))
-    })?;
     let mut names = Vec::from_iter(files::abandoned_in(&Changes::new(kv), now)?);
-    for (channel, newest) in kept {
-        if !messages::old_blocks(kv, &channel, newest, 1)?.is_empty() {
+    let read = |key: &[u8], value: &[u8]| {
+        Ok((keys::name_of(key, 1, ChannelName::new)?, decode::<Details>(key, value)?.kept_us))
+    };
+    for (channel, kept_us) in scan::all(kv, &keys::all_details(), read)? {
+        let Some(kept_us) = kept_us else { continue };
+        if !messages::old_blocks(kv, &channel, Timestamp(now.0.saturating_sub(kept_us)), 1)?.is_empty() {
             names.push(channel);
         }
     }

@@ -9,11 +9,11 @@
 use crate::model::PAGE_MAX;
 use crate::page::Record;
 use crate::query::{Reader, read_each};
+use crate::scan::stop_if;
 use crate::{Changes, ChannelName, Found, Page, Result, Timestamp, UserName, messages};
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
 
 /// How many messages are scanned for one page.
 pub const LOOKED_MAX: usize = 50_000;
@@ -113,7 +113,7 @@ impl Walk<'_> {
                 step.found.push((record.0, channel.clone()));
             }
             step.last = (step.looked == STEP).then_some(record.0);
-            if step.last.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            stop_if(step.last.is_some())
         })?;
         Ok(step)
     }

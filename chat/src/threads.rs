@@ -9,11 +9,10 @@
 use crate::changes::{decode, encode};
 use crate::kv::Table;
 use crate::model::PAGE_MAX;
-use crate::query::id_of;
+use crate::scan::stop_if;
 use crate::{
     Changes, ChannelName, Failure, Note, Page, Refusal, Result, Timestamp, UserName, keys, messages, notes, require,
 };
-use std::ops::ControlFlow;
 
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
 const LONG: u32 = 100;
@@ -115,13 +114,13 @@ impl LeftOut {
         loop {
             let range = keys::all_left_out(channel, &rest);
             store.kv().scan(Table::Store, &range, keys::direction(page), &mut |key, value| {
-                let (id, oldest) = (id_of(key)?, decode(key, value)?);
+                let (id, oldest) = (keys::id_of(key)?, decode(key, value)?);
                 match runs.last_mut().filter(|run| run.oldest == oldest) {
                     Some(run) => (run.newest, run.read) = (run.newest.max(id), run.read + 1),
                     None => runs.push(Run { oldest, newest: id, read: 1 }),
                 }
                 let is_enough = runs.len() > most || runs.last().is_some_and(|run| run.read == LONG);
-                Ok(if is_enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+                Ok(stop_if(is_enough))
             })?;
             let Some(run) = runs.last_mut().filter(|run| run.read == LONG) else { break };
             if page.ascending {

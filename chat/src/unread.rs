@@ -1,12 +1,10 @@
 //! Read positions and mentions: how far a user has read a conversation, and which messages there mention the user.
 
 use crate::changes::encode;
-use crate::kv::Table;
 use crate::{
     Changes, ChannelName, Note, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys, messages,
-    notes, slack,
+    notes, scan, slack,
 };
-use std::ops::ControlFlow;
 
 /// Mentions per message. Further names are plain text.
 const MENTIONED_MAX: usize = 50;
@@ -81,11 +79,8 @@ pub(crate) fn mentions(
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
     let (mut count, mut page) = (0, Page { limit: 0, before: None, after, ascending: false });
     loop {
-        let (mut found, wanted) = (Vec::new(), COUNTED_MAX - count as usize);
-        kv.scan(Table::Store, &keys::mentions(user, channel, &page), keys::direction(&page), &mut |key, _| {
-            found.extend(keys::id_of(key));
-            Ok(if found.len() == wanted { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
-        })?;
+        let (range, wanted) = (keys::mentions(user, channel, &page), COUNTED_MAX - count as usize);
+        let mut found = scan::take(kv, &range, (wanted, keys::direction(&page)), |key, _| keys::id_of(key))?;
         for id in &found {
             let notes = notes::of(&Changes::new(kv), channel, *id)?;
             count += u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_))));

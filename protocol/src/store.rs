@@ -67,8 +67,7 @@ pub struct Applied {
 
 /// An empty store has the default state.
 pub fn state<K: ReadKv>(kv: &K) -> Result<State> {
-    let bytes = kv.get(Table::Store, keys::STATE)?;
-    Ok(bytes.map(|bytes| decode(keys::STATE, &bytes)).transpose()?.unwrap_or_default())
+    Ok(Changes::new(kv).read(keys::STATE)?.unwrap_or_default())
 }
 
 /// The cluster version.

@@ -12,10 +12,11 @@ use crate::operation::{KeyOwner, LoggedOperation, Operation, OperationError, Out
 use crate::storage::Verdict;
 use crate::version::UNQUOTED_SINCE;
 use lockstep_chat::changes::{damaged, encode};
+use lockstep_chat::keys::number_of;
 use lockstep_chat::kv::{Direction, KeyRange, Table};
+use lockstep_chat::scan::stop_if;
 use lockstep_chat::{Changes, Memory, Result, recall};
 use serde::{Deserialize, Serialize};
-use std::ops::ControlFlow;
 
 /// An entry stops dropping expired keys after this many, plus two for each of its operations. So expired keys never
 /// pile up.
@@ -120,15 +121,15 @@ pub(super) fn expire(
         }
         count += places.len();
         old.push((key.to_vec(), places.to_vec()));
-        Ok(if count < count_max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+        Ok(stop_if(count >= count_max))
     })?;
     for (key, places) in old {
         for place in places {
             changes.delete(place.to_vec());
         }
-        from = keys::age_of(&key).ok_or_else(|| damaged(&key, "has no age"))?;
+        from = keys::age_of(&key)?;
         if version >= lockstep_chat::events::SINCE {
-            events::drop_of(changes, keys::entry_of(&key).ok_or_else(|| damaged(&key, "names no entry"))?)?;
+            events::drop_of(changes, Index(number_of(&key)?))?;
         }
         changes.delete(key);
     }

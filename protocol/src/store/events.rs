@@ -8,11 +8,12 @@
 //! `lockstep_chat::events` defines the events, and `feed` delivers them.
 
 use super::keys;
-use super::views::{VIEWS_MAX, make_room};
+use super::views::make_room;
 use crate::ids::{Index, ViewNumber};
-use lockstep_chat::changes::{damaged, decode, encode};
+use lockstep_chat::changes::{decode, encode};
+use lockstep_chat::keys::number_of;
 use lockstep_chat::kv::{Direction, KeyRange, Table};
-use lockstep_chat::{Changes, Event, ReadKv, Result};
+use lockstep_chat::{Changes, Event, ReadKv, Result, scan};
 use std::ops::ControlFlow;
 
 pub(super) fn put(changes: &mut Changes<'_>, entry: Index, events: &[Event]) {
@@ -39,35 +40,23 @@ pub(super) fn begin(changes: &mut Changes<'_>, entry: Index, view: ViewNumber) -
 
 /// From this entry on, entries belong to this view.
 pub(super) fn begin_view(changes: &mut Changes<'_>, entry: Index, view: ViewNumber) -> Result<()> {
-    make_room(changes, &keys::view_entries(), VIEWS_MAX)?;
+    make_room(changes, &keys::view_entries())?;
     changes.put(keys::view_entry(entry), encode(&view));
     Ok(())
 }
 
 /// All events after this entry are still stored. `None` before cluster version 9.
 pub(crate) fn kept_from(kv: &dyn ReadKv) -> Result<Option<Index>> {
-    let bytes = kv.get(Table::Store, keys::KEPT_FROM)?;
-    bytes.map(|bytes| decode(keys::KEPT_FROM, &bytes)).transpose()
+    Changes::new(kv).read(keys::KEPT_FROM)
 }
 
 /// The view of `entry` and all later views, in order, each with its first entry.
 pub(crate) fn views_from(kv: &dyn ReadKv, entry: Index) -> Result<Vec<(Index, ViewNumber)>> {
-    let mut found = Vec::new();
     let all = keys::view_entries();
     let before = KeyRange { from: all.from, to: Some(keys::view_entry(entry.next())) };
     let after = KeyRange { from: keys::view_entry(entry.next()), to: all.to };
-    let mut take = |key: &[u8], value: &[u8]| {
-        let entry = keys::entry_of(key).ok_or_else(|| damaged(key, "names no entry"))?;
-        found.push((entry, decode(key, value)?));
-        Ok(())
-    };
-    kv.scan(Table::Store, &before, Direction::Reverse, &mut |key, value| {
-        take(key, value).map(|()| ControlFlow::Break(()))
-    })?;
-    kv.scan(Table::Store, &after, Direction::Forward, &mut |key, value| {
-        take(key, value).map(|()| ControlFlow::Continue(()))
-    })?;
-    Ok(found)
+    let read = |key: &[u8], value: &[u8]| Ok((Index(number_of(key)?), decode(key, value)?));
+    Ok(scan::first(kv, &before, Direction::Reverse, read)?.into_iter().chain(scan::all(kv, &after, read)?).collect())
 }
 
 /// Visits the events of each entry in order, starting at `from`, until the visitor breaks.
@@ -77,7 +66,7 @@ pub(crate) fn walk(
     visit: &mut dyn FnMut(Index, Vec<Event>) -> ControlFlow<()>,
 ) -> Result<()> {
     kv.scan(Table::Store, &keys::events_from(from), Direction::Forward, &mut |key, value| {
-        let entry = keys::entry_of(key).ok_or_else(|| damaged(key, "names no entry"))?;
+        let entry = Index(number_of(key)?);
         Ok(visit(entry, decode(key, value)?))
     })
 }

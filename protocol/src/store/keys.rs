@@ -20,7 +20,9 @@
 
 use crate::ids::{Incarnation, Index, Timestamp, ViewNumber, Voter};
 use crate::operation::KeyOwner;
-use lockstep_chat::keys::compose;
+use lockstep_chat::Result;
+use lockstep_chat::changes::{damaged, encode};
+use lockstep_chat::keys::{compose, number_of};
 use lockstep_chat::kv::KeyRange;
 
 /// The letters of the table above.
@@ -71,13 +73,8 @@ pub(super) fn age(at: Timestamp, entry: Index) -> Vec<u8> {
 }
 
 /// The timestamp in a key of the expiry index.
-pub(super) fn age_of(key: &[u8]) -> Option<Timestamp> {
-    Some(Timestamp(u64::from_be_bytes(key.get(1..=ID_BYTES)?.try_into().ok()?)))
-}
-
-/// The entry at the end of a key.
-pub(super) fn entry_of(key: &[u8]) -> Option<Index> {
-    Some(Index(u64::from_be_bytes(*key.last_chunk()?)))
+pub(super) fn age_of(key: &[u8]) -> Result<Timestamp> {
+    number_of(key.get(..=ID_BYTES).ok_or_else(|| damaged(key, "the key is too short for its time"))?).map(Timestamp)
 }
 
 pub(super) fn events(entry: Index) -> Vec<u8> {
@@ -108,9 +105,7 @@ pub(super) fn views() -> KeyRange {
 }
 
 pub(super) fn member(voter: &Voter, incarnation: Incarnation) -> Vec<u8> {
-    let encoded = postcard::to_stdvec(&(voter, incarnation)).unwrap_or_default();
-    debug_assert!(!encoded.is_empty(), "a name always encodes");
-    [b"n", encoded.as_slice()].concat()
+    [b"n", encode(&(voter, incarnation)).as_slice()].concat()
 }
 
 pub(super) fn members() -> KeyRange {

@@ -10,9 +10,7 @@ use crate::ids::Voter;
 use crate::member::{Member, Members};
 use crate::view::View;
 use lockstep_chat::changes::{decode, encode};
-use lockstep_chat::kv::{Direction, Table};
-use lockstep_chat::{Changes, ReadKv, Result};
-use std::ops::ControlFlow;
+use lockstep_chat::{Changes, ReadKv, Result, scan};
 
 /// Records the voters of a view as members. A removed member stays removed, even if the view still lists it.
 pub(super) fn listed(changes: &mut Changes<'_>, view: &View) -> Result<()> {
@@ -38,12 +36,7 @@ pub(super) fn remove(changes: &mut Changes<'_>, voter: &Voter) -> Result<()> {
 }
 
 pub(super) fn all(kv: &dyn ReadKv) -> Result<Members> {
-    let mut found = Vec::new();
-    kv.scan(Table::Store, &keys::members(), Direction::Forward, &mut |key, value| {
-        found.push(decode::<Member>(key, value)?);
-        Ok(ControlFlow::Continue(()))
-    })?;
-    Ok(Members::new(found))
+    scan::all(kv, &keys::members(), |key, value| decode::<Member>(key, value)).map(Members::new)
 }
 
 #[cfg(all(test, feature = "sim"))]

@@ -8,9 +8,8 @@ use super::keys;
 use crate::change::{Change, Course};
 use crate::view::View;
 use lockstep_chat::changes::{decode, encode};
-use lockstep_chat::kv::{Direction, KeyRange, Table};
-use lockstep_chat::{Changes, ReadKv, Result};
-use std::ops::ControlFlow;
+use lockstep_chat::kv::{Direction, KeyRange};
+use lockstep_chat::{Changes, ReadKv, Result, scan};
 
 /// How many view changes are kept.
 pub const VIEWS_MAX: usize = 1_000;
@@ -21,19 +20,15 @@ pub(super) fn begin(changes: &mut Changes<'_>, view: &View) -> Result<()> {
     if changes.get(&key)?.is_some() {
         return Ok(()); // A duplicate view entry, which no primary writes.
     }
-    make_room(changes, &keys::views(), VIEWS_MAX)?;
+    make_room(changes, &keys::views())?;
     changes.put(key, encode(&Change::new(view)));
     Ok(())
 }
 
-/// Drops the first records of a range until fewer than `count_max` remain.
-pub(super) fn make_room(changes: &mut Changes<'_>, range: &KeyRange, count_max: usize) -> Result<()> {
-    let mut known = Vec::new();
-    changes.kv().scan(Table::Store, range, Direction::Forward, &mut |key, _| {
-        known.push(key.to_vec());
-        Ok(ControlFlow::Continue(()))
-    })?;
-    let surplus = (known.len() + 1).saturating_sub(count_max);
+/// Drops the first records of a range until fewer than `VIEWS_MAX` remain.
+pub(super) fn make_room(changes: &mut Changes<'_>, range: &KeyRange) -> Result<()> {
+    let known = scan::all(changes.kv(), range, |key, _| Ok(key.to_vec()))?;
+    let surplus = (known.len() + 1).saturating_sub(VIEWS_MAX);
     known.into_iter().take(surplus).for_each(|key| changes.delete(key));
     Ok(())
 }
@@ -52,14 +47,7 @@ pub(super) fn complete(changes: &mut Changes<'_>, courses: &[Course]) -> Result<
 
 /// The last records, oldest first.
 pub(super) fn last(kv: &dyn ReadKv, limit: usize) -> Result<Vec<Change>> {
-    let mut found = Vec::new();
-    if limit == 0 {
-        return Ok(found);
-    }
-    kv.scan(Table::Store, &keys::views(), Direction::Reverse, &mut |key, value| {
-        found.push(decode::<Change>(key, value)?);
-        Ok(if found.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
-    })?;
+    let mut found = scan::take(kv, &keys::views(), (limit, Direction::Reverse), |key, value| decode(key, value))?;
     found.reverse();
     Ok(found)
 }

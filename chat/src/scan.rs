@@ -1,0 +1,88 @@
+//! Scans of the store table that collect a result. The function `read` decodes one pair, and must not read the table.
+
+use crate::kv::{Direction, KeyRange, Table};
+use crate::model::{PAGE_BYTES_MAX, PAGE_MAX};
+use crate::{ReadKv, Result};
+use std::ops::ControlFlow;
+
+pub fn stop_if(is_done: bool) -> ControlFlow<()> {
+    if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+}
+
+pub fn first<T>(
+    kv: &dyn ReadKv,
+    range: &KeyRange,
+    direction: Direction,
+    read: impl Fn(&[u8], &[u8]) -> Result<T>,
+) -> Result<Option<T>> {
+    let mut found = None;
+    kv.scan(Table::Store, range, direction, &mut |key, value| {
+        found = Some(read(key, value)?);
+        Ok(ControlFlow::Break(()))
+    })?;
+    Ok(found)
+}
+
+/// The first `limit` pairs in this direction.
+pub fn take<T>(
+    kv: &dyn ReadKv,
+    range: &KeyRange,
+    (limit, direction): (usize, Direction),
+    read: impl Fn(&[u8], &[u8]) -> Result<T>,
+) -> Result<Vec<T>> {
+    let mut found = Vec::new();
+    if limit > 0 {
+        kv.scan(Table::Store, range, direction, &mut |key, value| {
+            found.push(read(key, value)?);
+            Ok(stop_if(found.len() == limit))
+        })?;
+    }
+    Ok(found)
+}
+
+/// Smallest key first.
+pub fn all<T>(kv: &dyn ReadKv, range: &KeyRange, read: impl Fn(&[u8], &[u8]) -> Result<T>) -> Result<Vec<T>> {
+    take(kv, range, (usize::MAX, Direction::Forward), read)
+}
+
+/// The remaining capacity of a page.
+pub(crate) struct Room {
+    items: usize,
+    bytes: usize,
+    pub(crate) has_more: bool,
+}
+
+impl Room {
+    pub(crate) fn of(limit: u32) -> Self {
+        Self { items: limit.clamp(1, PAGE_MAX) as usize, bytes: PAGE_BYTES_MAX, has_more: false }
+    }
+
+    /// Counts one item. If the page is full already, sets `has_more` and breaks.
+    pub(crate) fn take(&mut self, bytes: usize) -> ControlFlow<()> {
+        if self.items == 0 || self.bytes == 0 {
+            self.has_more = true;
+            return ControlFlow::Break(());
+        }
+        self.items -= 1;
+        self.bytes = self.bytes.saturating_sub(bytes);
+        ControlFlow::Continue(())
+    }
+}
+
+/// One page of a range: the pairs, and whether there are more.
+pub(crate) fn page<T>(
+    kv: &dyn ReadKv,
+    range: &KeyRange,
+    (limit, direction): (u32, Direction),
+    mut read: impl FnMut(&[u8], &[u8]) -> Result<T>,
+) -> Result<(Vec<T>, bool)> {
+    let (mut found, mut room) = (Vec::new(), Room::of(limit));
+    kv.scan(Table::Store, range, direction, &mut |key, value| {
+        let taken = room.take(value.len());
+        if taken.is_continue() {
+            found.push(read(key, value)?);
+        }
+        Ok(taken)
+    })?;
+    Ok((found, room.has_more))
+}
