@@ -7,7 +7,7 @@
 
 use crate::changes::decode;
 use crate::channels::ChannelRecord;
-use crate::kv::{Direction, KeyRange, Table};
+use crate::kv::{Direction, KeyRange, Table, Visit};
 use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
 use crate::scan::{Room, stop_if};
@@ -149,29 +149,18 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
 
 /// The answer of an empty store.
 pub fn nothing(query: &Query) -> Result<Found, Refusal> {
-    match query {
-        Query::History { channel, .. }
-        | Query::WithoutReplies { channel, .. }
-        | Query::Stars { channel, .. }
-        | Query::Channel { channel } => Err(Refusal::ChannelNotFound(channel.clone())),
-        Query::Message { id } | Query::Replies { id, .. } => Err(Refusal::MessageNotFound(*id)),
-        Query::Channels { .. } => Ok(Found::Channels { channels: Vec::new(), has_more: false }),
-        Query::Search { terms, .. } => match search::channel_of(terms) {
-            Some(channel) => Err(Refusal::ChannelNotFound(channel.clone())),
-            None => Ok(Found::MessagesOfAll { messages: Vec::new(), has_more: false }),
-        },
-        Query::StarsOf { .. } => Ok(Found::MessagesOfAll { messages: Vec::new(), has_more: false }),
-        Query::Expired(_) => Ok(Found::Names(Vec::new())),
-        Query::File(id) | Query::FilePart(id, _) => Err(Refusal::FileNotFound(*id)),
-        Query::By(_, query) => nothing(query),
-        Query::Access => Ok(Found::Access { is_closed: false, account: None }),
-        Query::Token(_) => Err(Refusal::Unauthenticated),
-        Query::Password(_) => Ok(Found::Password(None)),
-        Query::Accounts { .. } => Ok(Found::Accounts { accounts: Vec::new(), has_more: false }),
-        Query::Tokens(_) => Ok(Found::Tokens(Vec::new())),
-        Query::Joined(_) => Ok(Found::Conversations(Vec::new())),
-        Query::Members { channel, .. } => Err(Refusal::ChannelNotFound(channel.clone())),
-        Query::Audit { .. } => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
+    Failure::split(answer(&Empty, query, Reader::Gateway)).expect("an empty table has no engine and no damaged record")
+}
+
+struct Empty;
+
+impl ReadKv for Empty {
+    fn get(&self, _: Table, _: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(None)
+    }
+
+    fn scan(&self, _: Table, _: &KeyRange, _: Direction, _: Visit<'_>) -> Result<()> {
+        Ok(())
     }
 }
 
