@@ -116,7 +116,7 @@ impl Record {
 
 /// Whether callers must authenticate.
 pub(crate) fn is_closed(store: &Changes<'_>) -> Result<bool> {
-    Ok(store.get(keys::CLOSED)?.is_some())
+    store.has(keys::CLOSED)
 }
 
 pub(crate) fn find(store: &Changes<'_>, user: &UserName) -> Result<Option<Record>> {
@@ -181,7 +181,7 @@ pub(crate) fn note_use(store: &mut Changes<'_>, hash: &TokenHash, at: Timestamp)
 }
 
 pub(crate) fn has_token(store: &Changes<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
-    Ok(store.get(&keys::token_of(user, id))?.is_some())
+    store.has(&keys::token_of(user, id))
 }
 
 /// Returns false if the token does not exist.

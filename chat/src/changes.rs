@@ -3,7 +3,7 @@
 //! Each operation of a batch sees the writes of the earlier ones. All writes reach the disk atomically.
 
 use crate::kv::{KeyRange, Table, WriteBatch};
-use crate::{ReadKv, Result, TableError, scan};
+use crate::{Invalid, ReadKv, Result, TableError, scan};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -48,8 +48,18 @@ impl<'a> Changes<'a> {
         }
     }
 
+    pub fn has(&self, key: &[u8]) -> Result<bool> {
+        Ok(self.get(key)?.is_some())
+    }
+
     pub fn read<T: for<'b> Deserialize<'b>>(&self, key: &[u8]) -> Result<Option<T>> {
         self.get(key)?.map(|bytes| decode(key, &bytes)).transpose()
+    }
+
+    /// Reads a value that is stored as plain text. A missing value is an empty text.
+    pub(crate) fn text<T>(&self, key: &[u8], parse: fn(&str) -> Result<T, Invalid>) -> Result<T> {
+        let text = String::from_utf8(self.get(key)?.unwrap_or_default()).map_err(|error| damaged(key, error))?;
+        parse(&text).map_err(|invalid| damaged(key, invalid))
     }
 
     /// Loads all pairs of a range into memory, so the range must be small.
@@ -68,6 +78,11 @@ impl<'a> Changes<'a> {
 
     pub fn put(&mut self, key: Vec<u8>, value: Vec<u8>) {
         self.writes.insert(key, Some(value));
+    }
+
+    /// `None` deletes the key.
+    pub(crate) fn set(&mut self, key: Vec<u8>, value: Option<Vec<u8>>) {
+        self.writes.insert(key, value);
     }
 
     pub fn delete(&mut self, key: Vec<u8>) {

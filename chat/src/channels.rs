@@ -18,7 +18,7 @@ impl ChannelRecord {
 
 pub(crate) fn find(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Channel>> {
     let known = find_or_removed(store, name)?;
-    let is_removed = known.is_some() && store.get(&keys::removed(name))?.is_some();
+    let is_removed = known.is_some() && store.has(&keys::removed(name))?;
     Ok(known.filter(|_| !is_removed))
 }
 
@@ -44,7 +44,7 @@ pub(crate) fn find_or_create(
     at: Timestamp,
 ) -> Result<(Channel, bool)> {
     if let Some(channel) = find_or_removed(store, name)? {
-        let is_removed = store.get(&keys::removed(name))?.is_some();
+        let is_removed = store.has(&keys::removed(name))?;
         if is_removed {
             store.delete(keys::removed(name));
         }

@@ -109,7 +109,7 @@ pub(crate) fn put_details(store: &mut Changes<'_>, channel: &ChannelName, detail
 }
 
 pub(crate) fn is_member(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
-    Ok(store.get(&keys::member(channel, user))?.is_some())
+    store.has(&keys::member(channel, user))
 }
 
 /// Whether the user may see a conversation. Does not check that it exists.

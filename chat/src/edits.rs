@@ -44,15 +44,9 @@ impl Changeable {
         self.notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         self.notes.push(Note::EditedAt(turn.at));
         if let Some(extras) = extras {
-            let key = keys::extras(&self.place.channel, id);
+            turn.store.set(keys::extras(&self.place.channel, id), extras.as_ref().map(|extras| extras.as_str().into()));
             self.notes.retain(|note| *note != Note::HasExtras);
-            match extras {
-                Some(extras) => {
-                    turn.store.put(key, extras.as_str().as_bytes().to_vec());
-                    self.notes.push(Note::HasExtras);
-                }
-                None => turn.store.delete(key),
-            }
+            self.notes.extend(extras.is_some().then_some(Note::HasExtras));
         }
         notes::put(turn.store, &self.place.channel, id, self.notes);
         Ok(())

@@ -47,7 +47,7 @@ pub(crate) fn add<'e>(
     (id, message): (Timestamp, &'e Imported),
 ) -> Result<bool> {
     let known = keys::imported(channel, message.posted_at);
-    if turn.store.get(&known)?.is_some() {
+    if turn.store.has(&known)? {
         return Ok(false);
     }
     turn.store.put(known, encode(&id));

@@ -225,10 +225,7 @@ pub(crate) fn remove_block(store: &mut Changes<'_>, place: &Place) -> Result<Vec
         blocks.retain(|ages| ages.first() != Some(&age));
     }
     places.retain(|(_, blocks)| !blocks.is_empty());
-    match places.is_empty() {
-        true => store.delete(entry),
-        false => store.put(entry, encode(&(segment, places))),
-    }
+    store.set(entry, (!places.is_empty()).then(|| encode(&(segment, places))));
     Ok(ids)
 }
 
@@ -311,20 +308,13 @@ pub(crate) fn set_text(store: &mut Changes<'_>, place: &Place, id: Timestamp, te
     });
     let emptied = emptied.collect::<Result<Vec<Record<'_>>>>()?;
     store.put(key, page::pack(emptied.into_iter()));
-    let own = keys::text(&place.channel, id);
-    match text {
-        Some(text) => store.put(own, text.as_str().as_bytes().to_vec()),
-        None => store.delete(own),
-    }
+    store.set(keys::text(&place.channel, id), text.map(|text| text.as_str().into()));
     Ok(())
 }
 
 /// The text of a message whose block holds none: the last edit, or an empty text after a deletion.
 pub(crate) fn later_text(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Text> {
-    let key = keys::text(channel, id);
-    let text = String::from_utf8(store.get(&key)?.unwrap_or_default());
-    let text = text.map_err(|error| damaged(&key, error))?;
-    Text::stored(&text).map_err(|invalid| damaged(&key, invalid))
+    store.text(&keys::text(channel, id), Text::stored)
 }
 
 /// Reads a message without its stars. The message must exist in this channel.

@@ -2,7 +2,7 @@
 //!
 //! Before cluster version 9, no note is written or sent.
 
-use crate::changes::{damaged, decode, encode};
+use crate::changes::{decode, encode};
 use crate::files::File;
 use crate::kv::{Direction, Table};
 use crate::model::PAGE_BYTES_MAX;
@@ -79,10 +79,7 @@ pub type Notes = BTreeMap<Timestamp, Vec<Note>>;
 
 pub(crate) fn put(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
     notes.sort_by_key(Note::rank);
-    match notes.is_empty() {
-        true => store.delete(keys::notes(channel, id)),
-        false => store.put(keys::notes(channel, id), encode(&notes)),
-    }
+    store.set(keys::notes(channel, id), (!notes.is_empty()).then(|| encode(&notes)));
 }
 
 /// Replaces `HasExtras` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
@@ -95,18 +92,11 @@ fn complete(
     for note in notes {
         match note {
             Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, room)?),
-            Note::HasExtras => *note = Note::Extras(extras(store, message)?),
+            Note::HasExtras => *note = Note::Extras(store.text(&keys::extras(message.0, message.1), Extras::new)?),
             _ => {}
         }
     }
     Ok(())
-}
-
-fn extras(store: &Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<Extras> {
-    let key = keys::extras(channel, id);
-    let text = String::from_utf8(store.get(&key)?.unwrap_or_default());
-    let text = text.map_err(|error| damaged(&key, error))?;
-    Extras::new(&text).map_err(|invalid| damaged(&key, invalid))
 }
 
 pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {

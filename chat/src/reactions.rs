@@ -103,11 +103,7 @@ pub(crate) fn set(
         }
     }
     all.retain(|(_, places)| !places.is_empty());
-    let key = keys::reactions(message.0, message.1);
-    match all.is_empty() {
-        true => store.delete(key),
-        false => store.put(key, encode(&all)),
-    }
+    store.set(keys::reactions(message.0, message.1), (!all.is_empty()).then(|| encode(&all)));
     Ok(Some(Left { is_news: true, has_any: !all.is_empty() }))
 }
 

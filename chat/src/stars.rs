@@ -50,7 +50,7 @@ pub(crate) fn has_place_for(store: &Changes<'_>, message: (&ChannelName, Timesta
 
 /// Whether a user stars a message now.
 pub(crate) fn has(store: &Changes<'_>, (channel, id): (&ChannelName, Timestamp), user: &UserName) -> Result<bool> {
-    Ok(store.get(&keys::user_star(channel, user, id))?.is_some())
+    store.has(&keys::user_star(channel, user, id))
 }
 
 /// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if no place is free.
@@ -71,15 +71,8 @@ pub(crate) fn set(
         return Ok(None);
     }
     places.set(place, starred);
-    let (all, own) = (keys::stars(channel, id), keys::user_star(channel, user, id));
-    match starred {
-        true => store.put(own, Vec::new()),
-        false => store.delete(own),
-    }
-    match places.is_empty() {
-        true => store.delete(all),
-        false => store.put(all, encode(&places)),
-    }
+    store.set(keys::user_star(channel, user, id), starred.then(Vec::new));
+    store.set(keys::stars(channel, id), (!places.is_empty()).then(|| encode(&places)));
     Ok(Some((names_of(&users, &places), true)))
 }
 

@@ -41,7 +41,7 @@ impl Operation for BeginFile {
     }
 
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !turn.follows || turn.store.get(&keys::file(turn.at))?.is_some() {
+        if !turn.follows || turn.store.has(&keys::file(turn.at))? {
             return Ok(Outcome::Aborted);
         }
         self.examine(turn.store, turn.user)?;

@@ -54,7 +54,7 @@ impl Operation for BeginImport {
             accounts::require_known(store, member)?;
         }
         let is_used = channels::find(store, &channel)?.is_some() && messages::has_any(store.kv(), &channel)?;
-        let is_taken = is_used || store.get(&keys::origin(&channel))?.is_some();
+        let is_taken = is_used || store.has(&keys::origin(&channel))?;
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
     }
 

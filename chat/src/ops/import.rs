@@ -91,7 +91,7 @@ impl Operation for Import {
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         let channel = self.channel.clone();
-        let is_begun = channels::find(store, &channel)?.is_some() && store.get(&keys::origin(&channel))?.is_some();
+        let is_begun = channels::find(store, &channel)?.is_some() && store.has(&keys::origin(&channel))?;
         if is_begun { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 

@@ -17,7 +17,7 @@ pub const VIEWS_MAX: usize = 1_000;
 /// Creates the record of a view, and drops the oldest record if the limit is reached.
 pub(super) fn begin(changes: &mut Changes<'_>, view: &View) -> Result<()> {
     let key = keys::view(view.number);
-    if changes.get(&key)?.is_some() {
+    if changes.has(&key)? {
         return Ok(()); // A duplicate view entry, which no primary writes.
     }
     make_room(changes, &keys::views())?;
