@@ -91,20 +91,13 @@ pub(crate) struct Record {
     pub(crate) is_admin: bool,
     pub(crate) is_disabled: bool,
     pub(crate) password: Option<Password>,
-    display_name: Option<Label>,
-    seen_at: Option<Timestamp>,
+    pub(crate) display_name: Option<Label>,
+    pub(crate) seen_at: Option<Timestamp>,
 }
 
 impl Record {
     pub(crate) fn new(added_at: Timestamp, is_admin: bool) -> Self {
         Self { added_at, is_admin, is_disabled: false, password: None, display_name: None, seen_at: None }
-    }
-
-    pub(crate) fn change(&mut self, change: &UserChange) {
-        match change {
-            UserChange::DisplayName(name) => self.display_name.clone_from(name),
-            UserChange::Admin(is_admin) => self.is_admin = *is_admin,
-        }
     }
 
     fn named(&self, user: UserName) -> Account {
@@ -166,22 +159,6 @@ pub(crate) fn token(store: &Changes<'_>, hash: &TokenHash) -> Result<Option<Toke
 pub(crate) fn put_token(store: &mut Changes<'_>, hash: TokenHash, token: &Token) {
     store.put(keys::token(&hash), encode(token));
     store.put(keys::token_of(&token.user, token.id), encode(&hash));
-}
-
-/// Updates `used_at` of the token and `seen_at` of its user. Returns false if the token does not exist.
-pub(crate) fn note_use(store: &mut Changes<'_>, hash: &TokenHash, at: Timestamp) -> Result<bool> {
-    let Some(mut token) = token(store, hash)? else { return Ok(false) };
-    token.used_at = Some(at);
-    store.put(keys::token(hash), encode(&token));
-    if let Some(mut account) = find(store, &token.user)? {
-        account.seen_at = Some(at);
-        put(store, &token.user, &account);
-    }
-    Ok(true)
-}
-
-pub(crate) fn has_token(store: &Changes<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
-    store.has(&keys::token_of(user, id))
 }
 
 /// Returns false if the token does not exist.

@@ -10,6 +10,8 @@ use crate::{
 /// Applies the operations of one log entry in order.
 pub struct Applier<'e> {
     version: u16,
+    /// The highest timestamp so far, including this entry's operations.
+    last: Timestamp,
     messages: NewMessages<'e>,
     events: Vec<Event>,
 }
@@ -28,7 +30,7 @@ pub struct Turn<'t, 'k, 'e> {
     pub at: Timestamp,
     /// The cluster version.
     pub version: u16,
-    /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id.
+    /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id.
     pub follows: bool,
 }
 
@@ -59,7 +61,7 @@ impl Turn<'_, '_, '_> {
 impl<'e> Applier<'e> {
     /// Begins an entry. `last` is the highest timestamp of all earlier entries, and `version` is the cluster version.
     pub fn after(last: Timestamp, version: u16) -> Self {
-        Self { version, messages: NewMessages::after(last), events: Vec::new() }
+        Self { version, last, messages: NewMessages::default(), events: Vec::new() }
     }
 
     pub fn apply(
@@ -70,7 +72,8 @@ impl<'e> Applier<'e> {
         action: &'e Action,
     ) -> Result<Outcome> {
         let first = Timestamp(at.0.saturating_sub(action.ids() - 1));
-        let (version, follows) = (self.version, self.messages.follows(first, at));
+        let (version, follows) = (self.version, first > self.last);
+        self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
         let applied = action.apply(&mut Turn { store, messages, hints, events, user, at, version, follows });
         Ok(Failure::split(applied)?.unwrap_or(Outcome::Aborted))

@@ -1,17 +1,24 @@
 //! Channels: one record each, under its name.
 
-use crate::changes::encode;
-use crate::{Changes, Channel, ChannelName, Failure, Refusal, Result, Timestamp, UserName, keys};
+use crate::changes::{decode, encode};
+use crate::kv::{Direction, Table};
+use crate::scan::Room;
+use crate::{
+    Changes, Channel, ChannelName, Failure, Found, ReadKv, Refusal, Result, Timestamp, UserName, conversations, keys,
+    scan,
+};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct ChannelRecord {
+struct ChannelRecord {
     created_at: Timestamp,
     created_by: UserName,
 }
 
 impl ChannelRecord {
-    pub(crate) fn named(self, name: ChannelName) -> Channel {
+    fn named(self, name: ChannelName) -> Channel {
         Channel { name, created_at: self.created_at, created_by: self.created_by }
     }
 }
@@ -31,11 +38,6 @@ pub(crate) fn find_or_removed(store: &Changes<'_>, name: &ChannelName) -> Result
     Ok(store.read::<ChannelRecord>(&keys::channel(name))?.map(|record| record.named(name.clone())))
 }
 
-/// Marks a channel as removed. Its record stays.
-pub(crate) fn remove(store: &mut Changes<'_>, name: &ChannelName) {
-    store.put(keys::removed(name), Vec::new());
-}
-
 /// Returns the channel, and whether it was missing. A removed channel is restored with its old record.
 pub(crate) fn find_or_create(
     store: &mut Changes<'_>,
@@ -53,4 +55,25 @@ pub(crate) fn find_or_create(
     let record = ChannelRecord { created_at: at, created_by: user.clone() };
     store.put(keys::channel(name), encode(&record));
     Ok((record.named(name.clone()), true))
+}
+
+/// A page of public channels, by name.
+pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<Found> {
+    let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
+    let (mut channels, mut room) = (Vec::new(), Room::of(limit));
+    kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
+        if removed.contains(&key[1..]) {
+            return Ok(ControlFlow::Continue(()));
+        }
+        let taken = room.take(value.len());
+        if taken.is_continue() {
+            let name = keys::name_of(key, 0, ChannelName::new)?;
+            channels.push(decode::<ChannelRecord>(key, value)?.named(name));
+        }
+        Ok(taken)
+    })?;
+    let ends = channels.first().cloned().zip(channels.last().cloned());
+    let found = Found::Channels { channels, has_more: room.has_more };
+    let Some((first, last)) = ends else { return Ok(found) };
+    conversations::described(&Changes::new(kv), found, &first.name, &last.name)
 }

@@ -13,7 +13,6 @@ use crate::{
     UserName, channels, keys, scan, threads, unread,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// How many members a direct conversation has at most.
 pub const DIRECT_MAX: usize = 9;
@@ -83,25 +82,12 @@ pub(crate) fn details(store: &Changes<'_>, channel: &ChannelName) -> Result<Deta
     Ok(known_details(store, channel)?.unwrap_or_default())
 }
 
-/// Adds titles and topics to the channels that were found. Most channels have none.
-pub(crate) fn described(store: &Changes<'_>, found: Found) -> Result<Found> {
-    let mut known = BTreeMap::new();
-    match &found {
-        Found::Channel(channel) => {
-            let details = known_details(store, &channel.name)?;
-            known.extend(details.map(|details| (channel.name.clone(), details)));
-        }
-        Found::Channels { channels, .. } => {
-            if let (Some(first), Some(last)) = (channels.first(), channels.last()) {
-                for (key, details) in store.pairs(&keys::details_between(&first.name, &last.name))? {
-                    let name = keys::name_of(&key, 1, ChannelName::new)?;
-                    known.insert(name, decode(&key, &details)?);
-                }
-            }
-        }
-        _ => {} // Only channels have titles.
-    }
-    Ok(if known.is_empty() { found } else { Found::WithDetails(Box::new(found), known) })
+/// Adds titles and topics to a result with the channels from `first` to `last`. Most channels have none.
+pub(crate) fn described(store: &Changes<'_>, found: Found, first: &ChannelName, last: &ChannelName) -> Result<Found> {
+    let known = scan::all(store.kv(), &keys::details_between(first, last), |key, details| {
+        Ok((keys::name_of(key, 1, ChannelName::new)?, decode(key, details)?))
+    })?;
+    Ok(if known.is_empty() { found } else { Found::WithDetails(Box::new(found), known.into_iter().collect()) })
 }
 
 pub(crate) fn put_details(store: &mut Changes<'_>, channel: &ChannelName, details: &Details) {
@@ -179,7 +165,7 @@ pub(crate) fn list(store: &Changes<'_>, user: &UserName) -> Result<Found> {
         let Some(channel) = channels::find(store, &name)? else { continue };
         let members = if name.is_direct() { members(store.kv(), &name, PAGE_MAX, None)?.0 } else { Vec::new() };
         let (details, newest) = (details(store, &name)?, threads::newest_shown(store, &name)?);
-        let read = unread::position(store, user, &name)?;
+        let read = store.read(&keys::position(user, &name))?;
         let mentions = unread::mentions(store.kv(), user, &name, read)?;
         conversations.push(Conversation { channel, details, members, newest, read, mentions });
     }

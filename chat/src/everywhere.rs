@@ -5,28 +5,24 @@
 
 use crate::kv::{Direction, Table};
 use crate::model::PAGE_MAX;
+use crate::query::{Reader, page_across_channels};
 use crate::scan::stop_if;
-use crate::{ChannelName, Page, ReadKv, Result, Timestamp, UserName, keys, scan};
+use crate::{Changes, ChannelName, Found, Page, ReadKv, Result, UserName, keys, scan};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-/// Returns the messages of the page in order, and whether more follow. Skips channels that the reader may not see.
-pub(crate) fn starred_by(
-    kv: &dyn ReadKv,
-    user: &UserName,
-    page: &Page,
-    may_see: &dyn Fn(&ChannelName) -> Result<bool>,
-) -> Result<(Vec<(Timestamp, ChannelName)>, bool)> {
+/// Skips channels that the reader may not see.
+pub(crate) fn starred_by(store: &Changes<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Found> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut chosen = BTreeMap::new();
     let mut last = None;
-    while let Some(channel) = next_channel(kv, last.as_ref())? {
-        if !may_see(&channel)? {
-            last = Some(channel);
+    while let Some(channel) = next_channel(store.kv(), last.as_ref())? {
+        last = Some(channel.clone());
+        if !reader.may_see(store, &channel)? {
             continue;
         }
         let range = keys::user_starred(&channel, user, page);
-        kv.scan(Table::Store, &range, keys::direction(page), &mut |key, _| {
+        store.kv().scan(Table::Store, &range, keys::direction(page), &mut |key, _| {
             let id = keys::id_of(key)?;
             chosen.insert(id, channel.clone());
             if chosen.len() <= limit + 1 {
@@ -37,7 +33,6 @@ pub(crate) fn starred_by(
             let is_behind = dropped.is_some_and(|(dropped, _)| dropped == id);
             Ok(stop_if(is_behind))
         })?;
-        last = Some(channel);
     }
     let has_more = chosen.len() > limit;
     let mut chosen: Vec<_> = chosen.into_iter().collect();
@@ -45,7 +40,7 @@ pub(crate) fn starred_by(
         chosen.reverse();
     }
     chosen.truncate(limit);
-    Ok((chosen, has_more))
+    page_across_channels(store, &chosen, has_more)
 }
 
 /// The first channel with stars after this one, by name.

@@ -37,7 +37,8 @@ pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<Listed>> {
 
 /// A query lists only the first users of a reaction. This lists all.
 pub fn reactions(kv: &dyn ReadKv, message: (&ChannelName, Timestamp)) -> Result<Vec<Reaction>> {
-    reactions::complete(&Changes::new(kv), message)
+    let mut unlimited = usize::MAX;
+    reactions::shown(&Changes::new(kv), message, usize::MAX, &mut unlimited)
 }
 
 pub fn account(kv: &dyn ReadKv, user: &UserName) -> Result<Option<Account>> {

@@ -4,20 +4,7 @@
 
 use crate::changes::encode;
 use crate::ops::{Imported, ImportedWith};
-use crate::{
-    Changes, ChannelName, Label, Note, ReadKv, Result, Timestamp, Turn, keys, notes, reactions, stars, threads,
-};
-
-/// The channel for the messages of a channel elsewhere.
-pub(crate) fn channel_of(store: &Changes<'_>, source: &Label) -> Result<Option<ChannelName>> {
-    store.read(&keys::import_of(source))
-}
-
-/// Notes that a channel takes the messages of a channel elsewhere.
-pub(crate) fn begin(store: &mut Changes<'_>, channel: &ChannelName, source: &Label) {
-    store.put(keys::import_of(source), encode(channel));
-    store.put(keys::origin(channel), encode(source));
-}
+use crate::{Changes, ChannelName, Note, ReadKv, Result, Timestamp, Turn, keys, notes, reactions, stars, threads};
 
 /// The message here that was posted elsewhere at this instant.
 pub(crate) fn id_of(store: &Changes<'_>, channel: &ChannelName, posted_at: Timestamp) -> Result<Option<Timestamp>> {

@@ -91,7 +91,7 @@ pub(crate) fn details(name: &ChannelName) -> Vec<u8> {
     compose(b'd', &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
 }
 
-/// The titles and topics of the public channels from the first name to the last, both included.
+/// The titles and topics from the first name to the last, both included. Both are public, or both are private.
 pub(crate) fn details_between(first: &ChannelName, last: &ChannelName) -> KeyRange {
     KeyRange { from: details(first), to: Some(KeyRange::after(&details(last)).from) }
 }

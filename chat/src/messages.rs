@@ -81,26 +81,12 @@ pub(crate) struct Place {
 }
 
 /// The messages that one entry posts, in order.
+#[derive(Default)]
 pub(crate) struct NewMessages<'e> {
-    /// The highest timestamp so far, including this entry's operations.
-    last: Timestamp,
     channels: BTreeMap<&'e ChannelName, Vec<Record<'e>>>,
 }
 
 impl<'e> NewMessages<'e> {
-    /// `last` is the highest timestamp of all earlier entries.
-    pub(crate) fn after(last: Timestamp) -> Self {
-        Self { last, channels: BTreeMap::new() }
-    }
-
-    /// Whether an operation's timestamps `first..=at` are above all earlier ones. Call it for each operation, in
-    /// order.
-    pub(crate) fn follows(&mut self, first: Timestamp, at: Timestamp) -> bool {
-        let follows = first > self.last;
-        self.last = self.last.max(at);
-        follows
-    }
-
     /// Whether this entry posts to a channel.
     pub(crate) fn has(&self, channel: &ChannelName) -> bool {
         self.channels.contains_key(channel)
@@ -111,7 +97,7 @@ impl<'e> NewMessages<'e> {
         self.channels.get(channel)?.last().map(|(id, ..)| *id)
     }
 
-    /// The id must have passed `follows`.
+    /// The id must be above all earlier ones.
     pub(crate) fn add(&mut self, channel: &'e ChannelName, record: Record<'e>) {
         self.channels.entry(channel).or_default().push(record);
     }

@@ -135,6 +135,14 @@ pub const LABEL_CHARS_MAX: usize = 80;
 pub const TOPIC_CHARS_MAX: usize = 250;
 pub const HANDLE_BYTES_MAX: usize = 40;
 
+/// Whether a text consists of a-z, 0-9 and `signs`, and begins with a letter or digit.
+fn is_slug(text: &str, bytes_max: usize, signs: &[u8]) -> bool {
+    let is_plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
+    text.len() <= bytes_max
+        && text.bytes().next().is_some_and(is_plain)
+        && text.bytes().all(|b| is_plain(b) || signs.contains(&b))
+}
+
 fn is_line(text: &str, chars_max: usize) -> bool {
     (1..=chars_max).contains(&text.chars().count()) && !text.chars().any(char::is_control)
 }
@@ -198,13 +206,7 @@ impl ChannelName {
     }
 
     pub fn new(text: &str) -> Result<Self, Invalid> {
-        let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
-        let fits = (1..=CHANNEL_BYTES_MAX).contains(&text.len())
-            && text.bytes().all(|b| allowed(b) || b == b'_' || b == b'-')
-            && text.bytes().next().is_some_and(allowed);
-        if is_private_key(text) {
-            return Ok(Self(text.into()));
-        }
+        let fits = is_slug(text, CHANNEL_BYTES_MAX, b"_-") || is_private_key(text);
         let reason = "a channel's name is 1 to 80 of a-z, 0-9, _ and -, and begins with a letter or digit";
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("channel", reason))
     }
@@ -222,10 +224,7 @@ impl UserName {
 
     /// Validates the handle of a new account. Names from the time before accounts may have another form.
     pub fn handle(text: &str) -> Result<Self, Invalid> {
-        let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
-        let fits = (1..=HANDLE_BYTES_MAX).contains(&text.len())
-            && text.bytes().all(|b| allowed(b) || matches!(b, b'.' | b'_' | b'-'))
-            && text.bytes().next().is_some_and(allowed);
+        let fits = is_slug(text, HANDLE_BYTES_MAX, b"._-");
         let reason = "a handle is 1 to 40 of a-z, 0-9, dot, _ and -, and begins with a letter or digit";
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("handle", reason))
     }

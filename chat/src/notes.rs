@@ -7,7 +7,7 @@ use crate::files::File;
 use crate::kv::{Direction, Table};
 use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
-use crate::reactions::{Reaction, USERS_BYTES_MAX};
+use crate::reactions::{Reaction, USERS_BYTES_MAX, USERS_SHOWN_MAX};
 use crate::scan::stop_if;
 use crate::{Changes, ChannelName, Extras, Found, Outcome, ReadKv, Result, Timestamp, keys, reactions};
 use serde::{Deserialize, Serialize};
@@ -91,7 +91,7 @@ fn complete(
 ) -> Result<()> {
     for note in notes {
         match note {
-            Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, room)?),
+            Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, USERS_SHOWN_MAX, room)?),
             Note::HasExtras => *note = Note::Extras(store.text(&keys::extras(message.0, message.1), Extras::new)?),
             _ => {}
         }

@@ -6,7 +6,6 @@
 //! `protocol/src/read.rs` ensures that a query sees the last committed state.
 
 use crate::changes::decode;
-use crate::channels::ChannelRecord;
 use crate::kv::{Direction, KeyRange, Table, Visit};
 use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
@@ -17,7 +16,6 @@ use crate::{
     Right, Text, Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, keys, messages,
     notes, page, require, retention, scan, search, stars,
 };
-use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 /// Checks the caller's permission, and answers the query.
@@ -115,7 +113,7 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             }
             search::find(store, reader, terms, page)?
         }
-        Query::StarsOf { user, page } => stars_of_user(store, reader, user, page)?,
+        Query::StarsOf { user, page } => everywhere::starred_by(store, reader, user, page)?,
         Query::Expired(now) => retention::expired(kv, *now)?,
         Query::File(id) => files::state(store, reader, *id)?,
         Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
@@ -124,9 +122,9 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             require(reader.may_see(store, &message.channel)?, Refusal::MessageNotFound(*id))?;
             Found::Message(message)
         }
-        Query::Channels { limit, after } => conversations::described(store, list(kv, *limit, after.as_ref())?)?,
+        Query::Channels { limit, after } => channels::list(kv, *limit, after.as_ref())?,
         Query::Channel { channel } => {
-            conversations::described(store, Found::Channel(reader.require_visible(store, channel)?))?
+            conversations::described(store, Found::Channel(reader.require_visible(store, channel)?), channel, channel)?
         }
         Query::Joined(user) => conversations::list(store, user)?,
         Query::Members { channel, limit, after } => {
@@ -275,16 +273,19 @@ fn listed(store: &Changes<'_>, channel: &ChannelName, page: &Page, range: &KeyRa
     Ok(Found::Messages { messages: Messages::of(channel.clone(), &messages), has_more })
 }
 
-fn stars_of_user(store: &Changes<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Found> {
-    let may_see = |channel: &ChannelName| reader.may_see(store, channel);
-    let (starred, has_more) = everywhere::starred_by(store.kv(), user, page, &may_see)?;
-    let messages = read_each(store, starred.iter().map(|(id, channel)| (*id, channel)))?;
-    let has_more = has_more || messages.len() < starred.len();
+/// A page of these messages, as far as they fit.
+pub(crate) fn page_across_channels(
+    store: &Changes<'_>,
+    found: &[(Timestamp, ChannelName)],
+    has_more: bool,
+) -> Result<Found> {
+    let messages = read_each(store, found.iter().map(|(id, channel)| (*id, channel)))?;
+    let has_more = has_more || messages.len() < found.len();
     Ok(Found::MessagesOfAll { messages, has_more })
 }
 
 /// Reads messages with their stars, up to the byte limit of a page.
-pub(crate) fn read_each<'a>(
+fn read_each<'a>(
     store: &Changes<'_>,
     wanted: impl Iterator<Item = (Timestamp, &'a ChannelName)>,
 ) -> Result<Vec<Message>> {
@@ -298,21 +299,4 @@ pub(crate) fn read_each<'a>(
         messages.push(message);
     }
     Ok(messages)
-}
-
-fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<Found> {
-    let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
-    let (mut channels, mut room) = (Vec::new(), Room::of(limit));
-    kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
-        if removed.contains(&key[1..]) {
-            return Ok(ControlFlow::Continue(()));
-        }
-        let taken = room.take(value.len());
-        if taken.is_continue() {
-            let name = keys::name_of(key, 0, ChannelName::new)?;
-            channels.push(decode::<ChannelRecord>(key, value)?.named(name));
-        }
-        Ok(taken)
-    })?;
-    Ok(Found::Channels { channels, has_more: room.has_more })
 }

@@ -94,14 +94,11 @@ pub(crate) fn set(
     if at.is_none() && all.len() >= NAMES_MAX || known.is_none() && !roll(message).add(store, &mut users, user) {
         return Ok(None);
     }
-    match at {
-        Some(at) => all[at].1.set(place, on),
-        None => {
-            let mut places = Places::default();
-            places.set(place, on);
-            all.push((name.clone(), places));
-        }
-    }
+    let at = at.unwrap_or_else(|| {
+        all.push((name.clone(), Places::default()));
+        all.len() - 1
+    });
+    all[at].1.set(place, on);
     all.retain(|(_, places)| !places.is_empty());
     store.set(keys::reactions(message.0, message.1), (!all.is_empty()).then(|| encode(&all)));
     Ok(Some(Left { is_news: true, has_any: !all.is_empty() }))
@@ -112,12 +109,17 @@ pub(crate) fn clear(store: &mut Changes<'_>, message: MessageOf<'_>) -> Result<(
     roll(message).clear(store)
 }
 
-/// The reactions of a message. They list their users until the byte budget `room` is used up.
-pub(crate) fn shown(store: &Changes<'_>, message: MessageOf<'_>, room: &mut usize) -> Result<Vec<Reaction>> {
+/// The reactions of a message. Each lists up to `users_max` users, until the byte budget `room` is used up.
+pub(crate) fn shown(
+    store: &Changes<'_>,
+    message: MessageOf<'_>,
+    users_max: usize,
+    room: &mut usize,
+) -> Result<Vec<Reaction>> {
     let users = if *room == 0 { Vec::new() } else { roll(message).users(store, &Places::default())? };
     let shown = given(store, message)?.into_iter().map(|(name, places)| {
         let count = places.count();
-        let first = places.of(&users).take(USERS_SHOWN_MAX).take_while(|user| {
+        let first = places.of(&users).take(users_max).take_while(|user| {
             let bytes = NAME_BYTES + user.as_str().len();
             let fits = *room >= bytes;
             *room = room.saturating_sub(bytes);
@@ -127,13 +129,4 @@ pub(crate) fn shown(store: &Changes<'_>, message: MessageOf<'_>, room: &mut usiz
         Reaction { name, count, users }
     });
     Ok(shown.collect())
-}
-
-/// The reactions of a message with all their users.
-pub(crate) fn complete(store: &Changes<'_>, message: MessageOf<'_>) -> Result<Vec<Reaction>> {
-    let users = roll(message).users(store, &Places::default())?;
-    let all = given(store, message)?.into_iter();
-    Ok(all
-        .map(|(name, places)| Reaction { name, count: places.count(), users: places.of(&users).cloned().collect() })
-        .collect())
 }

@@ -111,24 +111,21 @@ pub fn recall(store: &Changes<'_>, user: &UserName, memory: &Memory) -> Result<O
     {
         return Ok(Outcome::Done(*id));
     }
-    let noted = |outcome: Result<Outcome>| notes::of_outcome(store, outcome?);
-    match memory {
-        Memory::Aborted => Ok(Outcome::Aborted),
-        Memory::Done { id, .. } => Ok(Outcome::Done(*id)),
-        Memory::Imported { count, .. } => Ok(Outcome::Imported(*count)),
-        Memory::Posted { channel, id, .. } => noted(messages::read(store, channel, *id).map(Outcome::Message)),
-        Memory::PostedFirst { channel, id, .. } => {
-            noted(messages::read(store, channel, *id).map(Outcome::FirstMessage))
-        }
+    let outcome = match memory {
+        Memory::Aborted => Outcome::Aborted,
+        Memory::Done { id, .. } => Outcome::Done(*id),
+        Memory::Imported { count, .. } => Outcome::Imported(*count),
+        Memory::Posted { channel, id, .. } => Outcome::Message(messages::read(store, channel, *id)?),
+        Memory::PostedFirst { channel, id, .. } => Outcome::FirstMessage(messages::read(store, channel, *id)?),
         Memory::Starred { channel, id, starred_by, .. } => {
-            let message = messages::read(store, channel, *id)?;
             let (starred_by, _) = stars::names(store, (channel, *id), starred_by)?;
-            noted(Ok(Outcome::Message(Message { starred_by, ..message })))
+            Outcome::Message(Message { starred_by, ..messages::read(store, channel, *id)? })
         }
         Memory::Created { channel, created, .. } => {
             let gone = || damaged(&keys::channel(channel), "a key's first answer is about it, and it is gone");
             let channel = channels::find_or_removed(store, channel)?.ok_or_else(gone)?;
-            Ok(Outcome::Channel { channel, created: *created })
+            Outcome::Channel { channel, created: *created }
         }
-    }
+    };
+    notes::of_outcome(store, outcome)
 }

@@ -7,8 +7,7 @@ use crate::{
     Changes, ChannelName, Failure, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts,
     require,
 };
-use std::cell::{OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::btree_map::{BTreeMap, Entry};
 
 /// The permission that an operation or a query needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,35 +36,28 @@ pub enum Right<'a> {
 /// Checks callers against one state of the table, and caches the records that they share.
 pub struct Gate<'s> {
     store: &'s Changes<'s>,
-    is_closed: OnceCell<bool>,
-    tokens: RefCell<BTreeMap<TokenHash, Option<Token>>>,
+    is_closed: Option<bool>,
+    tokens: BTreeMap<TokenHash, Option<Token>>,
 }
 
 impl<'s> Gate<'s> {
     pub fn of(store: &'s Changes<'s>) -> Self {
-        Self { store, is_closed: OnceCell::new(), tokens: RefCell::default() }
+        Self { store, is_closed: None, tokens: BTreeMap::new() }
     }
 
-    fn is_closed(&self) -> Result<bool> {
-        match self.is_closed.get() {
-            Some(is_closed) => Ok(*is_closed),
-            None => {
-                let is_closed = accounts::is_closed(self.store)?;
-                Ok(*self.is_closed.get_or_init(|| is_closed))
-            }
-        }
+    fn is_closed(&mut self) -> Result<bool> {
+        let is_closed = self.is_closed.map_or_else(|| accounts::is_closed(self.store), Ok)?;
+        Ok(*self.is_closed.insert(is_closed))
     }
 
-    fn token(&self, hash: TokenHash) -> Result<Option<Token>> {
-        if let Some(known) = self.tokens.borrow().get(&hash) {
-            return Ok(known.clone());
-        }
-        let token = accounts::token(self.store, &hash)?;
-        self.tokens.borrow_mut().insert(hash, token.clone());
-        Ok(token)
+    fn token(&mut self, hash: TokenHash) -> Result<Option<Token>> {
+        Ok(match self.tokens.entry(hash) {
+            Entry::Occupied(known) => known.get().clone(),
+            Entry::Vacant(new) => new.insert(accounts::token(self.store, &hash)?).clone(),
+        })
     }
 
-    pub fn check(&self, (user, proof): (&UserName, Proof), right: Right<'_>) -> Result<(), Failure> {
+    pub fn check(&mut self, (user, proof): (&UserName, Proof), right: Right<'_>) -> Result<(), Failure> {
         let store = self.store;
         let kind = match proof {
             Proof::Operator => return Ok(()),

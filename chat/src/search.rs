@@ -8,7 +8,7 @@
 
 use crate::model::PAGE_MAX;
 use crate::page::Record;
-use crate::query::{Reader, read_each};
+use crate::query::{Reader, page_across_channels};
 use crate::scan::stop_if;
 use crate::{Changes, ChannelName, Found, Page, Result, Timestamp, UserName, messages};
 use icu_normalizer::DecomposingNormalizerBorrowed;
@@ -169,26 +169,20 @@ pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page
                 continue;
             }
             if found.len() == limit {
-                return shown(store, &found, true);
+                return page_across_channels(store, &found, true);
             }
             found.push(one);
         }
         looked += step.looked;
-        let Some(last) = step.last else { return shown(store, &found, false) };
+        let Some(last) = step.last else { return page_across_channels(store, &found, false) };
         if looked >= LOOKED_MAX {
-            let page = shown(store, &found, true)?;
+            let page = page_across_channels(store, &found, true)?;
             // A page that is too long for all hits continues after its last message.
             let is_cut = matches!(&page, Found::MessagesOfAll { messages, .. } if messages.len() < found.len());
             return Ok(if is_cut { page } else { Found::Until(page.into(), last) });
         }
         before = Some(last);
     }
-}
-
-fn shown(store: &Changes<'_>, found: &[(Timestamp, ChannelName)], has_more: bool) -> Result<Found> {
-    let messages = read_each(store, found.iter().map(|(id, channel)| (*id, channel)))?;
-    let has_more = has_more || messages.len() < found.len();
-    Ok(Found::MessagesOfAll { messages, has_more })
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ pub(crate) fn now(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> 
 const NAME_BYTES: usize = 16;
 
 /// Everybody who ever starred a message.
-fn roll<'m>(message: (&'m ChannelName, Timestamp)) -> Roll<'m> {
+pub(crate) fn roll(message: (&ChannelName, Timestamp)) -> Roll<'_> {
     Roll { letter: b'w', message }
 }
 
@@ -41,16 +41,6 @@ pub(crate) fn names(
     let users = roll(message).users(store, places)?;
     let bytes = users.iter().map(|user| NAME_BYTES + user.as_str().len()).sum();
     Ok((names_of(&users, places), bytes))
-}
-
-/// Whether the user has starred the message before, or a place is free.
-pub(crate) fn has_place_for(store: &Changes<'_>, message: (&ChannelName, Timestamp), user: &UserName) -> Result<bool> {
-    roll(message).has_place_for(store, user)
-}
-
-/// Whether a user stars a message now.
-pub(crate) fn has(store: &Changes<'_>, (channel, id): (&ChannelName, Timestamp), user: &UserName) -> Result<bool> {
-    store.has(&keys::user_star(channel, user, id))
 }
 
 /// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if no place is free.

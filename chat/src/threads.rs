@@ -43,14 +43,9 @@ pub(crate) fn join(
     if let Some(previous) = left_out_after {
         leave_out(store, channel, (id, previous))?;
     }
-    let (mut notes, mut count) = (notes::of(store, channel, first)?, 1);
-    notes.retain(|note| match note {
-        Note::Replies { count: known, .. } => {
-            count += known;
-            false
-        }
-        _ => true,
-    });
+    let mut notes = notes::of(store, channel, first)?;
+    let known = notes.extract_if(.., |note| matches!(note, Note::Replies { .. })).next();
+    let count = if let Some(Note::Replies { count, .. }) = known { count + 1 } else { 1 };
     notes.push(Note::Replies { count, last_at: posted_at });
     notes::put(store, channel, first, notes);
     Ok(())

@@ -1,6 +1,5 @@
 //! Read positions and mentions: how far a user has read a conversation, and which messages there mention the user.
 
-use crate::changes::encode;
 use crate::{
     Changes, ChannelName, Note, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys, messages,
     notes, scan, slack,
@@ -51,20 +50,6 @@ pub(crate) fn mention(
         }
     }
     Ok(())
-}
-
-/// The last message of a conversation that a user has read.
-pub(crate) fn position(store: &Changes<'_>, user: &UserName, channel: &ChannelName) -> Result<Option<Timestamp>> {
-    store.read(&keys::position(user, channel))
-}
-
-/// Sets the read position. Returns whether it changed.
-pub(crate) fn mark(store: &mut Changes<'_>, user: &UserName, channel: &ChannelName, id: Timestamp) -> Result<bool> {
-    let is_news = position(store, user, channel)? != Some(id);
-    if is_news {
-        store.put(keys::position(user, channel), encode(&id));
-    }
-    Ok(is_news)
 }
 
 /// How many messages after this one mention a user.

@@ -21,19 +21,18 @@ mod tests;
 mod views;
 
 pub use lockstep_chat::{Hints, Segment, locate};
-pub use views::VIEWS_MAX;
+pub use members::all as members;
+pub use views::{VIEWS_MAX, last as view_changes};
 
-use crate::change::Change;
 use crate::ids::{Hash, Index, Timestamp, ViewNumber};
 use crate::log::{Batch, Entry};
-use crate::member::Members;
 use crate::operation::{Found, Operation, OperationError, Outcome, Query};
 use crate::storage::Verdict;
 use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::changes::{decode, encode};
 use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
-use lockstep_chat::{Applier, Changes, Failure, Gate, ReadKv, Result};
+use lockstep_chat::{Applier, Changes, Failure, Gate, Memory, ReadKv, Result};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -90,7 +89,8 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
             for logged in operations {
                 let Operation { owner, action, .. } = &logged.operation;
                 let outcome = applier.apply(&mut changes, hints, (&owner.user, logged.at), action)?;
-                answers::remember(&mut changes, &mut new_keys, logged, &outcome)?;
+                let first = Memory::of(&changes, action, &outcome)?;
+                new_keys.put(&mut changes, keys::key_place(owner), first);
                 outcomes.push(outcome);
             }
             let told;
@@ -139,11 +139,11 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
 /// still be aborted.
 pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> {
     let store = Changes::new(kv);
-    let gate = Gate::of(&store);
-    operations.iter().map(|operation| examine_one(&store, &gate, operation)).collect()
+    let mut gate = Gate::of(&store);
+    operations.iter().map(|operation| examine_one(&store, &mut gate, operation)).collect()
 }
 
-fn examine_one(store: &Changes<'_>, gate: &Gate<'_>, operation: &Operation) -> Result<Verdict> {
+fn examine_one(store: &Changes<'_>, gate: &mut Gate<'_>, operation: &Operation) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
     // The permission is checked first, also for a repeated request.
     if let Err(refusal) = Failure::split(gate.check((&owner.user, *proof), action.right()))? {
@@ -169,16 +169,6 @@ pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, Operation
 /// The answer to a query when nothing at all is stored.
 pub(crate) fn nothing(query: &Query) -> Result<Found, OperationError> {
     lockstep_chat::nothing(query).map_err(Into::into)
-}
-
-/// The last view changes, oldest first.
-pub fn view_changes<K: Kv>(kv: &K, limit: usize) -> Result<Vec<Change>> {
-    views::last(kv, limit)
-}
-
-/// All past and present voters, including the removed ones.
-pub fn members<K: Kv>(kv: &K) -> Result<Members> {
-    members::all(kv)
 }
 
 /// Reads and hashes the whole store table. The result is equal on replicas that applied the same entries.

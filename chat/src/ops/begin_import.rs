@@ -1,9 +1,10 @@
 //! Begin the import of a channel.
 
 use super::{Examined, Operation, channel_request};
+use crate::changes::encode;
 use crate::{
     Change, Changes, ChannelName, Details, Failure, Label, Outcome, Refusal, Result, Right, Turn, UserName, accounts,
-    channels, conversations, imports, keys, messages, require,
+    channels, conversations, keys, messages, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +46,7 @@ impl Operation for BeginImport {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        if let Some(known) = imports::channel_of(store, &self.origin.source)? {
+        if let Some(known) = store.read(&keys::import_of(&self.origin.source))? {
             return Ok(known);
         }
         let channel = self.channel.clone();
@@ -61,7 +62,7 @@ impl Operation for BeginImport {
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, origin } = self;
         let found = self.examine(turn.store, turn.user)?;
-        if imports::channel_of(turn.store, &origin.source)?.is_some() {
+        if turn.store.has(&keys::import_of(&origin.source))? {
             let (channel, _) = channels::find_or_create(turn.store, &found, turn.user, turn.at)?;
             return Ok(Outcome::Channel { channel, created: false });
         }
@@ -69,10 +70,10 @@ impl Operation for BeginImport {
             return Ok(Outcome::Aborted); // Somebody posts to it in the same entry.
         }
         let (made, _) = channels::find_or_create(turn.store, channel, &origin.created_by, turn.at)?;
-        imports::begin(turn.store, channel, &origin.source);
+        turn.store.put(keys::import_of(&origin.source), encode(channel));
+        turn.store.put(keys::origin(channel), encode(&origin.source));
         conversations::put_details(turn.store, channel, &origin.details);
-        let members = origin.members.iter();
-        members.for_each(|member| conversations::add_member(turn.store, channel, member));
+        origin.members.iter().for_each(|member| conversations::add_member(turn.store, channel, member));
         let channel = channel.clone();
         turn.tell(match channel.is_private() {
             true => Change::ConversationOpened { channel, members: origin.members.clone() },

@@ -1,7 +1,7 @@
 //! Star or unstar a message, and refuse if nothing would change.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, Star, Unstar};
-use crate::{Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, stars};
+use crate::{Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, keys, stars};
 use serde::{Deserialize, Serialize};
 
 /// Like [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients expect this.
@@ -26,7 +26,7 @@ impl Operation for ChangeStar {
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let Self { id, on } = *self;
         let channel = if on { Star { id }.examine(store, user)? } else { Unstar { id }.examine(store, user)? };
-        let is_change = stars::has(store, (&channel, id), user)? != on;
+        let is_change = store.has(&keys::user_star(&channel, user, id))? != on;
         if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id).into()) }
     }
 

@@ -44,15 +44,18 @@ impl Operation for ChangeUser {
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         self.examine(turn.store, turn.user)?;
         let mut account = accounts::require_known(turn.store, &self.user)?;
-        account.change(&self.change);
-        accounts::put(turn.store, &self.user, &account);
         let user = self.user.clone();
         match *self.change {
-            UserChange::DisplayName(_) => {
+            UserChange::DisplayName(ref name) => {
+                account.display_name.clone_from(name);
                 turn.tell(Change::UserChanged { user });
-                Ok(Outcome::Done(turn.at))
             }
-            UserChange::Admin(is_admin) => turn.audited(AccountChange::RoleChanged { user, is_admin }),
+            UserChange::Admin(is_admin) => {
+                account.is_admin = is_admin;
+                turn.audited(AccountChange::RoleChanged { user, is_admin })?;
+            }
         }
+        accounts::put(turn.store, &self.user, &account);
+        Ok(Outcome::Done(turn.at))
     }
 }

@@ -1,7 +1,8 @@
 //! Note how far a user has read a conversation.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Change, Changes, ChannelName, Failure, Outcome, Result, Timestamp, Turn, UserName, conversations, unread};
+use crate::changes::encode;
+use crate::{Change, Changes, ChannelName, Failure, Outcome, Result, Timestamp, Turn, UserName, conversations, keys};
 use serde::{Deserialize, Serialize};
 
 /// Sets the caller's read position to message `id`. The position may move back, to mark messages as unread.
@@ -32,7 +33,9 @@ impl Operation for MarkRead {
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, id } = self;
         self.examine(turn.store, turn.user)?;
-        if unread::mark(turn.store, turn.user, channel, *id)? {
+        let key = keys::position(turn.user, channel);
+        if turn.store.read(&key)? != Some(*id) {
+            turn.store.put(key, encode(id));
             turn.tell(Change::ConversationRead { channel: channel.clone(), reader: turn.user.clone(), id: *id });
         }
         Ok(Outcome::Done(turn.at))

@@ -140,8 +140,8 @@ macro_rules! operations {
 
             /// The lowest cluster version that knows this operation and its kind of channel.
             pub fn since(&self) -> u16 {
-                let of = |since: u16, channel: Option<&ChannelName>| channel.map_or(since, |name| since.max(name.since()));
-                match self { $(Self::$operation(operation) => of($operation::SINCE, operation.channel())),* }
+                let since = match self { $(Self::$operation(_) => $operation::SINCE),* };
+                self.channel().map_or(since, |name| since.max(name.since()))
             }
 
             pub fn channel(&self) -> Option<&ChannelName> {

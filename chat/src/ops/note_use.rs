@@ -1,7 +1,10 @@
 //! Note that a token was used.
 
 use super::{Examined, Operation};
-use crate::{Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, TokenHash, Turn, UserName, accounts};
+use crate::changes::encode;
+use crate::{
+    Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, TokenHash, Turn, UserName, accounts, keys,
+};
 use serde::{Deserialize, Serialize};
 
 /// Records the last use of a token and the last activity of its user. A gateway sends this at most once an hour for
@@ -30,7 +33,13 @@ impl Operation for NoteUse {
     }
 
     fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let noted = accounts::note_use(turn.store, &self.token, turn.at)?;
-        Ok(if noted { Outcome::Done(turn.at) } else { Outcome::Aborted })
+        let mut token = accounts::token(turn.store, &self.token)?.ok_or(Refusal::Unauthenticated)?;
+        token.used_at = Some(turn.at);
+        turn.store.put(keys::token(&self.token), encode(&token));
+        if let Some(mut account) = accounts::find(turn.store, &token.user)? {
+            account.seen_at = Some(turn.at);
+            accounts::put(turn.store, &token.user, &account);
+        }
+        Ok(Outcome::Done(turn.at))
     }
 }

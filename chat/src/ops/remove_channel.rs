@@ -38,7 +38,7 @@ impl Operation for RemoveChannel {
         // An operation before this one may have removed the channel, or posted to it.
         let is_used = turn.messages.has(name) || messages::has_any(turn.store.kv(), name)?;
         let Some(channel) = channels::find(turn.store, name)?.filter(|_| !is_used) else { return Ok(Outcome::Aborted) };
-        channels::remove(turn.store, name);
+        turn.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
         turn.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
         turn.hints.forget_channel(name);
         turn.tell(Change::ChannelRemoved { channel: name.clone() });

@@ -3,7 +3,7 @@
 use super::{Examined, Operation};
 use crate::{
     AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, accounts,
-    require,
+    keys, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +27,7 @@ impl Operation for RevokeToken {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        let is_there = accounts::has_token(store, &self.user, self.id)?;
+        let is_there = store.has(&keys::token_of(&self.user, self.id))?;
         if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::TokenNotFound(self.id).into()) }
     }
 

@@ -73,11 +73,6 @@ impl RichPost {
     pub fn posted_at(&self) -> Option<Timestamp> {
         self.with.iter().find_map(|with| if let With::PostedAt(at) = with { Some(*at) } else { None })
     }
-
-    fn mentions(&self) -> &[UserName] {
-        let users = self.with.iter().find_map(|with| if let With::Mentions(users) = with { Some(users) } else { None });
-        users.map_or(&[], Vec::as_slice)
-    }
 }
 
 impl Operation for RichPost {
@@ -132,7 +127,9 @@ impl Operation for RichPost {
             files::attach(turn.store, turn.at, &files)?;
             own.push(Note::Files(files));
         }
-        unread::mention(turn.store, (channel, turn.at), turn.user, self.mentions())?;
+        if let Some(With::Mentions(users)) = self.with.iter().find(|with| matches!(with, With::Mentions(_))) {
+            unread::mention(turn.store, (channel, turn.at), turn.user, users)?;
+        }
         notes::put(turn.store, channel, turn.at, own);
         Ok(notes::of_outcome(turn.store, outcome)?)
     }

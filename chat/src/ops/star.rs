@@ -24,7 +24,7 @@ impl Operation for Star {
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let channel = messages::require_visible(store, self.id, user)?.channel;
-        let has_place = stars::has_place_for(store, (&channel, self.id), user)?;
+        let has_place = stars::roll((&channel, self.id)).has_place_for(store, user)?;
         if has_place { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
     }
 

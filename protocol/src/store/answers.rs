@@ -8,7 +8,7 @@
 use super::events;
 use super::keys::{self, KeyPlace};
 use crate::ids::{Index, Timestamp};
-use crate::operation::{KeyOwner, LoggedOperation, Operation, OperationError, Outcome};
+use crate::operation::{KeyOwner, Operation, OperationError};
 use crate::storage::Verdict;
 use crate::version::UNQUOTED_SINCE;
 use lockstep_chat::changes::{damaged, encode};
@@ -64,7 +64,7 @@ impl NewKeys {
         Self { index: entry, at, places: Vec::new() }
     }
 
-    fn put(&mut self, changes: &mut Changes<'_>, place: KeyPlace, first: Memory) {
+    pub(super) fn put(&mut self, changes: &mut Changes<'_>, place: KeyPlace, first: Memory) {
         let record = KeyRecord { at: self.at, index: self.index, first };
         changes.put(place.to_vec(), encode(&record));
         self.places.push(place);
@@ -76,18 +76,6 @@ impl NewKeys {
             changes.put(keys::age(self.at, self.index), self.places.concat());
         }
     }
-}
-
-/// Stores the result of an operation. Must run directly after the operation is applied.
-pub(super) fn remember(
-    changes: &mut Changes<'_>,
-    new: &mut NewKeys,
-    logged: &LoggedOperation,
-    outcome: &Outcome,
-) -> Result<()> {
-    let first = Memory::of(changes, &logged.operation.action, outcome)?;
-    new.put(changes, keys::key_place(&logged.operation.owner), first);
-    Ok(())
 }
 
 /// Marks a key as aborted, so that its request never takes effect. An earlier result of the key stays.

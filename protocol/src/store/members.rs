@@ -35,7 +35,8 @@ pub(super) fn remove(changes: &mut Changes<'_>, voter: &Voter) -> Result<()> {
     Ok(())
 }
 
-pub(super) fn all(kv: &dyn ReadKv) -> Result<Members> {
+/// All past and present voters, including the removed ones.
+pub fn all(kv: &dyn ReadKv) -> Result<Members> {
     scan::all(kv, &keys::members(), |key, value| decode::<Member>(key, value)).map(Members::new)
 }
 

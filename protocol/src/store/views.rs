@@ -46,7 +46,7 @@ pub(super) fn complete(changes: &mut Changes<'_>, courses: &[Course]) -> Result<
 }
 
 /// The last records, oldest first.
-pub(super) fn last(kv: &dyn ReadKv, limit: usize) -> Result<Vec<Change>> {
+pub fn last(kv: &dyn ReadKv, limit: usize) -> Result<Vec<Change>> {
     let mut found = scan::take(kv, &keys::views(), (limit, Direction::Reverse), |key, value| decode(key, value))?;
     found.reverse();
     Ok(found)
