@@ -5,8 +5,8 @@
 
 use crate::messages::Place;
 use crate::{
-    Changes, Extras, Failure, Note, Outcome, Result, Text, Timestamp, Turn, UserName, files, keys, messages, notes,
-    query, reactions,
+    Changes, Extras, Failure, Note, Outcome, Result, Text, Timestamp, Turn, UserName, files, history, keys, messages,
+    notes, reactions,
 };
 
 /// A message that may change.
@@ -75,5 +75,5 @@ impl Changeable {
 
 /// The answer to a change: the updated message.
 pub(crate) fn outcome(turn: &Turn<'_, '_, '_>, id: Timestamp) -> Result<Outcome, Failure> {
-    Ok(notes::of_outcome(turn.store, Outcome::Message(query::find(turn.store, id)?))?)
+    Ok(notes::of_outcome(turn.store, Outcome::Message(history::find(turn.store, id)?))?)
 }

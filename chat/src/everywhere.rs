@@ -1,13 +1,13 @@
-//! One user's starred messages across all channels. The stars of one channel are in `query.rs`.
+//! One user's starred messages across all channels. The stars of one channel are in `history.rs`.
 //!
 //! There is no index for this query. The scan visits each channel that has stars, and looks up the user's stars there.
 //! This costs two seeks for each such channel, regardless of its messages and of other users' stars.
 
 use crate::kv::{Direction, Table};
 use crate::model::PAGE_MAX;
-use crate::query::{Reader, page_across_channels};
+use crate::query::Reader;
 use crate::scan::stop_if;
-use crate::{Changes, ChannelName, Found, Page, ReadKv, Result, UserName, keys, scan};
+use crate::{Changes, ChannelName, Found, Page, ReadKv, Result, UserName, history, keys, scan};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
@@ -40,7 +40,7 @@ pub(crate) fn starred_by(store: &Changes<'_>, reader: Reader<'_>, user: &UserNam
         chosen.reverse();
     }
     chosen.truncate(limit);
-    page_across_channels(store, &chosen, has_more)
+    history::across_channels(store, &chosen, has_more)
 }
 
 /// The first channel with stars after this one, by name.

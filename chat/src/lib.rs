@@ -31,6 +31,7 @@ pub mod export;
 mod failure;
 pub mod files;
 mod hints;
+mod history;
 mod imports;
 pub mod keys;
 pub mod kv;

@@ -9,7 +9,7 @@
 //! - A segment holds one range of ids for all channels. New blocks sort after all older segments, however many channels
 //!   exist. So the engine never merges them with older segments.
 //!
-//! `query.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
+//! `history.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
 
 use crate::changes::{damaged, decode, encode};
 use crate::kv::{Direction, KeyRange, Table};

@@ -2,7 +2,7 @@
 //!
 //! Otherwise 100 messages would cost hundreds of small allocations in each of three places, freed by other threads.
 //!
-//! The store uses the same encoding (`messages.rs`). `query.rs` selects the messages of a page.
+//! The store uses the same encoding (`messages.rs`). `history.rs` selects the messages of a page.
 
 use crate::packed::Packed;
 use crate::{ChannelName, Invalid, Message, Text, Timestamp, UserName};

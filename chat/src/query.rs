@@ -1,22 +1,14 @@
-//! Answers queries. A page of messages, stars or channels scans only the keys that it needs.
-//!
-//! The cost of a page does not grow with its channel, and star queries do not scan unstarred messages. Pages are
-//! limited both in items and in bytes.
+//! Answers queries: checks the caller, and chooses the reader for each kind. `history.rs` reads pages of messages.
 //!
 //! `protocol/src/read.rs` ensures that a query sees the last committed state.
 
-use crate::changes::decode;
 use crate::kv::{Direction, KeyRange, Table, Visit};
-use crate::model::PAGE_BYTES_MAX;
-use crate::page::Messages;
-use crate::scan::{Room, stop_if};
 use crate::threads::LeftOut;
 use crate::{
-    Caller, Changes, Channel, ChannelName, Failure, Found, Gate, Message, Page, Proof, Query, ReadKv, Refusal, Result,
-    Right, Text, Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, keys, messages,
-    notes, page, require, retention, scan, search, stars,
+    Caller, Changes, Channel, ChannelName, Failure, Found, Gate, Proof, Query, ReadKv, Refusal, Result, Right,
+    UserName, accounts, audit, channels, conversations, everywhere, files, history, keys, messages, notes, require,
+    retention, search,
 };
-use std::ops::ControlFlow;
 
 /// Checks the caller's permission, and answers the query.
 pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
@@ -91,21 +83,21 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
     Ok(match query {
         Query::History { channel, page } => {
             reader.require_visible(store, channel)?;
-            history(store, channel, page, &LeftOut::default())?
+            history::page(store, channel, page, &LeftOut::default())?
         }
         Query::WithoutReplies { channel, page } => {
             reader.require_visible(store, channel)?;
-            history(store, channel, page, &LeftOut::of(store, channel, page)?)?
+            history::page(store, channel, page, &LeftOut::of(store, channel, page)?)?
         }
         Query::Replies { id, page } => {
             let channel = messages::locate(kv, *id)?.ok_or(Refusal::MessageNotFound(*id))?;
             require(reader.may_see(store, &channel)?, Refusal::MessageNotFound(*id))?;
-            listed(store, &channel, page, &keys::replies(&channel, *id, page))?
+            history::listed(store, &channel, page, &keys::replies(&channel, *id, page))?
         }
         Query::Stars { channel, user, page } => {
             reader.require_visible(store, channel)?;
             let of_user = user.as_ref().map(|user| keys::user_starred(channel, user, page));
-            listed(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?
+            history::listed(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?
         }
         Query::Search { terms, page } => {
             if let Some(channel) = search::channel_of(terms) {
@@ -118,7 +110,7 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
         Query::File(id) => files::state(store, reader, *id)?,
         Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
         Query::Message { id } => {
-            let message = find(store, *id)?;
+            let message = history::find(store, *id)?;
             require(reader.may_see(store, &message.channel)?, Refusal::MessageNotFound(*id))?;
             Found::Message(message)
         }
@@ -160,143 +152,4 @@ impl ReadKv for Empty {
     fn scan(&self, _: Table, _: &KeyRange, _: Direction, _: Visit<'_>) -> Result<()> {
         Ok(())
     }
-}
-
-/// A message with its stars.
-pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Message, Failure> {
-    let place = messages::place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-    Ok(with_stars(store, messages::read_at(store, &place, id)?)?.0)
-}
-
-/// Adds the stars to a message. Also returns the number of bytes read for them.
-fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)> {
-    let places = stars::now(store, &message.channel, message.id)?;
-    let (starred_by, bytes) = stars::names(store, (&message.channel, message.id), &places)?;
-    Ok((Message { starred_by, ..message }, bytes))
-}
-
-/// The minimum cost of a message that is read individually, because this takes several disk reads.
-const SINGLE_BYTES: usize = 4 << 10;
-
-fn history(store: &Changes<'_>, channel: &ChannelName, page: &Page, left_out: &LeftOut) -> Result<Found> {
-    let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Room::of(page.limit));
-    let (mut has_edits, mut rest) = (false, *page);
-    loop {
-        let mut passed = None;
-        messages::walk(store.kv(), channel, &rest, &mut |record, packed| {
-            let (id, _, text) = record;
-            if left_out.has(id) {
-                passed = left_out.end_of_long(id, page);
-                return stop_if(passed.is_some());
-            }
-            room.take(packed.len())?;
-            has_edits |= text.is_empty();
-            shown.push(id, packed);
-            ids.push(id);
-            ControlFlow::Continue(())
-        })?;
-        let Some(last) = passed else { break };
-        rest = page.beyond(last);
-    }
-    let mut has_more = room.has_more;
-    if has_edits {
-        has_more |= edit(store, channel, &mut shown, page.limit)?;
-        ids.truncate(shown.len());
-    }
-    let (starred, full_at) = stars_of(store, channel, &ids, left_out, keys::direction(page))?;
-    if let Some(id) = full_at {
-        shown.cut_at(id);
-        has_more = true;
-    }
-    for (id, users) in starred {
-        shown.star(id, users);
-    }
-    Ok(Found::Messages { messages: shown, has_more })
-}
-
-/// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
-fn edit(store: &Changes<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
-    let (mut edited, mut room) = (Messages::new(channel.clone()), Room::of(limit));
-    for message in shown.iter() {
-        let later =
-            if message.text.is_empty() { Some(messages::later_text(store, channel, message.id)?) } else { None };
-        let text = later.as_ref().map_or(message.text, Text::as_str);
-        let packed = page::pack(std::iter::once((message.id, message.user, text)));
-        if room.take(packed.len()).is_break() {
-            break;
-        }
-        edited.push(message.id, &packed);
-    }
-    *shown = edited;
-    Ok(room.has_more)
-}
-
-/// Message ids, each with the users who star it.
-type Starred = Vec<(Timestamp, Vec<UserName>)>;
-
-/// Reads the stars of a page with one scan, in page order. Also returns the first message whose stars exceed the byte
-/// limit. This is never the first message of the page.
-fn stars_of(
-    store: &Changes<'_>,
-    channel: &ChannelName,
-    ids: &[Timestamp],
-    left_out: &LeftOut,
-    direction: Direction,
-) -> Result<(Starred, Option<Timestamp>)> {
-    let (mut found, mut starred, mut bytes) = (Vec::new(), Vec::new(), 0);
-    let (Some(first), Some(last)) = (ids.iter().min(), ids.iter().max()) else { return Ok((starred, None)) };
-    let range = keys::starred_between(channel, *first, *last);
-    store.kv().scan(Table::Store, &range, direction, &mut |key, value| {
-        let id = keys::id_of(key)?;
-        if !left_out.has(id) {
-            found.push((id, decode(key, value)?));
-        }
-        Ok(ControlFlow::Continue(()))
-    })?;
-    for (id, places) in found {
-        let (users, read) = stars::names(store, (channel, id), &places)?;
-        bytes += read;
-        if bytes > PAGE_BYTES_MAX && ids.first() != Some(&id) {
-            return Ok((starred, Some(id)));
-        }
-        starred.push((id, users));
-    }
-    Ok((starred, None))
-}
-
-/// A page of the messages that an index lists.
-fn listed(store: &Changes<'_>, channel: &ChannelName, page: &Page, range: &KeyRange) -> Result<Found> {
-    let (ids, has_more) =
-        scan::page(store.kv(), range, (page.limit, keys::direction(page)), |key, _| keys::id_of(key))?;
-    let messages = read_each(store, ids.iter().map(|id| (*id, channel)))?;
-    let has_more = has_more || messages.len() < ids.len();
-    Ok(Found::Messages { messages: Messages::of(channel.clone(), &messages), has_more })
-}
-
-/// A page of these messages, as far as they fit.
-pub(crate) fn page_across_channels(
-    store: &Changes<'_>,
-    found: &[(Timestamp, ChannelName)],
-    has_more: bool,
-) -> Result<Found> {
-    let messages = read_each(store, found.iter().map(|(id, channel)| (*id, channel)))?;
-    let has_more = has_more || messages.len() < found.len();
-    Ok(Found::MessagesOfAll { messages, has_more })
-}
-
-/// Reads messages with their stars, up to the byte limit of a page.
-fn read_each<'a>(
-    store: &Changes<'_>,
-    wanted: impl Iterator<Item = (Timestamp, &'a ChannelName)>,
-) -> Result<Vec<Message>> {
-    let (mut messages, mut bytes) = (Vec::new(), 0);
-    for (id, channel) in wanted {
-        if bytes >= PAGE_BYTES_MAX {
-            break;
-        }
-        let (message, read) = with_stars(store, messages::read(store, channel, id)?)?;
-        bytes += (message.text.as_str().len() + read).max(SINGLE_BYTES);
-        messages.push(message);
-    }
-    Ok(messages)
 }

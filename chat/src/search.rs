@@ -8,9 +8,9 @@
 
 use crate::model::PAGE_MAX;
 use crate::page::Record;
-use crate::query::{Reader, page_across_channels};
+use crate::query::Reader;
 use crate::scan::stop_if;
-use crate::{Changes, ChannelName, Found, Page, Result, Timestamp, UserName, messages};
+use crate::{Changes, ChannelName, Found, Page, Result, Timestamp, UserName, history, messages};
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -169,14 +169,14 @@ pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page
                 continue;
             }
             if found.len() == limit {
-                return page_across_channels(store, &found, true);
+                return history::across_channels(store, &found, true);
             }
             found.push(one);
         }
         looked += step.looked;
-        let Some(last) = step.last else { return page_across_channels(store, &found, false) };
+        let Some(last) = step.last else { return history::across_channels(store, &found, false) };
         if looked >= LOOKED_MAX {
-            let page = page_across_channels(store, &found, true)?;
+            let page = history::across_channels(store, &found, true)?;
             // A page that is too long for all hits continues after its last message.
             let is_cut = matches!(&page, Found::MessagesOfAll { messages, .. } if messages.len() < found.len());
             return Ok(if is_cut { page } else { Found::Until(page.into(), last) });

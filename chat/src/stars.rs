@@ -1,4 +1,4 @@
-//! The stars of messages. Pages of starred messages are in `query.rs`.
+//! The stars of messages. Pages of starred messages are in `history.rs`.
 //!
 //! Stars are a bitmap (`places.rs`). So an idempotency key needs only one bit per user to repeat its first answer
 //! exactly.
