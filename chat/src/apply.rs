@@ -17,7 +17,7 @@ pub struct Applier<'e> {
 }
 
 /// The context in which one operation is applied.
-pub struct Turn<'t, 'k, 'e> {
+pub struct Context<'t, 'k, 'e> {
     /// The table, with the changes of the operations before this one.
     pub store: &'t mut Changes<'k>,
     /// The new messages of this entry. They are written after its last operation.
@@ -34,9 +34,9 @@ pub struct Turn<'t, 'k, 'e> {
     pub follows: bool,
 }
 
-impl Turn<'_, '_, '_> {
+impl Context<'_, '_, '_> {
     /// Emits an event for clients.
-    pub(crate) fn tell(&mut self, change: Change) {
+    pub(crate) fn emit(&mut self, change: Change) {
         if self.version >= events::SINCE {
             self.events.push(Event { at: self.at, user: self.user.clone(), change });
         }
@@ -53,7 +53,7 @@ impl Turn<'_, '_, '_> {
     /// Finishes an account operation: adds the change to the audit trail, and emits an event for gateways.
     pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome, Failure> {
         audit::add(self.store, (self.user, self.at), change.clone())?;
-        self.tell(Change::Account(change));
+        self.emit(Change::Account(change));
         Ok(Outcome::Done(self.at))
     }
 }
@@ -75,7 +75,7 @@ impl<'e> Applier<'e> {
         let (version, follows) = (self.version, first > self.last);
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
-        let applied = action.apply(&mut Turn { store, messages, hints, events, user, at, version, follows });
+        let applied = action.apply(&mut Context { store, messages, hints, events, user, at, version, follows });
         Ok(Failure::split(applied)?.unwrap_or(Outcome::Aborted))
     }
 

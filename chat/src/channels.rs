@@ -2,7 +2,7 @@
 
 use crate::changes::{decode, encode};
 use crate::kv::{Direction, Table};
-use crate::scan::Room;
+use crate::scan::Capacity;
 use crate::{
     Changes, Channel, ChannelName, Failure, Found, ReadKv, Refusal, Result, Timestamp, UserName, conversations, keys,
     scan,
@@ -60,7 +60,7 @@ pub(crate) fn find_or_create(
 /// A page of public channels, by name.
 pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<Found> {
     let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
-    let (mut channels, mut room) = (Vec::new(), Room::of(limit));
+    let (mut channels, mut room) = (Vec::new(), Capacity::of(limit));
     kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
         if removed.contains(&key[1..]) {
             return Ok(ControlFlow::Continue(()));

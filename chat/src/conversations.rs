@@ -9,7 +9,7 @@ use crate::kv::Direction;
 use crate::model::PAGE_MAX;
 use crate::names::Topic;
 use crate::{
-    Change, Changes, Channel, ChannelName, Failure, Found, Label, Outcome, ReadKv, Refusal, Result, Timestamp, Turn,
+    Change, Changes, Channel, ChannelName, Context, Failure, Found, Label, Outcome, ReadKv, Refusal, Result, Timestamp,
     UserName, channels, keys, scan, threads, unread,
 };
 use serde::{Deserialize, Serialize};
@@ -132,12 +132,16 @@ pub(crate) fn add_member(store: &mut Changes<'_>, channel: &ChannelName, user: &
 }
 
 /// Finishes an operation that adds a member. Adding an existing member is not an error.
-pub(crate) fn admit(turn: &mut Turn<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Outcome, Failure> {
-    if !is_member(turn.store, channel, member)? {
-        add_member(turn.store, channel, member);
-        turn.tell(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
+pub(crate) fn admit(
+    context: &mut Context<'_, '_, '_>,
+    channel: &ChannelName,
+    member: &UserName,
+) -> Result<Outcome, Failure> {
+    if !is_member(context.store, channel, member)? {
+        add_member(context.store, channel, member);
+        context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
     }
-    Ok(Outcome::Done(turn.at))
+    Ok(Outcome::Done(context.at))
 }
 
 pub(crate) fn remove_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {

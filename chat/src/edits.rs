@@ -3,20 +3,20 @@
 //! A deleted message keeps its id, author and stars, because answers to repeated requests refer to them. Its text is
 //! removed from the table at once. Logs and old files of the engine keep the text for longer.
 
-use crate::messages::Place;
+use crate::messages::BlockRef;
 use crate::{
-    Changes, Extras, Failure, Note, Outcome, Result, Text, Timestamp, Turn, UserName, files, history, keys, messages,
-    notes, reactions,
+    Changes, Context, Extras, Failure, Note, Outcome, Result, Text, Timestamp, UserName, files, history, keys,
+    messages, notes, reactions,
 };
 
 /// A message that may change.
-pub(crate) struct Changeable {
-    pub(crate) place: Place,
+pub(crate) struct MessageToChange {
+    pub(crate) place: BlockRef,
     pub(crate) author: UserName,
     notes: Vec<Note>,
 }
 
-impl Changeable {
+impl MessageToChange {
     /// Finds a message that the user may see.
     pub(crate) fn find(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Self, Failure> {
         let place = messages::require_visible(store, id, user)?;
@@ -36,33 +36,35 @@ impl Changeable {
     /// Replaces the text. If `extras` is `None`, the old extras stay.
     pub(crate) fn edit(
         mut self,
-        turn: &mut Turn<'_, '_, '_>,
+        context: &mut Context<'_, '_, '_>,
         id: Timestamp,
         (text, extras): (&Text, Option<&Option<Extras>>),
     ) -> Result<()> {
-        messages::set_text(turn.store, &self.place, id, Some(text))?;
+        messages::set_text(context.store, &self.place, id, Some(text))?;
         self.notes.retain(|note| !matches!(note, Note::EditedAt(_)));
-        self.notes.push(Note::EditedAt(turn.at));
+        self.notes.push(Note::EditedAt(context.at));
         if let Some(extras) = extras {
-            turn.store.set(keys::extras(&self.place.channel, id), extras.as_ref().map(|extras| extras.as_str().into()));
+            context
+                .store
+                .set(keys::extras(&self.place.channel, id), extras.as_ref().map(|extras| extras.as_str().into()));
             self.notes.retain(|note| *note != Note::HasExtras);
             self.notes.extend(extras.is_some().then_some(Note::HasExtras));
         }
-        notes::put(turn.store, &self.place.channel, id, self.notes);
+        notes::put(context.store, &self.place.channel, id, self.notes);
         Ok(())
     }
 
     /// Removes the text, files, extras and reactions.
-    pub(crate) fn delete(mut self, turn: &mut Turn<'_, '_, '_>, id: Timestamp) -> Result<()> {
-        messages::set_text(turn.store, &self.place, id, None)?;
+    pub(crate) fn delete(mut self, context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<()> {
+        messages::set_text(context.store, &self.place, id, None)?;
         for file in self.notes.iter().filter_map(|note| if let Note::Files(all) = note { Some(all) } else { None }) {
-            file.iter().try_for_each(|file| files::remove(turn.store, file.id))?;
+            file.iter().try_for_each(|file| files::remove(context.store, file.id))?;
         }
-        turn.store.delete(keys::extras(&self.place.channel, id));
-        reactions::clear(turn.store, (&self.place.channel, id))?;
+        context.store.delete(keys::extras(&self.place.channel, id));
+        reactions::clear(context.store, (&self.place.channel, id))?;
         self.notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
-        self.notes.push(Note::DeletedAt(turn.at));
-        notes::put(turn.store, &self.place.channel, id, self.notes);
+        self.notes.push(Note::DeletedAt(context.at));
+        notes::put(context.store, &self.place.channel, id, self.notes);
         Ok(())
     }
 
@@ -74,6 +76,6 @@ impl Changeable {
 }
 
 /// The answer to a change: the updated message.
-pub(crate) fn outcome(turn: &Turn<'_, '_, '_>, id: Timestamp) -> Result<Outcome, Failure> {
-    Ok(notes::of_outcome(turn.store, Outcome::Message(history::find(turn.store, id)?))?)
+pub(crate) fn outcome(context: &Context<'_, '_, '_>, id: Timestamp) -> Result<Outcome, Failure> {
+    Ok(notes::of_outcome(context.store, Outcome::Message(history::find(context.store, id)?))?)
 }

@@ -19,7 +19,7 @@ const PARTS_MAX: u32 = 100;
 /// How many files a message has at most.
 pub const FILES_MAX: usize = 10;
 /// How long an unattached file is kept.
-const WAITS_US: u64 = 24 * 3_600 * 1_000_000;
+const UNATTACHED_US: u64 = 24 * 3_600 * 1_000_000;
 /// How many expired unattached files one upload removes.
 const REMOVED_MAX: usize = 10;
 
@@ -104,7 +104,7 @@ pub(crate) fn begin(
 
 /// Some of the files that have waited for their message for a day.
 fn abandoned(store: &Changes<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
-    let late = store.pairs(&keys::unused_files(Timestamp(now.0.saturating_sub(WAITS_US))))?.into_keys();
+    let late = store.pairs(&keys::unused_files(Timestamp(now.0.saturating_sub(UNATTACHED_US))))?.into_keys();
     late.take(REMOVED_MAX).map(|key| keys::id_of(&key)).collect()
 }
 

@@ -6,8 +6,8 @@ use crate::changes::decode;
 use crate::kv::{Direction, KeyRange, Table};
 use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
-use crate::scan::{Room, stop_if};
-use crate::threads::LeftOut;
+use crate::scan::{Capacity, stop_if};
+use crate::threads::HiddenReplies;
 use crate::{
     Changes, ChannelName, Failure, Found, Message, Page, Refusal, Result, Text, Timestamp, UserName, keys, messages,
     page, scan, stars,
@@ -22,7 +22,7 @@ pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Message, Failur
 
 /// Adds the stars to a message. Also returns the number of bytes read for them.
 fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)> {
-    let places = stars::now(store, &message.channel, message.id)?;
+    let places = stars::current(store, &message.channel, message.id)?;
     let (starred_by, bytes) = stars::names(store, (&message.channel, message.id), &places)?;
     Ok((Message { starred_by, ..message }, bytes))
 }
@@ -30,15 +30,15 @@ fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)>
 /// The minimum cost of a message that is read individually, because this takes several disk reads.
 const SINGLE_BYTES: usize = 4 << 10;
 
-pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, left_out: &LeftOut) -> Result<Found> {
-    let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Room::of(page.limit));
+pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, hidden: &HiddenReplies) -> Result<Found> {
+    let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Capacity::of(page.limit));
     let (mut has_edits, mut rest) = (false, *page);
     loop {
         let mut passed = None;
         messages::walk(store.kv(), channel, &rest, &mut |record, packed| {
             let (id, _, text) = record;
-            if left_out.has(id) {
-                passed = left_out.end_of_long(id, page);
+            if hidden.has(id) {
+                passed = hidden.end_of_long(id, page);
                 return stop_if(passed.is_some());
             }
             room.take(packed.len())?;
@@ -55,7 +55,7 @@ pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, left
         has_more |= edit(store, channel, &mut shown, page.limit)?;
         ids.truncate(shown.len());
     }
-    let (starred, full_at) = stars_of(store, channel, &ids, left_out, keys::direction(page))?;
+    let (starred, full_at) = stars_of(store, channel, &ids, hidden, keys::direction(page))?;
     if let Some(id) = full_at {
         shown.cut_at(id);
         has_more = true;
@@ -68,10 +68,10 @@ pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, left
 
 /// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
 fn edit(store: &Changes<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
-    let (mut edited, mut room) = (Messages::new(channel.clone()), Room::of(limit));
+    let (mut edited, mut room) = (Messages::new(channel.clone()), Capacity::of(limit));
     for message in shown.iter() {
         let later =
-            if message.text.is_empty() { Some(messages::later_text(store, channel, message.id)?) } else { None };
+            if message.text.is_empty() { Some(messages::edited_text(store, channel, message.id)?) } else { None };
         let text = later.as_ref().map_or(message.text, Text::as_str);
         let packed = page::pack(std::iter::once((message.id, message.user, text)));
         if room.take(packed.len()).is_break() {
@@ -92,7 +92,7 @@ fn stars_of(
     store: &Changes<'_>,
     channel: &ChannelName,
     ids: &[Timestamp],
-    left_out: &LeftOut,
+    hidden: &HiddenReplies,
     direction: Direction,
 ) -> Result<(Starred, Option<Timestamp>)> {
     let (mut found, mut starred, mut bytes) = (Vec::new(), Vec::new(), 0);
@@ -100,7 +100,7 @@ fn stars_of(
     let range = keys::starred_between(channel, *first, *last);
     store.kv().scan(Table::Store, &range, direction, &mut |key, value| {
         let id = keys::id_of(key)?;
-        if !left_out.has(id) {
+        if !hidden.has(id) {
             found.push((id, decode(key, value)?));
         }
         Ok(ControlFlow::Continue(()))

@@ -4,7 +4,7 @@
 
 use crate::changes::encode;
 use crate::ops::{Imported, ImportedWith};
-use crate::{Changes, ChannelName, Note, ReadKv, Result, Timestamp, Turn, keys, notes, reactions, stars, threads};
+use crate::{Changes, ChannelName, Context, Note, ReadKv, Result, Timestamp, keys, notes, reactions, stars, threads};
 
 /// The message here that was posted elsewhere at this instant.
 pub(crate) fn id_of(store: &Changes<'_>, channel: &ChannelName, posted_at: Timestamp) -> Result<Option<Timestamp>> {
@@ -29,49 +29,49 @@ pub(crate) fn age(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Resu
 
 /// Adds a message under this id. False when it is here already.
 pub(crate) fn add<'e>(
-    turn: &mut Turn<'_, '_, 'e>,
+    context: &mut Context<'_, '_, 'e>,
     channel: &'e ChannelName,
     (id, message): (Timestamp, &'e Imported),
 ) -> Result<bool> {
     let known = keys::imported(channel, message.posted_at);
-    if turn.store.has(&known)? {
+    if context.store.has(&known)? {
         return Ok(false);
     }
-    turn.store.put(known, encode(&id));
+    context.store.put(known, encode(&id));
     let (mut own, mut thread) = (vec![Note::PostedAt(message.posted_at)], None);
     for with in &message.with {
         match with {
             ImportedWith::Reply { first, is_shown } => {
-                if let Some(first) = id_if_kept(turn.store, channel, *first)? {
+                if let Some(first) = id_if_kept(context.store, channel, *first)? {
                     own.push(Note::Thread { first, is_shown: *is_shown });
                     // Read before the message is the last one itself.
-                    let left_out_after = if *is_shown { None } else { Some(turn.last_message(channel)?) };
-                    thread = Some((first, left_out_after));
+                    let hidden_after = if *is_shown { None } else { Some(context.last_message(channel)?) };
+                    thread = Some((first, hidden_after));
                 }
             }
             ImportedWith::EditedAt(at) => own.push(Note::EditedAt(*at)),
             ImportedWith::DeletedAt(at) => own.push(Note::DeletedAt(*at)),
             ImportedWith::Extras(extras) => {
                 own.push(Note::HasExtras);
-                turn.store.put(keys::extras(channel, id), extras.as_str().as_bytes().to_vec());
+                context.store.put(keys::extras(channel, id), extras.as_str().as_bytes().to_vec());
             }
             ImportedWith::Reaction(name, users) => {
                 for user in users {
-                    let given = reactions::set(turn.store, (channel, id), (user, name, true))?;
+                    let given = reactions::set(context.store, (channel, id), (user, name, true))?;
                     if given.is_some() && !own.contains(&Note::HasReactions) {
                         own.push(Note::HasReactions);
                     }
                 }
             }
             ImportedWith::Stars(users) => {
-                users.iter().try_for_each(|user| stars::set(turn.store, (channel, id), user, true).map(drop))?;
+                users.iter().try_for_each(|user| stars::set(context.store, (channel, id), user, true).map(drop))?;
             }
         }
     }
-    turn.messages.add(channel, (id, message.user.as_str(), message.text.as_str()));
-    notes::put(turn.store, channel, id, own);
-    if let Some((first, left_out_after)) = thread {
-        threads::join(turn.store, (channel, first), (id, message.posted_at), left_out_after)?;
+    context.messages.add(channel, (id, message.user.as_str(), message.text.as_str()));
+    notes::put(context.store, channel, id, own);
+    if let Some((first, hidden_after)) = thread {
+        threads::join(context.store, (channel, first), (id, message.posted_at), hidden_after)?;
     }
     Ok(true)
 }

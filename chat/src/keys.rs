@@ -261,11 +261,11 @@ pub(crate) fn run(channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
 }
 
 /// Marks a reply that the channel does not show.
-pub(crate) fn left_out(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+pub(crate) fn hidden(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'H', &[channel.as_str()], Some(newest_first(id)))
 }
 
-pub(crate) fn all_left_out(channel: &ChannelName, page: &Page) -> KeyRange {
+pub(crate) fn all_hidden(channel: &ChannelName, page: &Page) -> KeyRange {
     ids(compose(b'H', &[channel.as_str()], None), page)
 }
 
@@ -274,7 +274,7 @@ pub(crate) fn stars(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
 }
 
 /// One part of a message's user list (`places.rs`).
-pub(crate) fn roll(letter: u8, channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
+pub(crate) fn user_list(letter: u8, channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
     let mut key = compose(letter, &[channel.as_str()], Some(newest_first(id)));
     key.push(part);
     key

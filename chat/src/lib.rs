@@ -2,7 +2,7 @@
 //!
 //! This crate knows nothing of nodes, views, the log or sockets. The crate `protocol` replicates its data, and calls:
 //!
-//! - [`Gate`] to check the caller's permission.
+//! - [`Authorizer`] to check the caller's permission.
 //! - [`Action::examine`] to validate an operation before it is logged, and to find the channel to lock.
 //! - [`Applier`] to apply the operations of one log entry. It reads only the table and the operations.
 //! - [`query`](query()) to answer a read.
@@ -56,7 +56,7 @@ mod threads;
 pub mod time;
 pub mod unread;
 
-use apply::Turn;
+use apply::Context;
 use failure::require;
 use rights::Right;
 
@@ -77,7 +77,7 @@ pub use notes::{Note, Notes};
 pub use ops::Action;
 pub use places::Places;
 pub use query::{nothing, query};
-pub use recall::{Memory, recall};
-pub use rights::Gate;
+pub use recall::{StoredOutcome, recall};
+pub use rights::Authorizer;
 pub use search::Term;
 pub use time::{DIGITS_MAX, TIMESTAMP_MAX, Timestamp};

@@ -41,7 +41,7 @@ pub struct Segment {
     messages_max: u64,
 }
 
-impl Place {
+impl BlockRef {
     /// The key of its block.
     fn block(&self) -> Vec<u8> {
         keys::block(self.segment, &self.channel, self.oldest)
@@ -70,10 +70,10 @@ impl Segment {
 
 /// For each channel and each of its blocks, the ages of the messages, oldest first. An age is the number of
 /// microseconds before the id in the key.
-type Places<'a> = Vec<(&'a str, Vec<Vec<u64>>)>;
+type EntryIndex<'a> = Vec<(&'a str, Vec<Vec<u64>>)>;
 
 /// Identifies the block that holds a message.
-pub(crate) struct Place {
+pub(crate) struct BlockRef {
     pub(crate) channel: ChannelName,
     segment: Timestamp,
     /// The oldest message of its block.
@@ -108,7 +108,7 @@ impl<'e> NewMessages<'e> {
         let ids = || self.channels.values().flatten().map(|(id, ..)| *id);
         let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return segment };
         let segment = segment.with(oldest, ids().count() as u64);
-        let mut places: Places<'_> = Vec::with_capacity(self.channels.len());
+        let mut places: EntryIndex<'_> = Vec::with_capacity(self.channels.len());
         for (channel, posted) in &self.channels {
             if hints.is_first_in(segment.begins, channel) {
                 changes.put(keys::segment(channel, segment.begins), Vec::new());
@@ -143,20 +143,20 @@ pub fn locate(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<ChannelName>> {
     Ok(place(&Changes::new(kv), id)?.map(|place| place.channel))
 }
 
-pub(crate) fn place(store: &Changes<'_>, id: Timestamp) -> Result<Option<Place>> {
+pub(crate) fn place(store: &Changes<'_>, id: Timestamp) -> Result<Option<BlockRef>> {
     let found = scan::first(store.kv(), &keys::located_from(id), Direction::Forward, |key, value| {
         let newest = keys::located_of(key)?;
         let place = place_of(newest.0.saturating_sub(id.0), value).map_err(|error| damaged(key, error))?;
         let Some((segment, name, oldest)) = place else { return Ok(None) };
         let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
-        Ok(Some(Place { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) }))
+        Ok(Some(BlockRef { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) }))
     })?;
     // An operation before this one may have removed the block.
     Ok(found.flatten().filter(|place| store.written(&place.block()) != Some(None)))
 }
 
 /// The block of a message, if the message exists and the user may see it.
-pub(crate) fn require_visible(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Place, Failure> {
+pub(crate) fn require_visible(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<BlockRef, Failure> {
     let place = place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
     require(conversations::may_see(store, &place.channel, user)?, Refusal::MessageNotFound(id))?;
     Ok(place)
@@ -168,17 +168,17 @@ pub(crate) fn old_blocks(
     channel: &ChannelName,
     newest: Timestamp,
     messages: usize,
-) -> Result<Vec<Place>> {
-    let (mut blocks, mut looked) = (Vec::new(), 0);
+) -> Result<Vec<BlockRef>> {
+    let (mut blocks, mut scanned) = (Vec::new(), 0);
     let mut segments = keys::segments(channel, Timestamp(u64::MAX));
-    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| looked < messages) {
+    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| scanned < messages) {
         let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
         kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
             let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
-            looked += ids.len();
+            scanned += ids.len();
             let oldest = keys::id_of(key)?;
-            blocks.push((Place { channel: channel.clone(), segment, oldest }, ids));
-            Ok(stop_if(looked >= messages))
+            blocks.push((BlockRef { channel: channel.clone(), segment, oldest }, ids));
+            Ok(stop_if(scanned >= messages))
         })?;
         segments.to = Some(keys::segment(channel, segment));
     }
@@ -195,7 +195,7 @@ pub(crate) fn old_blocks(
 }
 
 /// Returns the ids of the removed messages. The list is empty if an earlier operation has removed the block.
-pub(crate) fn remove_block(store: &mut Changes<'_>, place: &Place) -> Result<Vec<Timestamp>> {
+pub(crate) fn remove_block(store: &mut Changes<'_>, place: &BlockRef) -> Result<Vec<Timestamp>> {
     let key = place.block();
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
     let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
@@ -205,7 +205,7 @@ pub(crate) fn remove_block(store: &mut Changes<'_>, place: &Place) -> Result<Vec
     let entry = entry.ok_or_else(|| gone(&place.block()))?;
     let Some(value) = store.get(&entry)? else { return Ok(ids) };
     let newest = keys::located_of(&entry)?;
-    let (segment, mut places): (Timestamp, Places<'_>) = decode(&entry, &value)?;
+    let (segment, mut places): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
     let age = newest.0.saturating_sub(place.oldest.0);
     for (_, blocks) in places.iter_mut().filter(|(name, _)| *name == place.channel.as_str()) {
         blocks.retain(|ages| ages.first() != Some(&age));
@@ -216,8 +216,8 @@ pub(crate) fn remove_block(store: &mut Changes<'_>, place: &Place) -> Result<Vec
 }
 
 /// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
-pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages: usize) -> Result<Vec<Place>> {
-    let (mut found, mut looked) = (Vec::new(), 0);
+pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages: usize) -> Result<Vec<BlockRef>> {
+    let (mut found, mut scanned) = (Vec::new(), 0);
     let mut range = keys::located_from(Timestamp(0));
     if let Some(before) = before {
         // The first entry at or after `before` may hold older messages, too.
@@ -225,23 +225,23 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
     }
     kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
         let newest = keys::located_of(key)?;
-        let (segment, places): (Timestamp, Places<'_>) = decode(key, value)?;
+        let (segment, places): (Timestamp, EntryIndex<'_>) = decode(key, value)?;
         for (name, blocks) in places {
             let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
             for ages in blocks {
                 let oldest = Timestamp(newest.0.saturating_sub(ages.first().copied().unwrap_or_default()));
                 if before.is_none_or(|before| oldest < before) {
-                    looked += ages.len();
-                    found.push(Place { channel: channel.clone(), segment, oldest });
+                    scanned += ages.len();
+                    found.push(BlockRef { channel: channel.clone(), segment, oldest });
                 }
             }
         }
-        Ok(stop_if(looked >= messages))
+        Ok(stop_if(scanned >= messages))
     })?;
     Ok(found)
 }
 
-/// Finds a message in encoded [`Places`]. Returns its segment, its channel, and the age of the oldest message in its
+/// Finds a message in encoded [`EntryIndex`]. Returns its segment, its channel, and the age of the oldest message in its
 /// block.
 ///
 /// Decodes number by number without allocating, because an entry can have hundreds of messages.
@@ -266,18 +266,18 @@ fn place_of(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str
 }
 
 /// Reads a message without its stars.
-pub(crate) fn read_at(store: &Changes<'_>, place: &Place, id: Timestamp) -> Result<Message> {
+pub(crate) fn read_at(store: &Changes<'_>, place: &BlockRef, id: Timestamp) -> Result<Message> {
     let key = place.block();
     let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
-    now(store, message_in(&key, &block, &place.channel, id)?)
+    with_edit(store, message_in(&key, &block, &place.channel, id)?)
 }
 
 /// Fills in the text of the last edit.
-fn now(store: &Changes<'_>, message: Message) -> Result<Message> {
+fn with_edit(store: &Changes<'_>, message: Message) -> Result<Message> {
     if !message.text.as_str().is_empty() {
         return Ok(message);
     }
-    Ok(Message { text: later_text(store, &message.channel, message.id)?, ..message })
+    Ok(Message { text: edited_text(store, &message.channel, message.id)?, ..message })
 }
 
 fn gone(block: &[u8]) -> TableError {
@@ -285,7 +285,7 @@ fn gone(block: &[u8]) -> TableError {
 }
 
 /// `None` deletes the text.
-pub(crate) fn set_text(store: &mut Changes<'_>, place: &Place, id: Timestamp, text: Option<&Text>) -> Result<()> {
+pub(crate) fn set_text(store: &mut Changes<'_>, place: &BlockRef, id: Timestamp, text: Option<&Text>) -> Result<()> {
     let key = place.block();
     let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
     let emptied = records(&key, &block).map(|found| {
@@ -299,7 +299,7 @@ pub(crate) fn set_text(store: &mut Changes<'_>, place: &Place, id: Timestamp, te
 }
 
 /// The text of a message whose block holds none: the last edit, or an empty text after a deletion.
-pub(crate) fn later_text(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Text> {
+pub(crate) fn edited_text(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Text> {
     store.text(&keys::text(channel, id), Text::stored)
 }
 
@@ -310,7 +310,7 @@ pub(crate) fn read(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) ->
     let found = scan::first(store.kv(), &keys::blocks(segment, channel, id), Direction::Forward, |key, value| {
         message_in(key, store.written(key).flatten().unwrap_or(value), channel, id)
     })?;
-    now(store, found.ok_or_else(missing)?)
+    with_edit(store, found.ok_or_else(missing)?)
 }
 
 pub(crate) fn has_any(kv: &dyn ReadKv, channel: &ChannelName) -> Result<bool> {

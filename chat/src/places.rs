@@ -53,16 +53,16 @@ impl Places {
 
 /// The list of all users who ever starred one message, or ever reacted to it.
 #[derive(Clone, Copy)]
-pub(crate) struct Roll<'m> {
+pub(crate) struct UserList<'m> {
     /// The key prefix.
     pub(crate) letter: u8,
     pub(crate) message: (&'m ChannelName, Timestamp),
 }
 
-impl Roll<'_> {
+impl UserList<'_> {
     fn key(&self, part: u8) -> Vec<u8> {
         let (channel, id) = self.message;
-        keys::roll(self.letter, channel, id, part)
+        keys::user_list(self.letter, channel, id, part)
     }
 
     /// All users, ordered by place. Reports damage if `places` refers to a missing user.

@@ -3,9 +3,9 @@
 //! `protocol/src/read.rs` ensures that a query sees the last committed state.
 
 use crate::kv::{Direction, KeyRange, Table, Visit};
-use crate::threads::LeftOut;
+use crate::threads::HiddenReplies;
 use crate::{
-    Caller, Changes, Channel, ChannelName, Failure, Found, Gate, Proof, Query, ReadKv, Refusal, Result, Right,
+    Authorizer, Caller, Changes, Channel, ChannelName, Failure, Found, Proof, Query, ReadKv, Refusal, Result, Right,
     UserName, accounts, audit, channels, conversations, everywhere, files, history, keys, messages, notes, require,
     retention, search,
 };
@@ -17,7 +17,7 @@ pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
     if let Some(right) = right(query, caller) {
         let anybody = UserName::anonymous();
         let caller = caller.map_or((&anybody, Proof::Claimed), |caller| (&caller.user, caller.proof));
-        Gate::of(&store).check(caller, right)?;
+        Authorizer::of(&store).check(caller, right)?;
     }
     find_all(kv, query, Reader::Is(caller.filter(|caller| caller.proof != Proof::Claimed).map(|caller| &caller.user)))
 }
@@ -83,11 +83,11 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
     Ok(match query {
         Query::History { channel, page } => {
             reader.require_visible(store, channel)?;
-            history::page(store, channel, page, &LeftOut::default())?
+            history::page(store, channel, page, &HiddenReplies::default())?
         }
         Query::WithoutReplies { channel, page } => {
             reader.require_visible(store, channel)?;
-            history::page(store, channel, page, &LeftOut::of(store, channel, page)?)?
+            history::page(store, channel, page, &HiddenReplies::of(store, channel, page)?)?
         }
         Query::Replies { id, page } => {
             let channel = messages::locate(kv, *id)?.ok_or(Refusal::MessageNotFound(*id))?;

@@ -5,7 +5,7 @@
 
 use crate::changes::encode;
 use crate::names::EMOJI_BYTES_MAX;
-use crate::places::Roll;
+use crate::places::UserList;
 use crate::{Changes, ChannelName, Emoji, Places, Result, Timestamp, UserName, keys};
 use serde::{Deserialize, Serialize};
 
@@ -39,15 +39,15 @@ impl Reaction {
 }
 
 /// The stored form: the users of each reaction, oldest reaction first.
-type Given = Vec<(Emoji, Places)>;
+type Stored = Vec<(Emoji, Places)>;
 
 type MessageOf<'m> = (&'m ChannelName, Timestamp);
 
-fn roll(message: MessageOf<'_>) -> Roll<'_> {
-    Roll { letter: b'W', message }
+fn user_list(message: MessageOf<'_>) -> UserList<'_> {
+    UserList { letter: b'W', message }
 }
 
-fn given(store: &Changes<'_>, (channel, id): MessageOf<'_>) -> Result<Given> {
+fn given(store: &Changes<'_>, (channel, id): MessageOf<'_>) -> Result<Stored> {
     Ok(store.read(&keys::reactions(channel, id))?.unwrap_or_default())
 }
 
@@ -55,7 +55,7 @@ fn given(store: &Changes<'_>, (channel, id): MessageOf<'_>) -> Result<Given> {
 pub(crate) fn has(store: &Changes<'_>, message: MessageOf<'_>, (user, name): (&UserName, &Emoji)) -> Result<bool> {
     let given = given(store, message)?;
     let Some((_, places)) = given.iter().find(|(known, _)| known == name) else { return Ok(false) };
-    let users = roll(message).users(store, &Places::default())?;
+    let users = user_list(message).users(store, &Places::default())?;
     Ok(users.iter().position(|known| known == user).is_some_and(|place| places.has(place)))
 }
 
@@ -67,13 +67,13 @@ pub(crate) fn has_place_for(
 ) -> Result<bool> {
     let given = given(store, message)?;
     let has_name = given.len() < NAMES_MAX || given.iter().any(|(known, _)| known == name);
-    Ok(has_name && roll(message).has_place_for(store, user)?)
+    Ok(has_name && user_list(message).has_place_for(store, user)?)
 }
 
 /// The result of `set`.
-pub(crate) struct Left {
+pub(crate) struct Update {
     /// Whether anything changed.
-    pub(crate) is_news: bool,
+    pub(crate) is_changed: bool,
     /// Whether the message has any reaction now.
     pub(crate) has_any: bool,
 }
@@ -83,15 +83,15 @@ pub(crate) fn set(
     store: &mut Changes<'_>,
     message: MessageOf<'_>,
     (user, name, on): (&UserName, &Emoji, bool),
-) -> Result<Option<Left>> {
+) -> Result<Option<Update>> {
     let mut all = given(store, message)?;
-    let mut users = roll(message).users(store, &Places::default())?;
+    let mut users = user_list(message).users(store, &Places::default())?;
     let known = users.iter().position(|known| known == user);
     let (place, at) = (known.unwrap_or(users.len()), all.iter().position(|(known, _)| known == name));
     if at.is_some_and(|at| all[at].1.has(place)) == on {
-        return Ok(Some(Left { is_news: false, has_any: !all.is_empty() }));
+        return Ok(Some(Update { is_changed: false, has_any: !all.is_empty() }));
     }
-    if at.is_none() && all.len() >= NAMES_MAX || known.is_none() && !roll(message).add(store, &mut users, user) {
+    if at.is_none() && all.len() >= NAMES_MAX || known.is_none() && !user_list(message).add(store, &mut users, user) {
         return Ok(None);
     }
     let at = at.unwrap_or_else(|| {
@@ -101,12 +101,12 @@ pub(crate) fn set(
     all[at].1.set(place, on);
     all.retain(|(_, places)| !places.is_empty());
     store.set(keys::reactions(message.0, message.1), (!all.is_empty()).then(|| encode(&all)));
-    Ok(Some(Left { is_news: true, has_any: !all.is_empty() }))
+    Ok(Some(Update { is_changed: true, has_any: !all.is_empty() }))
 }
 
 pub(crate) fn clear(store: &mut Changes<'_>, message: MessageOf<'_>) -> Result<()> {
     store.delete(keys::reactions(message.0, message.1));
-    roll(message).clear(store)
+    user_list(message).clear(store)
 }
 
 /// The reactions of a message. Each lists up to `users_max` users, until the byte budget `room` is used up.
@@ -116,7 +116,7 @@ pub(crate) fn shown(
     users_max: usize,
     room: &mut usize,
 ) -> Result<Vec<Reaction>> {
-    let users = if *room == 0 { Vec::new() } else { roll(message).users(store, &Places::default())? };
+    let users = if *room == 0 { Vec::new() } else { user_list(message).users(store, &Places::default())? };
     let shown = given(store, message)?.into_iter().map(|(name, places)| {
         let count = places.count();
         let first = places.of(&users).take(users_max).take_while(|user| {

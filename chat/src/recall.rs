@@ -23,7 +23,7 @@ fn fingerprint(action: &Action) -> Fingerprint {
 
 /// The result of the first request with an idempotency key. Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Memory {
+pub enum StoredOutcome {
     /// No request with this key will ever take effect.
     Aborted,
     Posted {
@@ -61,7 +61,7 @@ pub enum Memory {
     },
 }
 
-impl Memory {
+impl StoredOutcome {
     /// Must be called directly after the operation is applied.
     pub fn of(store: &Changes<'_>, action: &Action, outcome: &Outcome) -> Result<Self> {
         let request = fingerprint(action);
@@ -79,7 +79,7 @@ impl Memory {
             Outcome::Message(Message { id, channel, .. }) => {
                 let (channel, id) = (channel.clone(), *id);
                 if !matches!(action, Action::Post(_) | Action::RichPost(_)) {
-                    let starred_by = stars::now(store, &channel, id)?;
+                    let starred_by = stars::current(store, &channel, id)?;
                     return Ok(Self::Starred { request, channel, id, starred_by });
                 }
                 Self::Posted { request, channel, id }
@@ -103,25 +103,25 @@ impl Memory {
 
 /// Rebuilds the first answer. Returns only the id if the user has lost access to the conversation, or if the message
 /// has expired.
-pub fn recall(store: &Changes<'_>, user: &UserName, memory: &Memory) -> Result<Outcome> {
-    if let Memory::Posted { channel, id, .. }
-    | Memory::PostedFirst { channel, id, .. }
-    | Memory::Starred { channel, id, .. } = memory
+pub fn recall(store: &Changes<'_>, user: &UserName, stored: &StoredOutcome) -> Result<Outcome> {
+    if let StoredOutcome::Posted { channel, id, .. }
+    | StoredOutcome::PostedFirst { channel, id, .. }
+    | StoredOutcome::Starred { channel, id, .. } = stored
         && (!conversations::may_see(store, channel, user)? || messages::place(store, *id)?.is_none())
     {
         return Ok(Outcome::Done(*id));
     }
-    let outcome = match memory {
-        Memory::Aborted => Outcome::Aborted,
-        Memory::Done { id, .. } => Outcome::Done(*id),
-        Memory::Imported { count, .. } => Outcome::Imported(*count),
-        Memory::Posted { channel, id, .. } => Outcome::Message(messages::read(store, channel, *id)?),
-        Memory::PostedFirst { channel, id, .. } => Outcome::FirstMessage(messages::read(store, channel, *id)?),
-        Memory::Starred { channel, id, starred_by, .. } => {
+    let outcome = match stored {
+        StoredOutcome::Aborted => Outcome::Aborted,
+        StoredOutcome::Done { id, .. } => Outcome::Done(*id),
+        StoredOutcome::Imported { count, .. } => Outcome::Imported(*count),
+        StoredOutcome::Posted { channel, id, .. } => Outcome::Message(messages::read(store, channel, *id)?),
+        StoredOutcome::PostedFirst { channel, id, .. } => Outcome::FirstMessage(messages::read(store, channel, *id)?),
+        StoredOutcome::Starred { channel, id, starred_by, .. } => {
             let (starred_by, _) = stars::names(store, (channel, *id), starred_by)?;
             Outcome::Message(Message { starred_by, ..messages::read(store, channel, *id)? })
         }
-        Memory::Created { channel, created, .. } => {
+        StoredOutcome::Created { channel, created, .. } => {
             let gone = || damaged(&keys::channel(channel), "a key's first answer is about it, and it is gone");
             let channel = channels::find_or_removed(store, channel)?.ok_or_else(gone)?;
             Outcome::Channel { channel, created: *created }

@@ -19,7 +19,7 @@ pub enum Right<'a> {
     /// Any user, also with a post-only token. A webhook may post only to its own channel or to a public one.
     Post(&'a ChannelName),
     /// Continuing an upload, which needed `Post` for the file's channel.
-    GoOn,
+    ContinueUpload,
     /// This user, or an admin.
     Own(&'a UserName),
     Admin,
@@ -34,13 +34,13 @@ pub enum Right<'a> {
 }
 
 /// Checks callers against one state of the table, and caches the records that they share.
-pub struct Gate<'s> {
+pub struct Authorizer<'s> {
     store: &'s Changes<'s>,
     is_closed: Option<bool>,
     tokens: BTreeMap<TokenHash, Option<Token>>,
 }
 
-impl<'s> Gate<'s> {
+impl<'s> Authorizer<'s> {
     pub fn of(store: &'s Changes<'s>) -> Self {
         Self { store, is_closed: None, tokens: BTreeMap::new() }
     }
@@ -69,8 +69,8 @@ impl<'s> Gate<'s> {
             Proof::Gateway => accounts::find_active(store, user)?.map(|_| TokenKind::Browser),
         };
         let Some(kind) = kind else {
-            let is_enough =
-                matches!(right, Right::Read | Right::Write | Right::Post(_) | Right::GoOn) && !self.is_closed()?;
+            let is_enough = matches!(right, Right::Read | Right::Write | Right::Post(_) | Right::ContinueUpload)
+                && !self.is_closed()?;
             return require(is_enough, Refusal::Unauthenticated);
         };
         let is_gateway = proof == Proof::Gateway;
@@ -82,14 +82,14 @@ impl<'s> Gate<'s> {
             (Right::Password | Right::SignIn, _) => is_gateway,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
             (Right::Post(channel), TokenKind::Webhook { channel: own }) => channel == own || !channel.is_private(),
-            (Right::Post(_) | Right::GoOn, TokenKind::Program { scope, .. }) => *scope != Scope::Read,
-            (Right::GoOn, TokenKind::Webhook { .. }) => true,
+            (Right::Post(_) | Right::ContinueUpload, TokenKind::Program { scope, .. }) => *scope != Scope::Read,
+            (Right::ContinueUpload, TokenKind::Webhook { .. }) => true,
             (_, TokenKind::Program { scope: Scope::Read | Scope::Post, .. } | TokenKind::Webhook { .. }) => false,
             (Right::Own(owner), _) if owner == user => true,
             (Right::Own(_) | Right::Admin, _) => {
                 return require(accounts::is_admin(store, user)?, Refusal::AdminNeeded);
             }
-            (Right::Read | Right::Write | Right::Post(_) | Right::GoOn, _) => true,
+            (Right::Read | Right::Write | Right::Post(_) | Right::ContinueUpload, _) => true,
         };
         require(allowed, Refusal::TokenTooWeak)
     }

@@ -46,13 +46,13 @@ pub fn all<T>(kv: &dyn ReadKv, range: &KeyRange, read: impl Fn(&[u8], &[u8]) -> 
 }
 
 /// The remaining capacity of a page.
-pub(crate) struct Room {
+pub(crate) struct Capacity {
     items: usize,
     bytes: usize,
     pub(crate) has_more: bool,
 }
 
-impl Room {
+impl Capacity {
     pub(crate) fn of(limit: u32) -> Self {
         Self { items: limit.clamp(1, PAGE_MAX) as usize, bytes: PAGE_BYTES_MAX, has_more: false }
     }
@@ -76,7 +76,7 @@ pub(crate) fn page<T>(
     (limit, direction): (u32, Direction),
     mut read: impl FnMut(&[u8], &[u8]) -> Result<T>,
 ) -> Result<(Vec<T>, bool)> {
-    let (mut found, mut room) = (Vec::new(), Room::of(limit));
+    let (mut found, mut room) = (Vec::new(), Capacity::of(limit));
     kv.scan(Table::Store, range, direction, &mut |key, value| {
         let taken = room.take(value.len());
         if taken.is_continue() {

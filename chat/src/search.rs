@@ -1,6 +1,6 @@
 //! Text search, newest messages first.
 //!
-//! There is no index. The scan goes back in time until the page is full, or until it has read `LOOKED_MAX` messages.
+//! There is no index. The scan goes back in time until the page is full, or until it has read `SCANNED_MAX` messages.
 //! The next page continues from there. A search within one channel reads only that channel.
 //!
 //! A search word matches the beginning of a word: `deploy` finds `deployed`. In scripts without spaces, it matches
@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// How many messages are scanned for one page.
-pub const LOOKED_MAX: usize = 50_000;
-/// How many messages one step scans. The candidates are looked up between the steps.
+pub const SCANNED_MAX: usize = 50_000;
+/// How many messages one step scans. The candidates are scanned up between the steps.
 const STEP: usize = 500;
 
 /// A search condition. Sent between processes: add new variants at the end.
@@ -75,7 +75,7 @@ fn fits(terms: &[Term], user: &str, text: &str) -> bool {
 struct Step {
     /// The candidates: matches, and messages whose text is not in their block.
     found: Vec<(Timestamp, ChannelName)>,
-    looked: usize,
+    scanned: usize,
     /// The last scanned id. `None` if the scan is complete.
     last: Option<Timestamp>,
 }
@@ -108,11 +108,11 @@ impl Walk<'_> {
         let page = Page { limit: PAGE_MAX, before, after: self.after, ascending: false };
         let mut step = Step::default();
         messages::walk(self.store.kv(), channel, &page, &mut |record, _| {
-            step.looked += 1;
+            step.scanned += 1;
             if self.may_fit(record) {
                 step.found.push((record.0, channel.clone()));
             }
-            step.last = (step.looked == STEP).then_some(record.0);
+            step.last = (step.scanned == STEP).then_some(record.0);
             stop_if(step.last.is_some())
         })?;
         Ok(step)
@@ -124,14 +124,14 @@ impl Walk<'_> {
         let after = self.after;
         let is_wanted = |id| before.is_none_or(|before| id < before) && after.is_none_or(|after| id > after);
         for place in &blocks {
-            step.looked += 1;
+            step.scanned += 1;
             if !self.may_see(&place.channel)? {
                 continue;
             }
             let (key, block) = place.read(self.store.kv())?;
             for record in messages::records(&key, &block) {
                 let (record, _) = record?;
-                step.looked += 1;
+                step.scanned += 1;
                 if is_wanted(record.0) && self.may_fit(record) {
                     step.found.push((record.0, place.channel.clone()));
                 }
@@ -158,7 +158,7 @@ pub(crate) fn channel_of(terms: &[Term]) -> Option<&ChannelName> {
 pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page: &Page) -> Result<Found> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after };
-    let (mut found, mut looked, mut before) = (Vec::new(), 0, page.before);
+    let (mut found, mut scanned, mut before) = (Vec::new(), 0, page.before);
     loop {
         let step = match channel_of(terms) {
             Some(channel) => walk.step_in(channel, before)?,
@@ -173,9 +173,9 @@ pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page
             }
             found.push(one);
         }
-        looked += step.looked;
+        scanned += step.scanned;
         let Some(last) = step.last else { return history::across_channels(store, &found, false) };
-        if looked >= LOOKED_MAX {
+        if scanned >= SCANNED_MAX {
             let page = history::across_channels(store, &found, true)?;
             // A page that is too long for all hits continues after its last message.
             let is_cut = matches!(&page, Found::MessagesOfAll { messages, .. } if messages.len() < found.len());

@@ -4,14 +4,14 @@
 //! exactly.
 
 use crate::changes::encode;
-use crate::places::Roll;
+use crate::places::UserList;
 use crate::{
-    Change, Changes, ChannelName, Failure, Message, Outcome, Places, Refusal, Result, Timestamp, Turn, UserName, keys,
-    messages, notes,
+    Change, Changes, ChannelName, Context, Failure, Message, Outcome, Places, Refusal, Result, Timestamp, UserName,
+    keys, messages, notes,
 };
 
 /// The current stars of a message.
-pub(crate) fn now(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Places> {
+pub(crate) fn current(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Places> {
     Ok(store.read(&keys::stars(channel, id))?.unwrap_or_default())
 }
 
@@ -19,8 +19,8 @@ pub(crate) fn now(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> 
 const NAME_BYTES: usize = 16;
 
 /// Everybody who ever starred a message.
-pub(crate) fn roll(message: (&ChannelName, Timestamp)) -> Roll<'_> {
-    Roll { letter: b'w', message }
+pub(crate) fn user_list(message: (&ChannelName, Timestamp)) -> UserList<'_> {
+    UserList { letter: b'w', message }
 }
 
 fn names_of(users: &[UserName], places: &Places) -> Vec<UserName> {
@@ -38,7 +38,7 @@ pub(crate) fn names(
     if places.is_empty() {
         return Ok((Vec::new(), 0));
     }
-    let users = roll(message).users(store, places)?;
+    let users = user_list(message).users(store, places)?;
     let bytes = users.iter().map(|user| NAME_BYTES + user.as_str().len()).sum();
     Ok((names_of(&users, places), bytes))
 }
@@ -50,14 +50,14 @@ pub(crate) fn set(
     user: &UserName,
     starred: bool,
 ) -> Result<Option<(Vec<UserName>, bool)>> {
-    let mut places = now(store, channel, id)?;
-    let mut users = roll((channel, id)).users(store, &places)?;
+    let mut places = current(store, channel, id)?;
+    let mut users = user_list((channel, id)).users(store, &places)?;
     let known = users.iter().position(|known| known == user);
     let place = known.unwrap_or(users.len());
     if places.has(place) == starred {
         return Ok(Some((names_of(&users, &places), false)));
     }
-    if known.is_none() && !roll((channel, id)).add(store, &mut users, user) {
+    if known.is_none() && !user_list((channel, id)).add(store, &mut users, user) {
         return Ok(None);
     }
     places.set(place, starred);
@@ -67,27 +67,27 @@ pub(crate) fn set(
 }
 
 pub(crate) fn clear(store: &mut Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
-    let (users, _) = names(store, (channel, id), &now(store, channel, id)?)?;
+    let (users, _) = names(store, (channel, id), &current(store, channel, id)?)?;
     for user in users {
         store.delete(keys::user_star(channel, &user, id));
     }
     store.delete(keys::stars(channel, id));
-    roll((channel, id)).clear(store)
+    user_list((channel, id)).clear(store)
 }
 
 /// Applies a star or an unstar, and returns the updated message.
-pub(crate) fn star(turn: &mut Turn<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome, Failure> {
+pub(crate) fn star(context: &mut Context<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome, Failure> {
     // An operation before this one may have removed the user from the channel.
-    let place = messages::require_visible(turn.store, id, turn.user)?;
-    let (starred_by, is_news) =
-        set(turn.store, (&place.channel, id), turn.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
-    if is_news {
+    let place = messages::require_visible(context.store, id, context.user)?;
+    let (starred_by, is_changed) =
+        set(context.store, (&place.channel, id), context.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
+    if is_changed {
         let channel = place.channel.clone();
-        turn.tell(match starred {
+        context.emit(match starred {
             true => Change::MessageStarred { channel, id },
             false => Change::MessageUnstarred { channel, id },
         });
     }
-    let message = messages::read_at(turn.store, &place, id)?;
-    Ok(notes::of_outcome(turn.store, Outcome::Message(Message { starred_by, ..message }))?)
+    let message = messages::read_at(context.store, &place, id)?;
+    Ok(notes::of_outcome(context.store, Outcome::Message(Message { starred_by, ..message }))?)
 }

@@ -32,16 +32,16 @@ pub(crate) fn first(
     Ok(first)
 }
 
-/// Adds a reply to a thread. `left_out_after` is `Some` for a hidden reply, and holds the channel's previous message.
+/// Adds a reply to a thread. `hidden_after` is `Some` for a hidden reply, and holds the channel's previous message.
 pub(crate) fn join(
     store: &mut Changes<'_>,
     (channel, first): (&ChannelName, Timestamp),
     (id, posted_at): (Timestamp, Timestamp),
-    left_out_after: Option<Option<Timestamp>>,
+    hidden_after: Option<Option<Timestamp>>,
 ) -> Result<()> {
     store.put(keys::reply(channel, first, id), Vec::new());
-    if let Some(previous) = left_out_after {
-        leave_out(store, channel, (id, previous))?;
+    if let Some(previous) = hidden_after {
+        hide(store, channel, (id, previous))?;
     }
     let mut notes = notes::of(store, channel, first)?;
     let known = notes.extract_if(.., |note| matches!(note, Note::Replies { .. })).next();
@@ -55,21 +55,17 @@ pub(crate) fn join(
 ///
 /// Consecutive hidden replies form a run, which a page can skip at once. Each reply names the oldest one of its run,
 /// and one record names the newest. No key is deleted here, because pages would have to scan the tombstones.
-fn leave_out(
-    store: &mut Changes<'_>,
-    channel: &ChannelName,
-    (id, previous): (Timestamp, Option<Timestamp>),
-) -> Result<()> {
-    let run = previous.map(|previous| store.read(&keys::left_out(channel, previous))).transpose()?.flatten();
+fn hide(store: &mut Changes<'_>, channel: &ChannelName, (id, previous): (Timestamp, Option<Timestamp>)) -> Result<()> {
+    let run = previous.map(|previous| store.read(&keys::hidden(channel, previous))).transpose()?.flatten();
     let oldest = run.unwrap_or(id);
-    store.put(keys::left_out(channel, id), encode(&oldest));
+    store.put(keys::hidden(channel, id), encode(&oldest));
     store.put(keys::run(channel, oldest), encode(&id));
     Ok(())
 }
 
 /// Removes a reply from its run, if it is hidden.
 pub(crate) fn forget(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<()> {
-    let own = keys::left_out(channel, id);
+    let own = keys::hidden(channel, id);
     if let Some(run) = store.read(&own)?.map(|oldest| keys::run(channel, oldest)) {
         if store.read(&run)? == Some(id) {
             store.delete(run);
@@ -82,7 +78,7 @@ pub(crate) fn forget(store: &mut Changes<'_>, channel: &ChannelName, id: Timesta
 /// The newest message that a channel shows.
 pub(crate) fn newest_shown(store: &Changes<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
     let Some(newest) = messages::newest(store.kv(), channel, None)? else { return Ok(None) };
-    match store.read(&keys::left_out(channel, newest))? {
+    match store.read(&keys::hidden(channel, newest))? {
         Some(oldest) => messages::newest(store.kv(), channel, Some(oldest)),
         None => Ok(Some(newest)),
     }
@@ -99,15 +95,15 @@ struct Run {
 
 /// The hidden replies within a page.
 #[derive(Default)]
-pub(crate) struct LeftOut(Vec<Run>);
+pub(crate) struct HiddenReplies(Vec<Run>);
 
-impl LeftOut {
+impl HiddenReplies {
     /// Reads all runs that the page can reach. A visible message separates any two runs, so the page limit bounds their
     /// number.
     pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
         let (most, mut runs, mut rest) = (page.limit.min(PAGE_MAX) as usize + 2, Vec::<Run>::new(), *page);
         loop {
-            let range = keys::all_left_out(channel, &rest);
+            let range = keys::all_hidden(channel, &rest);
             store.kv().scan(Table::Store, &range, keys::direction(page), &mut |key, value| {
                 let (id, oldest) = (keys::id_of(key)?, decode(key, value)?);
                 match runs.last_mut().filter(|run| run.oldest == oldest) {

@@ -32,7 +32,7 @@ use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::changes::{decode, encode};
 use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
-use lockstep_chat::{Applier, Changes, Failure, Gate, Memory, ReadKv, Result};
+use lockstep_chat::{Applier, Authorizer, Changes, Failure, ReadKv, Result, StoredOutcome};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -89,13 +89,13 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
             for logged in operations {
                 let Operation { owner, action, .. } = &logged.operation;
                 let outcome = applier.apply(&mut changes, hints, (&owner.user, logged.at), action)?;
-                let first = Memory::of(&changes, action, &outcome)?;
-                new_keys.put(&mut changes, keys::key_place(owner), first);
+                let first = StoredOutcome::of(&changes, action, &outcome)?;
+                new_keys.put(&mut changes, keys::stored_key(owner), first);
                 outcomes.push(outcome);
             }
-            let told;
-            (segment, told) = applier.finish(&mut changes, segment, hints);
-            events::put(&mut changes, entry.index, &told);
+            let emitted;
+            (segment, emitted) = applier.finish(&mut changes, segment, hints);
+            events::put(&mut changes, entry.index, &emitted);
             new_keys.finish(&mut changes);
             outcomes
         }
@@ -139,17 +139,17 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
 /// still be aborted.
 pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> {
     let store = Changes::new(kv);
-    let mut gate = Gate::of(&store);
-    operations.iter().map(|operation| examine_one(&store, &mut gate, operation)).collect()
+    let mut authorizer = Authorizer::of(&store);
+    operations.iter().map(|operation| examine_one(&store, &mut authorizer, operation)).collect()
 }
 
-fn examine_one(store: &Changes<'_>, gate: &mut Gate<'_>, operation: &Operation) -> Result<Verdict> {
+fn examine_one(store: &Changes<'_>, authorizer: &mut Authorizer<'_>, operation: &Operation) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
     // The permission is checked first, also for a repeated request.
-    if let Err(refusal) = Failure::split(gate.check((&owner.user, *proof), action.right()))? {
+    if let Err(refusal) = Failure::split(authorizer.check((&owner.user, *proof), action.right()))? {
         // The first request may have revoked its own token. A retry must still learn that it succeeded.
         return Ok(match answers::known(store, operation)? {
-            Some(known @ Verdict::Known(Outcome::Done(_), _)) if action.may_end_its_proof() => known,
+            Some(known @ Verdict::Known(Outcome::Done(_), _)) if action.may_revoke_own_token() => known,
             _ => Verdict::Failed(refusal.into()),
         });
     }

@@ -2,7 +2,7 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, accounts, conversations, require,
+    Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, UserName, accounts, conversations, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -35,8 +35,8 @@ impl Operation for AddMember {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(turn.store, turn.user)?;
-        conversations::admit(turn, &self.channel, &self.member)
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        conversations::admit(context, &self.channel, &self.member)
     }
 }

@@ -3,7 +3,7 @@
 use super::{Examined, Operation};
 use crate::packed::Packed;
 use crate::{
-    Changes, Failure, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, conversations, files, require,
+    Changes, Context, Failure, Outcome, Refusal, Result, Right, Timestamp, UserName, conversations, files, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -43,18 +43,18 @@ impl Operation for AddPart {
     }
 
     fn right(&self) -> Right<'_> {
-        Right::GoOn
+        Right::ContinueUpload
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         Ok(self.check(store, user)?.0.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let (record, is_new) = self.check(turn.store, turn.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let (record, is_new) = self.check(context.store, context.user)?;
         if is_new {
-            files::add(turn.store, self.id, record, &self.part)?;
+            files::add(context.store, self.id, record, &self.part)?;
         }
-        Ok(Outcome::Done(turn.at))
+        Ok(Outcome::Done(context.at))
     }
 }

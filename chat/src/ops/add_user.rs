@@ -3,8 +3,8 @@
 use super::{Examined, Operation};
 use crate::accounts::Record;
 use crate::{
-    AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn,
-    UserName, accounts, require,
+    AccountChange, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, Token, TokenHash,
+    TokenKind, UserName, accounts, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -34,11 +34,11 @@ impl Operation for AddUser {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { user, is_admin, link } = self;
-        self.examine(turn.store, turn.user)?;
-        accounts::put(turn.store, user, &Record::new(turn.at, *is_admin));
-        accounts::put_token(turn.store, **link, &Token::new(user.clone(), turn.at, TokenKind::Link));
-        turn.audited(AccountChange::Added { user: user.clone(), is_admin: *is_admin })
+        self.examine(context.store, context.user)?;
+        accounts::put(context.store, user, &Record::new(context.at, *is_admin));
+        accounts::put_token(context.store, **link, &Token::new(user.clone(), context.at, TokenKind::Link));
+        context.audited(AccountChange::Added { user: user.clone(), is_admin: *is_admin })
     }
 }

@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts, channels, conversations,
-    require,
+    Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, UserName, accounts, channels,
+    conversations, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -37,8 +37,8 @@ impl Operation for AdmitMember {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(turn.store, turn.user)?;
-        conversations::admit(turn, &self.channel, &self.member)
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        conversations::admit(context, &self.channel, &self.member)
     }
 }

@@ -4,7 +4,8 @@ use super::{Examined, Operation, channel_request};
 use crate::changes::encode;
 use crate::files::FileInfo;
 use crate::{
-    Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, conversations, files, keys, require,
+    Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, UserName, conversations, files, keys,
+    require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -40,12 +41,12 @@ impl Operation for BeginFile {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !turn.follows || turn.store.has(&keys::file(turn.at))? {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        if !context.follows || context.store.has(&keys::file(context.at))? {
             return Ok(Outcome::Aborted);
         }
-        self.examine(turn.store, turn.user)?;
-        files::begin(turn.store, turn.at, (&self.channel, turn.user), &self.info)?;
-        Ok(Outcome::Done(turn.at))
+        self.examine(context.store, context.user)?;
+        files::begin(context.store, context.at, (&self.channel, context.user), &self.info)?;
+        Ok(Outcome::Done(context.at))
     }
 }

@@ -3,8 +3,8 @@
 use super::{Examined, Operation, channel_request};
 use crate::changes::encode;
 use crate::{
-    Change, Changes, ChannelName, Details, Failure, Label, Outcome, Refusal, Result, Right, Turn, UserName, accounts,
-    channels, conversations, keys, messages, require,
+    Change, Changes, ChannelName, Context, Details, Failure, Label, Outcome, Refusal, Result, Right, UserName,
+    accounts, channels, conversations, keys, messages, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -59,23 +59,23 @@ impl Operation for BeginImport {
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, origin } = self;
-        let found = self.examine(turn.store, turn.user)?;
-        if turn.store.has(&keys::import_of(&origin.source))? {
-            let (channel, _) = channels::find_or_create(turn.store, &found, turn.user, turn.at)?;
+        let found = self.examine(context.store, context.user)?;
+        if context.store.has(&keys::import_of(&origin.source))? {
+            let (channel, _) = channels::find_or_create(context.store, &found, context.user, context.at)?;
             return Ok(Outcome::Channel { channel, created: false });
         }
-        if turn.messages.has(channel) {
+        if context.messages.has(channel) {
             return Ok(Outcome::Aborted); // Somebody posts to it in the same entry.
         }
-        let (made, _) = channels::find_or_create(turn.store, channel, &origin.created_by, turn.at)?;
-        turn.store.put(keys::import_of(&origin.source), encode(channel));
-        turn.store.put(keys::origin(channel), encode(&origin.source));
-        conversations::put_details(turn.store, channel, &origin.details);
-        origin.members.iter().for_each(|member| conversations::add_member(turn.store, channel, member));
+        let (made, _) = channels::find_or_create(context.store, channel, &origin.created_by, context.at)?;
+        context.store.put(keys::import_of(&origin.source), encode(channel));
+        context.store.put(keys::origin(channel), encode(&origin.source));
+        conversations::put_details(context.store, channel, &origin.details);
+        origin.members.iter().for_each(|member| conversations::add_member(context.store, channel, member));
         let channel = channel.clone();
-        turn.tell(match channel.is_private() {
+        context.emit(match channel.is_private() {
             true => Change::ConversationOpened { channel, members: origin.members.clone() },
             false => Change::ChannelCreated { channel },
         });

@@ -3,7 +3,7 @@
 use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::{
-    Change, Changes, ChannelChange, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts,
+    Change, Changes, ChannelChange, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, UserName, accounts,
     channels, conversations, require,
 };
 use serde::{Deserialize, Serialize};
@@ -49,13 +49,13 @@ impl Operation for ChangeChannel {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(turn.store, turn.user)?;
-        let mut details = conversations::details(turn.store, &self.channel)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        let mut details = conversations::details(context.store, &self.channel)?;
         details.change(&self.change);
-        conversations::put_details(turn.store, &self.channel, &details);
-        turn.hints.forget_channel(&self.channel); // The channel may be archived now.
-        turn.tell(Change::ChannelChanged { channel: self.channel.clone() });
-        Ok(Outcome::Done(turn.at))
+        conversations::put_details(context.store, &self.channel, &details);
+        context.hints.forget_channel(&self.channel); // The channel may be archived now.
+        context.emit(Change::ChannelChanged { channel: self.channel.clone() });
+        Ok(Outcome::Done(context.at))
     }
 }

@@ -1,7 +1,7 @@
 //! Star or unstar a message, and refuse if nothing would change.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation, Star, Unstar};
-use crate::{Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, keys, stars};
+use crate::{Changes, Context, Failure, Outcome, Refusal, Result, Timestamp, UserName, keys, stars};
 use serde::{Deserialize, Serialize};
 
 /// Like [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients expect this.
@@ -30,8 +30,8 @@ impl Operation for ChangeStar {
         if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(turn.store, turn.user)?;
-        stars::star(turn, self.id, self.on)
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        stars::star(context, self.id, self.on)
     }
 }

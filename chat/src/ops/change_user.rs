@@ -4,7 +4,7 @@ use super::{Examined, Operation};
 use crate::accounts::UserChange;
 use crate::changes::encode;
 use crate::{
-    AccountChange, Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts,
+    AccountChange, Change, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, UserName, accounts,
     require,
 };
 use serde::{Deserialize, Serialize};
@@ -41,21 +41,21 @@ impl Operation for ChangeUser {
         if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(turn.store, turn.user)?;
-        let mut account = accounts::require_known(turn.store, &self.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        let mut account = accounts::require_known(context.store, &self.user)?;
         let user = self.user.clone();
         match *self.change {
             UserChange::DisplayName(ref name) => {
                 account.display_name.clone_from(name);
-                turn.tell(Change::UserChanged { user });
+                context.emit(Change::UserChanged { user });
             }
             UserChange::Admin(is_admin) => {
                 account.is_admin = is_admin;
-                turn.audited(AccountChange::RoleChanged { user, is_admin })?;
+                context.audited(AccountChange::RoleChanged { user, is_admin })?;
             }
         }
-        accounts::put(turn.store, &self.user, &account);
-        Ok(Outcome::Done(turn.at))
+        accounts::put(context.store, &self.user, &account);
+        Ok(Outcome::Done(context.at))
     }
 }

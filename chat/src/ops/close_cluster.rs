@@ -1,7 +1,7 @@
 //! Close the cluster: from then on, callers must authenticate.
 
 use super::{Examined, Operation};
-use crate::{AccountChange, Changes, ChannelName, Failure, Outcome, Result, Right, Turn, UserName, accounts, keys};
+use crate::{AccountChange, Changes, ChannelName, Context, Failure, Outcome, Result, Right, UserName, accounts, keys};
 use serde::{Deserialize, Serialize};
 
 /// Cannot be undone, because an open cluster would expose its private conversations.
@@ -24,11 +24,11 @@ impl Operation for CloseCluster {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if accounts::is_closed(turn.store)? {
-            return Ok(Outcome::Done(turn.at));
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        if accounts::is_closed(context.store)? {
+            return Ok(Outcome::Done(context.at));
         }
-        turn.store.put(keys::CLOSED.to_vec(), Vec::new());
-        turn.audited(AccountChange::Closed)
+        context.store.put(keys::CLOSED.to_vec(), Vec::new());
+        context.audited(AccountChange::Closed)
     }
 }

@@ -1,7 +1,7 @@
 //! Create a channel.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, channels};
+use crate::{Change, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, UserName, channels};
 use serde::{Deserialize, Serialize};
 
 /// Creates a channel. If it exists, nothing changes.
@@ -27,10 +27,10 @@ impl Operation for CreateChannel {
         if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let (channel, created) = channels::find_or_create(turn.store, &self.channel, turn.user, turn.at)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
         if created {
-            turn.tell(Change::ChannelCreated { channel: self.channel.clone() });
+            context.emit(Change::ChannelCreated { channel: self.channel.clone() });
         }
         Ok(Outcome::Channel { channel, created })
     }

@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Token, TokenHash, TokenKind, Turn,
-    UserName, accounts, conversations, require,
+    AccountChange, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, Token, TokenHash,
+    TokenKind, UserName, accounts, conversations, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -49,17 +49,17 @@ impl Operation for CreateToken {
         if is_full { Err(Refusal::TooManyTokens.into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(turn.store, turn.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
         let Self { user, token, kind } = self;
         if **kind == TokenKind::Browser {
-            let mut browsers = accounts::tokens(turn.store, user)?;
+            let mut browsers = accounts::tokens(context.store, user)?;
             browsers.retain(|token| token.kind == TokenKind::Browser);
             for old in browsers.iter().skip(BROWSERS_MAX - 1) {
-                accounts::revoke(turn.store, user, old.id)?;
+                accounts::revoke(context.store, user, old.id)?;
             }
         }
-        accounts::put_token(turn.store, **token, &Token::new(user.clone(), turn.at, (**kind).clone()));
-        turn.audited(AccountChange::TokenCreated { user: user.clone(), id: turn.at, kind: (**kind).clone() })
+        accounts::put_token(context.store, **token, &Token::new(user.clone(), context.at, (**kind).clone()));
+        context.audited(AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() })
     }
 }

@@ -1,9 +1,9 @@
 //! Delete a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::edits::Changeable;
+use crate::edits::MessageToChange;
 use crate::{
-    AccountChange, Change, Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, accounts, audit,
+    AccountChange, Change, Changes, Context, Failure, Outcome, Refusal, Result, Timestamp, UserName, accounts, audit,
     edits, require,
 };
 use serde::{Deserialize, Serialize};
@@ -16,8 +16,8 @@ pub struct DeleteMessage {
 }
 
 impl DeleteMessage {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Changeable, Failure> {
-        let message = Changeable::find(store, self.id, user)?;
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+        let message = MessageToChange::find(store, self.id, user)?;
         require(message.author == *user || accounts::is_admin(store, user)?, Refusal::NotAuthor(self.id))?;
         Ok(message)
     }
@@ -39,16 +39,20 @@ impl Operation for DeleteMessage {
         Ok(self.check(store, user)?.place.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let message = self.check(turn.store, turn.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let message = self.check(context.store, context.user)?;
         if !message.is_deleted() {
             let (channel, user) = (message.place.channel.clone(), message.author.clone());
-            message.delete(turn, self.id)?;
-            if user != *turn.user {
-                audit::add(turn.store, (turn.user, turn.at), AccountChange::MessageDeleted { user, id: self.id })?;
+            message.delete(context, self.id)?;
+            if user != *context.user {
+                audit::add(
+                    context.store,
+                    (context.user, context.at),
+                    AccountChange::MessageDeleted { user, id: self.id },
+                )?;
             }
-            turn.tell(Change::MessageDeleted { channel, id: self.id });
+            context.emit(Change::MessageDeleted { channel, id: self.id });
         }
-        edits::outcome(turn, self.id)
+        edits::outcome(context, self.id)
     }
 }

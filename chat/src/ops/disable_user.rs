@@ -1,7 +1,9 @@
 //! Disable a user's account.
 
 use super::{Examined, Operation};
-use crate::{AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Turn, UserName, accounts};
+use crate::{
+    AccountChange, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, UserName, accounts,
+};
 use serde::{Deserialize, Serialize};
 
 /// Removes the user's password and all tokens. Messages and stars stay. A new password link enables the account again.
@@ -28,13 +30,13 @@ impl Operation for DisableUser {
         if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         // An operation before this one may have disabled the other admins.
-        self.examine(turn.store, turn.user)?;
-        let mut account = accounts::require_known(turn.store, &self.user)?;
+        self.examine(context.store, context.user)?;
+        let mut account = accounts::require_known(context.store, &self.user)?;
         (account.is_disabled, account.password) = (true, None);
-        accounts::put(turn.store, &self.user, &account);
-        accounts::revoke_all(turn.store, &self.user, |_| true)?;
-        turn.audited(AccountChange::Disabled { user: self.user.clone() })
+        accounts::put(context.store, &self.user, &account);
+        accounts::revoke_all(context.store, &self.user, |_| true)?;
+        context.audited(AccountChange::Disabled { user: self.user.clone() })
     }
 }

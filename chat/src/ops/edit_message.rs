@@ -2,10 +2,10 @@
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::changes::encode;
-use crate::edits::Changeable;
+use crate::edits::MessageToChange;
 use crate::{
-    Change, Changes, Extras, Failure, Outcome, Refusal, Result, Text, Timestamp, Turn, UserName, conversations, edits,
-    require,
+    Change, Changes, Context, Extras, Failure, Outcome, Refusal, Result, Text, Timestamp, UserName, conversations,
+    edits, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -23,8 +23,8 @@ pub struct EditMessage {
 }
 
 impl EditMessage {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Changeable, Failure> {
-        let message = Changeable::find(store, self.id, user)?;
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+        let message = MessageToChange::find(store, self.id, user)?;
         require(!message.is_deleted(), Refusal::MessageDeleted(self.id))?;
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
         conversations::require_unarchived(store, &message.place.channel)?;
@@ -55,11 +55,11 @@ impl Operation for EditMessage {
         Ok(self.check(store, user)?.place.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let message = self.check(turn.store, turn.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let message = self.check(context.store, context.user)?;
         let channel = message.place.channel.clone();
-        message.edit(turn, self.id, (&self.text, self.extras.as_deref()))?;
-        turn.tell(Change::MessageEdited { channel, id: self.id });
-        edits::outcome(turn, self.id)
+        message.edit(context, self.id, (&self.text, self.extras.as_deref()))?;
+        context.emit(Change::MessageEdited { channel, id: self.id });
+        edits::outcome(context, self.id)
     }
 }

@@ -1,7 +1,7 @@
 //! Remove the messages of a channel that are too old.
 
 use super::{Examined, Operation, channel_request};
-use crate::{Changes, ChannelName, Failure, Outcome, Result, Right, Turn, UserName, files, retention};
+use crate::{Changes, ChannelName, Context, Failure, Outcome, Result, Right, UserName, files, retention};
 use serde::{Deserialize, Serialize};
 
 /// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
@@ -32,9 +32,9 @@ impl Operation for Expire {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        files::remove_unused(turn.store, turn.at)?;
-        retention::remove_old(turn.store, &self.channel, turn.at)?;
-        Ok(Outcome::Done(turn.at))
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        files::remove_unused(context.store, context.at)?;
+        retention::remove_old(context.store, &self.channel, context.at)?;
+        Ok(Outcome::Done(context.at))
     }
 }

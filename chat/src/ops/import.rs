@@ -4,7 +4,7 @@ use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::names::USER_BYTES_MAX;
 use crate::{
-    Change, Changes, ChannelName, Emoji, Extras, Failure, Outcome, Refusal, Result, Right, Text, Timestamp, Turn,
+    Change, Changes, ChannelName, Context, Emoji, Extras, Failure, Outcome, Refusal, Result, Right, Text, Timestamp,
     UserName, channels, imports, keys,
 };
 use serde::{Deserialize, Serialize};
@@ -95,18 +95,18 @@ impl Operation for Import {
         if is_begun { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !turn.follows {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        if !context.follows {
             return Ok(Outcome::Aborted);
         }
-        self.examine(turn.store, turn.user)?;
-        let (mut id, mut count) = (Timestamp(turn.at.0 - self.ids()), 0);
+        self.examine(context.store, context.user)?;
+        let (mut id, mut count) = (Timestamp(context.at.0 - self.ids()), 0);
         for message in &self.messages {
             id = Timestamp(id.0 + 1);
-            count += u32::from(imports::add(turn, &self.channel, (id, message))?);
+            count += u32::from(imports::add(context, &self.channel, (id, message))?);
         }
         if count > 0 {
-            turn.tell(Change::MessagesImported { channel: self.channel.clone() });
+            context.emit(Change::MessagesImported { channel: self.channel.clone() });
         }
         Ok(Outcome::Imported(count))
     }

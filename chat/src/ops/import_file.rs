@@ -5,7 +5,7 @@ use crate::changes::encode;
 use crate::files::{FILES_MAX, File, FileInfo};
 use crate::packed::Packed;
 use crate::{
-    Changes, ChannelName, Failure, Note, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, files, imports,
+    Changes, ChannelName, Context, Failure, Note, Outcome, Refusal, Result, Right, Timestamp, UserName, files, imports,
     notes, require,
 };
 use serde::{Deserialize, Serialize};
@@ -89,25 +89,25 @@ impl Operation for ImportFile {
         self.target(store).map(|_| self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, part } = self;
-        let Target { id, mut files } = self.target(turn.store)?;
-        if !turn.follows {
+        let Target { id, mut files } = self.target(context.store)?;
+        if !context.follows {
             return Ok(Outcome::Aborted);
         }
-        let file = files.get(part.position).map_or(turn.at, |file| file.id);
+        let file = files.get(part.position).map_or(context.at, |file| file.id);
         if part.position == files.len() {
-            files::begin(turn.store, file, (channel, turn.user), &part.info)?;
+            files::begin(context.store, file, (channel, context.user), &part.info)?;
             files.push(File { id: file, info: part.info.clone() });
-            files::attach(turn.store, id, &files[part.position..])?;
-            let mut notes = notes::of(turn.store, channel, id)?;
+            files::attach(context.store, id, &files[part.position..])?;
+            let mut notes = notes::of(context.store, channel, id)?;
             notes.retain(|note| !matches!(note, Note::Files(_)));
             notes.push(Note::Files(files));
-            notes::put(turn.store, channel, id, notes);
+            notes::put(context.store, channel, id, notes);
         }
-        if let Some(record) = files::find(turn.store, file)? {
-            files::add(turn.store, file, record, &part.content)?;
+        if let Some(record) = files::find(context.store, file)? {
+            files::add(context.store, file, record, &part.content)?;
         }
-        Ok(Outcome::Done(turn.at))
+        Ok(Outcome::Done(context.at))
     }
 }

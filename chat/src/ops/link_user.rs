@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Failure, Outcome, Result, Right, Token, TokenHash, TokenKind, Turn, UserName,
-    accounts,
+    AccountChange, Changes, ChannelName, Context, Failure, Outcome, Result, Right, Token, TokenHash, TokenKind,
+    UserName, accounts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -32,13 +32,13 @@ impl Operation for LinkUser {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { user, link } = self;
-        let mut account = accounts::require_known(turn.store, user)?;
+        let mut account = accounts::require_known(context.store, user)?;
         account.is_disabled = false;
-        accounts::put(turn.store, user, &account);
-        accounts::revoke_all(turn.store, user, |kind| *kind == TokenKind::Link)?;
-        accounts::put_token(turn.store, **link, &Token::new(user.clone(), turn.at, TokenKind::Link));
-        turn.audited(AccountChange::Linked { user: user.clone() })
+        accounts::put(context.store, user, &account);
+        accounts::revoke_all(context.store, user, |kind| *kind == TokenKind::Link)?;
+        accounts::put_token(context.store, **link, &Token::new(user.clone(), context.at, TokenKind::Link));
+        context.audited(AccountChange::Linked { user: user.clone() })
     }
 }

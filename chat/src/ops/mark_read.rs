@@ -2,7 +2,9 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::changes::encode;
-use crate::{Change, Changes, ChannelName, Failure, Outcome, Result, Timestamp, Turn, UserName, conversations, keys};
+use crate::{
+    Change, Changes, ChannelName, Context, Failure, Outcome, Result, Timestamp, UserName, conversations, keys,
+};
 use serde::{Deserialize, Serialize};
 
 /// Sets the caller's read position to message `id`. The position may move back, to mark messages as unread.
@@ -30,14 +32,14 @@ impl Operation for MarkRead {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, id } = self;
-        self.examine(turn.store, turn.user)?;
-        let key = keys::position(turn.user, channel);
-        if turn.store.read(&key)? != Some(*id) {
-            turn.store.put(key, encode(id));
-            turn.tell(Change::ConversationRead { channel: channel.clone(), reader: turn.user.clone(), id: *id });
+        self.examine(context.store, context.user)?;
+        let key = keys::position(context.user, channel);
+        if context.store.read(&key)? != Some(*id) {
+            context.store.put(key, encode(id));
+            context.emit(Change::ConversationRead { channel: channel.clone(), reader: context.user.clone(), id: *id });
         }
-        Ok(Outcome::Done(turn.at))
+        Ok(Outcome::Done(context.at))
     }
 }

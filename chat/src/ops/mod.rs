@@ -69,7 +69,7 @@ pub use set_password::SetPassword;
 pub use star::Star;
 pub use unstar::Unstar;
 
-use crate::{Changes, ChannelName, Failure, Outcome, Result, Right, Turn, UserName};
+use crate::{Changes, ChannelName, Context, Failure, Outcome, Result, Right, UserName};
 use serde::de::{EnumAccess, Error, VariantAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
@@ -119,7 +119,7 @@ pub trait Operation {
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined;
 
     /// A refusal aborts the operation. Writes are not undone, so all checks must come before the first write.
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure>;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure>;
 }
 
 macro_rules! operations {
@@ -172,8 +172,8 @@ macro_rules! operations {
                 match self { $(Self::$operation(operation) => operation.examine(store, user)),* }
             }
 
-            pub(crate) fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-                match self { $(Self::$operation(operation) => operation.apply(turn)),* }
+            pub(crate) fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+                match self { $(Self::$operation(operation) => operation.apply(context)),* }
             }
         }
 
@@ -257,7 +257,7 @@ impl<'de> Deserialize<'de> for Action {
 
 impl Action {
     /// Whether the operation may revoke the caller's own token.
-    pub fn may_end_its_proof(&self) -> bool {
+    pub fn may_revoke_own_token(&self) -> bool {
         matches!(self, Self::SetPassword(_) | Self::RevokeToken(_) | Self::DisableUser(_))
     }
 

@@ -3,7 +3,7 @@
 use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::{
-    Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, TokenHash, Turn, UserName, accounts, keys,
+    Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, TokenHash, UserName, accounts, keys,
 };
 use serde::{Deserialize, Serialize};
 
@@ -32,14 +32,14 @@ impl Operation for NoteUse {
         if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::Unauthenticated.into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let mut token = accounts::token(turn.store, &self.token)?.ok_or(Refusal::Unauthenticated)?;
-        token.used_at = Some(turn.at);
-        turn.store.put(keys::token(&self.token), encode(&token));
-        if let Some(mut account) = accounts::find(turn.store, &token.user)? {
-            account.seen_at = Some(turn.at);
-            accounts::put(turn.store, &token.user, &account);
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let mut token = accounts::token(context.store, &self.token)?.ok_or(Refusal::Unauthenticated)?;
+        token.used_at = Some(context.at);
+        context.store.put(keys::token(&self.token), encode(&token));
+        if let Some(mut account) = accounts::find(context.store, &token.user)? {
+            account.seen_at = Some(context.at);
+            accounts::put(context.store, &token.user, &account);
         }
-        Ok(Outcome::Done(turn.at))
+        Ok(Outcome::Done(context.at))
     }
 }

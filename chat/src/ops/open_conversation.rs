@@ -3,7 +3,7 @@
 use super::{Examined, Operation};
 use crate::conversations::DIRECT_MAX;
 use crate::{
-    Change, Changes, ChannelName, Details, Failure, Label, Outcome, Refusal, Result, Turn, UserName, accounts,
+    Change, Changes, ChannelName, Context, Details, Failure, Label, Outcome, Refusal, Result, UserName, accounts,
     channels, conversations, require,
 };
 use serde::{Deserialize, Serialize};
@@ -54,15 +54,15 @@ impl Operation for OpenConversation {
         if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(turn.store, turn.user)?;
-        let (channel, created) = channels::find_or_create(turn.store, &self.channel, turn.user, turn.at)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
         if created {
             let Opening { title, members } = &*self.opening;
-            members.iter().for_each(|member| conversations::add_member(turn.store, &self.channel, member));
+            members.iter().for_each(|member| conversations::add_member(context.store, &self.channel, member));
             let details = Details { title: title.clone(), ..Details::default() };
-            conversations::put_details(turn.store, &self.channel, &details);
-            turn.tell(Change::ConversationOpened { channel: self.channel.clone(), members: members.clone() });
+            conversations::put_details(context.store, &self.channel, &details);
+            context.emit(Change::ConversationOpened { channel: self.channel.clone(), members: members.clone() });
         }
         Ok(Outcome::Channel { channel, created })
     }

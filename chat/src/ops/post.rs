@@ -2,7 +2,7 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Failure, Message, Outcome, Result, Right, Text, Turn, UserName, channels,
+    Change, Changes, ChannelName, Context, Failure, Message, Outcome, Result, Right, Text, UserName, channels,
     conversations,
 };
 use serde::{Deserialize, Serialize};
@@ -45,27 +45,27 @@ impl Operation for Post {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !turn.follows {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        if !context.follows {
             return Ok(Outcome::Aborted);
         }
         let Self { channel, text, create_channel } = self;
         let mut is_first = false;
-        if !turn.hints.has_channel(channel) {
+        if !context.hints.has_channel(channel) {
             // Older replicas get the same result: before version 9, no channel is private or archived.
-            self.examine(turn.store, turn.user)?;
+            self.examine(context.store, context.user)?;
             if *create_channel && !channel.is_private() {
-                let (_, created) = channels::find_or_create(turn.store, channel, turn.user, turn.at)?;
-                is_first = created && turn.version >= FIRST_MESSAGES_SINCE;
+                let (_, created) = channels::find_or_create(context.store, channel, context.user, context.at)?;
+                is_first = created && context.version >= FIRST_MESSAGES_SINCE;
             }
             // Never cache a private channel, because its members may change.
             if !channel.is_private() {
-                turn.hints.saw_channel(channel);
+                context.hints.saw_channel(channel);
             }
         }
-        turn.tell(Change::MessagePosted { channel: channel.clone(), is_first });
-        turn.messages.add(channel, (turn.at, turn.user.as_str(), text.as_str()));
-        let (id, channel, user, text) = (turn.at, channel.clone(), turn.user.clone(), text.clone());
+        context.emit(Change::MessagePosted { channel: channel.clone(), is_first });
+        context.messages.add(channel, (context.at, context.user.as_str(), text.as_str()));
+        let (id, channel, user, text) = (context.at, channel.clone(), context.user.clone(), text.clone());
         let message = Message { id, channel, user, text, starred_by: Vec::new() };
         Ok(if is_first { Outcome::FirstMessage(message) } else { Outcome::Message(message) })
     }

@@ -1,9 +1,9 @@
 //! React to a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::edits::Changeable;
+use crate::edits::MessageToChange;
 use crate::{
-    Change, Changes, Emoji, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, conversations, edits,
+    Change, Changes, Context, Emoji, Failure, Outcome, Refusal, Result, Timestamp, UserName, conversations, edits,
     reactions, require,
 };
 use serde::{Deserialize, Serialize};
@@ -19,8 +19,8 @@ pub struct React {
 }
 
 impl React {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<Changeable, Failure> {
-        let message = Changeable::find(store, self.id, user)?;
+    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+        let message = MessageToChange::find(store, self.id, user)?;
         require(!message.is_deleted(), Refusal::MessageDeleted(self.id))?;
         conversations::require_unarchived(store, &message.place.channel)?;
         let (target, given) = ((&message.place.channel, self.id), (user, &self.name));
@@ -49,17 +49,17 @@ impl Operation for React {
         Ok(self.check(store, user)?.place.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let message = self.check(turn.store, turn.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let message = self.check(context.store, context.user)?;
         let Self { id, name, on, .. } = self;
         let channel = message.place.channel.clone();
-        let Some(left) = reactions::set(turn.store, (&channel, *id), (turn.user, name, *on))? else {
+        let Some(left) = reactions::set(context.store, (&channel, *id), (context.user, name, *on))? else {
             return Ok(Outcome::Aborted);
         };
-        if left.is_news {
-            message.note_reactions(turn.store, *id, left.has_any);
-            turn.tell(Change::MessageReacted { channel, id: *id, name: name.clone(), on: *on });
+        if left.is_changed {
+            message.note_reactions(context.store, *id, left.has_any);
+            context.emit(Change::MessageReacted { channel, id: *id, name: name.clone(), on: *on });
         }
-        edits::outcome(turn, *id)
+        edits::outcome(context, *id)
     }
 }

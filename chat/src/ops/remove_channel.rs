@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, accounts, channels, conversations,
-    keys, messages, require,
+    Change, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, UserName, accounts, channels,
+    conversations, keys, messages, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -33,15 +33,17 @@ impl Operation for RemoveChannel {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel: name } = self;
         // An operation before this one may have removed the channel, or posted to it.
-        let is_used = turn.messages.has(name) || messages::has_any(turn.store.kv(), name)?;
-        let Some(channel) = channels::find(turn.store, name)?.filter(|_| !is_used) else { return Ok(Outcome::Aborted) };
-        turn.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
-        turn.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
-        turn.hints.forget_channel(name);
-        turn.tell(Change::ChannelRemoved { channel: name.clone() });
+        let is_used = context.messages.has(name) || messages::has_any(context.store.kv(), name)?;
+        let Some(channel) = channels::find(context.store, name)?.filter(|_| !is_used) else {
+            return Ok(Outcome::Aborted);
+        };
+        context.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
+        context.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
+        context.hints.forget_channel(name);
+        context.emit(Change::ChannelRemoved { channel: name.clone() });
         Ok(Outcome::Channel { channel, created: false })
     }
 }

@@ -2,7 +2,8 @@
 
 use super::{Examined, Operation, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Failure, Outcome, Refusal, Result, Turn, UserName, accounts, conversations, require,
+    Change, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, UserName, accounts, conversations,
+    require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -35,13 +36,13 @@ impl Operation for RemoveMember {
         if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded.into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, member } = self;
-        self.examine(turn.store, turn.user)?;
-        if conversations::is_member(turn.store, channel, member)? {
-            conversations::remove_member(turn.store, channel, member);
-            turn.tell(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
+        self.examine(context.store, context.user)?;
+        if conversations::is_member(context.store, channel, member)? {
+            conversations::remove_member(context.store, channel, member);
+            context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
         }
-        Ok(Outcome::Done(turn.at))
+        Ok(Outcome::Done(context.at))
     }
 }

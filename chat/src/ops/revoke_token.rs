@@ -2,8 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Failure, Outcome, Refusal, Result, Right, Timestamp, Turn, UserName, accounts,
-    keys, require,
+    AccountChange, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, Timestamp, UserName,
+    accounts, keys, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -31,8 +31,8 @@ impl Operation for RevokeToken {
         if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::TokenNotFound(self.id).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        require(accounts::revoke(turn.store, &self.user, self.id)?, Refusal::TokenNotFound(self.id))?;
-        turn.audited(AccountChange::TokenRevoked { user: self.user.clone(), id: self.id })
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        require(accounts::revoke(context.store, &self.user, self.id)?, Refusal::TokenNotFound(self.id))?;
+        context.audited(AccountChange::TokenRevoked { user: self.user.clone(), id: self.id })
     }
 }

@@ -4,8 +4,8 @@ use super::{Examined, Operation, Post};
 use crate::changes::encode;
 use crate::files::File;
 use crate::{
-    Changes, ChannelName, Extras, Failure, Note, Outcome, Result, Right, Timestamp, Turn, UserName, files, keys, notes,
-    threads, unread,
+    Changes, ChannelName, Context, Extras, Failure, Note, Outcome, Result, Right, Timestamp, UserName, files, keys,
+    notes, threads, unread,
 };
 use serde::{Deserialize, Serialize};
 
@@ -46,23 +46,23 @@ impl With {
 }
 
 /// The thread and the files that a post names, as they are in the store.
-struct Named {
+struct Resolved {
     /// The first message of the thread, and whether the channel shows the reply, too.
     thread: Option<(Timestamp, bool)>,
     files: Vec<File>,
 }
 
 impl RichPost {
-    fn named(&self, store: &Changes<'_>, user: &UserName) -> Result<Named, Failure> {
-        let (place, mut named) = ((&self.post.channel, user), Named { thread: None, files: Vec::new() });
+    fn resolve(&self, store: &Changes<'_>, user: &UserName) -> Result<Resolved, Failure> {
+        let (place, mut resolved) = ((&self.post.channel, user), Resolved { thread: None, files: Vec::new() });
         for with in &self.with {
             match with {
-                With::Reply { to, is_shown } => named.thread = Some((threads::first(store, place, *to)?, *is_shown)),
-                With::Files(ids) => named.files = files::attachable(store, place, ids)?,
+                With::Reply { to, is_shown } => resolved.thread = Some((threads::first(store, place, *to)?, *is_shown)),
+                With::Files(ids) => resolved.files = files::attachable(store, place, ids)?,
                 With::PostedAt(_) | With::Mentions(_) | With::Extras(_) => {}
             }
         }
-        Ok(named)
+        Ok(resolved)
     }
 
     fn extras(&self) -> Option<&Extras> {
@@ -98,18 +98,18 @@ impl Operation for RichPost {
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let channel = self.post.examine(store, user)?;
-        self.named(store, user)?;
+        self.resolve(store, user)?;
         Ok(channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let Named { thread, files } = self.named(turn.store, turn.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let Resolved { thread, files } = self.resolve(context.store, context.user)?;
         // Read this first, because the post itself becomes the last message.
-        let left_out_after = match thread {
-            Some((_, false)) => Some(turn.last_message(&self.post.channel)?),
+        let hidden_after = match thread {
+            Some((_, false)) => Some(context.last_message(&self.post.channel)?),
             Some(_) | None => None,
         };
-        let outcome = self.post.apply(turn)?;
+        let outcome = self.post.apply(context)?;
         if outcome.message().is_none() {
             return Ok(outcome);
         }
@@ -117,20 +117,25 @@ impl Operation for RichPost {
         let mut own: Vec<_> = posted_at.map(Note::PostedAt).into_iter().collect();
         if let Some((first, is_shown)) = thread {
             own.push(Note::Thread { first, is_shown });
-            threads::join(turn.store, (channel, first), (turn.at, posted_at.unwrap_or(turn.at)), left_out_after)?;
+            threads::join(
+                context.store,
+                (channel, first),
+                (context.at, posted_at.unwrap_or(context.at)),
+                hidden_after,
+            )?;
         }
         if let Some(extras) = self.extras() {
             own.push(Note::HasExtras);
-            turn.store.put(keys::extras(channel, turn.at), extras.as_str().as_bytes().to_vec());
+            context.store.put(keys::extras(channel, context.at), extras.as_str().as_bytes().to_vec());
         }
         if !files.is_empty() {
-            files::attach(turn.store, turn.at, &files)?;
+            files::attach(context.store, context.at, &files)?;
             own.push(Note::Files(files));
         }
         if let Some(With::Mentions(users)) = self.with.iter().find(|with| matches!(with, With::Mentions(_))) {
-            unread::mention(turn.store, (channel, turn.at), turn.user, users)?;
+            unread::mention(context.store, (channel, context.at), context.user, users)?;
         }
-        notes::put(turn.store, channel, turn.at, own);
-        Ok(notes::of_outcome(turn.store, outcome)?)
+        notes::put(context.store, channel, context.at, own);
+        Ok(notes::of_outcome(context.store, outcome)?)
     }
 }

@@ -2,7 +2,8 @@
 
 use super::{Examined, Operation};
 use crate::{
-    AccountChange, Changes, ChannelName, Failure, Outcome, Password, Result, Right, TokenKind, Turn, UserName, accounts,
+    AccountChange, Changes, ChannelName, Context, Failure, Outcome, Password, Result, Right, TokenKind, UserName,
+    accounts,
 };
 use serde::{Deserialize, Serialize};
 
@@ -30,11 +31,11 @@ impl Operation for SetPassword {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let mut account = accounts::require_active(turn.store, turn.user)?;
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let mut account = accounts::require_active(context.store, context.user)?;
         account.password = Some(self.password.clone());
-        accounts::put(turn.store, turn.user, &account);
-        accounts::revoke_all(turn.store, turn.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;
-        turn.audited(AccountChange::PasswordSet { user: turn.user.clone() })
+        accounts::put(context.store, context.user, &account);
+        accounts::revoke_all(context.store, context.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;
+        context.audited(AccountChange::PasswordSet { user: context.user.clone() })
     }
 }

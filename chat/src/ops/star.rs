@@ -1,7 +1,7 @@
 //! Star a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::{Changes, Failure, Outcome, Refusal, Result, Timestamp, Turn, UserName, messages, stars};
+use crate::{Changes, Context, Failure, Outcome, Refusal, Result, Timestamp, UserName, messages, stars};
 use serde::{Deserialize, Serialize};
 
 /// Stars a message for the caller. A second star changes nothing.
@@ -24,11 +24,11 @@ impl Operation for Star {
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         let channel = messages::require_visible(store, self.id, user)?.channel;
-        let has_place = stars::roll((&channel, self.id)).has_place_for(store, user)?;
+        let has_place = stars::user_list((&channel, self.id)).has_place_for(store, user)?;
         if has_place { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        stars::star(turn, self.id, true)
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        stars::star(context, self.id, true)
     }
 }

@@ -1,7 +1,7 @@
 //! Unstar a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::{Changes, Failure, Outcome, Result, Timestamp, Turn, UserName, messages, stars};
+use crate::{Changes, Context, Failure, Outcome, Result, Timestamp, UserName, messages, stars};
 use serde::{Deserialize, Serialize};
 
 /// Removes the caller's star, if there is one.
@@ -26,7 +26,7 @@ impl Operation for Unstar {
         Ok(messages::require_visible(store, self.id, user)?.channel)
     }
 
-    fn apply<'e>(&'e self, turn: &mut Turn<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        stars::star(turn, self.id, false)
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        stars::star(context, self.id, false)
     }
 }

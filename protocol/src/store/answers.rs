@@ -6,7 +6,7 @@
 //! The coordinator tracks the keys in flight.
 
 use super::events;
-use super::keys::{self, KeyPlace};
+use super::keys::{self, StoredKey};
 use crate::ids::{Index, Timestamp};
 use crate::operation::{KeyOwner, Operation, OperationError};
 use crate::storage::Verdict;
@@ -15,7 +15,7 @@ use lockstep_chat::changes::{damaged, encode};
 use lockstep_chat::keys::number_of;
 use lockstep_chat::kv::{Direction, KeyRange, Table};
 use lockstep_chat::scan::stop_if;
-use lockstep_chat::{Changes, Memory, Result, recall};
+use lockstep_chat::{Changes, Result, StoredOutcome, recall};
 use serde::{Deserialize, Serialize};
 
 /// An entry stops dropping expired keys after this many, plus two for each of its operations. So expired keys never
@@ -27,7 +27,7 @@ struct KeyRecord {
     /// By the keys' clock.
     at: Timestamp,
     index: Index,
-    first: Memory,
+    first: StoredOutcome,
 }
 
 /// For a known key, returns the first result and its entry, or `KeyReused` if the request differs.
@@ -41,11 +41,11 @@ pub(super) fn known(store: &Changes<'_>, operation: &Operation) -> Result<Option
 
 /// Looks up a quoted key with and without its quotes, because cluster versions below `UNQUOTED_SINCE` stored them.
 fn record_of(store: &Changes<'_>, owner: &KeyOwner) -> Result<Option<KeyRecord>> {
-    let record = store.read(&keys::key_place(owner))?;
+    let record = store.read(&keys::stored_key(owner))?;
     let unquoted = if record.is_none() { owner.key.unquoted() } else { None };
     match unquoted {
         Some(key) if super::version(store.kv())? >= UNQUOTED_SINCE => {
-            store.read(&keys::key_place(&KeyOwner { user: owner.user.clone(), key }))
+            store.read(&keys::stored_key(&KeyOwner { user: owner.user.clone(), key }))
         }
         Some(_) | None => Ok(record),
     }
@@ -56,7 +56,7 @@ fn record_of(store: &Changes<'_>, owner: &KeyOwner) -> Result<Option<KeyRecord>>
 pub(super) struct NewKeys {
     index: Index,
     at: Timestamp,
-    places: Vec<KeyPlace>,
+    places: Vec<StoredKey>,
 }
 
 impl NewKeys {
@@ -64,7 +64,7 @@ impl NewKeys {
         Self { index: entry, at, places: Vec::new() }
     }
 
-    pub(super) fn put(&mut self, changes: &mut Changes<'_>, place: KeyPlace, first: Memory) {
+    pub(super) fn put(&mut self, changes: &mut Changes<'_>, place: StoredKey, first: StoredOutcome) {
         let record = KeyRecord { at: self.at, index: self.index, first };
         changes.put(place.to_vec(), encode(&record));
         self.places.push(place);
@@ -73,16 +73,16 @@ impl NewKeys {
     /// Writes one expiry record for all these keys. Must run last in an entry.
     pub(super) fn finish(self, changes: &mut Changes<'_>) {
         if !self.places.is_empty() {
-            changes.put(keys::age(self.at, self.index), self.places.concat());
+            changes.put(keys::expiry(self.at, self.index), self.places.concat());
         }
     }
 }
 
 /// Marks a key as aborted, so that its request never takes effect. An earlier result of the key stays.
 pub(super) fn abort(changes: &mut Changes<'_>, new: &mut NewKeys, owner: &KeyOwner) -> Result<()> {
-    let place = keys::key_place(owner);
+    let place = keys::stored_key(owner);
     if changes.get(&place)?.is_none() {
-        new.put(changes, place, Memory::Aborted);
+        new.put(changes, place, StoredOutcome::Aborted);
     }
     Ok(())
 }
@@ -99,11 +99,11 @@ pub(super) fn expire(
     operations: usize,
     version: u16,
 ) -> Result<Timestamp> {
-    let range = KeyRange { from: keys::age_from(from), to: Some(keys::age_from(before)) };
+    let range = KeyRange { from: keys::expiry_from(from), to: Some(keys::expiry_from(before)) };
     let count_max = operations.saturating_mul(2).saturating_add(DROPPED_KEYS_MIN);
     let (mut old, mut count) = (Vec::new(), 0);
     changes.kv().scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
-        let (places, rest): (&[KeyPlace], _) = value.as_chunks();
+        let (places, rest): (&[StoredKey], _) = value.as_chunks();
         if !rest.is_empty() {
             return Err(damaged(key, "holds half a place"));
         }
@@ -115,7 +115,7 @@ pub(super) fn expire(
         for place in places {
             changes.delete(place.to_vec());
         }
-        from = keys::age_of(&key)?;
+        from = keys::expiry_time_of(&key)?;
         if version >= lockstep_chat::events::SINCE {
             events::drop_of(changes, Index(number_of(&key)?))?;
         }

@@ -37,28 +37,28 @@ pub(super) const KEPT_FROM: &[u8] = b"g";
 const ID_BYTES: usize = 8;
 
 /// The engine keeps keys of up to 20 bytes inline.
-const KEY_PLACE_BYTES: usize = 19;
+const STORED_KEY_BYTES: usize = 19;
 /// The length of the timestamp in a UUID of version 7.
-const DRAWN_BYTES: usize = 6;
+const UUID_TIME_BYTES: usize = 6;
 
 /// The table key for an idempotency key.
-pub(super) type KeyPlace = [u8; KEY_PLACE_BYTES];
+pub(super) type StoredKey = [u8; STORED_KEY_BYTES];
 
-pub(super) fn key_place(owner: &KeyOwner) -> KeyPlace {
+pub(super) fn stored_key(owner: &KeyOwner) -> StoredKey {
     let digest = blake3::hash(&compose(b'k', &[owner.user.as_str(), owner.key.as_str()], None));
-    let mut place = [b'k'; KEY_PLACE_BYTES];
+    let mut place = [b'k'; STORED_KEY_BYTES];
     let mut from = 1;
-    if let Some(drawn_at) = drawn_at(owner.key.as_str()) {
+    if let Some(uuid_time_ms) = uuid_time_ms(owner.key.as_str()) {
         place[0] = b't';
-        from += DRAWN_BYTES;
-        place[1..from].copy_from_slice(&drawn_at.to_be_bytes()[8 - DRAWN_BYTES..]);
+        from += UUID_TIME_BYTES;
+        place[1..from].copy_from_slice(&uuid_time_ms.to_be_bytes()[8 - UUID_TIME_BYTES..]);
     }
-    place[from..].copy_from_slice(&digest.as_bytes()[..KEY_PLACE_BYTES - from]);
+    place[from..].copy_from_slice(&digest.as_bytes()[..STORED_KEY_BYTES - from]);
     place
 }
 
 /// The timestamp in milliseconds, if the key is a UUID of version 7.
-fn drawn_at(key: &str) -> Option<u64> {
+fn uuid_time_ms(key: &str) -> Option<u64> {
     let bytes = key.as_bytes();
     let is_uuid = bytes.len() == 36 && [8, 13, 18, 23].into_iter().all(|at| bytes[at] == b'-');
     let number = |digits| u64::from_str_radix(key.get(digits)?, 16).ok();
@@ -66,14 +66,14 @@ fn drawn_at(key: &str) -> Option<u64> {
 }
 
 /// The key of an entry in the expiry index.
-pub(super) fn age(at: Timestamp, entry: Index) -> Vec<u8> {
-    let mut key = age_from(at);
+pub(super) fn expiry(at: Timestamp, entry: Index) -> Vec<u8> {
+    let mut key = expiry_from(at);
     key.extend_from_slice(&entry.0.to_be_bytes());
     key
 }
 
 /// The timestamp in a key of the expiry index.
-pub(super) fn age_of(key: &[u8]) -> Result<Timestamp> {
+pub(super) fn expiry_time_of(key: &[u8]) -> Result<Timestamp> {
     number_of(key.get(..=ID_BYTES).ok_or_else(|| damaged(key, "the key is too short for its time"))?).map(Timestamp)
 }
 
@@ -113,6 +113,6 @@ pub(super) fn members() -> KeyRange {
 }
 
 /// The lower bound in the expiry index for `at` and later times.
-pub(super) fn age_from(at: Timestamp) -> Vec<u8> {
+pub(super) fn expiry_from(at: Timestamp) -> Vec<u8> {
     compose(b'x', &[], Some(at.0))
 }

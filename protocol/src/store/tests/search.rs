@@ -8,7 +8,7 @@ use crate::operation::{
 };
 use crate::storage::tests::{channel, owner};
 use crate::store::tests::Bench;
-use lockstep_chat::search::LOOKED_MAX;
+use lockstep_chat::search::SCANNED_MAX;
 
 fn posting(key: &str, to: &str, text: &str) -> Operation {
     let text = Text::new(text).expect("a text");
@@ -56,7 +56,7 @@ fn search_ends_early_behind_many_messages_and_the_next_page_goes_on() {
     const BATCH: usize = 1_000;
     let mut bench = Bench::new();
     bench.run(10, vec![posting("first", "a", "needle")]);
-    for batch in 0..=LOOKED_MAX / BATCH {
+    for batch in 0..=SCANNED_MAX / BATCH {
         let others = (0..BATCH).map(|n| posting(&format!("{batch}-{n}"), "a", "hay")).collect();
         bench.run(1_000_000 * (batch as u64 + 1), others);
     }
