@@ -227,7 +227,8 @@ impl<'k> Subjects<'k> {
             | Change::ConversationRead { channel, .. } => {
                 let store = Changes::new(self.kv);
                 let found = channels::find_or_removed(&store, channel)?;
-                let found = found.ok_or_else(|| damaged(&keys::channel(channel), "an event names it"))?;
+                let found =
+                    found.ok_or_else(|| damaged(&keys::channel(channel), "an event needs this missing record"))?;
                 // A removed member may still read this event, and must not see a newer title.
                 let is_public = !channel.is_private();
                 let details = if is_public { conversations::known_details(&store, channel)? } else { None };
@@ -238,7 +239,9 @@ impl<'k> Subjects<'k> {
             }
             Change::UserChanged { user } => {
                 let account = accounts::one(&Changes::new(self.kv), user)?;
-                account.map(Subject::User).ok_or_else(|| damaged(&keys::account(user), "an event names it"))?
+                account
+                    .map(Subject::User)
+                    .ok_or_else(|| damaged(&keys::account(user), "an event needs this missing record"))?
             }
             Change::Account(_) => Subject::Account,
         }))
@@ -267,7 +270,7 @@ impl<'k> Subjects<'k> {
 }
 
 fn gone(channel: &ChannelName, id: Timestamp) -> TableError {
-    damaged(&keys::segment(channel, id), "an event names a message of it, and the message is gone")
+    damaged(&keys::segment(channel, id), "an event refers to a missing message")
 }
 
 #[cfg(test)]

@@ -135,7 +135,7 @@ pub(crate) fn add(store: &mut Changes<'_>, id: Timestamp, mut record: Record, pa
     store.put(keys::file_part(id, record.received), part.0.clone());
     record.parts.push(record.received);
     record.received +=
-        u32::try_from(part.0.len()).map_err(|_| damaged(&keys::file(id), "has a part that is too long"))?;
+        u32::try_from(part.0.len()).map_err(|_| damaged(&keys::file(id), "a part of the file exceeds 4 GiB"))?;
     store.put(keys::file(id), encode(&record));
     Ok(())
 }

@@ -241,7 +241,7 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
     Ok(found)
 }
 
-/// Finds a message in encoded [`EntryIndex`]. Returns its segment, its channel, and the age of the oldest message in its
+/// Finds a message in an encoded [`EntryIndex`]. Returns its segment, channel, and the age of the oldest message in its
 /// block.
 ///
 /// Decodes number by number without allocating, because an entry can have hundreds of messages.
@@ -281,7 +281,7 @@ fn with_edit(store: &Changes<'_>, message: Message) -> Result<Message> {
 }
 
 fn gone(block: &[u8]) -> TableError {
-    damaged(block, "an index names a message of it, and it is gone")
+    damaged(block, "an index refers to a missing message")
 }
 
 /// `None` deletes the text.

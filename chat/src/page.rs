@@ -149,7 +149,7 @@ fn unpack(packed: &[u8]) -> Option<(Record<'_>, &[u8])> {
 
 /// Like `unpack`, but also validates the author and the text. For bytes from the network or the disk.
 pub(crate) fn unpack_checked(packed: &[u8]) -> Result<(Record<'_>, &[u8]), String> {
-    let (record, rest) = unpack(packed).ok_or("a malformed message")?;
+    let (record, rest) = unpack(packed).ok_or("a packed message is malformed")?;
     let check_text = |text: &str| if text.is_empty() { Ok(()) } else { Text::check(text) };
     UserName::check(record.1).and_then(|()| check_text(record.2)).map_err(|invalid| invalid.to_string())?;
     Ok((record, rest))

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 /// How many users one record holds.
 const PART_USERS: usize = 25;
 const PARTS_MAX: u8 = (STARS_MAX / PART_USERS) as u8;
-const _: () = assert!(PARTS_MAX as usize * PART_USERS == STARS_MAX, "a full message has full parts");
+const _: () = assert!(PARTS_MAX as usize * PART_USERS == STARS_MAX, "STARS_MAX must be a multiple of PART_USERS");
 /// A bitmap of places. Place 0 is the lowest bit of the first byte. There are no trailing zero bytes, so equal sets
 /// have equal bytes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,7 +77,7 @@ impl UserList<'_> {
             }
         }
         if places.end() > users.len() {
-            return Err(damaged(&self.key(0), "lacks users who have a place"));
+            return Err(damaged(&self.key(0), "a star or a reaction refers to a user who is not in this list"));
         }
         Ok(users)
     }

@@ -122,7 +122,7 @@ pub fn recall(store: &Changes<'_>, user: &UserName, stored: &StoredOutcome) -> R
             Outcome::Message(Message { starred_by, ..messages::read(store, channel, *id)? })
         }
         StoredOutcome::Created { channel, created, .. } => {
-            let gone = || damaged(&keys::channel(channel), "a key's first answer is about it, and it is gone");
+            let gone = || damaged(&keys::channel(channel), "an idempotency key refers to this missing channel");
             let channel = channels::find_or_removed(store, channel)?.ok_or_else(gone)?;
             Outcome::Channel { channel, created: *created }
         }

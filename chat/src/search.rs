@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 /// How many messages are scanned for one page.
 pub const SCANNED_MAX: usize = 50_000;
-/// How many messages one step scans. The candidates are scanned up between the steps.
+/// How many messages one step scans. The candidates are looked up between the steps.
 const STEP: usize = 500;
 
 /// A search condition. Sent between processes: add new variants at the end.

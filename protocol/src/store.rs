@@ -77,7 +77,7 @@ pub fn version<K: ReadKv + ?Sized>(kv: &K) -> Result<u16> {
 
 /// Computes the effect of an entry. The entry must follow the last applied one.
 pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> Result<Applied> {
-    assert!(entry.prev_hash == state.hash && entry.index == state.index.next(), "the entry follows the last one");
+    assert!(entry.prev_hash == state.hash && entry.index == state.index.next(), "entries must be applied in log order");
     let mut changes = Changes::new(kv);
     let (mut segment, mut keys_from, version) = (state.segment, state.keys_from, version(kv)?);
     let outcomes = match &entry.batch {

@@ -25,7 +25,7 @@ pub struct Origin {
 pub struct BeginImport {
     /// The new channel.
     pub channel: ChannelName,
-    /// In a box, because every other operation would take as much memory as this rare one.
+    /// Boxed to keep `Action` small.
     pub origin: Box<Origin>,
 }
 

@@ -115,7 +115,8 @@ pub trait Operation {
         None
     }
 
-    /// Validates the operation before it is logged, and returns the channel to lock.
+    /// Validates the operation before it is logged, and returns the channel to lock. Only committed data counts,
+    /// because other waiting operations may still be aborted.
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined;
 
     /// A refusal aborts the operation. Writes are not undone, so all checks must come before the first write.

@@ -53,11 +53,11 @@ impl Operation for React {
         let message = self.check(context.store, context.user)?;
         let Self { id, name, on, .. } = self;
         let channel = message.place.channel.clone();
-        let Some(left) = reactions::set(context.store, (&channel, *id), (context.user, name, *on))? else {
+        let Some(update) = reactions::set(context.store, (&channel, *id), (context.user, name, *on))? else {
             return Ok(Outcome::Aborted);
         };
-        if left.is_changed {
-            message.note_reactions(context.store, *id, left.has_any);
+        if update.is_changed {
+            message.note_reactions(context.store, *id, update.has_any);
             context.emit(Change::MessageReacted { channel, id: *id, name: name.clone(), on: *on });
         }
         edits::outcome(context, *id)

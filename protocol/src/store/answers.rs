@@ -105,7 +105,7 @@ pub(super) fn expire(
     changes.kv().scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
         let (places, rest): (&[StoredKey], _) = value.as_chunks();
         if !rest.is_empty() {
-            return Err(damaged(key, "holds half a place"));
+            return Err(damaged(key, "the list of idempotency keys is truncated"));
         }
         count += places.len();
         old.push((key.to_vec(), places.to_vec()));
