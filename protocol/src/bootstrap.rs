@@ -123,10 +123,10 @@ impl Bootstrap {
     fn obstacle(&self) -> Option<String> {
         let obstacles = [
             self.known_elsewhere(),
-            self.twins(),
-            self.strangers(),
-            self.dissenters(),
-            self.outsider(),
+            self.duplicate_ids(),
+            self.non_data_seed(),
+            self.seed_mismatch(),
+            self.not_a_seed(),
             self.unheard(),
             self.outranked(),
         ];
@@ -139,7 +139,7 @@ impl Bootstrap {
     }
 
     /// Two seeds with one id would both have the highest one.
-    fn twins(&self) -> Option<String> {
+    fn duplicate_ids(&self) -> Option<String> {
         let me = (&self.setup.me.address, &self.setup.me.voter);
         let own = self.seeds.contains(me.0).then_some(me);
         let mut places: BTreeMap<&Voter, &Address> = BTreeMap::new();
@@ -153,19 +153,19 @@ impl Bootstrap {
         None
     }
 
-    fn strangers(&self) -> Option<String> {
+    fn non_data_seed(&self) -> Option<String> {
         let (seed, answer) = self.answers.iter().find(|(_, answer)| answer.voter.node().is_none())?;
         Some(format!("the seed {seed} is {}, and seeds must be data nodes", answer.voter))
     }
 
-    fn dissenters(&self) -> Option<String> {
+    fn seed_mismatch(&self) -> Option<String> {
         self.setup.me.voter.node()?; // A gateway's settings need not list all seeds.
         let (seed, answer) = self.answers.iter().find(|(_, answer)| answer.seeds != self.seeds)?;
         let [ours, theirs] = [&self.seeds, &answer.seeds].map(|seeds| list(seeds.iter()));
         Some(format!("{seed} was told other seeds ({theirs}) than this node ({ours}): they must be the same"))
     }
 
-    fn outsider(&self) -> Option<String> {
+    fn not_a_seed(&self) -> Option<String> {
         let seeds = || list(self.seeds.iter());
         match self.setup.me.voter.node() {
             None => Some(format!("a view from any of {}", seeds())),

@@ -6,16 +6,16 @@
 //! The candidate makes its own promise and acceptance durable before it asks others. So it never uses a ballot twice,
 //! and no entry commits in the old view once it has accepted the next one.
 //!
-//! `goals.rs` builds the proposal, `answers.rs` handles answers, and `account.rs` collects facts for the view's record.
+//! `goals.rs` builds the proposal, `answers.rs` handles answers, and `stats.rs` collects facts for the view's record.
 //!
 //! Not here: when to stand (`election.rs`), which voter to set offline (`coordinator.rs`), and the votes, including
 //! this node's own (`replica.rs`).
 //!
 //! Source: Lamport, "Paxos Made Simple", 2001.
 
-mod account;
 mod answers;
 mod goals;
+mod stats;
 #[cfg(test)]
 mod tests;
 
@@ -24,8 +24,8 @@ use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage;
 use crate::status::NodeStatus;
 use crate::view::View;
-use account::{Account, Closed};
 use goals::Goals;
+use stats::{DecidedStats, Stats};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -67,7 +67,7 @@ struct Run {
     /// Until then the candidate waits for all voters, even with a quorum.
     gather_until: Millis,
     deadline: Millis,
-    account: Account,
+    stats: Stats,
 }
 
 #[derive(Clone, Debug)]
@@ -83,7 +83,7 @@ pub struct Campaign {
     round: u64,
     outbid_tries: u32,
     /// A decided view that is not in force here yet. No campaign begins until it is.
-    decided: Option<Closed>,
+    decided: Option<DecidedStats>,
     retry_at: Option<Millis>,
 }
 
@@ -105,7 +105,7 @@ impl Campaign {
     }
 
     /// The view in force, if it is `view` and lists this node as a replica. Only replicas may stand.
-    fn electorate(&self, view: ViewNumber) -> Option<Arc<View>> {
+    fn view_if_replica(&self, view: ViewNumber) -> Option<Arc<View>> {
         self.view.clone().filter(|known| known.number == view && known.lists_replica(&self.me))
     }
 
@@ -136,7 +136,7 @@ impl Campaign {
             resend_at: Millis(0),
             gather_until: Millis(0),
             deadline: Millis(0),
-            account: Account::default(),
+            stats: Stats::default(),
         });
         self.enter(now, &view, Stage::Trial, out)
     }
@@ -149,7 +149,7 @@ impl Campaign {
         let Some(run) = &mut self.run else { return };
         let keep_own = matches!(stage, Stage::Promise | Stage::Accept);
         run.stage = stage;
-        run.account.entered(now.elapsed, stage);
+        run.stats.entered(now.elapsed, stage);
         run.yes.retain(|voter| keep_own && *voter == self.me.voter);
         run.answered = run.yes.clone();
         run.no.clear();
@@ -231,11 +231,14 @@ impl Campaign {
         let Some(run) = &mut self.run else { return };
         assert!(view.is_quorum(&run.yes), "a quorum has promised before a proposal (R-14)");
         let accepted = run.accepted.clone().map(|(_, view)| view);
-        if accepted.is_none() && self.goals.can_wait() && !view.voters().all(|peer| run.yes.contains(&peer.voter)) {
+        if accepted.is_none()
+            && self.goals.only_adds_witnesses()
+            && !view.voters().all(|peer| run.yes.contains(&peer.voter))
+        {
             return self.fail(view, false, "a witness is listed only when all voters answer", out); // It asks again.
         }
-        run.account.gathered(&run.yes);
-        let cause = self.goals.cause(view, &self.me, &run.yes, &run.account.seen);
+        run.stats.gathered(&run.yes);
+        let cause = self.goals.cause(view, &self.me, &run.yes, &run.stats.seen);
         let Some(proposal) = accepted.or_else(|| self.goals.proposal(view, &self.me, &run.yes, cause)) else {
             return self.fail(view, false, "the intended primary did not answer", out);
         };
@@ -248,7 +251,7 @@ impl Campaign {
         let Some(mut run) = self.run.take() else { return };
         let Some(next) = run.proposal.take() else { return };
         assert!(view.is_quorum(&run.yes), "only a quorum decides a view (R-14)");
-        let closed = run.account.close(now.elapsed, &self.goals, view, (run.ballot, &run.yes));
+        let closed = run.stats.close(now.elapsed, &self.goals, view, (run.ballot, &run.yes));
         let decision = closed.decision();
         self.decided = Some(closed);
         out.tell(Note::Learnt { view: next.clone() });
@@ -301,7 +304,7 @@ impl Campaign {
 
     /// a primary that stepped down drops its goals, and campaigns like any other replica.
     fn on_not_serving(&mut self, view: ViewNumber, can_lead: bool, out: &mut Effects) {
-        match self.electorate(view) {
+        match self.view_if_replica(view) {
             Some(view) if self.goals.as_primary && !can_lead => {
                 self.fail(&view, false, "its primary has stepped down", out)
             }
@@ -332,7 +335,7 @@ impl Machine for Campaign {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Note(Note::Campaign { view, suspicion }) => {
-                let Some(known) = self.electorate(view) else { return };
+                let Some(known) = self.view_if_replica(view) else { return };
                 if self.goals.as_primary || self.run.is_some() {
                     return;
                 }
@@ -340,14 +343,14 @@ impl Machine for Campaign {
                 self.pursue(now, out)
             }
             Input::Note(Note::SetOffline { view, reasons }) => {
-                if self.electorate(view).is_none() {
+                if self.view_if_replica(view).is_none() {
                     return;
                 }
                 self.goals.set_offline(now, reasons);
                 self.pursue(now, out)
             }
             Input::Note(Note::AddReplica { view, peer, locked_at }) => {
-                let known = self.electorate(view);
+                let known = self.view_if_replica(view);
                 if known.is_none_or(|known| known.seat(&peer.voter).is_some()) {
                     return out.tell(Note::AddFailed { view, peer });
                 }
@@ -355,14 +358,14 @@ impl Machine for Campaign {
                 self.pursue(now, out)
             }
             Input::Note(Note::AddWitness { view, peer }) => {
-                let Some(known) = self.electorate(view) else { return };
+                let Some(known) = self.view_if_replica(view) else { return };
                 if !self.goals.add_witness(now, &known, peer) {
                     return;
                 }
                 self.pursue(now, out)
             }
             Input::Note(Note::HandOverNow { view, to, leaves, since }) => {
-                let Some(known) = self.electorate(view) else { return };
+                let Some(known) = self.view_if_replica(view) else { return };
                 self.goals.hand_over(now, (known.primary, to), leaves, since);
                 self.pursue(now, out)
             }

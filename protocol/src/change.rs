@@ -4,7 +4,7 @@
 //! - The [`Course`] holds facts that only the serving primary knows: votes, durations, and the time without service.
 //! - Lists are cut to [`LIST_MAX`]. A peer message with a longer list is malformed.
 //!
-//! Not here: detecting faults (`heartbeat.rs`, `coordinator.rs`), measuring (`campaign/account.rs`,
+//! Not here: detecting faults (`heartbeat.rs`, `coordinator.rs`), measuring (`campaign/stats.rs`,
 //! `coordinator/course.rs`), and storing the records (`store/views.rs`).
 
 use crate::ids::{Ballot, Millis, NodeId, Timestamp, ViewNumber, Voter, WitnessName};

@@ -51,7 +51,7 @@ use flight::{Flight, Stage};
 use leaving::Leaving;
 use lockstep_chat::ops::Operation as _;
 use lockstep_chat::unread::mentioned;
-use queue::{Own, Pending, Queue};
+use queue::{Clients, Pending, Queue};
 use slow::Laggard;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -102,7 +102,7 @@ pub struct Coordinator {
     inherited: VecDeque<Flight>,
     view_entry_done: bool,
     /// Decided batches whose clients are answered once the view entry is committed.
-    settled: Vec<(Index, Own)>,
+    settled: Vec<(Index, Clients)>,
     /// Entries of this view and the attempts under which they were committed.
     sent: VecDeque<(Attempt, Arc<Entry>)>,
     /// A running campaign is not requested again before this time.
@@ -173,7 +173,7 @@ impl Coordinator {
         (self.queue.len() >= self.limits.queue_ops_max).then_some(OperationError::Overloaded)
     }
 
-    fn on_submit(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
+    fn on_write(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
         let unquoted = operation.owner.key.unquoted().filter(|_| self.upgrade.version >= UNQUOTED_SINCE);
         let quoted = unquoted.map(|key| std::mem::replace(&mut operation.owner.key, key));
         let is_early = operation.action.since() > self.upgrade.version;
@@ -201,7 +201,7 @@ impl Coordinator {
             }
         } else {
             self.queue.push(request, operation, quoted);
-            self.ask_store(out);
+            self.validate(out);
         }
     }
 
@@ -214,8 +214,10 @@ impl Coordinator {
     }
 
     /// Asks the store to validate the new operations.
-    fn ask_store(&mut self, out: &mut Effects) {
-        if let Some((round, operations)) = self.queue.ask(self.limits.batch_ops_max, self.limits.batch_bytes_max) {
+    fn validate(&mut self, out: &mut Effects) {
+        if let Some((round, operations)) =
+            self.queue.next_validation(self.limits.batch_ops_max, self.limits.batch_bytes_max)
+        {
             out.storage(StorageRequest::Examine { round, operations });
         }
     }
@@ -226,7 +228,7 @@ impl Coordinator {
             return;
         }
         self.keys_clock_base.get_or_insert((keys_at, now.elapsed));
-        let refused = self.queue.seen(round, verdicts, now.elapsed.plus(self.timing.lock_timeout_ms), out);
+        let refused = self.queue.on_verdicts(round, verdicts, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {
             let answer = match verdict {
                 Verdict::Known(outcome, index) => self.answer(Some(outcome), index),
@@ -238,7 +240,7 @@ impl Coordinator {
                 out.tell(Note::AnswerWhenConfirmed { request, answer: answer.clone() });
             }
         }
-        self.ask_store(out);
+        self.validate(out);
         self.form(now, out);
     }
 
@@ -256,7 +258,7 @@ impl Coordinator {
         for (channel, pending) in &own.operations {
             let at = self.next_timestamp(now, pending.operation.action.ids());
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
-            self.complete(&mut operation.action, at, now.wall);
+            self.enrich_post(&mut operation.action, at, now.wall);
             logged.push(LoggedOperation { operation, channel: channel.clone(), at });
         }
         let keys_at = self.keys_clock(now);
@@ -279,7 +281,7 @@ impl Coordinator {
     ///
     /// Ids only grow, so they stay ahead for a while after a clock was fast. A message then stores its true time
     /// beside its id.
-    fn complete(&self, action: &mut Action, at: Timestamp, wall: Timestamp) {
+    fn enrich_post(&self, action: &mut Action, at: Timestamp, wall: Timestamp) {
         let (text, is_dated) = match &*action {
             Action::Post(post) => (&post.text, false),
             Action::RichPost(rich) => (&rich.post.text, rich.posted_at().is_some()),
@@ -322,7 +324,7 @@ impl Coordinator {
 
     /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless a view change
     /// settled the batch.
-    fn tell_all(&mut self, index: Index, own: Own, out: &mut Effects) {
+    fn answer_batch(&mut self, index: Index, own: Clients, out: &mut Effects) {
         self.tally.finished(own.aborted, own.operations.len(), own.bytes());
         out.release(own.tickets);
         let outcomes = own.outcomes.expect("clients are answered after the batch is applied (R-7)");
@@ -333,20 +335,20 @@ impl Coordinator {
     }
 
     /// Whether the store was asked to apply all that was decided.
-    fn is_ordered(&self) -> bool {
-        self.committing.iter().all(|flight| flight.ordered)
+    fn is_apply_requested(&self) -> bool {
+        self.committing.iter().all(|flight| flight.is_apply_requested)
     }
 
     /// Whether another entry may be sent for votes. A removal or an upgrade waits until all earlier entries are
     /// acknowledged, and other entries wait behind it.
     fn may_send(&self) -> bool {
         let committing_max = if self.leaving.is_waiting() || self.upgrade.is_wanted() { 1 } else { COMMITTING_MAX };
-        self.flight.is_none() && self.is_ordered() && self.committing.len() < committing_max
+        self.flight.is_none() && self.is_apply_requested() && self.committing.len() < committing_max
     }
 
     /// Whether this node serves, and no entry holds locks that a client could wait for.
     fn is_idle(&self) -> bool {
-        self.phase == Phase::Serving && self.flight.is_none() && self.is_ordered()
+        self.phase == Phase::Serving && self.flight.is_none() && self.is_apply_requested()
     }
 
     /// Takes the next step if no entry is out for votes. The start and the end of a view also wait for all
@@ -357,7 +359,7 @@ impl Coordinator {
         }
         match self.phase {
             Phase::Idle => {}
-            Phase::Serving => self.form_or_tell(now, out),
+            Phase::Serving => self.send_next(now, out),
             Phase::Recovering | Phase::HandingOver { .. } if !self.committing.is_empty() => {}
             Phase::Recovering => self.recover(now, out),
             Phase::HandingOver { .. } if self.campaign_until.is_some() => {}
@@ -372,7 +374,7 @@ impl Coordinator {
 impl Machine for Coordinator {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Write { request, operation } => self.on_submit(request, operation, out),
+            Input::Write { request, operation } => self.on_write(request, operation, out),
             Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
             Input::Storage(StorageEvent::Examined { round, verdicts, keys_at }) => {
                 self.on_examined(now, round, verdicts, keys_at, out)
@@ -380,12 +382,12 @@ impl Machine for Coordinator {
             Input::Peer(from, P::Vote { view, attempt, index, refusal }) => {
                 let asked = |flight: &&Flight| (flight.attempt, flight.entry.index) == (attempt, index);
                 let is_asked = self.flight.iter().any(|flight| flight.stage == Stage::Voting && asked(&flight));
-                if let Some(id) = self.answers(&from, view).filter(|_| is_asked) {
+                if let Some(id) = self.voting_replica(&from, view).filter(|_| is_asked) {
                     self.on_vote(now, id, refusal, out);
                 }
             }
             Input::Peer(from, P::Committed { view, attempt, index }) => {
-                if let Some(id) = self.answers(&from, view) {
+                if let Some(id) = self.voting_replica(&from, view) {
                     self.on_committed(now, id, (attempt, index), out);
                 }
             }
@@ -419,14 +421,14 @@ impl Machine for Coordinator {
         let idle = self.is_idle();
         let locks = if idle { self.queue.deadline() } else { None };
         let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
-        let told = self.courses.deadline().filter(|_| self.may_tell());
+        let told = self.courses.deadline().filter(|_| self.may_log_timings());
         let deadlines = [flight, locks, paced, told, self.campaign_until, self.leaving.deadline()];
         deadlines.into_iter().flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.campaign_until.take_if(|until| *until <= now.elapsed);
-        self.give_way(now, out);
+        self.yield_to_batch(now, out);
         self.on_flight_deadlines(now, out);
         if self.is_idle() {
             for pending in self.queue.expire(now.elapsed, out) {
@@ -434,7 +436,7 @@ impl Machine for Coordinator {
             }
         }
         self.next(now, out);
-        self.see_off_again(now, out);
+        self.retry_eviction(now, out);
     }
 
     fn check(&self) {

@@ -37,7 +37,7 @@ enum Phase {
         until: Millis,
     },
     /// a random wait after a campaign that failed.
-    Resting {
+    BackingOff {
         until: Millis,
     },
 }
@@ -49,7 +49,7 @@ impl Phase {
             Self::Asking { until, .. }
             | Self::AwaitingVictory { until }
             | Self::Campaigning { until }
-            | Self::Resting { until } => Some(until),
+            | Self::BackingOff { until } => Some(until),
         }
     }
 }
@@ -98,14 +98,14 @@ impl Election {
     }
 
     /// The view in force, if this node is a replica of it: no one else stands, and no one else answers `Alive`.
-    fn electorate(&self) -> Option<(Arc<View>, NodeId)> {
+    fn view_if_replica(&self) -> Option<(Arc<View>, NodeId)> {
         let view = self.view.clone().filter(|view| view.lists_replica(&self.me))?;
         Some((view, self.me.voter.node()?))
     }
 
     ///
     fn begin(&mut self, now: Now, out: &mut Effects) {
-        let Some((view, own)) = self.electorate() else { return };
+        let Some((view, own)) = self.view_if_replica() else { return };
         let higher: BTreeSet<NodeId> = view.replicas.keys().copied().filter(|id| *id > own).collect();
         if higher.is_empty() {
             return self.campaign(now, out);
@@ -121,7 +121,7 @@ impl Election {
 
     /// nobody higher lives, or none that can lead.
     fn campaign(&mut self, now: Now, out: &mut Effects) {
-        let Some((view, _)) = self.electorate() else { return };
+        let Some((view, _)) = self.view_if_replica() else { return };
         let suspicion = self.suspected;
         let patience_ms =
             self.timing.vote_timeout_ms.saturating_mul(2) + self.timing.gather_timeout_ms.saturating_mul(3);
@@ -138,7 +138,7 @@ impl Election {
     }
 
     /// A higher replica cannot lead, or is unreachable.
-    fn cross_off(&mut self, now: Now, id: NodeId, out: &mut Effects) {
+    fn drop_candidate(&mut self, now: Now, id: NodeId, out: &mut Effects) {
         let Phase::Asking { waiting, .. } = &mut self.phase else { return };
         waiting.remove(&id);
         if waiting.is_empty() {
@@ -147,17 +147,17 @@ impl Election {
     }
 
     fn on_suspected(&mut self, now: Now, view: ViewNumber, suspicion: Suspicion, out: &mut Effects) {
-        let known = self.electorate().is_some_and(|(known, _)| known.number == view);
+        let known = self.view_if_replica().is_some_and(|(known, _)| known.number == view);
         if !known || self.leading {
             return;
         }
         self.suspected = Some(suspicion);
         if now.elapsed < self.cannot_lead_until {
-            self.phase = Phase::Resting { until: self.cannot_lead_until };
+            self.phase = Phase::BackingOff { until: self.cannot_lead_until };
             return;
         }
         match self.phase {
-            Phase::Idle | Phase::Resting { .. } => {
+            Phase::Idle | Phase::BackingOff { .. } => {
                 self.failures = 0;
                 self.begin(now, out)
             }
@@ -166,7 +166,7 @@ impl Election {
     }
 
     fn on_trusted(&mut self, view: ViewNumber) {
-        if self.electorate().is_some_and(|(known, _)| known.number == view) {
+        if self.view_if_replica().is_some_and(|(known, _)| known.number == view) {
             self.suspected = None;
             self.failures = 0;
             self.phase = Phase::Idle;
@@ -175,7 +175,7 @@ impl Election {
 
     /// a lower id has started an election. `replica.rs` sends the view to a sender that is behind.
     fn on_election(&mut self, now: Now, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
-        let Some((view, _)) = self.electorate() else { return };
+        let Some((view, _)) = self.view_if_replica() else { return };
         let lower = view.lists_replica(from) && from.voter < self.me.voter;
         if !lower || theirs != view.number {
             return;
@@ -191,11 +191,11 @@ impl Election {
     }
 
     fn on_alive(&mut self, now: Now, from: &Peer, view: ViewNumber, can_lead: bool, out: &mut Effects) {
-        let known = self.electorate().is_some_and(|(known, _)| known.number == view && known.lists_replica(from));
+        let known = self.view_if_replica().is_some_and(|(known, _)| known.number == view && known.lists_replica(from));
         let Phase::Asking { waiting, .. } = &self.phase else { return };
         let Some(id) = from.voter.node().filter(|id| known && waiting.contains(id)) else { return };
         if !can_lead {
-            return self.cross_off(now, id, out);
+            return self.drop_candidate(now, id, out);
         }
         self.phase = Phase::AwaitingVictory { until: now.elapsed.plus(self.timing.election_victory_timeout_ms) };
     }
@@ -203,35 +203,36 @@ impl Election {
     /// The primary of this view still leads: the suspicion was wrong, or this node's link is bad. Heartbeats will show
     /// which. They get `not_primary` if the primary has lost its quorum.
     fn on_victory(&mut self, now: Now, from: &Peer, view: &View) {
-        let known = self.electorate().is_some_and(|(known, _)| known.number == view.number && known.is_primary(from));
+        let known =
+            self.view_if_replica().is_some_and(|(known, _)| known.number == view.number && known.is_primary(from));
         if known && self.phase != Phase::Idle {
-            self.phase = Phase::Resting { until: now.elapsed.plus(self.timing.election_retry_ms) };
+            self.phase = Phase::BackingOff { until: now.elapsed.plus(self.timing.election_retry_ms) };
         }
     }
 
     fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         let voter = self.view.as_ref().and_then(|view| view.voter_at(address));
         if let Some(id) = voter.and_then(|voter| voter.node()) {
-            self.cross_off(now, id, out);
+            self.drop_candidate(now, id, out);
         }
     }
 
     /// repeats R-12 after a random back-off, which grows to separate duelling candidates.
     fn on_campaign_failed(&mut self, now: Now, view: ViewNumber, no_quorum: bool) {
-        if self.electorate().is_none_or(|(known, _)| known.number != view) {
+        if self.view_if_replica().is_none_or(|(known, _)| known.number != view) {
             return;
         }
         if no_quorum {
-            self.stand_back(now);
+            self.defer_candidacy(now);
         }
         let first_ms = (self.timing.election_retry_ms / 16).max(1);
         let most_ms = first_ms.saturating_mul(1 << self.failures.min(4)).min(self.timing.election_retry_ms.max(1));
         self.failures = self.failures.saturating_add(1);
-        self.phase = Phase::Resting { until: now.elapsed.plus(self.rng.u64(most_ms / 2..=most_ms)) };
+        self.phase = Phase::BackingOff { until: now.elapsed.plus(self.rng.u64(most_ms / 2..=most_ms)) };
     }
 
     /// Lets others stand first. Their next heartbeat tells them that no node leads.
-    fn stand_back(&mut self, now: Now) {
+    fn defer_candidacy(&mut self, now: Now) {
         let ms = self.timing.heartbeat_interval_ms + self.timing.election_retry_ms;
         self.cannot_lead_until = now.elapsed.plus(ms);
     }
@@ -243,7 +244,7 @@ impl Election {
         }
         self.leading = false;
         if !can_lead {
-            self.stand_back(now);
+            self.defer_candidacy(now);
         }
     }
 
@@ -273,7 +274,7 @@ impl Election {
 
     /// first checks that this node reaches all voters. Otherwise it would lead a smaller view.
     fn on_take_over_due(&mut self, now: Now, out: &mut Effects) {
-        let Some((view, _)) = self.electorate() else { return };
+        let Some((view, _)) = self.view_if_replica() else { return };
         self.last_take_over = Some(now.elapsed);
         self.plan_take_over(now);
         if self.suspected.is_some() || now.elapsed < self.cannot_lead_until {
@@ -288,7 +289,7 @@ impl Election {
     }
 
     fn on_reached(&mut self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
-        let Some((view, _)) = self.electorate() else { return };
+        let Some((view, _)) = self.view_if_replica() else { return };
         let counts = view.number == theirs && view.lists(from) && self.suspected.is_none();
         let Some(take_over) = self.take_over.as_mut().filter(|_| counts) else { return };
         let Some(reached) = &mut take_over.reached else { return };
@@ -340,7 +341,7 @@ impl Machine for Election {
     }
 
     fn check(&self) {
-        let Some((view, own)) = self.electorate() else {
+        let Some((view, own)) = self.view_if_replica() else {
             return assert_eq!(self.phase, Phase::Idle, "only a replica of the view holds an election (R-12)");
         };
         assert!(!self.leading || view.primary == own, "only the view's primary leads");

@@ -44,7 +44,7 @@ pub struct Heartbeats {
     answered_at: Millis,
     suspected: bool,
     /// This node was frozen itself, and suspects no other node before this time.
-    excused_until: Millis,
+    grace_until: Millis,
     /// When a primary was last known to serve. Kept from the first suspicion until a primary answers, even across
     /// views.
     lost_at: Option<Millis>,
@@ -76,7 +76,7 @@ impl Heartbeats {
             next_beat: Millis(u64::MAX),
             answered_at: Millis(0),
             suspected: false,
-            excused_until: Millis(0),
+            grace_until: Millis(0),
             lost_at: None,
             heard: BTreeMap::new(),
             asked: Turns::default(),
@@ -100,14 +100,14 @@ impl Heartbeats {
     }
 
     /// the addresses of unlisted members, if this node serves. These members may know no live node.
-    fn outside(&self) -> BTreeSet<Address> {
+    fn unlisted_addresses(&self) -> BTreeSet<Address> {
         let serving = self.view.as_ref().filter(|view| self.serving == Some(view.number));
         serving.map(|view| self.members.missing_in(view)).unwrap_or_default()
     }
 
-    fn tell_outside(&mut self, now: Now, out: &mut Effects) {
+    fn announce_view(&mut self, now: Now, out: &mut Effects) {
         self.next_beat = now.elapsed.plus(self.timing.heartbeat_interval_ms);
-        if let (Some(view), Some(address)) = (&self.view, self.told.next(&self.outside())) {
+        if let (Some(view), Some(address)) = (&self.view, self.told.next(&self.unlisted_addresses())) {
             out.send(&address, PeerMessage::ViewIs { view: view.as_ref().clone() });
         }
     }
@@ -140,7 +140,7 @@ impl Heartbeats {
         }
         let is_outside = !listed && (self.is_witness() || self.draining);
         if self.suspected || is_outside {
-            self.ask_around(&view, out);
+            self.poll_for_view(&view, out);
         }
     }
 
@@ -148,7 +148,7 @@ impl Heartbeats {
         self.me.voter.node().is_none()
     }
 
-    fn ask_around(&mut self, view: &View, out: &mut Effects) {
+    fn poll_for_view(&mut self, view: &View, out: &mut Effects) {
         let known = view.others(&self.me.voter).map(|peer| peer.address);
         let members = self.members.data_addresses();
         let mut addresses: BTreeSet<Address> = known.chain(self.seeds.iter().cloned()).chain(members).collect();
@@ -196,7 +196,7 @@ impl Heartbeats {
             return;
         }
         let Some((index, hash)) = serving else { return self.suspect(now, Sign::SteppedDown, out) };
-        if !self.counts(now, beat) {
+        if !self.accept_answer(now, beat) {
             return;
         }
         self.answered_at = now.elapsed;
@@ -214,7 +214,7 @@ impl Heartbeats {
 
     /// Whether this is the first answer to a heartbeat that was sent within the timeout. A late copy must not renew the
     /// trust in a silent primary.
-    fn counts(&mut self, now: Now, beat: u64) -> bool {
+    fn accept_answer(&mut self, now: Now, beat: u64) -> bool {
         self.forget_late_beats(now);
         let is_awaited = self.unanswered.iter().any(|(known, _)| *known == beat);
         self.unanswered.retain(|(known, _)| *known > beat);
@@ -304,23 +304,23 @@ impl Heartbeats {
             let suspects = !self.suspected && self.view.as_ref().is_some_and(|view| view.lists(&self.me));
             suspects.then_some(self.answered_at)
         };
-        heard_at.map(|at| at.plus(self.timing.heartbeat_timeout_ms).max(self.excused_until))
+        heard_at.map(|at| at.plus(self.timing.heartbeat_timeout_ms).max(self.grace_until))
     }
 
     /// A node that notices a silence late was frozen itself. Messages may be waiting unread, or the others were frozen
     /// too. So they get two more intervals, but only once: a node that is always late must still detect failures.
-    fn excuse_others(&mut self, now: Now) {
+    fn extend_grace(&mut self, now: Now) {
         let Timing { heartbeat_interval_ms: interval_ms, heartbeat_timeout_ms: timeout_ms, .. } = self.timing;
         let is_late = self.suspects_at().is_some_and(|due| now.elapsed >= due.plus((interval_ms / LATE_PART).max(1)));
-        let is_again = self.excused_until > Millis(0) && now.elapsed < self.excused_until.plus(timeout_ms);
+        let is_again = self.grace_until > Millis(0) && now.elapsed < self.grace_until.plus(timeout_ms);
         if is_late && !is_again {
-            self.excused_until = now.elapsed.plus(2 * interval_ms);
+            self.grace_until = now.elapsed.plus(2 * interval_ms);
         }
     }
 
     /// R-11, on the primary: reports voters that were silent too long.
     fn report_silent(&mut self, now: Now, out: &mut Effects) {
-        let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.excused_until) else {
+        let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.grace_until) else {
             return;
         };
         let timeout_ms = self.timing.heartbeat_timeout_ms;
@@ -374,20 +374,20 @@ impl Machine for Heartbeats {
 
     fn deadline(&self) -> Option<Millis> {
         self.view.as_ref()?;
-        let beats = !self.leading || !self.outside().is_empty();
+        let beats = !self.leading || !self.unlisted_addresses().is_empty();
         self.suspects_at().into_iter().chain(Some(self.next_beat).filter(|_| beats)).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
-        self.excuse_others(now);
+        self.extend_grace(now);
         self.report_silent(now, out);
         let listed = self.view.as_ref().is_some_and(|view| view.lists(&self.me));
-        if listed && !self.leading && self.is_unanswered(now) && now.elapsed >= self.excused_until {
+        if listed && !self.leading && self.is_unanswered(now) && now.elapsed >= self.grace_until {
             let ms = now.elapsed.since(self.answered_at);
             self.suspect(now, Sign::Silent { ms }, out);
         }
         if now.elapsed >= self.next_beat {
-            if self.leading { self.tell_outside(now, out) } else { self.beat(now, out) }
+            if self.leading { self.announce_view(now, out) } else { self.beat(now, out) }
         }
     }
 

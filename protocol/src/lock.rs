@@ -72,9 +72,9 @@ pub enum LockOwner {
 
 /// How many of each mode there are.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Tally([u32; 4]);
+struct ModeCounts([u32; 4]);
 
-impl Tally {
+impl ModeCounts {
     fn add(&mut self, mode: Mode) {
         self.0[mode as usize] += 1;
     }
@@ -97,10 +97,10 @@ impl Tally {
 /// The holders and waiters of one resource. An empty queue is removed.
 #[derive(Clone, Debug, Default)]
 struct Queue {
-    held: Tally,
+    held: ModeCounts,
     /// By place. Later requests have higher places.
     waiters: BTreeMap<u64, (LockOwner, Mode)>,
-    waiting: Tally,
+    waiting: ModeCounts,
 }
 
 impl Queue {
@@ -124,7 +124,7 @@ impl Queue {
 
     /// Grants the lock to all waiters that may have it now, in order, and returns them.
     fn promote(&mut self) -> Vec<LockOwner> {
-        let (mut ahead, mut behind, mut granted) = (Tally::default(), self.waiting, Vec::new());
+        let (mut ahead, mut behind, mut granted) = (ModeCounts::default(), self.waiting, Vec::new());
         for (place, (_, mode)) in &self.waiters {
             let may_go = |mode| self.held.admits(mode) && ahead.admits(mode);
             if !Mode::ALL.into_iter().any(|mode| behind.has(mode) && may_go(mode)) {
@@ -203,7 +203,7 @@ impl LockTable {
         for (resource, _) in locks.iter().take(held + 1) {
             let queue = self.queue(resource);
             let promoted = queue.promote();
-            if queue.held == Tally::default() {
+            if queue.held == ModeCounts::default() {
                 assert!(queue.waiters.is_empty(), "no owner waits for a free lock");
                 self.queues.remove(resource);
             }
@@ -388,13 +388,13 @@ mod tests {
         assert!(held().all(|(resource, _)| table.queues.contains_key(resource)));
         assert!(table.claims.values().all(|claim| claim.place.is_some() == (claim.held < claim.locks.len())));
         for (resource, queue) in &table.queues {
-            let mut ahead = Tally::default();
+            let mut ahead = ModeCounts::default();
             for (_, mode) in held().filter(|(known, _)| known == resource) {
                 assert!(ahead.admits(*mode), "{resource:?} has incompatible holders");
                 ahead.add(*mode);
             }
             assert_eq!(ahead, queue.held);
-            assert_ne!(ahead, Tally::default(), "{resource:?} has a queue and no holder");
+            assert_ne!(ahead, ModeCounts::default(), "{resource:?} has a queue and no holder");
             for (place, (owner, mode)) in &queue.waiters {
                 let claim = &table.claims[owner];
                 assert_eq!((claim.place, &claim.locks[claim.held]), (Some(*place), &(resource.clone(), *mode)));

@@ -77,7 +77,7 @@ pub struct Reads {
     /// Counts rounds over the process's lifetime, so that an answer of an older one never counts.
     round_count: u64,
     /// The view whose half-decided successor the campaign was asked to finish, and when to ask again.
-    asked_to_end: Option<(ViewNumber, Millis)>,
+    finish_requested: Option<(ViewNumber, Millis)>,
 }
 
 impl Reads {
@@ -92,7 +92,7 @@ impl Reads {
             round: None,
             quickest: None,
             round_count: 0,
-            asked_to_end: None,
+            finish_requested: None,
         }
     }
 
@@ -245,11 +245,11 @@ impl Reads {
     }
 
     fn on_half_decided(&mut self, now: Now, view: ViewNumber, voter: &Voter, out: &mut Effects) {
-        if self.asked_to_end.is_some_and(|(asked, again)| asked == view && now.elapsed < again) {
+        if self.finish_requested.is_some_and(|(asked, again)| asked == view && now.elapsed < again) {
             return;
         }
         // Again after a while: the campaign may have been outbid.
-        self.asked_to_end = Some((view, now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
+        self.finish_requested = Some((view, now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
         out.tell(Note::SetOffline { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
     }
 
@@ -302,16 +302,16 @@ impl Reads {
             return;
         }
         self.view = Some(view);
-        self.depose(out)
+        self.fail_all(out)
     }
 
     fn on_not_serving(&mut self, view: ViewNumber, out: &mut Effects) {
         if self.serving == Some(view) {
-            self.depose(out)
+            self.fail_all(out)
         }
     }
 
-    fn depose(&mut self, out: &mut Effects) {
+    fn fail_all(&mut self, out: &mut Effects) {
         self.serving = None;
         self.round = None;
         self.quickest = None;

@@ -29,10 +29,10 @@ use crate::view::View;
 use slots::Slots;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use voting::{Ask, Waiting};
+use voting::{LockWait, Prepare};
 
 /// The limit on held messages of a later view. Further messages are dropped, and their senders retry.
-const HELD_LETTERS_MAX: usize = 32;
+const DEFERRED_MAX: usize = 32;
 
 /// The action to take once a write is durable.
 #[derive(Clone, Debug)]
@@ -40,7 +40,7 @@ enum AfterWrite {
     /// The view comes into force.
     Adopt(View),
     /// A ballot is answered.
-    Say { to: Address, view: ViewNumber, message: PeerMessage },
+    Reply { to: Address, view: ViewNumber, message: PeerMessage },
     /// A vote is cast, if the slot still holds what was written.
     Vote { to: Address, view: ViewNumber, attempt: Attempt, index: Index },
 }
@@ -60,7 +60,7 @@ pub struct Replica {
     diverged: bool,
     slots: Slots,
     /// The entry whose locks this node waits for.
-    waiting: Option<Waiting>,
+    waiting: Option<LockWait>,
     /// Committed entries, in order, that the store will be asked to apply at `apply_at`.
     unapplied: Vec<Arc<Entry>>,
     apply_at: Option<Millis>,
@@ -71,7 +71,7 @@ pub struct Replica {
     version: u16,
     writes: BTreeMap<WriteId, AfterWrite>,
     last_write: WriteId,
-    held: Vec<Input>,
+    deferred: Vec<Input>,
 }
 
 impl Replica {
@@ -98,7 +98,7 @@ impl Replica {
             version: recovered.version,
             writes: BTreeMap::new(),
             last_write: WriteId(0),
-            held: Vec::new(),
+            deferred: Vec::new(),
         }
     }
 
@@ -162,7 +162,7 @@ impl Replica {
             out.tell(Note::Diverged); // First, so that the joiner asks only once, for all data.
         }
         out.tell(Note::ViewChanged { view: view.clone() });
-        self.settle_locks(&view, out);
+        self.reset_locks(&view, out);
         if self.leads(&view) {
             out.tell(Note::Lead {
                 view,
@@ -176,15 +176,15 @@ impl Replica {
 
     /// Handles the messages that arrived before their view.
     fn replay(&mut self, now: Now, out: &mut Effects) {
-        for input in std::mem::take(&mut self.held) {
+        for input in std::mem::take(&mut self.deferred) {
             self.on_input(now, input, out);
         }
     }
 
     /// Holds back a message of a later view.
-    fn hold(&mut self, input: Input) {
-        if self.held.len() < HELD_LETTERS_MAX && !self.held.contains(&input) {
-            self.held.push(input);
+    fn defer(&mut self, input: Input) {
+        if self.deferred.len() < DEFERRED_MAX && !self.deferred.contains(&input) {
+            self.deferred.push(input);
         }
     }
 
@@ -215,9 +215,9 @@ impl Replica {
     fn on_durable(&mut self, now: Now, write: WriteId, out: &mut Effects) {
         match self.writes.remove(&write) {
             Some(AfterWrite::Adopt(view)) => self.adopt(now, view, out),
-            Some(AfterWrite::Say { to, view, message }) if view == self.number() => out.send(&to, message),
+            Some(AfterWrite::Reply { to, view, message }) if view == self.number() => out.send(&to, message),
             Some(AfterWrite::Vote { to, view, attempt, index }) => self.on_logged(&to, view, attempt, index, out),
-            Some(AfterWrite::Say { .. }) | None => {}
+            Some(AfterWrite::Reply { .. }) | None => {}
         }
     }
 
@@ -237,7 +237,7 @@ impl Replica {
         let Some(view) = self.view.clone() else { return };
         out.tell(Note::ViewChanged { view: view.clone() });
         self.log_position(out);
-        self.settle_locks(&view, out);
+        self.reset_locks(&view, out);
         if self.leads(&view) {
             out.tell(Note::NotServing { view: view.number, can_lead: true });
         }
@@ -263,10 +263,10 @@ impl Machine for Replica {
             Input::Peer(_, P::Prepare { view, .. } | P::Commit { view, .. } | P::Confirm { view, .. })
                 if view > self.number() =>
             {
-                self.hold(input)
+                self.defer(input)
             }
             Input::Peer(from, P::Prepare { view, attempt, entry, commit_index }) => {
-                self.on_prepare(now, Ask { from, view, attempt, entry, commit_index }, out)
+                self.on_prepare(now, Prepare { from, view, attempt, entry, commit_index }, out)
             }
             Input::Peer(from, P::Commit { view, attempt, index, hash }) => {
                 self.on_commit(now, &from.address, (view, attempt, index), hash, out)
@@ -320,7 +320,7 @@ impl Machine for Replica {
         }
         assert!(self.promised.is_none() || self.view.is_some(), "only a voter of a view promises (R-13)");
         assert!(self.adopting.as_ref().is_none_or(|view| view.number > number), "view numbers only grow");
-        assert!(self.held.len() <= HELD_LETTERS_MAX, "messages of later views are bounded");
+        assert!(self.deferred.len() <= DEFERRED_MAX, "messages of later views are bounded");
         assert_eq!(self.unapplied.is_empty(), self.apply_at.is_none(), "committed entries are due to be applied");
         let (mut index, mut hash) = self.slots.committed;
         assert!(self.unapplied.last().is_none_or(|entry| entry.index == index), "only committed entries are applied");

@@ -18,7 +18,7 @@ impl Campaign {
         let (view, ballot, answer, stages) = match message {
             PeerMessage::TrialAnswer { view, campaign, willing, promised, sign } => {
                 let Some(run) = self.run_for(&from, view).filter(|run| run.campaign == campaign) else { return };
-                run.account.seen.extend(sign.map(|sign| (from.voter.clone(), sign)));
+                run.stats.seen.extend(sign.map(|sign| (from.voter.clone(), sign)));
                 if run.stage != Stage::Trial {
                     return;
                 }
@@ -53,7 +53,7 @@ impl Campaign {
 
     /// The running campaign, if the sender is a voter of the view in force.
     fn run_for(&mut self, from: &Peer, view: ViewNumber) -> Option<&mut Run> {
-        self.electorate(view).filter(|known| known.lists(from)).and(self.run.as_mut())
+        self.view_if_replica(view).filter(|known| known.lists(from)).and(self.run.as_mut())
     }
 
     /// Counts an unreachable voter as a no. Its answer to an earlier request may still arrive.

@@ -111,7 +111,7 @@ impl Goals {
     }
 
     /// Whether the only goal is to add witnesses. That is not urgent, so no slow voter may be left out for it.
-    pub fn can_wait(&self) -> bool {
+    pub fn only_adds_witnesses(&self) -> bool {
         self.reasons.iter().all(|reason| matches!(reason, Reason::WitnessJoined { .. }))
     }
 

@@ -4,7 +4,7 @@
 //! - The entry takes IX on the store like any write: nothing may be committed during the last round of a join.
 //! - No client waits for the entry. If this node stops being primary first, the record says that the course is unknown.
 //!
-//! Not here: measuring the decision (`campaign/account.rs`), and storing the record (`store/views.rs`).
+//! Not here: measuring the decision (`campaign/stats.rs`), and storing the record (`store/views.rs`).
 
 use super::{Coordinator, Flight, Phase, Stage};
 use crate::change::{Course, Decision, LIST_MAX};
@@ -69,11 +69,11 @@ impl Courses {
         let Some(beginning) = &mut self.beginning else { return 0 };
         beginning.served_at = Some(now);
         let led_at = beginning.led_at;
-        self.put_off(now, wait_ms);
+        self.postpone(now, wait_ms);
         now.since(led_at)
     }
 
-    fn put_off(&mut self, now: Millis, wait_ms: u64) {
+    fn postpone(&mut self, now: Millis, wait_ms: u64) {
         self.due_at = Some((now.plus(wait_ms), now.plus(wait_ms.saturating_mul(BUSY_WAITS))));
     }
 
@@ -101,7 +101,7 @@ impl Courses {
     }
 
     /// Drops the waiting courses that a committed entry contains.
-    pub fn told(&mut self, batch: &Batch) {
+    pub fn on_decided(&mut self, batch: &Batch) {
         if let Batch::Courses(told) = batch {
             self.waiting.retain(|course| told.iter().all(|known| known.view != course.view));
         }
@@ -120,7 +120,7 @@ impl Courses {
 
 impl Coordinator {
     /// Sends the next batch. Sends the courses instead if no batch is ready, or if they are overdue.
-    pub(super) fn form_or_tell(&mut self, now: Now, out: &mut Effects) {
+    pub(super) fn send_next(&mut self, now: Now, out: &mut Effects) {
         if self.leaving.is_waiting() {
             // Without this check, a decided but unanswered removal would be sent again.
             if self.may_send() {
@@ -140,30 +140,30 @@ impl Coordinator {
         if now.elapsed < busy {
             self.form(now, out);
         }
-        if idle <= now.elapsed && self.may_tell() {
-            self.tell_courses(now, out);
+        if idle <= now.elapsed && self.may_log_timings() {
+            self.log_timings(now, out);
         }
     }
 
     /// Whether an entry may be sent that no client waits for.
-    pub(super) fn may_tell(&self) -> bool {
+    pub(super) fn may_log_timings(&self) -> bool {
         self.is_idle() && self.may_send()
     }
 
-    fn tell_courses(&mut self, now: Now, out: &mut Effects) {
+    fn log_timings(&mut self, now: Now, out: &mut Effects) {
         self.courses.due_at = None;
         self.courses.close();
         if self.courses.waiting.is_empty() {
             return;
         }
-        self.lock_then_tell(now, Batch::Courses(self.courses.waiting.clone()), out)
+        self.lock_then_log(now, Batch::Courses(self.courses.waiting.clone()), out)
     }
 
     /// Requests the lock for an entry without client operations. The entry is sent once the lock is held.
-    pub(super) fn lock_then_tell(&mut self, now: Now, batch: Batch, out: &mut Effects) {
+    pub(super) fn lock_then_log(&mut self, now: Now, batch: Batch, out: &mut Effects) {
         let mut flight = Flight::new(Entry::new(self.end.0.next(), self.end.1, batch).into(), None);
         let owner = LockOwner::Ticket(self.queue.new_ticket());
-        flight.inherited_lock = Some(owner);
+        flight.entry_lock = Some(owner);
         flight.wait(now, self.timing.resend_ms);
         out.tell(Note::Acquire { owner, locks: flight.entry.locks() });
         self.flight = Some(flight);
@@ -171,27 +171,27 @@ impl Coordinator {
 
     /// Lets a ready batch overtake an entry that has waited a while for its lock. That lock may be queued behind a
     /// reader of the whole store, which waits for the batch's locks.
-    pub(super) fn give_way(&mut self, now: Now, out: &mut Effects) {
+    pub(super) fn yield_to_batch(&mut self, now: Now, out: &mut Effects) {
         let waits = |flight: &Flight| flight.stage == Stage::Locking && flight.resend_at <= now.elapsed;
         let Some(flight) = self.flight.as_ref().filter(|flight| waits(flight)) else { return };
         if self.phase != Phase::Serving || !self.queue.is_ready() {
             return;
         }
         if let Batch::Courses(_) = flight.entry.batch {
-            self.courses.put_off(now.elapsed, self.timing.resend_ms);
+            self.courses.postpone(now.elapsed, self.timing.resend_ms);
         }
-        self.untell(out);
+        self.cancel_unsent(out);
         self.form(now, out);
     }
 
     /// Drops an unsent entry without client operations. A hand-over does this too, so that a join that locks the
     /// store cannot delay it.
-    pub(super) fn untell(&mut self, out: &mut Effects) {
+    pub(super) fn cancel_unsent(&mut self, out: &mut Effects) {
         let unsent = |flight: &mut Flight| {
             flight.stage == Stage::Locking
                 && matches!(flight.entry.batch, Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_))
         };
         let unsent = self.flight.take_if(unsent);
-        out.release(unsent.and_then(|flight| flight.inherited_lock))
+        out.release(unsent.and_then(|flight| flight.entry_lock))
     }
 }

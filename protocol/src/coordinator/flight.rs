@@ -2,7 +2,7 @@
 //!
 //! Not here: what follows from a vote (`coordinator.rs`).
 
-use super::queue::Own;
+use super::queue::Clients;
 use crate::ids::{Attempt, Index, Millis, NodeId, Now, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
@@ -29,16 +29,16 @@ pub(super) struct Flight {
     /// The replicas that voted yes on this attempt or, while committing, acknowledged the commit.
     pub heard: BTreeSet<NodeId>,
     /// The local store was asked to apply the entry, so all later requests to the store see it.
-    pub ordered: bool,
+    pub is_apply_requested: bool,
     /// The local store has applied the entry.
     pub applied: bool,
     /// Every replica of some view voted yes: it can never be aborted any more.
     pub decided: bool,
     /// Locks that the coordinator took for an inherited entry.
-    pub inherited_lock: Option<LockOwner>,
-    /// Whether `inherited_lock` is granted.
+    pub entry_lock: Option<LockOwner>,
+    /// Whether `entry_lock` is granted.
     pub lock_held: bool,
-    pub own: Option<Own>,
+    pub own: Option<Clients>,
     /// When the latest yes vote arrived, or this stage began.
     pub heard_at: Millis,
     /// When it was first sent for votes.
@@ -55,16 +55,16 @@ pub(super) struct Flight {
 
 impl Flight {
     /// An entry that has not been sent in this view yet.
-    pub fn new(entry: Arc<Entry>, own: Option<Own>) -> Self {
+    pub fn new(entry: Arc<Entry>, own: Option<Clients>) -> Self {
         Self {
             entry,
             attempt: Attempt(0),
             stage: Stage::Locking,
             heard: BTreeSet::new(),
-            ordered: false,
+            is_apply_requested: false,
             applied: false,
             decided: false,
-            inherited_lock: None,
+            entry_lock: None,
             lock_held: false,
             own,
             heard_at: Millis(0),
@@ -108,7 +108,7 @@ impl Flight {
     /// Returns the lock owners of a decided entry. Release them only after the store was asked to apply it.
     pub fn locks_to_release(&mut self) -> Vec<LockOwner> {
         let tickets = self.own.as_mut().map(|own| std::mem::take(&mut own.tickets));
-        tickets.into_iter().flatten().chain(self.inherited_lock.take()).collect()
+        tickets.into_iter().flatten().chain(self.entry_lock.take()).collect()
     }
 
     /// Stops sending until this node leads the next view.

@@ -91,14 +91,14 @@ impl Coordinator {
                 end = (flight.entry.index, flight.entry.hash);
                 self.inherited.push_back(flight);
             } else {
-                out.release(flight.inherited_lock);
+                out.release(flight.entry_lock);
             }
         }
         for flight in &mut self.inherited {
             let locks = flight.entry.locks();
-            if flight.own.is_none() && flight.inherited_lock.is_none() && !locks.is_empty() {
+            if flight.own.is_none() && flight.entry_lock.is_none() && !locks.is_empty() {
                 let owner = LockOwner::Ticket(self.queue.new_ticket());
-                flight.inherited_lock = Some(owner);
+                flight.entry_lock = Some(owner);
                 out.tell(Note::Acquire { owner, locks });
             }
         }
@@ -124,43 +124,43 @@ impl Coordinator {
         let took_ms = self.courses.serves(now.elapsed, self.timing.resend_ms);
         out.announce(format!("serves as primary of view {} ({took_ms} ms after it was in force)", view.number));
         out.tell(Note::Serving { view: view.number });
-        self.tell_settled_if_serving(out);
+        self.answer_settled(out);
         if let Some(error @ OperationError::TooFewReplicas { .. }) = self.refusal() {
-            self.turn_away(&Answer::Failed(error), out);
+            self.reject_queued(&Answer::Failed(error), out);
         }
         self.queue.serve(now.elapsed.plus(self.timing.lock_timeout_ms));
-        self.ask_store(out);
-        self.form_or_tell(now, out);
-        self.see_off(now, out);
+        self.validate(out);
+        self.send_next(now, out);
+        self.evict_leavers(now, out);
     }
 
     /// Strict two-phase locking here too: an inherited entry is sent once its locks are held.
     fn lock_then_send(&mut self, now: Now, flight: Flight, out: &mut Effects) {
-        if flight.inherited_lock.is_none() || flight.lock_held {
+        if flight.entry_lock.is_none() || flight.lock_held {
             return self.send_for_votes(now, flight, out);
         }
         self.flight = Some(flight);
     }
 
     /// answers the clients of decided batches once this primary's next view entry is committed.
-    pub(super) fn tell_settled_if_serving(&mut self, out: &mut Effects) {
+    pub(super) fn answer_settled(&mut self, out: &mut Effects) {
         if !matches!(self.phase, Phase::Serving | Phase::HandingOver { .. }) {
             return;
         }
         // An applied abort has an empty list of outcomes.
         let applied: Vec<_> = self.settled.extract_if(.., |(_, own)| own.outcomes.is_some()).collect();
         for (index, own) in applied {
-            self.tell_all(index, own, out);
+            self.answer_batch(index, own, out);
         }
     }
 
     /// unsent operations never took effect. Sent ones may have.
     fn stop_leading(&mut self, out: &mut Effects) {
-        self.turn_away(&Answer::Failed(self.not_primary()), out);
+        self.reject_queued(&Answer::Failed(self.not_primary()), out);
         let flights = self.committing.drain(..).chain(self.flight.take()).chain(self.inherited.drain(..));
         let mut owns: Vec<_> = self.settled.drain(..).map(|(_, own)| own).collect();
         for flight in flights {
-            out.release(flight.inherited_lock);
+            out.release(flight.entry_lock);
             owns.extend(flight.own);
         }
         for own in owns {
@@ -177,7 +177,7 @@ impl Coordinator {
     }
 
     /// Gives this answer to all unsent operations. They never took effect.
-    pub(super) fn turn_away(&mut self, answer: &Answer, out: &mut Effects) {
+    pub(super) fn reject_queued(&mut self, answer: &Answer, out: &mut Effects) {
         let requests = self.queue.clear(out).into_iter().flat_map(|pending| pending.requests);
         out.answer_all(requests, answer);
     }

@@ -74,7 +74,7 @@ impl Coordinator {
     }
 
     /// The reason why this peer should leave, if any.
-    fn leaver(&self, peer: &Peer) -> Option<Leave> {
+    fn leave_reason(&self, peer: &Peer) -> Option<Leave> {
         let is_me = peer.voter == self.me.voter;
         let has_asked = peer.voter.node().is_some_and(|id| self.leaving.drained.contains(&id));
         match self.leaving.members.is_removed(peer) {
@@ -84,10 +84,10 @@ impl Coordinator {
     }
 
     /// Returns a refusal if too few replicas would remain without this voter.
-    fn spares(&self, view: &View, voter: &Voter) -> Option<OperatorRefusal> {
+    fn min_replicas_refusal(&self, view: &View, voter: &Voter) -> Option<OperatorRefusal> {
         let goes = |peer: &Peer| {
             let is_asked_for = self.leaving.waiting.iter().any(|(_, whom)| *whom == peer.voter);
-            peer.voter == *voter || is_asked_for || self.leaver(peer).is_some()
+            peer.voter == *voter || is_asked_for || self.leave_reason(peer).is_some()
         };
         let left = view.replica_peers().filter(|peer| !goes(peer)).count();
         let needed = self.copies_min();
@@ -101,9 +101,13 @@ impl Coordinator {
     }
 
     /// The reason to refuse a removal, if any.
-    fn objection(&self, view: &View, voter: &Voter) -> Option<OperatorRefusal> {
+    fn removal_refusal(&self, view: &View, voter: &Voter) -> Option<OperatorRefusal> {
         let is_known = self.leaving.members.knows(voter) || view.seat(voter).is_some();
-        if is_known { self.spares(view, voter) } else { Some(OperatorRefusal::Unknown { voter: voter.clone() }) }
+        if is_known {
+            self.min_replicas_refusal(view, voter)
+        } else {
+            Some(OperatorRefusal::Unknown { voter: voter.clone() })
+        }
     }
 
     pub(super) fn on_operator(&mut self, now: Now, request: RequestId, call: OperatorCall, out: &mut Effects) {
@@ -126,7 +130,7 @@ impl Coordinator {
         }
         let known = match self.leaving.members.has_left(&voter) {
             true => Some(OperatorAnswer::Removed),
-            false => self.objection(&view, &voter).map(OperatorAnswer::Refused),
+            false => self.removal_refusal(&view, &voter).map(OperatorAnswer::Refused),
         };
         if let Some(answer) = known {
             return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
@@ -140,14 +144,14 @@ impl Coordinator {
     /// Starts the next removal. Its entry is sent once its lock is held.
     pub(super) fn form_removal(&mut self, now: Now, out: &mut Effects) {
         while let Some((_, voter)) = self.leaving.waiting.first().cloned() {
-            let refusal = self.view.as_ref().and_then(|view| self.objection(view, &voter));
+            let refusal = self.view.as_ref().and_then(|view| self.removal_refusal(view, &voter));
             let answer = match refusal {
                 // Committed by an earlier view's primary, and so by every replica of the view that serves now.
                 _ if self.leaving.members.has_left(&voter) => OperatorAnswer::Removed,
                 // Since the request, the view has shrunk, or has lost a voter that no view entry ever listed.
                 Some(refusal) => OperatorAnswer::Refused(refusal),
                 None => {
-                    return self.lock_then_tell(now, Batch::Remove(voter), out);
+                    return self.lock_then_log(now, Batch::Remove(voter), out);
                 }
             };
             self.leaving.done(&voter, &answer, out);
@@ -156,7 +160,7 @@ impl Coordinator {
     }
 
     /// Answers the callers of a removal or an upgrade that every replica has committed.
-    pub(super) fn removed(&mut self, batch: &Batch, out: &mut Effects) {
+    pub(super) fn answer_operator(&mut self, batch: &Batch, out: &mut Effects) {
         match batch {
             Batch::Remove(voter) => self.leaving.done(voter, &OperatorAnswer::Removed, out),
             Batch::Upgrade(version) => self.upgrade.done(*version, out),
@@ -166,7 +170,7 @@ impl Coordinator {
 
     pub(super) fn on_members(&mut self, now: Now, members: Members, out: &mut Effects) {
         self.leaving.members = members;
-        self.see_off(now, out)
+        self.evict_leavers(now, out)
     }
 
     /// drains this node, or ends its drain.
@@ -175,7 +179,7 @@ impl Coordinator {
         let refusal = match &self.view {
             _ if !on => None,
             _ if me.voter.node().is_none() => Some(OperatorRefusal::HoldsNothing { voter: me.voter.clone() }),
-            Some(view) if view.lists(&me) => self.spares(view, &me.voter),
+            Some(view) if view.lists(&me) => self.min_replicas_refusal(view, &me.voter),
             Some(_) | None => None,
         };
         if let Some(refusal) = refusal {
@@ -186,7 +190,7 @@ impl Coordinator {
         out.tell(Note::Draining { on });
         let answer = if on { OperatorAnswer::Draining } else { OperatorAnswer::DrainEnded };
         out.answer(request, Answer::Operator(answer));
-        self.see_off(now, out);
+        self.evict_leavers(now, out);
     }
 
     /// another replica is drained.
@@ -196,7 +200,7 @@ impl Coordinator {
         }
         let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
         match from.voter.node().filter(|_| known.is_some() && self.is_leading()) {
-            Some(id) if self.leaving.drained.insert(id) => self.see_off(now, out),
+            Some(id) if self.leaving.drained.insert(id) => self.evict_leavers(now, out),
             Some(_) | None => {} // Already leaving, or waiting until it can be spared.
         }
     }
@@ -209,7 +213,7 @@ impl Coordinator {
     }
 
     /// Requests a view without the leaving voters, as far as they can be spared. This node leaves last.
-    pub(super) fn see_off(&mut self, now: Now, out: &mut Effects) {
+    pub(super) fn evict_leavers(&mut self, now: Now, out: &mut Effects) {
         let hands_over = matches!(self.phase, Phase::HandingOver { .. });
         self.leaving.again_at = Some(now.elapsed.plus(self.timing.election_retry_ms)).filter(|_| hands_over);
         let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
@@ -217,11 +221,11 @@ impl Coordinator {
         let mut reasons = Vec::new();
         for peer in view.others(&self.me.voter) {
             let is_replica = peer.voter.node().is_some();
-            let Some(why) = self.leaver(&peer).filter(|_| !is_replica || spare > 0) else { continue };
+            let Some(why) = self.leave_reason(&peer).filter(|_| !is_replica || spare > 0) else { continue };
             spare -= usize::from(is_replica);
             reasons.push(Reason::Left { voter: peer.voter, why });
         }
-        let own = self.leaver(&self.me).filter(|_| spare > 0);
+        let own = self.leave_reason(&self.me).filter(|_| spare > 0);
         if reasons.is_empty() && own.is_none() {
             return;
         }
@@ -233,9 +237,9 @@ impl Coordinator {
     }
 
     /// Retries after the campaign has ended or failed.
-    pub(super) fn see_off_again(&mut self, now: Now, out: &mut Effects) {
+    pub(super) fn retry_eviction(&mut self, now: Now, out: &mut Effects) {
         if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) {
-            self.see_off(now, out)
+            self.evict_leavers(now, out)
         }
     }
 
@@ -246,8 +250,8 @@ impl Coordinator {
         let wanted = to.map_or_else(|| others().max(), |to| others().find(|id| *id == to));
         let Some(target) = wanted else { return };
         self.phase = Phase::HandingOver { to: target, leaves, since: now.elapsed };
-        self.untell(out);
-        self.turn_away(&Answer::Failed(self.not_primary()), out);
+        self.cancel_unsent(out);
+        self.reject_queued(&Answer::Failed(self.not_primary()), out);
         out.announce(format!("hands over to node {target}"));
         self.next(now, out);
     }

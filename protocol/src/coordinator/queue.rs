@@ -32,7 +32,7 @@ pub(super) struct Pending {
 
 impl Pending {
     /// The operation as the store validates it: with the key as the client wrote it.
-    fn asked(&self) -> Operation {
+    fn as_written(&self) -> Operation {
         let mut operation = self.operation.clone();
         operation.owner.key = self.quoted.clone().unwrap_or(operation.owner.key);
         operation
@@ -51,7 +51,7 @@ struct Ticket {
 
 /// The waiting clients of a batch that this primary formed itself, with no other primary since.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Own {
+pub(super) struct Clients {
     /// In order of arrival, each with the channel that it touches.
     pub operations: Vec<(ChannelName, Pending)>,
     /// Held until the batch is committed or aborted.
@@ -70,7 +70,7 @@ fn key_hash(key: &KeyOwner) -> u64 {
     xxh3_64(key.key.as_str().as_bytes())
 }
 
-impl Own {
+impl Clients {
     /// The total size of the operations' texts.
     pub fn bytes(&self) -> usize {
         self.operations.iter().map(|(_, pending)| pending.operation.action.text_bytes()).sum()
@@ -87,16 +87,16 @@ pub(super) struct Queue {
     arrivals: Arrival,
     last_ticket: u64,
     waiting: BTreeMap<Arrival, Pending>,
-    /// Operations that still need validation, in order. `asked` holds those that the store validates in `round`.
-    unseen: Vec<Arrival>,
-    asked: Vec<Arrival>,
+    /// Operations that still need validation, in order. `validating` holds those that the store validates in `round`.
+    unvalidated: Vec<Arrival>,
+    validating: Vec<Arrival>,
     round: u64,
     tickets: BTreeMap<u64, Ticket>,
     /// The ticket of a channel that new operations may join.
     open: BTreeMap<ChannelName, u64>,
     keys: BTreeMap<KeyOwner, Arrival>,
     /// Whether validation and locks may be requested. True only while this primary serves.
-    asks: bool,
+    is_serving: bool,
 }
 
 impl Queue {
@@ -107,9 +107,9 @@ impl Queue {
     pub fn check(&self) {
         assert_eq!(self.keys.len(), self.waiting.len(), "an idempotency key waits at most once (S3)");
         assert_eq!(self.open.len(), self.tickets.len(), "a channel has at most one waiting ticket");
-        let validated = self.waiting.len().checked_sub(self.unseen.len() + self.asked.len());
+        let validated = self.waiting.len().checked_sub(self.unvalidated.len() + self.validating.len());
         assert!(validated >= Some(self.tickets.len()), "each ticket has a validated operation");
-        assert!(self.asks || self.asked.is_empty(), "only a serving primary validates operations (R-16)");
+        assert!(self.is_serving || self.validating.is_empty(), "only a serving primary validates operations (R-16)");
     }
 
     /// A number that no ticket of this process has had.
@@ -128,13 +128,13 @@ impl Queue {
         self.arrivals += 1;
         self.keys.insert(operation.owner.clone(), self.arrivals);
         self.waiting.insert(self.arrivals, Pending { requests: vec![request], operation, quoted });
-        self.unseen.push(self.arrivals);
+        self.unvalidated.push(self.arrivals);
     }
 
     /// The next validation round and its operations, at most one batch. Only one round runs at a time, so rounds grow
     /// with the load.
-    pub fn ask(&mut self, ops_max: usize, bytes_max: usize) -> Option<(u64, Vec<Operation>)> {
-        if !self.asks || !self.asked.is_empty() || self.unseen.is_empty() {
+    pub fn next_validation(&mut self, ops_max: usize, bytes_max: usize) -> Option<(u64, Vec<Operation>)> {
+        if !self.is_serving || !self.validating.is_empty() || self.unvalidated.is_empty() {
             return None;
         }
         self.round += 1;
@@ -143,15 +143,15 @@ impl Queue {
             bytes += self.waiting.get(*arrival).map_or(0, |pending| pending.operation.action.weight());
             bytes <= bytes_max
         };
-        let count = self.unseen.iter().take(ops_max).take_while(fits).count().max(1);
-        self.asked = self.unseen.drain(..count).collect();
-        let operations = self.asked.iter().filter_map(|arrival| self.waiting.get(arrival));
-        Some((self.round, operations.map(Pending::asked).collect()))
+        let count = self.unvalidated.iter().take(ops_max).take_while(fits).count().max(1);
+        self.validating = self.unvalidated.drain(..count).collect();
+        let operations = self.validating.iter().filter_map(|arrival| self.waiting.get(arrival));
+        Some((self.round, operations.map(Pending::as_written).collect()))
     }
 
     /// Valid operations request their locks. The others are returned with their verdicts. An answer to an earlier round
     /// is ignored.
-    pub fn seen(
+    pub fn on_verdicts(
         &mut self,
         round: u64,
         verdicts: Vec<Verdict>,
@@ -162,7 +162,7 @@ impl Queue {
         if round != self.round {
             return refused;
         }
-        for (arrival, verdict) in std::mem::take(&mut self.asked).into_iter().zip(verdicts) {
+        for (arrival, verdict) in std::mem::take(&mut self.validating).into_iter().zip(verdicts) {
             match verdict {
                 Verdict::Valid(channel) => self.join(arrival, channel, until, out),
                 Verdict::Known(..) | Verdict::Failed(_) => {
@@ -175,7 +175,7 @@ impl Queue {
 
     /// Adds the operation to its channel's ticket. A new ticket requests its locks.
     fn join(&mut self, arrival: Arrival, channel: ChannelName, until: Millis, out: &mut Effects) {
-        assert!(self.asks, "clients get locks only while the primary serves (R-16)");
+        assert!(self.is_serving, "clients get locks only while the primary serves (R-16)");
         if let Some(ticket) = self.open.get(&channel).and_then(|number| self.tickets.get_mut(number)) {
             return ticket.arrivals.push(arrival);
         }
@@ -204,13 +204,13 @@ impl Queue {
     }
 
     /// Picks the next batch: granted operations in order of arrival, up to the limits, but at least one.
-    pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis, out: &mut Effects) -> Own {
+    pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis, out: &mut Effects) -> Clients {
         let granted = self.tickets.iter().filter(|(_, ticket)| ticket.granted);
         let granted = granted.flat_map(|(number, ticket)| {
             ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channel.clone())))
         });
         let granted: BTreeMap<Arrival, (u64, ChannelName)> = granted.collect();
-        let mut own = Own::default();
+        let mut own = Clients::default();
         let mut used = BTreeSet::new();
         let mut bytes = 0;
         for (arrival, (number, channel)) in granted {
@@ -240,15 +240,15 @@ impl Queue {
     /// Suspends validation and lock requests until [`Self::serve`]. A lock granted meanwhile could block an inherited
     /// entry, and a verdict could depend on such an entry.
     pub fn hold(&mut self) {
-        self.asks = false;
+        self.is_serving = false;
         self.round += 1;
-        let asked = std::mem::take(&mut self.asked);
-        self.unseen.splice(..0, asked);
+        let validating = std::mem::take(&mut self.validating);
+        self.unvalidated.splice(..0, validating);
     }
 
     /// Resumes validation and lock requests. The timeouts of waiting tickets start now.
     pub fn serve(&mut self, until: Millis) {
-        self.asks = true;
+        self.is_serving = true;
         self.restart_waits(until);
     }
 
@@ -281,8 +281,8 @@ impl Queue {
         out.release(std::mem::take(&mut self.tickets).into_keys().map(LockOwner::Ticket));
         self.open.clear();
         self.keys.clear();
-        self.unseen.clear();
-        self.asked.clear();
+        self.unvalidated.clear();
+        self.validating.clear();
         std::mem::take(&mut self.waiting).into_values().collect()
     }
 }

@@ -21,7 +21,7 @@ impl Coordinator {
     pub(super) fn send_for_votes(&mut self, now: Now, mut flight: Flight, out: &mut Effects) {
         assert!(self.is_leading(), "only the primary of the view in force asks for votes (R-4)");
         assert!(self.flight.is_none(), "one entry is out for votes at a time (R-1)");
-        assert!(flight.inherited_lock.is_none() || flight.lock_held, "an entry is sent under its locks (section 6)");
+        assert!(flight.entry_lock.is_none() || flight.lock_held, "an entry is sent under its locks (section 6)");
         let attempts = flight.own.as_ref().map_or(0, |own| own.attempts);
         if flight.may_abort() && attempts >= self.limits.attempts_max {
             flight.abort();
@@ -57,7 +57,7 @@ impl Coordinator {
     }
 
     /// The sender's id, if it is a replica of the view that this node leads.
-    pub(super) fn answers(&self, from: &Peer, view: ViewNumber) -> Option<NodeId> {
+    pub(super) fn voting_replica(&self, from: &Peer, view: ViewNumber) -> Option<NodeId> {
         let leads = |known: &&Arc<View>| self.is_leading() && known.number == view && known.lists_replica(from);
         let known = self.view.as_ref().filter(leads)?;
         from.voter.node().filter(|id| known.replicas.contains_key(id))
@@ -104,7 +104,7 @@ impl Coordinator {
         if self.sent.len() > SENT_ENTRIES_MAX {
             self.sent.pop_front();
         }
-        self.courses.told(&flight.entry.batch);
+        self.courses.on_decided(&flight.entry.batch);
         self.paced_until = if self.pace_ms > 0 { now.elapsed.plus(self.pace_ms) } else { Millis(0) };
         self.enter(now, &mut flight, Stage::Committing, out);
         self.committing.push_back(flight);
@@ -161,7 +161,7 @@ impl Coordinator {
     pub(super) fn on_applying(&mut self, now: Now, index: Index, out: &mut Effects) {
         let decided = self.committing.iter_mut().filter(|flight| flight.stage == Stage::Committing);
         for flight in decided.filter(|flight| flight.entry.index <= index) {
-            flight.ordered = true;
+            flight.is_apply_requested = true;
             out.release(flight.locks_to_release());
         }
         self.queue.restart_waits(now.elapsed.plus(self.timing.lock_timeout_ms));
@@ -180,7 +180,7 @@ impl Coordinator {
             own.outcomes.get_or_insert_with(|| outcomes.clone());
         }
         self.finish_complete(now, out);
-        self.tell_settled_if_serving(out);
+        self.answer_settled(out);
     }
 
     /// clients are answered only after every replica of the view has acknowledged the commit.
@@ -196,9 +196,9 @@ impl Coordinator {
         for mut flight in done {
             self.tally.entry_ms.add(now.elapsed.since(flight.sent_at.unwrap_or(now.elapsed)));
             out.release(flight.locks_to_release());
-            self.removed(&flight.entry.batch, out);
+            self.answer_operator(&flight.entry.batch, out);
             if let Some(own) = flight.own {
-                self.tell_all(flight.entry.index, own, out);
+                self.answer_batch(flight.entry.index, own, out);
             }
         }
         self.next(now, out);
@@ -206,7 +206,7 @@ impl Coordinator {
 
     pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
         let waiting = self.flight.iter_mut().chain(self.inherited.iter_mut());
-        for flight in waiting.filter(|flight| flight.inherited_lock == Some(owner)) {
+        for flight in waiting.filter(|flight| flight.entry_lock == Some(owner)) {
             flight.lock_held = true;
         }
         let leads = self.is_leading();

@@ -101,7 +101,7 @@ impl Primary {
 
     fn vote_all(&mut self) -> Effects {
         let mut effects = Effects::none();
-        if let Some(owner) = self.machine.flight.as_ref().and_then(|flight| flight.inherited_lock) {
+        if let Some(owner) = self.machine.flight.as_ref().and_then(|flight| flight.entry_lock) {
             effects.append(self.machine.step(at(10), Input::Note(Note::Granted { owner })));
         }
         for id in self.replicas() {
@@ -466,7 +466,7 @@ fn r9_d5_an_inherited_entry_is_never_aborted() {
     let e = entry(1, Hash::default(), "found");
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary = Primary::leading(machine, view(4, 3, &[1, 3], 0), vec![e.clone()], (Index(0), Hash::default()));
-    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its locks");
+    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.entry_lock).expect("it takes its locks");
     assert_eq!(prepares(&primary.machine.step(at(1), Input::Note(Note::Granted { owner }))).len(), 2);
     let _ = primary.vote(1, Some(Refusal::LockTimeout));
     assert_eq!(primary.flight().1, e, "asked again, not aborted");
@@ -482,7 +482,7 @@ fn r9_d5_a_batch_cannot_be_aborted_after_another_node_was_primary() {
     let committed = primary.machine.end;
     let effects = primary.next_view(view(3, 3, &[1, 3], 0), vec![e], committed);
     assert_eq!(answers(&effects), [(RequestId(1), Answer::Failed(OperationError::OutcomeUnknown))]);
-    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("found in the log");
+    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.entry_lock).expect("found in the log");
     let _ = primary.machine.step(at(21), Input::Note(Note::Granted { owner }));
     assert!(!primary.machine.may_abort());
 }
@@ -988,7 +988,7 @@ fn r16_an_inherited_entry_waits_for_its_own_lock_and_no_other() {
     let mut primary = Primary::leading(machine, view(2, 3, &[1, 3], 0), tail, (Index(0), Hash::default()));
     let another = LockOwner::Ticket(1_000);
     assert!(primary.machine.step(at(1), Input::Note(Note::Granted { owner: another })).as_slice().is_empty());
-    let own = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its lock");
+    let own = primary.machine.flight.as_ref().and_then(|flight| flight.entry_lock).expect("it takes its lock");
     assert_eq!(prepares(&primary.machine.step(at(1), Input::Note(Note::Granted { owner: own }))).len(), 2);
 }
 

@@ -103,6 +103,6 @@ impl Coordinator {
             self.next(now, out);
             return;
         }
-        self.lock_then_tell(now, Batch::Upgrade(NEWEST), out)
+        self.lock_then_log(now, Batch::Upgrade(NEWEST), out)
     }
 }

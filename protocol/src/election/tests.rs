@@ -205,7 +205,7 @@ fn r12_a_victory_of_another_view_or_of_a_stranger_changes_nothing() {
             PeerMessage::Victory { view: view(number, from, &[1, 2, 3, 4], 0), decision: None },
         );
         let _ = election.step(at(2), heard);
-        matches!(election.phase, Phase::Resting { .. })
+        matches!(election.phase, Phase::BackingOff { .. })
     };
     assert!(victory(4, 1), "its primary leads after all");
     assert!(!victory(4, 2), "of a view that is not in force here");

@@ -12,7 +12,7 @@ use std::sync::Arc;
 impl Replica {
     /// The view in force, if this node may answer a ballot for `view`. No later view may be known, this node must be a
     /// voter, and the sender must be a replica. `on_heard` informs a sender that is behind.
-    fn electorate(&self, from: &Peer, view: ViewNumber) -> Option<Arc<View>> {
+    fn view_if_voter(&self, from: &Peer, view: ViewNumber) -> Option<Arc<View>> {
         let known = self.view.as_ref()?;
         let fits = known.number == view && self.adopting.is_none() && known.lists(&self.me);
         (fits && known.lists_replica(from)).then(|| known.clone())
@@ -20,7 +20,7 @@ impl Replica {
 
     /// changes nothing. A voter that does not suspect the primary says no to anyone but the primary.
     pub(super) fn on_trial(&self, from: &Peer, view: ViewNumber, campaign: u64, out: &mut Effects) {
-        if let Some(known) = self.electorate(from, view) {
+        if let Some(known) = self.view_if_voter(from, view) {
             // A node that knows that its history has diverged must not lead.
             let unfit = *from == self.me && self.diverged;
             let willing = !unfit && (self.suspects.is_some() || known.is_primary(from));
@@ -32,15 +32,15 @@ impl Replica {
 
     /// R-13, phase 1. The promise is durable before it is sent.
     pub(super) fn on_promise(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, out: &mut Effects) {
-        let Some(known) = self.electorate(from, view).filter(|_| from.voter.node() == Some(ballot.node)) else {
+        let Some(known) = self.view_if_voter(from, view).filter(|_| from.voter.node() == Some(ballot.node)) else {
             return;
         };
         let answer = |answer| PeerMessage::Promised { view, ballot, answer };
         if let Some(higher) = self.promised.filter(|promised| *promised > ballot) {
-            return self.say_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
+            return self.reply_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
         }
         self.promised = Some(ballot);
-        self.say_when_durable(&known, from, answer(BallotAnswer::Yes(self.accepted.clone())), out)
+        self.reply_when_durable(&known, from, answer(BallotAnswer::Yes(self.accepted.clone())), out)
     }
 
     /// R-14, phase 2: from here on this node votes on nothing and confirms nothing in this view any more.
@@ -53,21 +53,22 @@ impl Replica {
         out: &mut Effects,
     ) {
         let fits = proposal.number == view.next() && from.voter.node() == Some(ballot.node);
-        let Some(known) = self.electorate(from, view).filter(|known| fits && proposal.cluster == known.cluster) else {
+        let Some(known) = self.view_if_voter(from, view).filter(|known| fits && proposal.cluster == known.cluster)
+        else {
             return;
         };
         let answer = |answer| PeerMessage::Accepted { view, ballot, answer };
         if let Some(higher) = self.promised.filter(|promised| *promised > ballot) {
-            return self.say_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
+            return self.reply_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
         }
         self.promised = Some(ballot);
         self.accepted = Some((ballot, proposal));
-        self.say_when_durable(&known, from, answer(BallotAnswer::Yes(None)), out)
+        self.reply_when_durable(&known, from, answer(BallotAnswer::Yes(None)), out)
     }
 
     /// A refusal waits for the flush too. A promise that a hung disk never stores must not block healthy nodes.
-    fn say_when_durable(&mut self, view: &View, to: &Peer, message: PeerMessage, out: &mut Effects) {
-        let after = AfterWrite::Say { to: to.address.clone(), view: view.number, message };
+    fn reply_when_durable(&mut self, view: &View, to: &Peer, message: PeerMessage, out: &mut Effects) {
+        let after = AfterWrite::Reply { to: to.address.clone(), view: view.number, message };
         self.write_vote(self.vote_record(view), after, out)
     }
 }

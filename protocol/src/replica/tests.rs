@@ -483,8 +483,9 @@ fn r6_the_commit_index_of_an_entry_that_does_not_follow_commits_nothing() {
     let _ = run(&mut replica, prepare(1, 1, &left_over));
     let (attempt, commit_index) = (Attempt(3), Index(1));
     let next = entry(2, decided.hash, "next");
-    let ask = Input::Peer(node(3), PeerMessage::Prepare { view: ViewNumber(1), attempt, entry: next, commit_index });
-    assert_eq!(run(&mut replica, ask), [("3".to_owned(), vote(1, 3, 2, Some(Refusal::Gap(Index(0)))))]);
+    let prepare =
+        Input::Peer(node(3), PeerMessage::Prepare { view: ViewNumber(1), attempt, entry: next, commit_index });
+    assert_eq!(run(&mut replica, prepare), [("3".to_owned(), vote(1, 3, 2, Some(Refusal::Gap(Index(0)))))]);
     assert_eq!(replica.slots.committed, (Index(0), Hash::default()), "another entry is decided at that index");
 }
 

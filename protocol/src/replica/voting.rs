@@ -21,7 +21,7 @@ const APPLY_WITHIN_MS: u64 = 10;
 
 /// A vote request.
 #[derive(Clone, Debug)]
-pub(super) struct Ask {
+pub(super) struct Prepare {
     pub from: Peer,
     pub view: ViewNumber,
     pub attempt: Attempt,
@@ -31,8 +31,8 @@ pub(super) struct Ask {
 
 /// An entry whose locks this node waits for; nothing in the log has changed for it yet.
 #[derive(Clone, Debug)]
-pub(super) struct Waiting {
-    ask: Ask,
+pub(super) struct LockWait {
+    prepare: Prepare,
     lock: u64,
     since: Millis,
     /// When the wait fails.
@@ -41,8 +41,8 @@ pub(super) struct Waiting {
 
 impl Replica {
     /// the reasons to vote no that do not depend on the log.
-    fn refusal(&self, ask: &Ask) -> Option<Refusal> {
-        if ask.view < self.number() || self.adopting.is_some() {
+    fn refusal(&self, prepare: &Prepare) -> Option<Refusal> {
+        if prepare.view < self.number() || self.adopting.is_some() {
             return Some(Refusal::StaleView);
         }
         if let Some((ballot, _)) = &self.accepted {
@@ -51,92 +51,93 @@ impl Replica {
         if self.diverged {
             return Some(Refusal::Storage);
         }
-        (ask.from != self.me && !ask.entry.is_intact()).then_some(Refusal::Malformed)
+        (prepare.from != self.me && !prepare.entry.is_intact()).then_some(Refusal::Malformed)
     }
 
-    pub(super) fn on_prepare(&mut self, now: Now, ask: Ask, out: &mut Effects) {
+    pub(super) fn on_prepare(&mut self, now: Now, prepare: Prepare, out: &mut Effects) {
         let Some(known) = &self.view else { return };
-        let refusal = self.refusal(&ask);
+        let refusal = self.refusal(&prepare);
         // Only the view's primary gets a vote, but an earlier primary learns that it is behind.
-        if refusal != Some(Refusal::StaleView) && !(known.is_primary(&ask.from) && known.lists_replica(&self.me)) {
+        if refusal != Some(Refusal::StaleView) && !(known.is_primary(&prepare.from) && known.lists_replica(&self.me)) {
             return;
         }
         if refusal.is_some() {
-            return vote(&ask, refusal, out);
+            return vote(&prepare, refusal, out);
         }
-        let judgement = self.slots.judge(ask.view, ask.attempt, &ask.entry);
-        if !matches!(judgement, Judgement::Refuse(_)) && ask.commit_index < ask.entry.index {
-            self.commit_below(now, ask.commit_index, out); // `prev_hash` matches, so earlier entries do.
+        let judgement = self.slots.judge(prepare.view, prepare.attempt, &prepare.entry);
+        if !matches!(judgement, Judgement::Refuse(_)) && prepare.commit_index < prepare.entry.index {
+            self.commit_through(now, prepare.commit_index, out); // `prev_hash` matches, so earlier entries do.
         }
         match judgement {
-            Judgement::Refuse(refusal) => vote(&ask, Some(refusal), out),
-            Judgement::Committed => vote(&ask, None, out),
-            Judgement::Repeated => self.repeat_vote(&ask, out),
-            Judgement::Restamp => self.restamp(&ask, out),
-            Judgement::Put => self.lock_then_put(now, ask, out),
+            Judgement::Refuse(refusal) => vote(&prepare, Some(refusal), out),
+            Judgement::Committed => vote(&prepare, None, out),
+            Judgement::Repeated => self.repeat_vote(&prepare, out),
+            Judgement::Restamp => self.restamp(&prepare, out),
+            Judgement::Put => self.lock_then_put(now, prepare, out),
         }
     }
 
-    fn repeat_vote(&mut self, ask: &Ask, out: &mut Effects) {
-        match self.slots.slot_mut(ask.entry.index) {
-            Some(slot) if slot.durable => vote(ask, None, out), // The first vote may have been lost.
-            Some(_) | None => {}                                // It is being written.
+    fn repeat_vote(&mut self, prepare: &Prepare, out: &mut Effects) {
+        match self.slots.slot_mut(prepare.entry.index) {
+            Some(slot) if slot.durable => vote(prepare, None, out), // The first vote may have been lost.
+            Some(_) | None => {}                                    // It is being written.
         }
     }
 
     /// Makes the new attempt durable before the repeated yes. Otherwise a late copy of an earlier attempt could replace
     /// the entry.
-    fn restamp(&mut self, ask: &Ask, out: &mut Effects) {
-        if let Some(slot) = self.slots.slot_mut(ask.entry.index) {
-            slot.stamp = (ask.view, ask.attempt);
+    fn restamp(&mut self, prepare: &Prepare, out: &mut Effects) {
+        if let Some(slot) = self.slots.slot_mut(prepare.entry.index) {
+            slot.stamp = (prepare.view, prepare.attempt);
             slot.durable = false;
         }
-        self.write(ask, out)
+        self.write(prepare, out)
     }
 
-    fn lock_then_put(&mut self, now: Now, ask: Ask, out: &mut Effects) {
+    fn lock_then_put(&mut self, now: Now, prepare: Prepare, out: &mut Effects) {
         if let Some(waiting) = &self.waiting {
-            let (known, this) = (&waiting.ask, &ask);
+            let (known, this) = (&waiting.prepare, &prepare);
             if known.view == this.view && known.attempt >= this.attempt {
                 return; // A copy of a request that already waits or was given up.
             }
         }
-        let index = ask.entry.index;
+        let index = prepare.entry.index;
         self.stop_waiting(out);
-        let locks = ask.entry.locks();
+        let locks = prepare.entry.locks();
         self.unlock_from(index, out);
-        if ask.from == self.me || locks.is_empty() {
-            return self.put(ask, None, out);
+        if prepare.from == self.me || locks.is_empty() {
+            return self.put(prepare, None, out);
         }
         let lock = self.new_lock();
         out.tell(Note::Acquire { owner: LockOwner::Slot(lock), locks });
-        self.waiting = Some(Waiting { ask, lock, since: now.elapsed, until: now.elapsed.plus(self.lock_timeout_ms) });
+        self.waiting =
+            Some(LockWait { prepare, lock, since: now.elapsed, until: now.elapsed.plus(self.lock_timeout_ms) });
     }
 
-    fn put(&mut self, ask: Ask, lock: Option<u64>, out: &mut Effects) {
-        let stamp = (ask.view, ask.attempt);
-        let dropped = self.slots.put(Slot { entry: ask.entry.clone(), stamp, durable: false, lock });
+    fn put(&mut self, prepare: Prepare, lock: Option<u64>, out: &mut Effects) {
+        let stamp = (prepare.view, prepare.attempt);
+        let dropped = self.slots.put(Slot { entry: prepare.entry.clone(), stamp, durable: false, lock });
         assert!(dropped.iter().all(|slot| slot.lock.is_none()), "a replaced entry has released its locks (R-5)");
-        self.write(&ask, out);
+        self.write(&prepare, out);
         self.log_position(out);
     }
 
-    fn write(&mut self, ask: &Ask, out: &mut Effects) {
-        assert_eq!(ask.view, self.number(), "a replica votes only in the view in force (R-5)");
+    fn write(&mut self, prepare: &Prepare, out: &mut Effects) {
+        assert_eq!(prepare.view, self.number(), "a replica votes only in the view in force (R-5)");
         assert!(self.accepted.is_none(), "a replica logs no entry after it accepted the next view (R-14)");
-        assert!(ask.entry.index > self.slots.committed.0, "a committed entry is never replaced (S5)");
+        assert!(prepare.entry.index > self.slots.committed.0, "a committed entry is never replaced (S5)");
         assert!(!self.diverged, "a replica with a diverged history does not vote (R-11)");
         let record = LogRecord {
-            entry: ask.entry.clone(),
-            view: ask.view,
-            attempt: ask.attempt,
-            commit_index: ask.commit_index.min(ask.entry.index.before()),
+            entry: prepare.entry.clone(),
+            view: prepare.view,
+            attempt: prepare.attempt,
+            commit_index: prepare.commit_index.min(prepare.entry.index.before()),
         };
         let write = self.remember_write(AfterWrite::Vote {
-            to: ask.from.address.clone(),
-            view: ask.view,
-            attempt: ask.attempt,
-            index: ask.entry.index,
+            to: prepare.from.address.clone(),
+            view: prepare.view,
+            attempt: prepare.attempt,
+            index: prepare.entry.index,
         });
         out.storage(StorageRequest::WriteLog { write, record });
         self.apply_committed(out);
@@ -164,14 +165,14 @@ impl Replica {
 
     pub(super) fn on_granted(&mut self, owner: LockOwner, out: &mut Effects) {
         let waited = self.waiting.take_if(|waiting| LockOwner::Slot(waiting.lock) == owner);
-        let Some(Waiting { ask, lock, .. }) = waited else { return }; // Already in the log.
-        if let Some(refusal) = self.refusal(&ask) {
+        let Some(LockWait { prepare, lock, .. }) = waited else { return }; // Already in the log.
+        if let Some(refusal) = self.refusal(&prepare) {
             out.tell(Note::Release { owner });
-            vote(&ask, Some(refusal), out);
+            vote(&prepare, Some(refusal), out);
             return;
         }
-        match self.slots.judge(ask.view, ask.attempt, &ask.entry) {
-            Judgement::Put => self.put(ask, Some(lock), out),
+        match self.slots.judge(prepare.view, prepare.attempt, &prepare.entry) {
+            Judgement::Put => self.put(prepare, Some(lock), out),
             Judgement::Refuse(_) | Judgement::Committed | Judgement::Repeated | Judgement::Restamp => {
                 // Something else took the slot meanwhile.
                 out.tell(Note::Release { owner });
@@ -198,7 +199,7 @@ impl Replica {
             return;
         };
         out.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
-        vote(&waiting.ask, Some(Refusal::LockTimeout), out);
+        vote(&waiting.prepare, Some(Refusal::LockTimeout), out);
     }
 
     fn stop_waiting(&mut self, out: &mut Effects) {
@@ -213,7 +214,7 @@ impl Replica {
 
     /// Resets the locks of the entries in doubt for a new view (section 6). An ordinary replica takes them again here,
     /// and the primary in its coordinator. A node that is left out only releases them.
-    pub(super) fn settle_locks(&mut self, view: &View, out: &mut Effects) {
+    pub(super) fn reset_locks(&mut self, view: &View, out: &mut Effects) {
         self.stop_waiting(out);
         self.unlock_from(Index(0), out);
         if !view.lists_replica(&self.me) || self.leads(view) {
@@ -248,14 +249,14 @@ impl Replica {
         if self.slots.hash_at(index) != Some(hash) {
             return;
         }
-        self.commit_below(now, index, out);
+        self.commit_through(now, index, out);
         out.send(to, PeerMessage::Committed { view, attempt, index });
     }
 
     /// the primary's commit index, in an answer to a heartbeat.
     pub(super) fn on_commit_seen(&mut self, now: Now, index: Index, hash: Hash, out: &mut Effects) {
         match self.slots.hash_at(index) {
-            Some(known) if known == hash => self.commit_below(now, index, out),
+            Some(known) if known == hash => self.commit_through(now, index, out),
             Some(_) if index == self.slots.committed.0 && !self.diverged => {
                 self.diverged = true;
                 out.announce(format!(
@@ -268,7 +269,7 @@ impl Replica {
     }
 
     /// Commits the entries up to and including this index, in order.
-    fn commit_below(&mut self, now: Now, index: Index, out: &mut Effects) {
+    fn commit_through(&mut self, now: Now, index: Index, out: &mut Effects) {
         let committed = self.slots.commit_to(index);
         let Some(last) = committed.last().map(|slot| slot.entry.index) else { return };
         self.unapplied.extend(committed.iter().map(|slot| slot.entry.clone()));
@@ -336,7 +337,7 @@ impl Replica {
     }
 }
 
-fn vote(ask: &Ask, refusal: Option<Refusal>, out: &mut Effects) {
-    let (view, attempt, index) = (ask.view, ask.attempt, ask.entry.index);
-    out.send(&ask.from.address, PeerMessage::Vote { view, attempt, index, refusal });
+fn vote(prepare: &Prepare, refusal: Option<Refusal>, out: &mut Effects) {
+    let (view, attempt, index) = (prepare.view, prepare.attempt, prepare.entry.index);
+    out.send(&prepare.from.address, PeerMessage::Vote { view, attempt, index, refusal });
 }

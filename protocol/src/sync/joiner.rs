@@ -5,7 +5,7 @@
 //!   knows. Any other `SyncOk` may be late, and a next view may already rely on this node's data.
 //! - After that, it writes only committed entries and a verified snapshot. It tells `Synced` before it sends `EndSync`,
 //!   because a view may list it at any time from then on.
-//! - A partly installed store is unusable, and needs a new snapshot (`is_scratch`). If a view lists the node in this
+//! - A partly installed store is unusable, and needs a new snapshot (`needs_snapshot`). If a view lists the node in this
 //!   state, the node stops.
 //!
 //! Liveness:
@@ -32,7 +32,7 @@ const BACKOFF_MAX_MS: u64 = 30_000;
 /// Chunks that may be on their way to the disk while the next one is asked for.
 const CHUNKS_IN_FLIGHT_MAX: usize = 2;
 /// Keep-alives per `sync.timeout` while the joiner writes.
-const SIGNS_OF_LIFE: u64 = 4;
+const KEEPALIVES_PER_TIMEOUT: u64 = 4;
 /// The joiner asks other nodes for the view after the source was silent for this number of `seek_interval`s.
 const SILENT_SEEKS: u64 = 2;
 
@@ -96,7 +96,7 @@ enum State {
         ask_at: Millis,
         tries: u64,
     },
-    Taking(Box<Session>),
+    Receiving(Box<Session>),
 }
 
 #[derive(Clone, Debug)]
@@ -110,9 +110,9 @@ pub(super) struct Joiner {
     /// The highest timestamp that this machine knows.
     last_timestamp: Timestamp,
     /// From `SyncOk` on, this machine advances `position`. The replica machine learns it only at the end.
-    is_driving: bool,
+    owns_position: bool,
     /// The local data is unusable: a diverged history, or a partial snapshot.
-    is_scratch: bool,
+    needs_snapshot: bool,
     writes: u64,
     /// Rotates the requests for the view among the other nodes.
     asked: Turns,
@@ -144,8 +144,8 @@ impl Joiner {
             state: State::Idle,
             position: recovered.committed,
             last_timestamp: recovered.last_timestamp,
-            is_driving: false,
-            is_scratch: false,
+            owns_position: false,
+            needs_snapshot: false,
             writes: 0,
             asked: Turns::default(),
             joined_at: None,
@@ -162,10 +162,10 @@ impl Joiner {
         }
         assert!(self.view.as_ref().is_some_and(|view| !view.lists(&self.setup.me)), "only an unlisted node joins");
         assert!(!self.draining, "a drained node does not join (R-26)");
-        let State::Taking(session) = &self.state else { return };
-        assert!(self.is_driving, "only the session advances a joiner's log");
+        let State::Receiving(session) = &self.state else { return };
+        assert!(self.owns_position, "only the session advances a joiner's log");
         let installs = matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. });
-        assert_eq!(installs, self.is_scratch, "entries are applied only to a whole store (R-19)");
+        assert_eq!(installs, self.needs_snapshot, "entries are applied only to a whole store (R-19)");
         if let Phase::Snapshot { in_flight, .. } = &session.phase {
             assert!(in_flight.len() <= CHUNKS_IN_FLIGHT_MAX, "unwritten chunks are bounded");
         }
@@ -179,7 +179,7 @@ impl Joiner {
         match &self.state {
             State::Idle => {}
             State::Seeking { .. } => status.waiting_for.clone_from(&self.obstacle),
-            State::Taking(session) => {
+            State::Receiving(session) => {
                 let phase = match session.phase {
                     Phase::Snapshot { .. } | Phase::Installing { .. } => "snapshot",
                     Phase::Asking | Phase::Writing { .. } => "entries",
@@ -199,18 +199,18 @@ impl Joiner {
     }
 
     pub fn on_log_position(&mut self, committed: (Index, Hash)) {
-        if !self.is_driving {
+        if !self.owns_position {
             self.position = committed;
         }
     }
 
     /// Nothing happens until a view leaves this node out, because its log and its vote still count.
     pub fn on_diverged(&mut self, now: Now, out: &mut Effects) {
-        if matches!(&self.state, State::Taking(session) if matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. }))
+        if matches!(&self.state, State::Receiving(session) if matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. }))
         {
             return; // Already joining from scratch.
         }
-        self.is_scratch = true;
+        self.needs_snapshot = true;
         if !matches!(self.state, State::Idle) {
             self.seek(now, 0, "its history is not the primary's: it joins from scratch", out);
         }
@@ -228,7 +228,7 @@ impl Joiner {
             self.on_listed(now, view.number, out);
         } else if self.draining {
             self.stay_out(out);
-        } else if !self.is_given_by_primary(view) {
+        } else if !self.is_source_primary(view) {
             let delay_ms = self.backoff_ms(now);
             let reason = format!("not listed in view {}", view.number);
             self.seek(now, delay_ms, &reason, out);
@@ -236,20 +236,20 @@ impl Joiner {
     }
 
     /// the session goes on when another view of the same primary was decided.
-    fn is_given_by_primary(&self, view: &View) -> bool {
-        matches!(&self.state, State::Taking(session) if view.is_primary(&session.source))
+    fn is_source_primary(&self, view: &View) -> bool {
+        matches!(&self.state, State::Receiving(session) if view.is_primary(&session.source))
     }
 
     fn on_listed(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
         let state = std::mem::replace(&mut self.state, State::Idle);
-        if self.is_driving && self.is_scratch {
+        if self.owns_position && self.needs_snapshot {
             return out.halt(format!("view {view} lists this node, whose store is not whole"));
         }
         if !matches!(state, State::Idle) {
             self.joined_at = Some(now.elapsed);
             out.announce(format!("joined in view {view}, at entry {}", self.position.0));
         }
-        self.is_driving = false;
+        self.owns_position = false;
     }
 
     /// the back-off doubles each time that the node is set offline soon after it joined.
@@ -305,7 +305,7 @@ impl Joiner {
 
     /// The position to continue from. Its hash is `SCRATCH_HASH` if the local data is unusable.
     fn base(&self) -> (Index, Hash) {
-        if self.is_scratch { (Index(0), SCRATCH_HASH) } else { self.position }
+        if self.needs_snapshot { (Index(0), SCRATCH_HASH) } else { self.position }
     }
 
     /// Asks the primary of the known view, which alone can admit this node. Each retry also asks another node, in turn,
@@ -353,10 +353,10 @@ impl Joiner {
         match &self.state {
             State::Idle => {}
             State::Seeking { .. } => self.say(why, out), // It asks again in a while anyway.
-            State::Taking(session) if Some(session.id) == id && session.source == *from => {
+            State::Receiving(session) if Some(session.id) == id && session.source == *from => {
                 self.seek(now, self.setup.timing.seek_interval_ms, &why, out);
             }
-            State::Taking(_) => {} // Late.
+            State::Receiving(_) => {} // Late.
         }
     }
 
@@ -375,7 +375,7 @@ impl Joiner {
             return;
         }
         let is_usable = match start {
-            SyncFrom::Log(index) => !self.is_scratch && index <= self.position.0,
+            SyncFrom::Log(index) => !self.needs_snapshot && index <= self.position.0,
             SyncFrom::Snapshot { .. } => true,
         };
         if !is_usable {
@@ -387,7 +387,7 @@ impl Joiner {
     /// The only place where local data is dropped.
     fn begin(&mut self, now: Now, source: Peer, nonce: u64, (id, start): (SessionId, SyncFrom), out: &mut Effects) {
         out.tell(Note::SyncBegan { from: start });
-        self.is_driving = true;
+        self.owns_position = true;
         self.obstacle.clear();
         let phase = match start {
             SyncFrom::Log(_) => {
@@ -398,14 +398,14 @@ impl Joiner {
             SyncFrom::Snapshot { index, hash, last_timestamp } => {
                 out.announce(format!("{} sends a snapshot at entry {index}", source.voter));
                 out.storage(StorageRequest::InstallBegin);
-                self.is_scratch = true;
+                self.needs_snapshot = true;
                 self.position = (Index(0), Hash::default());
                 self.last_timestamp = last_timestamp;
                 let target = (index, hash);
                 Phase::Snapshot { target, cursor: None, is_asking: true, in_flight: BTreeSet::new() }
             }
         };
-        self.state = State::Taking(Box::new(Session {
+        self.state = State::Receiving(Box::new(Session {
             id,
             source,
             nonce,
@@ -424,7 +424,7 @@ impl Joiner {
 
     fn session(&mut self) -> Option<&mut Session> {
         match &mut self.state {
-            State::Taking(session) => Some(session),
+            State::Receiving(session) => Some(session),
             State::Idle | State::Seeking { .. } => None,
         }
     }
@@ -438,10 +438,11 @@ impl Joiner {
     /// Sends the request of the current phase, or a keep-alive during a write.
     fn send_again(&mut self, now: Now, out: &mut Effects) {
         let (position, base) = (self.position, self.base());
-        let (resend_ms, sign_ms) = (self.setup.timing.resend_ms, self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE);
+        let (resend_ms, keepalive_ms) =
+            (self.setup.timing.resend_ms, self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT);
         let Some(session) = self.session() else { return };
         let is_writing = session.is_writing();
-        session.repeat_at = now.elapsed.plus(if is_writing { sign_ms } else { resend_ms });
+        session.repeat_at = now.elapsed.plus(if is_writing { keepalive_ms } else { resend_ms });
         let id = session.id;
         let letter = match &session.phase {
             Phase::Snapshot { cursor, is_asking: true, .. } => {
@@ -458,11 +459,11 @@ impl Joiner {
 
     /// Changes the phase. A phase that writes schedules the next keep-alive.
     fn set_phase(&mut self, now: Now, phase: Phase) {
-        let sign_ms = self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE;
+        let keepalive_ms = self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT;
         if let Some(session) = self.session() {
             session.phase = phase;
             if session.is_writing() {
-                session.repeat_at = now.elapsed.plus(sign_ms);
+                session.repeat_at = now.elapsed.plus(keepalive_ms);
             }
         }
     }
@@ -474,7 +475,7 @@ impl Joiner {
 
     pub fn on_chunk(&mut self, now: Now, from: &Peer, id: SessionId, chunk: Chunk, out: &mut Effects) {
         let write = self.next_write();
-        let sign_ms = self.setup.timing.sync_timeout_ms / SIGNS_OF_LIFE;
+        let keepalive_ms = self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT;
         let Some(session) = self.heard(now, from, id) else { return };
         let Phase::Snapshot { target, cursor, is_asking, in_flight } = &mut session.phase else { return };
         if !*is_asking || *cursor != chunk.cursor {
@@ -491,7 +492,7 @@ impl Joiner {
         in_flight.insert(write);
         *is_asking = !chunk.last && in_flight.len() < CHUNKS_IN_FLIGHT_MAX;
         let is_asking = *is_asking;
-        session.repeat_at = now.elapsed.plus(sign_ms);
+        session.repeat_at = now.elapsed.plus(keepalive_ms);
         out.storage(StorageRequest::InstallChunk { write, pairs: chunk.pairs });
         if chunk.last {
             let write = self.next_write();
@@ -517,7 +518,7 @@ impl Joiner {
                 let (index, hash) = *target;
                 session.heard_at = now.elapsed;
                 self.position = (index, hash);
-                self.is_scratch = false;
+                self.needs_snapshot = false;
                 self.set_phase(now, Phase::Asking);
                 out.announce(format!("the snapshot at entry {index} is installed"));
                 self.send_again(now, out);
@@ -546,7 +547,7 @@ impl Joiner {
                 self.seek(now, delay_ms, "the snapshot did not end at the announced entry", out);
             }
             Some(Phase::Writing { write, .. }) if *write == failed => {
-                self.is_scratch = true;
+                self.needs_snapshot = true;
                 self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
             }
             Some(_) | None => {} // An earlier session's.
@@ -563,7 +564,7 @@ impl Joiner {
             return; // Repeated, reordered or corrupt. The retry fetches the missing entries.
         }
         let Some(end) = end_of_chain(position, &given.entries) else {
-            self.is_scratch = true;
+            self.needs_snapshot = true;
             let delay_ms = self.setup.timing.seek_interval_ms;
             self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
             return;
@@ -586,7 +587,7 @@ impl Joiner {
 
     /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
     fn end(&mut self, now: Now, out: &mut Effects) {
-        assert!(!self.is_scratch, "a join ends only with a whole store (R-21)");
+        assert!(!self.needs_snapshot, "a join ends only with a whole store (R-21)");
         let (index, hash) = self.position;
         out.tell(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
         if let Some(session) = self.session() {
@@ -605,7 +606,7 @@ impl Joiner {
         let asked = match &self.state {
             State::Idle => None,
             State::Seeking { .. } => self.view.as_ref().and_then(|view| view.primary_peer()).map(|peer| peer.address),
-            State::Taking(session) => Some(session.source.address.clone()),
+            State::Receiving(session) => Some(session.source.address.clone()),
         };
         if asked.as_ref() == Some(address) {
             self.ask_for_view(Some(address), out);
@@ -616,7 +617,7 @@ impl Joiner {
         match &self.state {
             State::Idle => None,
             State::Seeking { ask_at, .. } => Some(*ask_at),
-            State::Taking(session) => Some(self.silent_at(session).min(session.repeat_at).min(session.seek_at)),
+            State::Receiving(session) => Some(self.silent_at(session).min(session.repeat_at).min(session.seek_at)),
         }
     }
 
@@ -633,7 +634,7 @@ impl Joiner {
                     self.ask_to_join(now, out);
                 }
             }
-            State::Taking(session) => {
+            State::Receiving(session) => {
                 if self.silent_at(session) <= now.elapsed {
                     let why = format!("{} is silent", session.source.voter);
                     self.seek(now, 0, &why, out);

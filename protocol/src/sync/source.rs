@@ -57,7 +57,7 @@ const LOCK_VOTE_TIMEOUTS: u64 = 2;
 
 /// The storage's answer to `ReadLog`.
 #[derive(Clone, Debug)]
-pub(super) struct Read {
+pub(super) struct LogRange {
     pub after: Index,
     pub hash: Option<Hash>,
     pub entries: Vec<Arc<Entry>>,
@@ -78,7 +78,7 @@ enum Phase {
 
 /// The latest request to the storage.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Asked {
+enum Fetch {
     Chunk(Option<Vec<u8>>),
     Entries(Index),
     /// Does any entry follow the joiner's last one?
@@ -105,7 +105,7 @@ struct Session {
     heard_at: Millis,
     /// The time of the joiner's last request. Keep-alives count only for `WRITE_TIMEOUTS` after it.
     asked_at: Millis,
-    asked: Option<Asked>,
+    asked: Option<Fetch>,
     /// Open requests to the storage.
     unanswered: u32,
     lock: Lock,
@@ -118,14 +118,14 @@ struct Session {
     /// The end and the send time of the oldest round that the joiner may still lack.
     sent: Option<(Index, Millis)>,
     /// The chunk that was sent last.
-    given: Option<Asked>,
+    given: Option<Fetch>,
     /// How often the last chunk or round was requested again.
     repeats: u32,
     /// Consecutive rounds in which the joiner was slow.
     slow_rounds: u32,
-    /// the smallest backlog after a round. `rounds_in_vain` counts the rounds since then.
+    /// the smallest backlog after a round. `stalled_rounds` counts the rounds since then.
     fewest_left: Option<u64>,
-    rounds_in_vain: u32,
+    stalled_rounds: u32,
     /// The start of the last counted round, so that a repeated round counts only once.
     counted: Option<Index>,
     progress: Progress,
@@ -205,11 +205,11 @@ impl Session {
     }
 
     /// Asks the storage; an answer to an earlier question does not count any more.
-    fn ask(&mut self, asked: Asked, bytes_max: usize, out: &mut Effects) {
+    fn ask(&mut self, asked: Fetch, bytes_max: usize, out: &mut Effects) {
         let session = self.id;
         out.storage(match &asked {
-            Asked::Chunk(cursor) => StorageRequest::ReadChunk { session, cursor: cursor.clone(), bytes_max },
-            Asked::Entries(after) | Asked::End(after, _) => {
+            Fetch::Chunk(cursor) => StorageRequest::ReadChunk { session, cursor: cursor.clone(), bytes_max },
+            Fetch::Entries(after) | Fetch::End(after, _) => {
                 StorageRequest::ReadLog { session, after: *after, bytes_max }
             }
         });
@@ -218,7 +218,7 @@ impl Session {
     }
 
     /// Counts an answer of the storage. Returns its request if that is the latest one.
-    fn answered(&mut self) -> Option<Asked> {
+    fn answered(&mut self) -> Option<Fetch> {
         self.unanswered = self.unanswered.saturating_sub(1);
         if self.unanswered == 0 { self.asked.take() } else { None }
     }
@@ -231,12 +231,12 @@ impl Session {
 
     /// Whether the requested round was sent already, and it is too early to repeat it. Never true while writes wait for
     /// the join.
-    fn is_on_its_way(&mut self) -> bool {
+    fn is_round_in_flight(&mut self) -> bool {
         self.is_too_early(self.sent.is_some() && matches!(self.lock, Lock::Free { .. }))
     }
 
-    /// Like `is_on_its_way`, for a chunk.
-    fn is_given(&mut self, asked: &Asked) -> bool {
+    /// Like `is_round_in_flight`, for a chunk.
+    fn is_chunk_in_flight(&mut self, asked: &Fetch) -> bool {
         self.is_too_early(self.given.as_ref() == Some(asked))
     }
 
@@ -491,7 +491,7 @@ impl Source {
         self.unlock(now, out);
         let bytes_max = self.setup.limits.chunk_bytes;
         if let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) {
-            session.ask(Asked::Entries(session.after), bytes_max, out);
+            session.ask(Fetch::Entries(session.after), bytes_max, out);
         }
     }
 }

@@ -106,7 +106,7 @@ fn section_12_r16_a_course_that_another_primary_told_is_committed_again_and_neve
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary =
         Primary::leading(machine, view(2, 3, &[1, 3], 0), vec![found.clone()], (Index(0), Hash::default()));
-    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its lock");
+    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.entry_lock).expect("it takes its lock");
     assert_eq!(prepares(&primary.machine.step(at(1), Input::Note(Note::Granted { owner }))).len(), 2);
     let _ = primary.vote(1, Some(Refusal::LockTimeout));
     assert_eq!(primary.flight().1, found, "asked again");
@@ -126,7 +126,7 @@ fn section_12_r17_a_hand_over_does_not_wait_for_a_course_that_waits_for_a_join()
 fn section_12_r17_a_hand_over_waits_for_a_course_that_is_out_for_votes() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.machine.tick(at(due()));
-    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.inherited_lock).expect("it takes its lock");
+    let owner = primary.machine.flight.as_ref().and_then(|flight| flight.entry_lock).expect("it takes its lock");
     assert_eq!(prepares(&primary.machine.step(at(due()), Input::Note(Note::Granted { owner }))).len(), 3);
     assert_eq!(handed_over(&primary.machine.step(at(due()), Input::Note(Note::HandOver { to: None }))), None);
     assert!(told(&primary).is_some(), "a replica may hold it already");

@@ -1,6 +1,6 @@
 //! The start of a session: the source compares histories, pins a snapshot if needed, and sends `SyncOk`.
 
-use super::{Lock, Phase, Progress, Read, Session, Source, WRITE_TIMEOUTS};
+use super::{Lock, LogRange, Phase, Progress, Session, Source, WRITE_TIMEOUTS};
 use crate::change::Reason;
 use crate::ids::{Hash, Index, Now, Peer, SessionId, ViewNumber};
 use crate::machine::{Effects, Note};
@@ -62,7 +62,7 @@ impl Source {
             repeats: 0,
             slow_rounds: u32::from(is_slow),
             fewest_left: None,
-            rounds_in_vain: 0,
+            stalled_rounds: 0,
             counted: None,
             progress: Progress::new(now),
         });
@@ -82,7 +82,7 @@ impl Source {
         true
     }
 
-    pub(super) fn on_compared(&mut self, commit: (Index, Hash), read: &Read, out: &mut Effects) {
+    pub(super) fn on_compared(&mut self, commit: (Index, Hash), read: &LogRange, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         if read.hash == Some(commit.1) {
             session.after = commit.0;

@@ -1,6 +1,6 @@
 //! The end of a join: under the lock, the source checks that no entry is missing, and asks for the view.
 
-use super::{Adding, Asked, LOCK_VOTE_TIMEOUTS, Lock, Read, Source};
+use super::{Adding, Fetch, LOCK_VOTE_TIMEOUTS, Lock, LogRange, Source};
 use crate::ids::{Hash, Index, Now, Peer, SessionId, ViewNumber};
 use crate::lock::LockOwner;
 use crate::machine::{Effects, Note};
@@ -16,7 +16,7 @@ impl Source {
             (Some(session), Some(view)) if session.is_waiting() => {
                 let until = now.elapsed.plus(self.setup.timing.vote_timeout_ms * LOCK_VOTE_TIMEOUTS);
                 session.lock = Lock::Held { view, since: now.elapsed, until };
-                session.ask(Asked::Entries(session.after), self.setup.limits.chunk_bytes, out);
+                session.ask(Fetch::Entries(session.after), self.setup.limits.chunk_bytes, out);
             }
             (Some(session), _) if session.holds(self.serving) => {} // A repeated grant.
             (Some(_) | None, _) => out.tell(Note::Release { owner }), // It was given up meanwhile.
@@ -32,14 +32,14 @@ impl Source {
         if is_adding || session.is_waiting() {
             return;
         }
-        let asked = if session.holds(serving) { Asked::End(index, hash) } else { Asked::Entries(index) };
+        let asked = if session.holds(serving) { Fetch::End(index, hash) } else { Fetch::Entries(index) };
         if session.asked.as_ref() != Some(&asked) {
             session.ask(asked, bytes_max, out);
         }
     }
 
     /// checks the joiner's last entry against the log, which was read under the lock.
-    pub(super) fn on_end_read(&mut self, now: Now, hash: Hash, read: Read, out: &mut Effects) {
+    pub(super) fn on_end_read(&mut self, now: Now, hash: Hash, read: LogRange, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         if read.hash.is_some_and(|ours| ours != hash) {
             return self.end("its history has diverged", Some(SyncRefusal::NoSession), out);

@@ -1,6 +1,6 @@
 //! The source sends the snapshot in chunks, and then the entries in rounds.
 
-use super::{Asked, COPIES_MIN, Lock, PACE_FIRST_MS, PACE_MAX_MS, PROMPT_LIMITS, Phase, Read, Session, Source};
+use super::{COPIES_MIN, Fetch, Lock, LogRange, PACE_FIRST_MS, PACE_MAX_MS, PROMPT_LIMITS, Phase, Session, Source};
 use crate::ids::{Index, Now, Peer, SessionId};
 use crate::lock::{Mode, Resource};
 use crate::machine::{Effects, Note};
@@ -25,8 +25,8 @@ impl Source {
     pub fn on_give_data(&mut self, now: Now, from: &Peer, id: SessionId, cursor: Option<Vec<u8>>, out: &mut Effects) {
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
-        let asked = Asked::Chunk(cursor);
-        if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_given(&asked) {
+        let asked = Fetch::Chunk(cursor);
+        if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_chunk_in_flight(&asked) {
             session.ask(asked, bytes_max, out);
         }
     }
@@ -41,14 +41,14 @@ impl Source {
     ) {
         let is_serving = self.serving.is_some();
         let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return };
-        let expected = session.answered() == Some(Asked::Chunk(cursor.clone()));
+        let expected = session.answered() == Some(Fetch::Chunk(cursor.clone()));
         if !expected || !is_serving {
             return;
         }
         let Some((pairs, last)) = chunk else {
             return self.end("its snapshot is gone", Some(SyncRefusal::NoSession), out);
         };
-        session.given = Some(Asked::Chunk(cursor.clone()));
+        session.given = Some(Fetch::Chunk(cursor.clone()));
         session.progress.bytes += bytes_of(&pairs);
         let checksum = chunk_checksum(&pairs);
         let letter = PeerMessage::Chunk { session: id, cursor, pairs, checksum, last };
@@ -62,31 +62,31 @@ impl Source {
         let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (after, true);
         session.measure_round(now, after, prompt_ms);
-        if session.is_on_its_way() {
+        if session.is_round_in_flight() {
             return;
         }
-        let asked = Asked::Entries(after);
+        let asked = Fetch::Entries(after);
         // If the lock is pending, answer once it is granted.
         if !session.is_waiting() && session.asked.as_ref() != Some(&asked) {
             session.ask(asked, bytes_max, out);
         }
     }
 
-    pub fn on_log_read(&mut self, now: Now, id: SessionId, read: Read, out: &mut Effects) {
+    pub fn on_log_read(&mut self, now: Now, id: SessionId, read: LogRange, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|session| session.id == id) else { return };
         match session.phase {
             Phase::Comparing { commit } => self.on_compared(commit, &read, out),
             Phase::Open(_) => match session.answered() {
-                Some(Asked::Entries(after)) if after == read.after => self.on_round(now, read, out),
-                Some(Asked::End(index, hash)) if index == read.after => self.on_end_read(now, hash, read, out),
-                Some(Asked::Chunk(_) | Asked::Entries(_) | Asked::End(..)) | None => {}
+                Some(Fetch::Entries(after)) if after == read.after => self.on_round(now, read, out),
+                Some(Fetch::End(index, hash)) if index == read.after => self.on_end_read(now, hash, read, out),
+                Some(Fetch::Chunk(_) | Fetch::Entries(_) | Fetch::End(..)) | None => {}
             },
             Phase::Pinning | Phase::Fencing(_) => {}
         }
     }
 
     /// sends a round. Requests the lock if only this round is left, and sends the last round under it.
-    pub(super) fn on_round(&mut self, now: Now, read: Read, out: &mut Effects) {
+    pub(super) fn on_round(&mut self, now: Now, read: LogRange, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
         if read.hash.is_none() {
             return self.end("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);
@@ -126,12 +126,12 @@ impl Source {
     fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, out: &mut Effects) {
         if session.fewest_left.is_none_or(|fewest| left < fewest) {
             session.fewest_left = Some(left);
-            session.rounds_in_vain = 0;
+            session.stalled_rounds = 0;
             return;
         }
-        session.rounds_in_vain += 1;
+        session.stalled_rounds += 1;
         let longer = (*pace_ms * 2).clamp(PACE_FIRST_MS, PACE_MAX_MS);
-        if session.rounds_in_vain >= rounds_max && longer != *pace_ms {
+        if session.stalled_rounds >= rounds_max && longer != *pace_ms {
             *pace_ms = longer;
             out.tell(Note::Pace { delay_ms: longer });
         }

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts of a running campaign.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Account {
+pub(super) struct Stats {
     /// The sign of the primary's failure that each voter reported.
     pub seen: BTreeMap<Voter, Sign>,
     promised: BTreeSet<Voter>,
@@ -21,7 +21,7 @@ pub(super) struct Account {
     gathered_at: Option<Millis>,
 }
 
-impl Account {
+impl Stats {
     pub fn gathered(&mut self, promised: &BTreeSet<Voter>) {
         self.promised = promised.iter().take(LIST_MAX).cloned().collect();
     }
@@ -41,7 +41,7 @@ impl Account {
         goals: &Goals,
         view: &View,
         (ballot, accepted): (Ballot, &BTreeSet<Voter>),
-    ) -> Closed {
+    ) -> DecidedStats {
         let gathered_at = self.gathered_at.unwrap_or(now);
         let trial_won_at = self.trial_won_at.unwrap_or(gathered_at);
         let noticed_at = goals.since().map_or(trial_won_at, |since| since.noticed.elapsed);
@@ -59,13 +59,13 @@ impl Account {
             accept_ms: now.since(gathered_at),
             stalled_ms: now.since(stalled),
         };
-        Closed { view: view.number.next(), voters: view.clone(), decision, at: now }
+        DecidedStats { view: view.number.next(), voters: view.clone(), decision, at: now }
     }
 }
 
 /// The facts of a campaign whose view is decided, but not in force here yet.
 #[derive(Clone, Debug)]
-pub(super) struct Closed {
+pub(super) struct DecidedStats {
     /// The decided view.
     pub view: ViewNumber,
     voters: View,
@@ -73,7 +73,7 @@ pub(super) struct Closed {
     at: Millis,
 }
 
-impl Closed {
+impl DecidedStats {
     pub fn decision(&self) -> Decision {
         self.decision.clone()
     }
