@@ -8,7 +8,7 @@
 use crate::ids::{Address, ClusterId, RequestId, ViewNumber};
 use crate::lock::LockOwner;
 use crate::machine::{Input, Note};
-use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage as P};
+use crate::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage as P};
 use crate::operation::{Operation, Query};
 use crate::operator::OperatorCall;
 use crate::storage::{StorageEvent, Writer};
@@ -137,6 +137,7 @@ fn refusal(known: &Known, envelope: &Envelope) -> Option<LetterRefused> {
     }
     let view = match &envelope.message {
         P::Accept { proposal, .. } => Some(proposal),
+        P::Promised { answer: BallotAnswer::Yes(Some((_, accepted))), .. } => Some(accepted),
         message => decided_view(message),
     };
     match (view, known.cluster) {
@@ -353,6 +354,11 @@ mod tests {
                 P::ViewIs { view: view.clone() },
                 P::HelloAnswer { round: 1, seeds: Vec::new(), view: Some(view.clone()) },
                 P::Accept { view: ViewNumber(1), ballot: BALLOT, proposal: view.clone() },
+                P::Promised {
+                    view: ViewNumber(1),
+                    ballot: BALLOT,
+                    answer: BallotAnswer::Yes(Some((BALLOT, view.clone()))),
+                },
             ];
             for message in carriers {
                 assert_eq!(letter(&known(1), envelope(1, message.clone())).err(), refused, "{message:?}");
