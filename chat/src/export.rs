@@ -28,7 +28,7 @@ pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<Listed>> {
     for name in scan::all(kv, &range, |key, _| keys::name_of(key, 0, ChannelName::new))? {
         if let Some(channel) = channels::find(&store, &name)? {
             let details = conversations::details(&store, &name)?;
-            let members = conversations::members(kv, &name, u32::MAX, None)?.0;
+            let members = scan::all(kv, &keys::members(&name, None), |key, _| keys::name_of(key, 2, UserName::new))?;
             listed.push(Listed { channel, details, members });
         }
     }

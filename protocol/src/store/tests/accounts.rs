@@ -60,7 +60,7 @@ impl Cluster {
         }
     }
 
-    fn add(&mut self, name: &str, is_admin: bool, link: u8) {
+    pub(super) fn add(&mut self, name: &str, is_admin: bool, link: u8) {
         self.done("operator", Proof::Operator, AddUser { user: user(name), is_admin, link: token(link).into() });
     }
 

@@ -217,3 +217,15 @@ fn api_a_channel_is_shown_with_its_title_and_topic() {
     }
     assert!(matches!(cluster.asks("bob", Query::Channel { channel: random }), Ok(Found::Channel(_))));
 }
+
+#[test]
+fn an_export_lists_more_members_than_a_page_holds() {
+    let (mut cluster, secret) = begin();
+    for number in 0..crate::operation::PAGE_MAX {
+        let name = format!("user{number}");
+        cluster.add(&name, false, 50);
+        cluster.done("ada", by("ada"), AddMember { channel: secret.clone(), member: user(&name) });
+    }
+    let listed = crate::operation::export::list(&cluster.bench.disk, true).expect("readable");
+    assert_eq!(listed[0].members.len(), 1_002);
+}
