@@ -1,6 +1,7 @@
 //! Create a token for the caller.
 
 use super::{Examined, Operation};
+use crate::changes::encode;
 use crate::{
     AccountChange, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, Token, TokenHash,
     TokenKind, UserName, accounts, conversations, require,
@@ -26,13 +27,7 @@ impl Operation for CreateToken {
     const SINCE: u16 = 9;
 
     fn request(&self) -> Vec<u8> {
-        let kind = match &*self.kind {
-            TokenKind::Link => "l",
-            TokenKind::Browser => "b",
-            TokenKind::Program { name, .. } => name.as_str(),
-            TokenKind::Webhook { channel } => channel.as_str(),
-        };
-        [b"t", self.user.as_str().as_bytes(), b"\0", kind.as_bytes()].concat()
+        [b"t", self.user.as_str().as_bytes(), b"\0", &encode(&self.kind)].concat()
     }
 
     fn right(&self) -> Right<'_> {

@@ -268,3 +268,12 @@ fn rights_admins_read_the_audit_trail() {
     let names: Vec<_> = entries.iter().map(|entry| (entry.number, entry.change.name())).collect();
     assert_eq!((names, has_more), (vec![(6, "signed_in"), (5, "password_set"), (4, "user_added")], true));
 }
+
+#[test]
+fn s3_a_token_of_another_scope_is_another_request() {
+    let create = |number, scope| {
+        Action::from(CreateToken { user: user("ada"), token: token(number).into(), kind: program(scope).into() })
+    };
+    assert!(create(1, Scope::All).is_same_request(&create(2, Scope::All)), "each retry draws a new secret");
+    assert!(!create(1, Scope::All).is_same_request(&create(1, Scope::Read)));
+}
