@@ -311,7 +311,7 @@ impl World {
         if let Some(process) = self.nodes[node].process.as_mut() {
             process.requests.insert(id, Request { call: None, asked: Asked::Operator(call) });
         }
-        self.deliver(node, life, |_| vec![heard(id)]);
+        self.deliver(node, life, vec![heard(id)]);
     }
 
     /// A copy of a request reaches a node.
@@ -334,7 +334,7 @@ impl World {
         if let Some(process) = self.nodes[node].process.as_mut() {
             process.requests.insert(id, Request { call: Some((call, attempt)), asked });
         }
-        self.deliver(node, life, |_| vec![delivery]);
+        self.deliver(node, life, vec![delivery]);
     }
 
     /// A node answers a request.

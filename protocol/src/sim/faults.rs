@@ -49,9 +49,6 @@ const HOUR_US: u64 = 3_600 * super::plan::SECOND;
 
 impl World {
     pub(super) fn fault(&mut self, fault: Fault) -> Checked {
-        if self.calm.has_begun() {
-            return Ok(());
-        }
         self.trace.say(self.now, Weight::Story, || format!("fault: {fault:?}"));
         match fault {
             Fault::Crash { node, effects, away_us, torn } => self.nodes[node].dies = Some((effects, torn, away_us)),
@@ -166,29 +163,16 @@ impl World {
         self.network.slow_down(node, slowness);
     }
 
-    /// Restores a node's normal speed. Does nothing after the faults have ended, because any slowness is permanent
-    /// then.
+    /// Restores a node's normal speed.
     pub(super) fn quicken(&mut self, node: usize) {
-        if self.calm.has_begun() {
-            return;
-        }
         self.slow_down(node, 1);
         let known = &mut self.nodes[node];
         (known.turn_us, known.disk_us) = (None, None);
     }
 
     pub(super) fn heal(&mut self, ways: Vec<(usize, usize)>) {
-        if self.calm.has_begun() {
-            return;
-        }
         ways.into_iter().for_each(|(from, to)| self.network.heal(from, to));
         self.trace.say(self.now, Weight::Story, || "a cut is healed".to_owned());
-    }
-
-    pub(super) fn free_disk(&mut self, node: usize) {
-        if !self.calm.has_begun() {
-            self.nodes[node].disk.fill(false);
-        }
     }
 
     /// A start on a full disk ends at once; it is tried again later.
@@ -288,7 +272,7 @@ impl World {
         self.met.add(Met::HeldLocks);
         let locks = vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel), Mode::Exclusive)];
         let life = self.nodes[node].life;
-        self.deliver(node, life, |_| route::note(Note::Acquire { owner, locks }));
+        self.deliver(node, life, route::note(Note::Acquire { owner, locks }));
         self.held.push((node, life, owner));
         self.after(lasts_us, Event::LetGo { node, life, owner });
     }
@@ -311,7 +295,7 @@ impl World {
     fn stop(&mut self, node: usize, grace_us: u64, away_us: u64) {
         self.met.add(Met::Stops);
         let life = self.nodes[node].life;
-        self.deliver(node, life, |_| route::note(Note::HandOver { to: None }));
+        self.deliver(node, life, route::note(Note::HandOver { to: None }));
         self.after(grace_us, Event::Die { node, life, away_us });
     }
 
@@ -324,7 +308,7 @@ impl World {
     /// Another seed must be in the view. A node that was wiped, started late or was away may have only the seeds to
     /// ask.
     pub(super) fn remove(&mut self, node: usize, times: u8) {
-        if times == 0 || self.calm.has_begun() {
+        if times == 0 {
             return;
         }
         self.after(self.plan.beat_us() / 3, Event::Remove { node, times: times - 1 });
@@ -523,7 +507,7 @@ impl World {
         self.weather = self.weather.calm();
         self.ambushes.clear();
         for (node, life, owner) in std::mem::take(&mut self.held) {
-            self.deliver(node, life, |_| route::note(Note::Release { owner }));
+            self.deliver(node, life, route::note(Note::Release { owner }));
         }
         for node in 0..self.nodes.len() {
             let life = self.nodes[node].life;

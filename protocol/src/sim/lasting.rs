@@ -58,11 +58,6 @@ pub(super) struct Duty {
 }
 
 impl World {
-    /// Whether the permanent faults have replaced the temporary ones.
-    pub(super) fn is_past(&self) -> bool {
-        self.plan.lasting.is_some() && self.calm.has_begun()
-    }
-
     /// Begins the permanent faults.
     pub(super) fn begin_duty(&mut self) {
         let all = (0..self.nodes.len()).filter(|place| !self.nodes[*place].gone).collect();

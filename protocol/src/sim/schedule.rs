@@ -1,4 +1,4 @@
-//! The future events of a run, in order of time.
+//! The future events of a run.
 //!
 //! Not here: the effect of an event (`world.rs`).
 
@@ -8,7 +8,6 @@ use crate::ids::Address;
 use crate::lock::LockOwner;
 use crate::message::Envelope;
 use crate::operation::Answer;
-use std::cmp::Ordering;
 
 #[derive(Debug)]
 pub(super) enum Event {
@@ -64,33 +63,4 @@ pub(super) enum Event {
     Fed { gateway: usize, feed: Option<Box<Feed>> },
     /// The periodic check of the cluster's recovery.
     Look,
-}
-
-pub(super) struct Scheduled {
-    /// Microseconds since the run began.
-    pub at: u64,
-    /// Events at one instant keep the order in which they were made.
-    pub order: u64,
-    pub event: Event,
-}
-
-impl PartialEq for Scheduled {
-    fn eq(&self, other: &Self) -> bool {
-        self.cmp(other) == Ordering::Equal
-    }
-}
-
-impl Eq for Scheduled {}
-
-impl PartialOrd for Scheduled {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl Ord for Scheduled {
-    /// Reversed, because `BinaryHeap` is a max-heap.
-    fn cmp(&self, other: &Self) -> Ordering {
-        (other.at, other.order).cmp(&(self.at, self.order))
-    }
 }

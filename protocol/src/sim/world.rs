@@ -16,7 +16,6 @@ use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, when_shows};
 use super::observe::Observer;
 use super::plan::{Plan, Weather, ids_go_up};
-use super::schedule::Scheduled;
 use super::story::{Trace, Weight};
 use crate::change::{Cause, Reason};
 use crate::ids::{Address, ClusterId, Incarnation, Millis, NodeId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
@@ -28,7 +27,7 @@ use crate::route;
 use crate::storage::Storage;
 use crate::view::View;
 use fastrand::Rng;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::BTreeMap;
 
 pub(super) use super::schedule::Event;
 
@@ -49,7 +48,8 @@ pub(super) struct World {
     pub(super) rng: Rng,
     /// Microseconds since the run began.
     pub(super) now: u64,
-    events: BinaryHeap<Scheduled>,
+    /// By time, then by order of creation.
+    events: BTreeMap<(u64, u64), Event>,
     order: u64,
     pub(super) nodes: Vec<Node>,
     pub(super) network: Network,
@@ -91,7 +91,7 @@ impl World {
         let mut world = Self {
             rng,
             now: 0,
-            events: BinaryHeap::new(),
+            events: BTreeMap::new(),
             order: 0,
             nodes,
             network: Network::new(),
@@ -128,8 +128,7 @@ impl World {
             let at = self.plan.starts.get(node).copied().unwrap_or(0);
             self.at(at, Event::Start { node });
         }
-        for place in 0..self.plan.faults.len() {
-            let (at, fault) = self.plan.faults[place];
+        for (at, fault) in self.plan.faults.clone() {
             self.at(at, Event::Fault(fault));
         }
         for call in 0..self.plan.calls.len() {
@@ -172,7 +171,7 @@ impl World {
     /// Runs until the end or the first violation.
     pub(super) fn run(&mut self) -> Checked {
         while !self.finished {
-            let Some(Scheduled { at, event, .. }) = self.events.pop() else {
+            let Some(((at, _), event)) = self.events.pop_first() else {
                 return Err(Violation::new(Rule::Liveness, "nothing happens any more"));
             };
             self.now = at;
@@ -185,51 +184,38 @@ impl World {
 
     fn happen(&mut self, event: Event) -> Checked {
         match event {
-            Event::Turn { node, life } => self.turn(node, life),
-            Event::Disk { node, life } => self.disk(node, life),
-            Event::Start { node } => self.start(node),
-            Event::Fault(fault) => self.fault(fault),
-            Event::Look => self.look(),
-            Event::Follow { gateway } => self.follow(gateway),
-            Event::Fed { gateway, feed } => self.fed(gateway, feed.map(|feed| *feed)),
-            other => {
-                self.occur(other);
-                Ok(())
-            }
-        }
-    }
-
-    /// Handles the events that cannot violate an invariant.
-    fn occur(&mut self, event: Event) {
-        match event {
-            // Handled in `happen`.
-            Event::Turn { .. } | Event::Disk { .. } | Event::Start { .. } | Event::Fault(_) | Event::Look => {}
-            Event::Follow { .. } | Event::Fed { .. } => {}
-            Event::Wake { node, life } => self.wake(node, life),
-            Event::Rested { node, life } => {
-                if self.lives(node, life) {
-                    self.stir(node);
-                }
-            }
+            // The process that the event was meant for has ended.
+            Event::Turn { node, life }
+            | Event::Disk { node, life }
+            | Event::Wake { node, life }
+            | Event::Rested { node, life }
+            | Event::WatchEnded { node, life, .. }
+            | Event::Die { node, life, .. }
+                if !self.lives(node, life) => {}
+            // No temporary fault begins after the faults have ended, and a permanent fault does not heal.
+            Event::Fault(_) | Event::Remove { .. } | Event::Heal(_) | Event::Quicken { .. } | Event::Space { .. }
+                if self.calm.has_begun() => {}
+            // A pending stop is cancelled when the healthy core has to serve.
+            Event::Die { .. } if self.plan.lasting.is_some() && self.calm.has_begun() => {}
+            Event::Turn { node, .. } => self.turn(node)?,
+            Event::Disk { node, .. } => self.disk(node)?,
+            Event::Start { node } => self.start(node)?,
+            Event::Fault(fault) => self.fault(fault)?,
+            Event::Look => self.look()?,
+            Event::Follow { gateway } => self.follow(gateway)?,
+            Event::Fed { gateway, feed } => self.fed(gateway, feed.map(|feed| *feed))?,
+            Event::Wake { node, .. } => self.wake(node),
+            Event::Rested { node, .. } => self.stir(node),
             Event::Letter { from, life, to, envelope } => self.letter(from, life, to, *envelope),
-            Event::Unreachable { node, life, address } => {
-                self.deliver(node, life, |_| route::unreachable(&address));
-            }
-            Event::WatchEnded { node, life, watch } => self.watch_ended(node, life, watch),
-            Event::Die { node, life, away_us } => {
-                // A pending stop is cancelled when the healthy core has to serve.
-                if self.lives(node, life) && !self.is_past() {
-                    self.kill(node, false, away_us);
-                }
-            }
+            Event::Unreachable { node, life, address } => self.deliver(node, life, route::unreachable(&address)),
+            Event::WatchEnded { node, watch, .. } => self.watch_ended(node, watch),
+            Event::Die { node, away_us, .. } => self.kill(node, false, away_us),
             Event::Heal(ways) => self.heal(ways),
             Event::Quicken { node } => self.quicken(node),
-            Event::Space { node } => self.free_disk(node),
+            Event::Space { node } => self.nodes[node].disk.fill(false),
             Event::Flap { node, round, ways, times } => self.flap(node, round, ways, times),
             Event::Blink { node, round, ways, is_cut } => self.blink(node, round, ways, is_cut),
-            Event::LetGo { node, life, owner } => {
-                self.deliver(node, life, |_| route::note(Note::Release { owner }));
-            }
+            Event::LetGo { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
             Event::Call { call } => self.call(call),
             Event::Ask { call, attempt, node } => self.ask(call, attempt, node),
             Event::Told { call, attempt, answer } => self.told(call, attempt, answer.map(|answer| *answer)),
@@ -238,12 +224,13 @@ impl World {
             Event::Upgrade { times } => self.upgrade(times),
             Event::EndDrain { node, life } => self.drain(node, life, false),
         }
+        Ok(())
     }
 
     /// Schedules an event for the time `at`.
     pub(super) fn at(&mut self, at: u64, event: Event) {
         self.order += 1;
-        self.events.push(Scheduled { at: at.max(self.now), order: self.order, event });
+        self.events.insert((at.max(self.now), self.order), event);
     }
 
     /// Schedules an event in `us` microseconds.
@@ -318,10 +305,7 @@ impl World {
         }
     }
 
-    fn wake(&mut self, node: usize, life: u32) {
-        if !self.lives(node, life) {
-            return;
-        }
+    fn wake(&mut self, node: usize) {
         let elapsed = self.nodes[node].now(self.now).elapsed;
         if let Some(process) = self.nodes[node].process.as_mut() {
             if process.wake_at.is_some_and(|at| at <= self.now) {
@@ -332,10 +316,7 @@ impl World {
         self.stir(node);
     }
 
-    fn turn(&mut self, node: usize, life: u32) -> Checked {
-        if !self.lives(node, life) {
-            return Ok(());
-        }
+    fn turn(&mut self, node: usize) -> Checked {
         let now = self.nodes[node].now(self.now);
         let is_told = self.trace.is_full();
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
@@ -410,71 +391,52 @@ impl World {
 
     /// Counts down to a crash between two effects.
     fn dies_now(&mut self, node: usize) -> bool {
-        match self.nodes[node].dies {
-            Some((0, torn, away_us)) => {
-                self.kill(node, torn, away_us);
-                true
-            }
-            Some((effects, torn, away_us)) => {
-                self.nodes[node].dies = Some((effects - 1, torn, away_us));
-                false
-            }
-            None => false,
+        let Some((effects, torn, away_us)) = self.nodes[node].dies else { return false };
+        match effects {
+            0 => self.kill(node, torn, away_us),
+            _ => self.nodes[node].dies = Some((effects - 1, torn, away_us)),
         }
+        effects == 0
     }
 
     fn perform(&mut self, (node, executor): (usize, Executor), effect: Effect) -> Checked {
+        let Node { me, process: Some(process), .. } = &mut self.nodes[node] else { return Ok(()) };
         match effect {
-            Effect::Send { to, message } => self.send((node, executor), &to, message),
+            Effect::Send { to, message } => self.send((node, executor), &to, message)?,
             // A fault holds this lock. The machine for this kind of owner would release a lock that it did not request.
-            Effect::Tell(Note::Granted { owner }) if self.held.iter().any(|(_, _, held)| *held == owner) => Ok(()),
+            Effect::Tell(Note::Granted { owner }) if self.held.iter().any(|(_, _, held)| *held == owner) => {}
             Effect::Tell(note) => {
                 self.count_note(&note);
                 self.observer().note(node, &note)?;
-                let is_state = note.is_state();
                 match self.nodes[node].process.as_mut() {
-                    Some(process) if is_state => process.keep_states(route::note(note)),
+                    Some(process) if note.is_state() => process.keep_states(route::note(note)),
                     Some(process) => process.give_first(executor, route::note(note)),
                     None => {}
                 }
-                Ok(())
             }
             Effect::Storage(request) => {
-                if let Some(process) = self.nodes[node].process.as_mut() {
-                    process.asks.push_back(request);
-                }
+                process.asks.push_back(request);
                 self.stir_disk(node);
-                Ok(())
             }
-            Effect::Answer { request, answer } => self.answer(node, request, answer),
-            Effect::Watch(address) => {
-                self.watch(node, address);
-                Ok(())
-            }
-            Effect::Announce(text) => {
-                let voter = &self.nodes[node].me.voter;
-                self.trace.say(self.now, Weight::Story, || format!("{voter}: {text}"));
-                Ok(())
-            }
-            Effect::Retire(why) => self.retire(node, &why),
-            Effect::Halt(why) => {
-                Err(Violation::new(Rule::Stopped, format!("{} halts: {why}", self.nodes[node].me.voter)))
-            }
+            Effect::Answer { request, answer } => self.answer(node, request, answer)?,
+            Effect::Watch(address) => self.watch(node, address),
+            Effect::Announce(text) => self.trace.say(self.now, Weight::Story, || format!("{}: {text}", me.voter)),
+            Effect::Retire(why) => self.retire(node, &why)?,
+            Effect::Halt(why) => return Err(Violation::new(Rule::Stopped, format!("{} halts: {why}", me.voter))),
         }
+        Ok(())
     }
 
     /// Delivers inputs to the process `life`, if it still runs.
-    pub(super) fn deliver(&mut self, node: usize, life: u32, inputs: impl FnOnce(&Process) -> Vec<route::Delivery>) {
-        if !self.lives(node, life) {
-            return;
+    pub(super) fn deliver(&mut self, node: usize, life: u32, inputs: Vec<route::Delivery>) {
+        if self.lives(node, life) {
+            self.hear(node, Executor::Network, inputs);
         }
-        self.hear(node, Executor::Network, inputs);
     }
 
     /// Gives inputs to an executor, which passes them on now or a little later. Waiting inputs may be bundled.
-    fn hear(&mut self, node: usize, executor: Executor, inputs: impl FnOnce(&Process) -> Vec<route::Delivery>) {
+    fn hear(&mut self, node: usize, executor: Executor, inputs: Vec<route::Delivery>) {
         if let Some(process) = self.nodes[node].process.as_mut() {
-            let inputs = inputs(process);
             let is_alone = !process.has_work(executor);
             process.give(executor, inputs);
             if !is_alone && self.rng.bool() {
@@ -541,7 +503,7 @@ impl World {
     fn letter(&mut self, from: usize, life: u32, to: usize, envelope: Envelope) {
         if self.nodes[to].process.is_some() {
             let opened = self.open(to, envelope);
-            self.hear(to, Executor::Letters, |_| opened);
+            self.hear(to, Executor::Letters, opened);
         } else if happens(&mut self.rng, self.weather.refused_ppm) {
             self.unreachable(from, life, to);
         }
@@ -575,14 +537,10 @@ impl World {
         }
     }
 
-    fn watch_ended(&mut self, node: usize, life: u32, watch: u32) {
-        if !self.lives(node, life) {
-            return;
-        }
+    fn watch_ended(&mut self, node: usize, watch: u32) {
         let Some(process) = self.nodes[node].process.as_mut() else { return };
-        if process.watch.as_ref().is_some_and(|(_, known)| *known == watch) {
-            let Some((address, _)) = process.watch.take() else { return };
-            self.deliver(node, life, |_| route::watch_ended(&address));
+        if let Some((address, _)) = process.watch.take_if(|(_, known)| *known == watch) {
+            self.hear(node, Executor::Network, route::watch_ended(&address));
         }
     }
 
@@ -593,23 +551,16 @@ impl World {
 
     /// Ends the process after a disk error. An error that the plan did not inject is a violation.
     fn disk_failed(&mut self, node: usize, error: &lockstep_chat::kv::TableError) -> Checked {
-        match self.nodes[node].disk_away.take() {
-            Some(away_us) => {
-                self.met.add(if self.nodes[node].disk.failed_at_flush() {
-                    Met::FailedFlushes
-                } else {
-                    Met::FailedWrites
-                });
-                self.kill(node, false, away_us);
-                Ok(())
-            }
-            None if self.nodes[node].disk.is_full() => {
-                self.met.add(Met::FullDisks);
-                self.kill(node, false, self.plan.beat_us() / 4);
-                Ok(())
-            }
-            None => Err(Violation::new(Rule::Stopped, format!("the disk of {}: {error}", self.nodes[node].me.voter))),
-        }
+        let Node { me, disk, disk_away, .. } = &mut self.nodes[node];
+        let (met, away_us) = match disk_away.take() {
+            Some(away_us) if disk.failed_at_flush() => (Met::FailedFlushes, away_us),
+            Some(away_us) => (Met::FailedWrites, away_us),
+            None if disk.is_full() => (Met::FullDisks, self.plan.beat_us() / 4),
+            None => return Err(Violation::new(Rule::Stopped, format!("the disk of {}: {error}", me.voter))),
+        };
+        self.met.add(met);
+        self.kill(node, false, away_us);
+        Ok(())
     }
 
     pub(super) fn stir_disk(&mut self, node: usize) {
@@ -626,10 +577,7 @@ impl World {
     }
 
     /// Serves a random number of the pending storage requests, with one flush.
-    fn disk(&mut self, node: usize, life: u32) -> Checked {
-        if !self.lives(node, life) {
-            return Ok(());
-        }
+    fn disk(&mut self, node: usize) -> Checked {
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.disk_busy = false;
         let count = self.rng.usize(1..=process.asks.len().max(1)).min(process.asks.len());
@@ -638,7 +586,7 @@ impl World {
         match process.storage.perform(asked) {
             Ok(events) => {
                 self.observer().served(node, &copy)?;
-                self.hear(node, Executor::Disk, |_| events.into_iter().flat_map(route::storage).collect());
+                self.hear(node, Executor::Disk, events.into_iter().flat_map(route::storage).collect());
             }
             Err(error) => self.disk_failed(node, &error)?,
         }
