@@ -7,7 +7,7 @@
 //!
 //! Source: Groce and others, "Swarm Testing", 2012.
 
-use super::plan::{Fault, Ill, Lasting, MS, Moment, SECOND, pick};
+use super::plan::{Ambush, Fault, Ill, Lasting, MS, Moment, SECOND, pick};
 use fastrand::Rng;
 
 /// The properties of the run that the faults must fit.
@@ -27,9 +27,6 @@ pub(super) struct Ground {
 const HOUR: i64 = 3_600 * SECOND.cast_signed();
 /// The largest drift of a timer, in either direction.
 pub(super) const DRIFT_PPM_MAX: i32 = 50_000;
-
-/// A kind of fault: its highest count in a run where it is rare, and its generator.
-type Kind<'a> = (u8, fn(&mut Dealer<'a>) -> Fault);
 
 struct Dealer<'a> {
     rng: &'a mut Rng,
@@ -63,11 +60,8 @@ pub(super) fn lasting(rng: &mut Rng, ground: &Ground) -> Lasting {
 }
 
 fn ill(rng: &mut Rng, ground: &Ground) -> Ill {
-    let mut ways = || {
-        let most = ground.beat * pick(rng, &[1, 4, 8]);
-        (rng.u64(most / 20..=most), rng.u64(MS..=2 * ground.beat))
-    };
-    let (up_us, away_us) = ways();
+    let most = ground.beat * pick(rng, &[1, 4, 8]);
+    let (up_us, away_us) = (rng.u64(most / 20..=most), rng.u64(MS..=2 * ground.beat));
     match rng.u8(0..14) {
         0 | 1 => Ill::Dead,
         2 => Ill::Cut,
@@ -83,39 +77,62 @@ fn ill(rng: &mut Rng, ground: &Ground) -> Ill {
     }
 }
 
-impl<'a> Dealer<'a> {
+impl Dealer<'_> {
+    /// Kinds and fields are drawn in the order in which they are written. Another order changes the run of every seed.
     fn deal(&mut self) {
-        let kinds: [Kind<'a>; 23] = [
-            (4, Self::crash),
-            (4, Self::crash_primary),
-            (3, Self::partition),
-            (3, Self::isolate_primary),
-            (4, Self::cut),
-            (2, Self::cut_pair),
-            (2, Self::deaf),
-            (2, Self::mute),
-            (1, Self::flap),
-            (4, Self::ambush),
-            (3, Self::clock),
-            (3, Self::slow_disk),
-            (3, Self::slow_node),
-            (2, Self::hundredfold),
-            (2, Self::disk_full),
-            (2, Self::disk_fails),
-            (2, Self::flip_bit),
-            (5, Self::hold_lock),
-            (8, |_| Fault::Garble),
-            (2, Self::wipe),
-            (2, Self::stop),
-            (2, Self::remove),
-            (2, Self::drain),
-        ];
-        for (most, draw) in kinds {
-            self.some(most, draw);
-        }
+        let Ground { beat, channels, .. } = self.ground;
+        self.some(4, |draw| Fault::Crash {
+            node: draw.node(),
+            torn: draw.rng.bool(),
+            effects: draw.rng.u32(0..30),
+            away_us: draw.while_us(),
+        });
+        self.some(4, |draw| Fault::CrashPrimary {
+            torn: draw.rng.bool(),
+            effects: draw.rng.u32(0..60),
+            away_us: draw.while_us(),
+        });
+        self.some(3, |draw| Fault::Partition { side: draw.rng.u32(..), lasts_us: draw.long_us() });
+        self.some(3, |draw| Fault::IsolatePrimary { lasts_us: draw.while_us() });
+        self.some(4, |draw| Fault::Cut { from: draw.node(), to: draw.node(), lasts_us: draw.long_us() });
+        self.some(2, |draw| Fault::CutPair { one: draw.node(), other: draw.node(), lasts_us: draw.long_us() });
+        self.some(2, |draw| Fault::Deaf { node: draw.node(), lasts_us: draw.long_us() });
+        self.some(2, |draw| Fault::Mute { node: draw.node(), lasts_us: draw.long_us() });
+        self.some(1, Self::flap);
+        self.some(4, Self::ambush);
+        self.some(3, Self::clock);
+        self.some(3, |draw| Fault::SlowDisk {
+            disk_us: draw.rng.u64(MS..=beat),
+            node: draw.node(),
+            lasts_us: draw.while_us(),
+        });
+        self.some(3, |draw| Fault::SlowNode {
+            turn_us: draw.rng.u64(MS..=beat / 4),
+            node: draw.node(),
+            lasts_us: draw.while_us(),
+        });
+        self.some(2, |draw| Fault::Hundredfold { node: draw.node(), lasts_us: draw.while_us() });
+        self.some(2, |draw| Fault::DiskFull { node: draw.node(), lasts_us: draw.while_us() });
+        self.some(2, |draw| Fault::DiskFails { node: draw.node(), write: draw.rng.bool(), away_us: draw.while_us() });
+        self.some(2, |draw| Fault::FlipBit { node: draw.node(), dice: draw.rng.u64(..), away_us: draw.while_us() });
+        self.some(5, |draw| Fault::HoldLock {
+            channel: draw.rng.u32(0..channels),
+            node: draw.node(),
+            lasts_us: draw.while_us(),
+        });
+        self.some(8, |_| Fault::Garble);
+        self.some(2, |draw| Fault::Wipe { node: draw.node(), away_us: draw.while_us() });
+        self.some(2, |draw| Fault::Stop {
+            grace_us: draw.rng.u64(0..beat),
+            node: draw.node(),
+            away_us: draw.while_us(),
+        });
+        self.some(2, |draw| Fault::Remove { node: draw.node(), times: draw.rng.u8(1..=3) });
+        self.some(2, |draw| Fault::Drain { node: draw.node(), lasts_us: draw.while_us() });
     }
 
-    fn some(&mut self, most: u8, draw: fn(&mut Self) -> Fault) {
+    /// Draws the faults of one kind. `most` is their highest count in a run where the kind is rare.
+    fn some(&mut self, most: u8, draw: impl Fn(&mut Self) -> Fault) {
         if self.rng.u8(0..100) >= self.kinds_percent {
             return;
         }
@@ -142,42 +159,6 @@ impl<'a> Dealer<'a> {
         if self.rng.u8(0..6) == 0 { u64::MAX } else { self.while_us() }
     }
 
-    fn crash(&mut self) -> Fault {
-        let (node, torn) = (self.node(), self.rng.bool());
-        Fault::Crash { node, effects: self.rng.u32(0..30), away_us: self.while_us(), torn }
-    }
-
-    fn crash_primary(&mut self) -> Fault {
-        let torn = self.rng.bool();
-        Fault::CrashPrimary { effects: self.rng.u32(0..60), away_us: self.while_us(), torn }
-    }
-
-    fn partition(&mut self) -> Fault {
-        Fault::Partition { side: self.rng.u32(..), lasts_us: self.long_us() }
-    }
-
-    fn isolate_primary(&mut self) -> Fault {
-        Fault::IsolatePrimary { lasts_us: self.while_us() }
-    }
-
-    fn cut(&mut self) -> Fault {
-        let (from, to) = (self.node(), self.node());
-        Fault::Cut { from, to, lasts_us: self.long_us() }
-    }
-
-    fn cut_pair(&mut self) -> Fault {
-        let (one, other) = (self.node(), self.node());
-        Fault::CutPair { one, other, lasts_us: self.long_us() }
-    }
-
-    fn deaf(&mut self) -> Fault {
-        Fault::Deaf { node: self.node(), lasts_us: self.long_us() }
-    }
-
-    fn mute(&mut self) -> Fault {
-        Fault::Mute { node: self.node(), lasts_us: self.long_us() }
-    }
-
     /// Prefers the node with the highest id, because it takes over after each return.
     fn flap(&mut self) -> Fault {
         let node = if self.rng.u8(0..4) > 0 { self.ground.highest } else { self.node() };
@@ -187,18 +168,10 @@ impl<'a> Dealer<'a> {
     }
 
     fn ambush(&mut self) -> Fault {
-        let moments = [
-            Moment::Prepare,
-            Moment::Commit,
-            Moment::Promise,
-            Moment::Accept,
-            Moment::Victory,
-            Moment::SyncOk,
-            Moment::Entries,
-            Moment::EndSync,
-        ];
+        use Moment::{Accept, Commit, EndSync, Entries, Prepare, Promise, SyncOk, Victory};
+        let moments = [Prepare, Commit, Promise, Accept, Victory, SyncOk, Entries, EndSync];
         let (at, receiver) = (pick(self.rng, &moments), self.rng.bool());
-        Fault::Ambush { at, receiver, effects: self.rng.u32(0..12), away_us: self.while_us() }
+        Fault::Ambush(Ambush { at, receiver, effects: self.rng.u32(0..12), away_us: self.while_us() })
     }
 
     fn clock(&mut self) -> Fault {
@@ -209,53 +182,5 @@ impl<'a> Dealer<'a> {
             _ => self.rng.i64(-SECOND.cast_signed()..=SECOND.cast_signed()),
         };
         Fault::ClockStep { node: self.node(), by_us }
-    }
-
-    fn slow_disk(&mut self) -> Fault {
-        let disk_us = self.rng.u64(MS..=self.ground.beat);
-        Fault::SlowDisk { node: self.node(), disk_us, lasts_us: self.while_us() }
-    }
-
-    fn slow_node(&mut self) -> Fault {
-        let turn_us = self.rng.u64(MS..=self.ground.beat / 4);
-        Fault::SlowNode { node: self.node(), turn_us, lasts_us: self.while_us() }
-    }
-
-    fn hundredfold(&mut self) -> Fault {
-        Fault::Hundredfold { node: self.node(), lasts_us: self.while_us() }
-    }
-
-    fn disk_full(&mut self) -> Fault {
-        Fault::DiskFull { node: self.node(), lasts_us: self.while_us() }
-    }
-
-    fn disk_fails(&mut self) -> Fault {
-        Fault::DiskFails { node: self.node(), write: self.rng.bool(), away_us: self.while_us() }
-    }
-
-    fn flip_bit(&mut self) -> Fault {
-        Fault::FlipBit { node: self.node(), dice: self.rng.u64(..), away_us: self.while_us() }
-    }
-
-    fn hold_lock(&mut self) -> Fault {
-        let channel = self.rng.u32(0..self.ground.channels);
-        Fault::HoldLock { node: self.node(), channel, lasts_us: self.while_us() }
-    }
-
-    fn wipe(&mut self) -> Fault {
-        Fault::Wipe { node: self.node(), away_us: self.while_us() }
-    }
-
-    fn remove(&mut self) -> Fault {
-        Fault::Remove { node: self.node(), times: self.rng.u8(1..=3) }
-    }
-
-    fn drain(&mut self) -> Fault {
-        Fault::Drain { node: self.node(), lasts_us: self.while_us() }
-    }
-
-    fn stop(&mut self) -> Fault {
-        let grace_us = self.rng.u64(0..self.ground.beat);
-        Fault::Stop { node: self.node(), grace_us, away_us: self.while_us() }
     }
 }

@@ -13,9 +13,8 @@
 //! the bootstrap founds a new cluster (section 9).
 
 use super::met::Met;
-use super::network::NODES_MAX;
 use super::node::Node;
-use super::plan::{Fault, Moment};
+use super::plan::{Ambush, Fault, Moment};
 use super::story::Weight;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
@@ -33,15 +32,6 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// A pending `Fault::Ambush`.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Ambush {
-    at: Moment,
-    receiver: bool,
-    effects: u32,
-    away_us: u64,
-}
-
 /// The factor by which a slow node is slower.
 pub(super) const HUNDREDFOLD: u32 = 100;
 
@@ -53,76 +43,26 @@ impl World {
         match fault {
             Fault::Crash { node, effects, away_us, torn } => self.nodes[node].dies = Some((effects, torn, away_us)),
             Fault::CrashPrimary { effects, away_us, torn } => {
-                if let Some(node) = self.primary() {
-                    self.nodes[node].dies = Some((effects, torn, away_us));
-                }
+                let Some(node) = self.primary() else { return Ok(()) };
+                self.nodes[node].dies = Some((effects, torn, away_us));
             }
             Fault::Flap { node, up_us, away_us, times } => self.begin_flapping(node, (up_us, away_us), times),
-            Fault::Ambush { at, receiver, effects, away_us } => {
-                self.ambushes.push(Ambush { at, receiver, effects, away_us });
+            Fault::Ambush(ambush) => self.ambushes.push(ambush),
+            Fault::Partition { side, lasts_us } => {
+                self.cut_links(Met::Partitions, self.links(|from, to| side >> from & 1 != side >> to & 1), lasts_us);
             }
-            Fault::Partition { .. }
-            | Fault::IsolatePrimary { .. }
-            | Fault::Cut { .. }
-            | Fault::CutPair { .. }
-            | Fault::Deaf { .. }
-            | Fault::Mute { .. } => self.cut_links(fault),
-            Fault::ClockStep { .. } | Fault::SlowDisk { .. } | Fault::SlowNode { .. } | Fault::Hundredfold { .. } => {
-                self.disturb(fault)
-            }
-            Fault::DiskFull { .. } | Fault::DiskFails { .. } | Fault::FlipBit { .. } | Fault::Wipe { .. } => {
-                return self.harm_disk(fault);
-            }
-            Fault::HoldLock { node, channel, lasts_us } => self.hold_lock(node, channel, lasts_us),
-            Fault::Garble => {
-                if let Some(node) = self.primary() {
-                    self.nodes[node].garble += 1;
-                }
-            }
-            Fault::Stop { node, grace_us, away_us } => self.stop(node, grace_us, away_us),
-            Fault::Remove { node, times } => self.remove(node, times),
-            Fault::Drain { node, lasts_us } => {
-                self.met.add(Met::Drains);
-                let life = self.nodes[node].life;
-                self.drain(node, life, true);
-                self.after(lasts_us, Event::EndDrain { node, life });
-            }
-        }
-        Ok(())
-    }
-
-    fn cut_links(&mut self, fault: Fault) {
-        let everybody = || 0..self.nodes.len().min(NODES_MAX);
-        let others = |node: usize| everybody().filter(move |other| *other != node);
-        let (met, ways, lasts_us): (Met, Vec<(usize, usize)>, u64) = match fault {
-            Fault::Partition { side, lasts_us } => (Met::Partitions, self.ways_between(side), lasts_us),
             Fault::IsolatePrimary { lasts_us } => {
-                let Some(node) = self.primary() else { return };
-                (Met::PrimaryIsolated, self.ways_between(1 << node), lasts_us)
+                let Some(node) = self.primary() else { return Ok(()) };
+                self.cut_links(Met::PrimaryIsolated, self.links(|from, to| from == node || to == node), lasts_us);
             }
-            Fault::Cut { from, to, .. } | Fault::CutPair { one: from, other: to, .. } if from == to => return,
-            Fault::Cut { from, to, lasts_us } => (Met::CutsOneWay, vec![(from, to)], lasts_us),
-            Fault::CutPair { one, other, lasts_us } => (Met::CutsOfPairs, vec![(one, other), (other, one)], lasts_us),
-            Fault::Deaf { node, lasts_us } => (Met::Deaf, others(node).map(|other| (other, node)).collect(), lasts_us),
-            Fault::Mute { node, lasts_us } => (Met::Mute, others(node).map(|other| (node, other)).collect(), lasts_us),
-            _ => return, // `fault` sends nothing else here.
-        };
-        if ways.is_empty() {
-            return;
-        }
-        self.met.add(met);
-        if lasts_us == u64::MAX {
-            self.met.add(Met::TillTheEnd);
-        }
-        self.cut(ways, lasts_us);
-    }
-
-    /// Injects timing faults: clock jumps, slow disks and slow nodes.
-    fn disturb(&mut self, fault: Fault) {
-        match fault {
+            Fault::Cut { from, to, lasts_us } => self.cut_links(Met::CutsOneWay, vec![(from, to)], lasts_us),
+            Fault::CutPair { one, other, lasts_us } => {
+                self.cut_links(Met::CutsOfPairs, vec![(one, other), (other, one)], lasts_us);
+            }
+            Fault::Deaf { node, lasts_us } => self.cut_links(Met::Deaf, self.links(|_, to| to == node), lasts_us),
+            Fault::Mute { node, lasts_us } => self.cut_links(Met::Mute, self.links(|from, _| from == node), lasts_us),
             Fault::ClockStep { node, by_us } => {
-                let is_of_an_hour = by_us.unsigned_abs() >= HOUR_US;
-                self.met.add(if is_of_an_hour { Met::ClockStepsOfAnHour } else { Met::ClockSteps });
+                self.met.add(if by_us.unsigned_abs() >= HOUR_US { Met::ClockStepsOfAnHour } else { Met::ClockSteps });
                 self.nodes[node].clock_ahead += by_us;
             }
             Fault::SlowDisk { node, disk_us, lasts_us } => {
@@ -140,22 +80,46 @@ impl World {
                 self.slow_down(node, HUNDREDFOLD);
                 self.after(lasts_us, Event::Quicken { node });
             }
-            _ => {} // `fault` sends nothing else here.
-        }
-    }
-
-    fn harm_disk(&mut self, fault: Fault) -> Checked {
-        match fault {
             Fault::DiskFull { node, lasts_us } => {
                 self.nodes[node].disk.fill(true);
                 self.after(lasts_us, Event::Space { node });
             }
             Fault::DiskFails { node, write, away_us } => self.fail_disk(node, write, away_us),
-            Fault::FlipBit { node, dice, away_us } => return self.flip_bit(node, dice, away_us),
+            Fault::FlipBit { node, dice, away_us } => self.flip_bit(node, dice, away_us)?,
             Fault::Wipe { node, away_us } => self.lose_disk(node, away_us),
-            _ => {} // `fault` sends nothing else here.
+            Fault::HoldLock { node, channel, lasts_us } => self.hold_lock(node, channel, lasts_us),
+            Fault::Garble => {
+                let Some(node) = self.primary() else { return Ok(()) };
+                self.nodes[node].garble += 1;
+            }
+            Fault::Stop { node, grace_us, away_us } => self.stop(node, grace_us, away_us),
+            Fault::Remove { node, times } => self.remove(node, times),
+            Fault::Drain { node, lasts_us } => {
+                self.met.add(Met::Drains);
+                let life = self.nodes[node].life;
+                self.drain(node, life, true);
+                self.after(lasts_us, Event::EndDrain { node, life });
+            }
         }
         Ok(())
+    }
+
+    /// The directed links whose two ends pass the test.
+    fn links(&self, is_wanted: impl Fn(usize, usize) -> bool) -> Vec<(usize, usize)> {
+        let pairs = (0..self.nodes.len()).flat_map(|from| (0..self.nodes.len()).map(move |to| (from, to)));
+        pairs.filter(|(from, to)| is_wanted(*from, *to)).collect()
+    }
+
+    fn cut_links(&mut self, met: Met, mut ways: Vec<(usize, usize)>, lasts_us: u64) {
+        ways.retain(|(from, to)| from != to);
+        if ways.is_empty() {
+            return;
+        }
+        self.met.add(met);
+        if lasts_us == u64::MAX {
+            self.met.add(Met::TillTheEnd);
+        }
+        self.cut(ways, lasts_us);
     }
 
     pub(super) fn slow_down(&mut self, node: usize, slowness: u32) {
@@ -222,14 +186,6 @@ impl World {
     pub(super) fn primary(&self) -> Option<usize> {
         let serving = |place: &usize| self.nodes[*place].serving();
         (0..self.nodes.len()).filter(|place| serving(place).is_some()).max_by_key(serving)
-    }
-
-    /// All links between the nodes in the bit mask `side` and the others.
-    fn ways_between(&self, side: u32) -> Vec<(usize, usize)> {
-        let is_on_side = |place: usize| side >> place & 1 == 1;
-        let places = self.nodes.len().min(NODES_MAX);
-        let pairs = (0..places).flat_map(|from| (0..places).map(move |to| (from, to)));
-        pairs.filter(|(from, to)| is_on_side(*from) != is_on_side(*to)).collect()
     }
 
     /// Some cuts end open watches at once, like a connection reset. Other cuts are silent.

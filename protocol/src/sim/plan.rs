@@ -102,8 +102,8 @@ pub enum Fault {
     Mute { node: usize, lasts_us: u64 },
     /// The process crashes `times` times, and runs for `up_us` in between.
     Flap { node: usize, up_us: u64, away_us: u64, times: u32 },
-    /// At the next message of the kind `at`, its receiver or its sender dies after `effects` more effects.
-    Ambush { at: Moment, receiver: bool, effects: u32, away_us: u64 },
+    /// A crash in the middle of a protocol step.
+    Ambush(Ambush),
     /// The wall clock jumps.
     ClockStep { node: usize, by_us: i64 },
     /// Each disk operation takes up to `disk_us`.
@@ -158,7 +158,7 @@ impl Fault {
             Self::CrashPrimary { .. }
             | Self::Partition { .. }
             | Self::IsolatePrimary { .. }
-            | Self::Ambush { .. }
+            | Self::Ambush(_)
             | Self::Garble => [None, None],
         }
     }
@@ -181,7 +181,7 @@ impl Fault {
             Self::Crash { .. }
             | Self::CrashPrimary { .. }
             | Self::Flap { .. }
-            | Self::Ambush { .. }
+            | Self::Ambush(_)
             | Self::ClockStep { .. }
             | Self::FlipBit { .. }
             | Self::DiskFails { .. }
@@ -191,6 +191,15 @@ impl Fault {
             | Self::Remove { .. } => None,
         }
     }
+}
+
+/// At the next message of the kind `at`, its receiver or its sender dies after `effects` more effects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Ambush {
+    pub at: Moment,
+    pub receiver: bool,
+    pub effects: u32,
+    pub away_us: u64,
 }
 
 /// A kind of peer message at which a crash leaves a protocol step half done.

@@ -8,14 +8,13 @@
 use super::calm::Calm;
 use super::checker::Checker;
 use super::client::Clients;
-use super::faults::Ambush;
 use super::followers::Followers;
 use super::lasting::Duty;
 use super::met::{Meetings, Met};
 use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, when_shows};
 use super::observe::Observer;
-use super::plan::{Plan, Weather, ids_go_up};
+use super::plan::{Ambush, Plan, Weather, ids_go_up};
 use super::story::{Trace, Weight};
 use crate::change::{Cause, Reason};
 use crate::ids::{Address, ClusterId, Incarnation, Millis, NodeId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
