@@ -12,7 +12,7 @@ mod records;
 
 pub use records::{Records, cause_fits};
 
-use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber};
+use crate::ids::{Hash, Index, Timestamp, ViewNumber};
 use crate::operation::KeyOwner;
 use crate::view::View;
 use std::collections::BTreeMap;
@@ -132,10 +132,7 @@ impl DecidedLog {
     pub fn decide(&mut self, view: ViewNumber, index: Index, hash: Hash) -> Result<bool, Violation> {
         if let Some(known) = self.get(index) {
             require(known.hash == hash, Rule::Diverged, || {
-                format!(
-                    "slot {index} was decided as {} in view {}, and as {hash} in view {view}",
-                    known.hash, known.view
-                )
+                format!("view {} decided slot {index} as {}, and view {view} as {hash}", known.view, known.hash)
             })?;
             return Ok(false);
         }
@@ -173,15 +170,8 @@ pub struct DecidedViews(BTreeMap<ViewNumber, View>);
 impl DecidedViews {
     /// Records that a node acts on this view. Fails if a different view has the same number.
     pub fn learnt(&mut self, view: &View) -> Checked {
-        match self.0.get(&view.number) {
-            Some(known) => {
-                require(known == view, Rule::TwoViews, || format!("view {} is {known:?}, and {view:?}", view.number))
-            }
-            None => {
-                self.0.insert(view.number, view.clone());
-                Ok(())
-            }
-        }
+        let known = self.0.entry(view.number).or_insert_with(|| view.clone());
+        require(known == view, Rule::TwoViews, || format!("view {} is {known:?}, and {view:?}", view.number))
     }
 
     pub fn get(&self, number: ViewNumber) -> Option<&View> {
@@ -191,20 +181,6 @@ impl DecidedViews {
     /// The latest view that a node acted on.
     pub fn last(&self) -> Option<&View> {
         self.0.last_key_value().map(|(_, view)| view)
-    }
-}
-
-/// The entries of all vote requests. `(view, attempt)` always names the same entry (section 4).
-#[derive(Clone, Debug, Default)]
-pub struct Contents(BTreeMap<(ViewNumber, Attempt), (Index, Hash)>);
-
-impl Contents {
-    /// Records a vote request. Fails if this attempt named another entry before.
-    pub fn prepared(&mut self, view: ViewNumber, attempt: Attempt, slot: (Index, Hash)) -> Checked {
-        let known = *self.0.entry((view, attempt)).or_insert(slot);
-        require(known == slot, Rule::TwoContents, || {
-            format!("attempt {attempt} of view {view} is {known:?}, and {slot:?}")
-        })
     }
 }
 
@@ -234,7 +210,7 @@ impl Keys {
     /// Records a key of a decided entry. Fails if the key has not expired, and already took effect (S3) or was aborted
     /// (S4).
     pub fn decided(&mut self, owner: &KeyOwner, fate: Fate) -> Checked {
-        if let Some(first) = self.fate(owner).filter(|first| first.at >= self.expired_before) {
+        if let Some(first) = self.fates.get(owner).filter(|first| first.at >= self.expired_before) {
             let rule = if first.effect && fate.effect { Rule::Twice } else { Rule::Resurrected };
             return Err(Violation::new(rule, format!("key {:?} is decided as {first:?}, then as {fate:?}", owner.key)));
         }
@@ -242,56 +218,11 @@ impl Keys {
         Ok(())
     }
 
-    pub fn fate(&self, owner: &KeyOwner) -> Option<Fate> {
-        self.fates.get(owner).copied()
-    }
-
-    pub fn is_expired(&self, fate: Fate) -> bool {
-        fate.at < self.expired_before
-    }
-
     /// S4: checks the answer `aborted` against the decided log.
     pub fn told_aborted(&self, owner: &KeyOwner) -> Checked {
-        match self.fate(owner) {
-            Some(fate) => require(!fate.effect || self.expired_before > Timestamp(0), Rule::Resurrected, || {
-                format!("key {:?} was told aborted, and has an effect: {fate:?}", owner.key)
-            }),
-            None => Err(Violation::new(
-                Rule::Resurrected,
-                format!("key {:?} was told aborted, and no abort of it is decided", owner.key),
-            )),
-        }
-    }
-}
-
-/// The real-time order of S2: if one operation ends before another begins, it comes first in the log.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct RealTime {
-    floor: Index,
-}
-
-impl RealTime {
-    /// The index that every request must see if it begins now.
-    pub fn now(&self) -> Index {
-        self.floor
-    }
-
-    /// Records that an answer showed the state at `index`.
-    pub fn completed(&mut self, index: Index) {
-        self.floor = self.floor.max(index);
-    }
-
-    /// Checks a read of the state at `index`. `floor` is the value of `now` when the read began.
-    pub fn read(floor: Index, index: Index) -> Checked {
-        require(index >= floor, Rule::Stale, || {
-            format!("a read is answered from slot {index}, and slot {floor} was known before it began")
-        })
-    }
-
-    /// Checks a write that is decided at `index`. `floor` is the value of `now` when the write began.
-    pub fn write(floor: Index, index: Index) -> Checked {
-        require(index > floor, Rule::Stale, || {
-            format!("a write is decided in slot {index}, and slot {floor} was known before it began")
+        let fate = self.fates.get(owner);
+        require(fate.is_some_and(|fate| !fate.effect || self.expired_before > Timestamp(0)), Rule::Resurrected, || {
+            format!("key {:?} was answered with `aborted`, but its result in the log is {fate:?}", owner.key)
         })
     }
 }
@@ -359,28 +290,5 @@ mod tests {
         let fate = Fate { index: Index(1), at: Timestamp(5), effect: true };
         assert_eq!(keys.decided(&owner, fate), Ok(()));
         assert_eq!(rule(keys.told_aborted(&owner)), Some(Rule::Resurrected));
-    }
-
-    #[test]
-    fn s2_a_completed_request_is_ordered_before_later_requests() {
-        let mut time = RealTime::default();
-        time.completed(Index(4));
-        time.completed(Index(2));
-        assert_eq!(time.now(), Index(4));
-        assert_eq!(RealTime::read(time.now(), Index(4)), Ok(()));
-        assert_eq!(rule(RealTime::read(time.now(), Index(3))), Some(Rule::Stale));
-        assert_eq!(RealTime::write(time.now(), Index(5)), Ok(()));
-        assert_eq!(rule(RealTime::write(time.now(), Index(4))), Some(Rule::Stale));
-    }
-
-    #[test]
-    fn section_4_an_attempt_names_one_entry() {
-        let mut contents = Contents::default();
-        let slot = (Index(1), hash(1));
-        assert_eq!(contents.prepared(ViewNumber(1), Attempt(1), slot), Ok(()));
-        assert_eq!(contents.prepared(ViewNumber(1), Attempt(1), slot), Ok(()));
-        let other = (Index(1), hash(2));
-        assert_eq!(rule(contents.prepared(ViewNumber(1), Attempt(1), other)), Some(Rule::TwoContents));
-        assert_eq!(contents.prepared(ViewNumber(1), Attempt(2), other), Ok(()));
     }
 }

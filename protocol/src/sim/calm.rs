@@ -129,7 +129,7 @@ impl World {
 
     /// Restarts an unlisted node with new seeds if its other seeds were all removed. An operator would do the same.
     fn give_seeds(&mut self) {
-        let Some(view) = self.checker.views().last().cloned() else { return };
+        let Some(view) = self.checker.views.last().cloned() else { return };
         for node in 0..self.nodes.len() {
             let known = &self.nodes[node];
             let is_lost = !known.gone && !known.is_reseeded && !view.lists(&known.me) && self.has_no_seeds(node);
@@ -142,7 +142,7 @@ impl World {
 
     /// Describes why the cluster is not complete yet.
     fn missing(&self) -> Option<String> {
-        let Some(view) = self.checker.views().last() else { return Some("nobody knows a view".to_owned()) };
+        let Some(view) = self.checker.views.last() else { return Some("nobody knows a view".to_owned()) };
         let behind = self.nodes.iter().find(|node| {
             let known = node.process.as_ref().map(|process| process.known.view);
             !node.gone && (node.is_data() || view.lists(&node.me)) && known != Some(view.number)
@@ -168,7 +168,7 @@ impl World {
     /// Returns false if too few voters are left, or if a next view may be half decided. The survivors might be no
     /// quorum of that view.
     fn lose_all_but_a_quorum(&mut self) -> bool {
-        let Some(view) = self.checker.views().last().cloned() else { return false };
+        let Some(view) = self.checker.views.last().cloned() else { return false };
         if self.nodes.iter().any(|node| node.campaigned >= view.number) {
             return false;
         }
@@ -209,8 +209,8 @@ impl World {
         if self.clients.open_calls() > 0 {
             return Some(format!("{} calls are open", self.clients.open_calls()));
         }
-        let Some(view) = self.checker.views().last() else { return Some("nobody knows a view".to_owned()) };
-        let last = self.checker.log().last();
+        let Some(view) = self.checker.views.last() else { return Some("nobody knows a view".to_owned()) };
+        let last = self.checker.log.last();
         let listed = self.nodes.iter().filter(|node| !node.gone && node.is_data() && view.lists(&node.me));
         let mut behind = listed.filter(|node| node.mirror.applied != last);
         let behind = behind
@@ -220,7 +220,7 @@ impl World {
     }
 
     fn compare_stores(&mut self) -> Checked {
-        let Some(view) = self.checker.views().last().cloned() else { return Ok(()) };
+        let Some(view) = self.checker.views.last().cloned() else { return Ok(()) };
         let mut first: Option<Hash> = None;
         for place in 0..self.nodes.len() {
             let node = &self.nodes[place];
@@ -236,7 +236,7 @@ impl World {
             })?;
             let kept = process.storage.view_changes(VIEWS_MAX);
             let kept = kept.map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", node.me.voter)))?;
-            self.checker.records().are(&node.me.voter, &kept)?;
+            self.checker.records.are(&node.me.voter, &kept)?;
             self.compare_with_oracle(place, &view)?;
         }
         Ok(())
@@ -246,7 +246,7 @@ impl World {
     fn compare_with_oracle(&mut self, place: usize, view: &View) -> Checked {
         let page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
         let mut queries: Vec<Query> = vec![Query::Channels { limit: PAGE_MAX, after: None }];
-        for channel in self.checker.oracle().channels() {
+        for channel in self.checker.oracle.channels() {
             queries.push(Query::History { channel: channel.clone(), page });
             queries.push(Query::WithoutReplies { channel: channel.clone(), page });
             queries.push(Query::Stars { channel: channel.clone(), user: None, page });
@@ -265,9 +265,9 @@ impl World {
         let Some(process) = node.process.as_mut() else { return Ok(()) };
         let served = process.storage.perform(requests);
         let events = served.map_err(|error| Violation::new(Rule::Stopped, error.to_string()))?;
-        let last = self.checker.log().last();
+        let last = self.checker.log.last();
         for (query, event) in queries.iter().zip(events) {
-            let expected: Result<Found, _> = self.checker.oracle().query(query, last);
+            let expected: Result<Found, _> = self.checker.oracle.query(query, last);
             let StorageEvent::Queried { found, .. } = event else { continue };
             require(found == expected, Rule::Lost, || {
                 format!(

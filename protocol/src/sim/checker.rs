@@ -16,9 +16,7 @@ use super::oracle::Oracle;
 use super::told::Events;
 use crate::feed::Event;
 use crate::ids::{Attempt, Hash, Incarnation, Index, Peer, Timestamp, ViewNumber, Voter};
-use crate::invariant::{
-    Checked, Contents, DecidedLog, DecidedViews, Fate, Keys, RealTime, Records, Rule, Violation, cause_fits, require,
-};
+use crate::invariant::{Checked, DecidedLog, DecidedViews, Fate, Keys, Records, Rule, Violation, cause_fits, require};
 use crate::log::{Batch, Entry};
 use crate::machine::Timing;
 use crate::operation::{
@@ -55,77 +53,40 @@ pub enum Asked {
 /// The record of one run.
 #[derive(Clone, Debug, Default)]
 pub struct Checker {
-    log: DecidedLog,
-    views: DecidedViews,
-    records: Records,
-    contents: Contents,
-    entries: BTreeMap<(ViewNumber, Attempt), Arc<Entry>>,
+    pub(super) log: DecidedLog,
+    pub views: DecidedViews,
+    /// The expected records of view changes.
+    pub(super) records: Records,
+    /// The entries of all vote requests.
+    pub(super) entries: BTreeMap<(ViewNumber, Attempt), Arc<Entry>>,
     keys: Keys,
-    time: RealTime,
-    oracle: Oracle,
+    /// The highest index that an answer has shown. Every request that begins now must see it (S2).
+    pub(super) floor: Index,
+    pub(super) oracle: Oracle,
     pub(super) events: Events,
     writes: BTreeMap<KeyOwner, Write>,
     /// Every incarnation that a view entry listed. `removed` holds those that were removed since.
     members: BTreeSet<(Voter, Incarnation)>,
     removed: BTreeSet<(Voter, Incarnation)>,
     last_instant: Timestamp,
-    version: u16,
-    acknowledged: u64,
+    /// The cluster version in the decided log. 0 stands for the first release.
+    pub(super) version: u16,
+    /// How many writes were acknowledged to a client.
+    pub(super) acknowledged: u64,
 }
 
 impl Checker {
-    pub fn log(&self) -> &DecidedLog {
-        &self.log
-    }
-
-    pub fn views(&self) -> &DecidedViews {
-        &self.views
-    }
-
-    /// The expected records of view changes.
-    pub fn records(&self) -> &Records {
-        &self.records
-    }
-
-    pub fn oracle(&self) -> &Oracle {
-        &self.oracle
-    }
-
-    pub fn last_decided(&self) -> Index {
-        self.log.last()
-    }
-
-    pub fn entry(&self, view: ViewNumber, attempt: Attempt) -> Option<&Arc<Entry>> {
-        self.entries.get(&(view, attempt))
-    }
-
-    /// The cluster version in the decided log. 0 stands for the first release.
-    pub fn version(&self) -> u16 {
-        self.version
-    }
-
-    /// How many writes were acknowledged to a client.
-    pub fn acknowledged(&self) -> u64 {
-        self.acknowledged
-    }
-
     /// Records that a node acts on a view. Fails if another view has its number, or if it does not fit the view before.
     pub fn view(&mut self, view: &View, timing: &Timing) -> Checked {
-        match self.views.get(ViewNumber(view.number.0.saturating_sub(1))) {
-            Some(before) if self.views.get(view.number).is_none() => {
-                cause_fits(before, view, timing)?;
-                self.lets_nobody_in_again(before, view)?;
-            }
-            Some(_) | None => {}
+        let before = self.views.get(ViewNumber(view.number.0.saturating_sub(1)));
+        if let (Some(before), None) = (before, self.views.get(view.number)) {
+            cause_fits(before, view, timing)?;
+            // no view adds a removed data node again. A removed witness may be listed by a view that was already
+            // proposed. The next view leaves it out.
+            let back = view.replica_peers().find(|peer| !before.lists(peer) && self.is_removed(peer));
+            require(back.is_none(), Rule::Returned, || format!("view {} adds the removed {back:?}", view.number))?;
         }
         self.views.learnt(view)
-    }
-
-    /// no view adds a removed data node again. A removed witness may be listed by a view that was already
-    /// proposed. The next view leaves it out.
-    fn lets_nobody_in_again(&self, before: &View, view: &View) -> Checked {
-        let back = view.replica_peers().find(|peer| !before.lists(peer) && self.is_removed(peer));
-        require(back.is_none(), Rule::Returned, || format!("view {} takes in {back:?}", view.number))
     }
 
     /// Whether this incarnation was removed.
@@ -135,9 +96,11 @@ impl Checker {
 
     /// Records a vote request. Fails if this attempt named another entry before.
     pub fn prepared(&mut self, view: ViewNumber, attempt: Attempt, entry: &Arc<Entry>) -> Checked {
-        self.contents.prepared(view, attempt, (entry.index, entry.hash))?;
-        self.entries.entry((view, attempt)).or_insert_with(|| entry.clone());
-        Ok(())
+        let first = self.entries.entry((view, attempt)).or_insert_with(|| entry.clone());
+        let (first, slot) = ((first.index, first.hash), (entry.index, entry.hash));
+        require(first == slot, Rule::TwoContents, || {
+            format!("attempt {attempt} of view {view} names both {first:?} and {slot:?}")
+        })
     }
 
     /// Records and checks a commit. Returns true if the slot is new.
@@ -179,7 +142,7 @@ impl Checker {
             }
             Batch::Upgrade(version) => {
                 self.version = self.version.max(*version);
-                self.oracle.upgraded();
+                self.oracle.is_upgraded = true;
                 self.events.begin(entry.index);
                 Ok(())
             }
@@ -209,11 +172,13 @@ impl Checker {
         require(write.copies > write.refused, Rule::Resurrected, || {
             format!("every copy of the request with key {:?} was refused, and it took effect", owner.key)
         })?;
-        RealTime::write(write.floor, index)?;
+        require(index > write.floor, Rule::Stale, || {
+            format!("a write is decided in slot {index}, and slot {} was known before it began", write.floor)
+        })?;
         let outcome = self.oracle.apply(index, logged).ok_or_else(|| {
             Violation::new(Rule::WrongAnswer, format!("slot {index} holds what cannot be done: {logged:?}"))
         })?;
-        if let Some(change) = self.oracle.take_change() {
+        if let Some(change) = self.oracle.change.take() {
             let event = Event { at: logged.at, user: owner.user.clone(), change };
             self.events.push(index, event);
         }
@@ -225,7 +190,7 @@ impl Checker {
 
     /// A copy of a write reached a node. `is_reuse`: its key stands for another request, so it must never take effect.
     pub fn write_came(&mut self, operation: &Operation, is_reuse: bool) -> Asked {
-        let floor = self.time.now();
+        let floor = self.floor;
         let write = self.writes.entry(operation.owner.clone()).or_default();
         if !is_reuse {
             if write.action.is_none() {
@@ -263,13 +228,15 @@ impl Checker {
         };
         let is_about_nothing = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
         let told = if is_about_nothing { Index(0) } else { self.events.known(channel) };
-        Asked::Read { query: query.clone(), floor: self.time.now().max(told) }
+        Asked::Read { query: query.clone(), floor: self.floor.max(told) }
     }
 
     /// Checks a node's answer.
     pub fn answered(&mut self, asked: &Asked, answer: &Answer) -> Checked {
         match (asked, answer) {
-            (Asked::Write { operation, .. }, Answer::Written(Outcome::Aborted, _)) => self.told_aborted(operation),
+            (Asked::Write { operation, .. }, Answer::Written(Outcome::Aborted, _)) => {
+                self.keys.told_aborted(&operation.owner)
+            }
             (Asked::Write { operation, floor }, Answer::Written(outcome, receipt)) => {
                 self.written((operation, *floor), outcome, *receipt)
             }
@@ -301,7 +268,7 @@ impl Checker {
     /// Whether an answer matches the effect of the write. The answer is only the id if the author is no longer a
     /// member, or if the message has expired.
     fn tells(&self, (user, floor): (&UserName, Index), outcome: &Outcome, (index, did): (Index, &Outcome)) -> bool {
-        let people = self.oracle.people();
+        let people = &self.oracle.people;
         match did.message() {
             Some(message) if *outcome == Outcome::Done(message.id) => {
                 people.was_hidden_since(&message.channel, user, floor) || self.oracle.is_removed(message.id)
@@ -324,25 +291,18 @@ impl Checker {
     }
 
     fn written(&mut self, (operation, floor): (&Operation, Index), outcome: &Outcome, receipt: Receipt) -> Checked {
-        let (key, now) = (&operation.owner.key, self.time.now());
+        let (key, now) = (&operation.owner.key, self.floor);
         if let Some(write) = self.writes.get_mut(&operation.owner) {
             write.answered.get_or_insert(now);
         }
-        let write = self.writes.get(&operation.owner);
-        // A copy that comes before the first answer shares that answer.
-        let shares = |write: &&Write| write.answered.is_some_and(|answered| floor <= answered);
-        let floor = write.filter(shares).map_or(floor, |write| write.floor);
-        let Some((index, expected)) = write.and_then(|write| write.effect.as_ref()) else {
-            return Err(Violation::new(
-                Rule::Lost,
-                format!("key {key:?} is acknowledged, and no entry with it is decided"),
-            ));
+        let Some(write @ Write { effect: Some((index, expected)), .. }) = self.writes.get(&operation.owner) else {
+            return Err(Violation::new(Rule::Lost, format!("key {key:?} is acknowledged, but not in the decided log")));
         };
-        require(
-            write.is_some_and(|write| write.action.as_ref() == Some(&operation.action)),
-            Rule::WrongAnswer,
-            || format!("key {key:?} is acknowledged for another request than the one that it stands for"),
-        )?;
+        // A copy that comes before the first answer shares that answer.
+        let floor = if Some(floor) <= write.answered { write.floor } else { floor };
+        require(write.action.as_ref() == Some(&operation.action), Rule::WrongAnswer, || {
+            format!("key {key:?} is acknowledged for a request that reused it")
+        })?;
         require(self.tells((&operation.owner.user, floor), outcome, (*index, expected)), Rule::WrongAnswer, || {
             format!("key {key:?} is answered with {outcome:?}, and did {expected:?}; slot {floor} was known before")
         })?;
@@ -356,69 +316,43 @@ impl Checker {
                 receipt.copies, receipt.view
             )
         })?;
-        self.time.completed(*index);
+        self.floor = self.floor.max(*index);
         self.acknowledged += 1;
         Ok(())
     }
 
-    fn told_aborted(&self, operation: &Operation) -> Checked {
-        self.keys.told_aborted(&operation.owner)
-    }
-
     fn write_failed(&mut self, operation: &Operation, floor: Index, error: &OperationError) -> Checked {
         let caller = Caller { user: operation.owner.user.clone(), proof: operation.proof };
+        let (action, oracle) = (&operation.action, &self.oracle);
+        let justified = |is_right| require(is_right, Rule::WrongAnswer, || format!("{action:?}: {error}"));
         match error {
-            OperationError::Aborted => self.told_aborted(operation),
+            OperationError::Aborted => return self.keys.told_aborted(&operation.owner),
+            OperationError::KeyReused => return self.key_reused(operation),
+            OperationError::OutcomeUnknown => return Ok(()),
             OperationError::NotPrimary { .. }
             | OperationError::TooFewReplicas { .. }
             | OperationError::Overloaded
-            | OperationError::UpgradeUnfinished => self.refused(operation),
-            OperationError::ChannelNotFound { .. } | OperationError::MessageNotFound { .. } => {
-                self.refused(operation)?;
+            | OperationError::UpgradeUnfinished => {}
+            OperationError::ChannelNotFound { .. } | OperationError::MessageNotFound { .. } => match action {
                 // A conversation is also refused in this way if its name is taken.
-                let is_taken = match &operation.action {
-                    Action::OpenConversation(open) => self.oracle.channel_or_removed(&open.channel).is_some(),
-                    _ => false, // Only `OpenConversation` needs a free name.
-                };
-                if is_taken { Ok(()) } else { self.not_found(&caller, floor, error) }
-            }
-            OperationError::KeyReused => self.key_reused(operation),
-            OperationError::Refused(Refusal::ChannelNotEmpty(channel)) => {
-                require(self.oracle.has_messages(channel), Rule::WrongAnswer, || error.to_string())?;
-                self.refused(operation)
-            }
-            // Accounts need a proof in open clusters, too.
-            OperationError::Refused(Refusal::Unauthenticated)
-                if matches!(operation.action, Action::ChangeUser(_))
-                    && !self.oracle.people().has_account(&caller.user, floor) =>
-            {
-                self.refused(operation)
-            }
-            OperationError::Refused(Refusal::MembersFixed) => {
-                let is_direct = operation.action.channel().is_some_and(ChannelName::is_direct);
-                require(is_direct, Rule::WrongAnswer, || format!("{:?}: {error}", operation.action))?;
-                self.refused(operation)
-            }
-            OperationError::Refused(
-                refusal @ (Refusal::NotAuthor(_)
+                Action::OpenConversation(open) if oracle.channel_or_removed(&open.channel).is_some() => {}
+                _ => self.not_found(&caller, floor, error)?,
+            },
+            OperationError::Refused(refusal) => match refusal {
+                Refusal::ChannelNotEmpty(channel) => justified(oracle.has_messages(channel))?,
+                // Accounts need a proof in open clusters, too.
+                Refusal::Unauthenticated
+                    if matches!(action, Action::ChangeUser(_)) && !oracle.people.has_account(&caller.user, floor) => {}
+                Refusal::MembersFixed => justified(action.channel().is_some_and(ChannelName::is_direct))?,
+                Refusal::NotAuthor(_)
                 | Refusal::MessageDeleted(_)
                 | Refusal::EditedMeanwhile(_)
-                | Refusal::NothingToChange(_)),
-            ) => {
-                let is_right = self.oracle.forbids(refusal, operation, floor);
-                require(is_right, Rule::WrongAnswer, || format!("{:?}: {error}", operation.action))?;
-                self.refused(operation)
-            }
-            OperationError::Refused(_) => {
-                self.refused(operation)?;
-                self.not_found(&caller, floor, error)
-            }
-            OperationError::TooManyStars { id } => {
-                require(self.oracle.starrers(*id) >= STARS_MAX, Rule::WrongAnswer, || error.to_string())?;
-                self.refused(operation)
-            }
-            OperationError::OutcomeUnknown => Ok(()),
+                | Refusal::NothingToChange(_) => justified(oracle.forbids(refusal, operation, floor))?,
+                _ => self.not_found(&caller, floor, error)?,
+            },
+            OperationError::TooManyStars { id } => justified(oracle.starrers(*id) >= STARS_MAX)?,
         }
+        self.refused(operation)
     }
 
     /// Records the answer that this copy took no effect.
@@ -442,7 +376,7 @@ impl Checker {
 
     /// Checks that the refusal was right for this caller in some state since `floor`.
     fn not_found(&self, caller: &Caller, floor: Index, error: &OperationError) -> Checked {
-        let people = self.oracle.people();
+        let people = &self.oracle.people;
         let is_seen = |channel: &ChannelName| !people.was_hidden_since(channel, &caller.user, floor);
         let is_there = match error {
             OperationError::ChannelNotFound { channel } => {
@@ -453,7 +387,7 @@ impl Checker {
             }
             OperationError::Refused(refusal) => {
                 !people.explains(refusal, caller, floor)
-                    && !self.oracle.uploads().explain(refusal, &caller.user, floor, people)
+                    && !self.oracle.uploads.explain(refusal, &caller.user, floor, people)
             }
             OperationError::NotPrimary { .. }
             | OperationError::TooFewReplicas { .. }
@@ -470,7 +404,9 @@ impl Checker {
     }
 
     fn found(&mut self, query: &Query, floor: Index, found: &Found, receipt: Receipt) -> Checked {
-        RealTime::read(floor, receipt.index)?;
+        require(receipt.index >= floor, Rule::Stale, || {
+            format!("a read is answered from slot {}, and slot {floor} was known before it began", receipt.index)
+        })?;
         require(receipt.index <= self.log.last(), Rule::WrongAnswer, || {
             format!("a read shows slot {}, and {} is the last decided one", receipt.index, self.log.last())
         })?;
@@ -478,7 +414,7 @@ impl Checker {
         require(expected.as_ref() == Ok(found), Rule::WrongAnswer, || {
             format!("{query:?} found {found:?} in slot {}, and should have found {expected:?}", receipt.index)
         })?;
-        self.time.completed(receipt.index);
+        self.floor = self.floor.max(receipt.index);
         Ok(())
     }
 }

@@ -134,7 +134,7 @@ impl Clients {
     }
 
     fn draw(&self, call: usize, dice: u64, (version, oracle): (u16, &Oracle)) -> Option<Want> {
-        let (mut rng, people) = (Rng::with_seed(dice), oracle.people());
+        let (mut rng, people) = (Rng::with_seed(dice), &oracle.people);
         let has_accounts = self.has_people && version > FIRST;
         if rng.u32(0..1_000) >= self.writes_permille {
             let query = self.draw_query(&mut rng, oracle)?;
@@ -181,7 +181,7 @@ impl Clients {
     fn draw_action(&self, rng: &mut Rng, (version, oracle): (u16, &Oracle)) -> Option<Action> {
         let channel = self.channels.get(rng.usize(0..self.channels.len() - 1))?.clone();
         let channel_of = |id| oracle.channel_of(id).cloned();
-        let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads().draw(rng));
+        let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads.draw(rng));
         let scene = Scene { channel, message: &message, channel_of: &channel_of, file: &file };
         Action::draw(rng, &scene, version)
     }
@@ -213,7 +213,7 @@ impl Clients {
             11 => Query::Replies { id: self.draw_id(rng), page },
             12 => Query::Search { terms: draw_terms(rng, channel, user), page: Page { ascending: false, ..page } },
             13 => {
-                let file = oracle.uploads().draw(rng)?;
+                let file = oracle.uploads.draw(rng)?;
                 if rng.bool() { Query::File(file.id) } else { Query::FilePart(file.id, 0) }
             }
             _ => Query::StarsOf { user: user.unwrap_or_else(|| self.users[0].clone()), page },
@@ -231,7 +231,7 @@ fn draw_terms(rng: &mut Rng, channel: ChannelName, user: Option<UserName>) -> Ve
 impl World {
     pub(super) fn call(&mut self, call: usize) {
         let dice = self.plan.calls[call].dice;
-        let known = (self.checker.version().max(FIRST), self.checker.oracle());
+        let known = (self.checker.version.max(FIRST), &self.checker.oracle);
         let Some(want) = self.clients.draw(call, dice, known) else { return };
         let target = self.draw_target();
         self.clients.calls[call] = Some(Call { want, attempt: 0, is_done: false, pulse: None, target, gateway: None });

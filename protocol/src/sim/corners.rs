@@ -68,7 +68,7 @@ impl World {
 
     /// Counts a view only when the first node adopts it.
     fn count_view(&mut self, view: &View) {
-        let Some(before) = self.checker.views().last().filter(|before| before.number < view.number) else { return };
+        let Some(before) = self.checker.views.last().filter(|before| before.number < view.number) else { return };
         let joined = view.replica_peers().filter(|peer| !before.lists(peer)).count();
         let listed = view.voters().filter(|peer| peer.voter.node().is_none() && !before.lists(peer)).count();
         let reasons = &view.cause.reasons;
@@ -106,7 +106,7 @@ impl World {
 
     /// Called once, at the end of the run.
     pub(super) fn count_removals(&mut self) {
-        for _ in 0..self.checker.oracle().people().removals() {
+        for _ in 0..self.checker.oracle.people.removals() {
             self.met.add(Met::MembersRemoved);
         }
     }
@@ -118,7 +118,7 @@ impl World {
             Asked::Operator(_) => None,
         };
         if let (Some(user), Answer::Failed(OperationError::ChannelNotFound { channel })) = (user, answer)
-            && self.checker.oracle().people().is_former(channel, user)
+            && self.checker.oracle.people.is_former(channel, user)
         {
             self.met.add(Met::FormerMembersRefused);
         }

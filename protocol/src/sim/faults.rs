@@ -270,7 +270,7 @@ impl World {
         self.after(self.plan.beat_us() / 3, Event::Remove { node, times: times - 1 });
         let is_listed = |view: &View, place: usize| view.lists(&self.nodes[place].me) && !self.nodes[place].unwanted;
         let mut others = (0..self.plan.seeds as usize).filter(|place| *place != node);
-        let is_found = self.checker.views().last().is_some_and(|view| others.any(|place| is_listed(view, place)));
+        let is_found = self.checker.views.last().is_some_and(|view| others.any(|place| is_listed(view, place)));
         let Some(primary) = self.primary().filter(|_| is_found && !self.nodes[node].gone) else { return };
         self.met.add(Met::Removals);
         self.nodes[node].unwanted = true;
@@ -280,7 +280,7 @@ impl World {
 
     /// the operator asks the primary to raise the cluster version, until the log has the upgrade.
     pub(super) fn upgrade(&mut self, times: u8) {
-        if times == 0 || self.checker.version() >= NEWEST {
+        if times == 0 || self.checker.version >= NEWEST {
             return;
         }
         self.after(self.plan.beat_us(), Event::Upgrade { times: times - 1 });
@@ -301,7 +301,7 @@ impl World {
         let away_us = self.rng.u64(0..self.plan.beat_us());
         self.nodes[node].retired += 1;
         let is_tried = self.nodes[node].retired < 3 && self.rng.bool();
-        let view = self.checker.views().last().map(|view| view.number);
+        let view = self.checker.views.last().map(|view| view.number);
         let may_return = view.is_some_and(|view| self.is_known_to_another(node, view));
         let is_emptied = !is_tried && self.rng.bool() && may_return;
         self.nodes[node].gone = self.calm.has_begun() || !(is_tried || is_emptied);
@@ -315,7 +315,7 @@ impl World {
     /// If its other seeds were all removed, a node also gets the replicas of the last view.
     pub(super) fn seeds_of(&self, node: usize) -> Vec<Address> {
         let seeds = self.nodes.iter().take(self.plan.seeds as usize).map(|seed| seed.me.address.clone());
-        let view = self.checker.views().last().filter(|_| self.has_no_seeds(node));
+        let view = self.checker.views.last().filter(|_| self.has_no_seeds(node));
         seeds.chain(view.iter().flat_map(|view| view.replica_peers()).map(|peer| peer.address)).collect()
     }
 
@@ -381,7 +381,7 @@ impl World {
     }
 
     fn replace_disk(&mut self, node: usize) {
-        let view = self.checker.views().last().filter(|view| !view.lists(&self.nodes[node].me));
+        let view = self.checker.views.last().filter(|view| !view.lists(&self.nodes[node].me));
         if let Some(view) = view {
             self.newcomer_lost = Some(view.number);
         }
@@ -430,7 +430,7 @@ impl World {
     }
 
     fn may_lose_disk(&self, node: usize) -> bool {
-        let Some(view) = self.checker.views().last() else { return false };
+        let Some(view) = self.checker.views.last() else { return false };
         let may_be_lost = match view.lists(&self.nodes[node].me) {
             true => self.may_lose_listed(node, view),
             false => self.newcomer_lost != Some(view.number),

@@ -220,8 +220,8 @@ impl World {
         let Client { user, private, .. } = &mut clients[client];
         let (private, as_of) = private.get_or_insert_with(|| {
             // The primary answers from a state that holds this entry, and perhaps later ones.
-            let as_of = Index(rng.u64(told.id.index.0..=self.checker.last_decided().max(told.id.index).0));
-            let people = self.checker.oracle().people();
+            let as_of = Index(rng.u64(told.id.index.0..=self.checker.log.last().max(told.id.index).0));
+            let people = &self.checker.oracle.people;
             let own = private_channels().into_iter().filter(|channel| people.sees(channel, user, as_of));
             (Private::new(user.clone(), own, as_of), as_of)
         });

@@ -80,7 +80,7 @@ impl World {
         let (choices, is_last) = (self.duty.choices, self.duty.is_last);
         let ill =
             among.difference(&core).chain(&self.duty.ill).copied().filter(|place| !core.contains(place)).collect();
-        let view = self.checker.views().last().map_or(ViewNumber(0), |view| view.number);
+        let view = self.checker.views.last().map_or(ViewNumber(0), |view| view.number);
         self.duty = Duty { core, ill, since: self.now, view, choices, is_last, ..Duty::default() };
         let isolates = self.partial_links_suffice(&ills);
         for place in self.duty.ill.clone() {
@@ -98,10 +98,10 @@ impl World {
     ///
     /// A node may decide a view and die before it tells anybody. Its vote is then missing in the previous view.
     fn views_in_doubt(&self, places: &BTreeSet<usize>) -> Vec<View> {
-        let Some(last) = self.checker.views().last().map(|view| view.number) else { return Vec::new() };
+        let Some(last) = self.checker.views.last().map(|view| view.number) else { return Vec::new() };
         let known = places.iter().map(|place| self.nodes[*place].mirror.view()).max().unwrap_or_default();
         let numbers = || (known.min(last).0..=last.0).map(ViewNumber);
-        let decided = numbers().filter_map(|number| self.checker.views().get(number)).cloned();
+        let decided = numbers().filter_map(|number| self.checker.views.get(number)).cloned();
         let proposed = numbers().filter_map(|number| self.proposals.get(&number)).flatten().cloned();
         decided.chain(proposed.filter(|view| view.number > last)).collect()
     }
@@ -114,7 +114,7 @@ impl World {
 
     /// Drops nodes in random order while the rest is a quorum. `None` if `among` itself is no quorum.
     fn draw_core(&self, rng: &mut Rng, among: &BTreeSet<usize>) -> Option<BTreeSet<usize>> {
-        let last = self.checker.views().last().cloned();
+        let last = self.checker.views.last().cloned();
         let Some(last) = last else { return Some(among.clone()) }; // A bootstrap needs all nodes (section 9).
         let suffices = |core: &BTreeSet<usize>| {
             let views = self.views_in_doubt(core);
@@ -224,7 +224,7 @@ impl World {
     /// The core nodes that can learn the last view: it lists them, or they know the address of an informed node. An
     /// unlisted node whose seeds are all dead finds nobody.
     fn informed(&self) -> BTreeSet<usize> {
-        let Some(last) = self.checker.views().last() else { return self.duty.core.clone() };
+        let Some(last) = self.checker.views.last() else { return self.duty.core.clone() };
         let (mut informed, mut lost): (BTreeSet<usize>, BTreeSet<usize>) =
             self.duty.core.iter().partition(|place| last.lists(&self.nodes[**place].me));
         loop {
@@ -316,12 +316,12 @@ impl World {
 
     /// Whether the core is no quorum of the last view.
     fn is_left_out(&self) -> bool {
-        self.checker.views().last().is_some_and(|view| !self.is_quorum(view, &self.duty.core))
+        self.checker.views.last().is_some_and(|view| !self.is_quorum(view, &self.duty.core))
     }
 
     /// Whether the faulty nodes alone were a quorum of a later view. They may then rightly continue without the core.
     fn is_outvoted(&self) -> bool {
-        let views = self.checker.views();
+        let views = &self.checker.views;
         let last = views.last().map_or(ViewNumber(0), |view| view.number);
         let mut since = (self.duty.view.0 + 1..=last.0).filter_map(|number| views.get(ViewNumber(number)));
         since.any(|view| self.is_quorum(view, &self.duty.ill))
@@ -335,7 +335,7 @@ impl World {
     /// Describes a listed voter that a primary in the core cannot reach. A full disk does not count, because only a
     /// write reveals it.
     fn listed_in_vain(&self) -> Option<String> {
-        let view = self.checker.views().last()?;
+        let view = self.checker.views.last()?;
         let place_of = |voter: &Voter| self.nodes.iter().position(|node| node.me.voter == *voter);
         let primary = place_of(&Voter::Replica(view.primary)).filter(|place| self.duty.core.contains(place))?;
         let is_lost = |place: &usize| {
@@ -352,7 +352,7 @@ impl World {
         let seconds = (self.now - self.duty.asked_at) / SECOND;
         let name = |place: &usize| self.nodes[*place].me.voter.to_string();
         let waiting: Vec<String> = self.duty.waiting.iter().map(name).collect();
-        let view = self.checker.views().last().map_or("none".to_owned(), super::observe::brief);
+        let view = self.checker.views.last().map_or("none".to_owned(), super::observe::brief);
         let states: Vec<String> = self.duty.core.iter().map(|place| self.state_of(*place)).collect();
         let (waiting, states) = (waiting.join(", "), states.join("; "));
         let what = format!(

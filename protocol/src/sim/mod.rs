@@ -107,9 +107,9 @@ pub fn run_plan(plan: Plan, trace: Trace) -> Report {
         violation,
         counts: world.counts,
         met: world.met,
-        acknowledged: world.checker.acknowledged(),
-        decided: world.checker.log().last().0,
-        views: world.checker.views().last().map_or(0, |view| view.number.0),
+        acknowledged: world.checker.acknowledged,
+        decided: world.checker.log.last().0,
+        views: world.checker.views.last().map_or(0, |view| view.number.0),
         lasted_us: world.now,
     }
 }

@@ -70,8 +70,8 @@ impl Observer<'_> {
     fn voted(&self, node: usize, view: ViewNumber, attempt: Attempt, index: Index) -> Checked {
         let known = &self.nodes[node];
         // A committed entry is never replaced, so the new attempt need not be durable.
-        let is_decided = self.checker.entry(view, attempt).is_some_and(|entry| {
-            let decided = self.checker.log().get(index).is_some_and(|slot| slot.hash == entry.hash);
+        let is_decided = self.checker.entries.get(&(view, attempt)).is_some_and(|entry| {
+            let decided = self.checker.log.get(index).is_some_and(|slot| slot.hash == entry.hash);
             decided && known.mirror.holds(index, entry.hash)
         });
         require(is_decided || known.mirror.voted(view, attempt, index), Rule::NotDurable, || {
@@ -97,7 +97,7 @@ impl Observer<'_> {
         self.say(node, || format!("decides slot {index} {hash} in view {view}"));
         for known in self.nodes.iter().filter(|known| known.is_data()) {
             let acts_in = known.mirror.vote.as_ref().map(|vote| &vote.view).filter(|theirs| theirs.number > view);
-            let concerns = match (acts_in, self.checker.views().get(view)) {
+            let concerns = match (acts_in, self.checker.views.get(view)) {
                 (Some(theirs), _) => theirs.lists_replica(&known.me),
                 (None, Some(ours)) => ours.lists_replica(&known.me),
                 (None, None) => false,
@@ -153,7 +153,7 @@ impl Observer<'_> {
 
     fn lacks_nothing(&self, node: usize, view: ViewNumber, rule: Rule) -> Checked {
         let known = &self.nodes[node];
-        match self.checker.log().lacking(view, |index, hash| known.mirror.holds(index, hash)) {
+        match self.checker.log.lacking(view, |index, hash| known.mirror.holds(index, hash)) {
             None => Ok(()),
             Some(index) => {
                 let what = format!("{} acts in view {}, and lacks slot {index}", known.me.voter, known.mirror.view());
@@ -167,13 +167,13 @@ impl Observer<'_> {
         let known = &mut self.nodes[node];
         for request in requests {
             for entry in known.mirror.served(request) {
-                self.checker.log().applied(&known.me.voter, entry.index, entry.hash)?;
+                self.checker.log.applied(&known.me.voter, entry.index, entry.hash)?;
             }
         }
         let Some(process) = known.process.as_ref() else { return Ok(()) };
         let (applied, hash) = process.storage.applied();
         known.mirror.applied = applied;
-        if applied > Index(0) { self.checker.log().applied(&known.me.voter, applied, hash) } else { Ok(()) }
+        if applied > Index(0) { self.checker.log.applied(&known.me.voter, applied, hash) } else { Ok(()) }
     }
 
     /// Checks the state that a restart found.
@@ -181,7 +181,7 @@ impl Observer<'_> {
         let (applied, hash) = found.committed;
         let known = &mut self.nodes[node];
         if applied > Index(0) {
-            self.checker.log().applied(&known.me.voter, applied, hash)?;
+            self.checker.log.applied(&known.me.voter, applied, hash)?;
         }
         require(found.identity.incarnation == known.me.incarnation, Rule::Stopped, || {
             format!("{} finds the disk of another life", known.me.voter)

@@ -167,12 +167,13 @@ impl Known {
 #[derive(Clone, Debug, Default)]
 pub struct Oracle {
     /// The cluster version is 9 or later.
-    is_upgraded: bool,
+    pub(super) is_upgraded: bool,
     channels: BTreeMap<ChannelName, Known>,
     messages: BTreeMap<Timestamp, Posted>,
-    change: Option<Change>,
-    people: People,
-    uploads: Uploads,
+    /// The change of the last operation, as its event reports it. The checker takes it.
+    pub(super) change: Option<Change>,
+    pub(super) people: People,
+    pub(super) uploads: Uploads,
     /// How far users have read conversations.
     reads: BTreeMap<(UserName, ChannelName), Vec<(Index, Timestamp)>>,
 }
@@ -186,19 +187,6 @@ enum Reader<'a> {
 }
 
 impl Oracle {
-    pub fn people(&self) -> &People {
-        &self.people
-    }
-
-    pub fn uploads(&self) -> &Uploads {
-        &self.uploads
-    }
-
-    /// Takes the change of the last operation, as its event reports it.
-    pub fn take_change(&mut self) -> Option<Change> {
-        self.change.take()
-    }
-
     pub fn channel_of(&self, id: Timestamp) -> Option<&ChannelName> {
         self.messages.get(&id).map(|posted| &posted.message.channel)
     }
@@ -206,11 +194,6 @@ impl Oracle {
     /// Also finds a removed channel.
     pub fn channel_or_removed(&self, name: &ChannelName) -> Option<&Channel> {
         self.channels.get(name).map(|known| &known.channel)
-    }
-
-    /// the cluster version was raised.
-    pub fn upgraded(&mut self) {
-        self.is_upgraded = true;
     }
 
     /// Applies the next decided operation. `None` means that the operation is impossible, which is a violation.

@@ -132,7 +132,7 @@ fn a_lawful_history_passes() {
         let answer = Answer::Read(found(messages), Doctor::receipt(index));
         assert_eq!(doctor.checker.answered(&asked, &answer), Ok(()), "a read may see what came while it waited");
     }
-    assert_eq!(doctor.checker.acknowledged(), 2);
+    assert_eq!(doctor.checker.acknowledged, 2);
 }
 
 #[test]
@@ -191,6 +191,29 @@ fn s2_a_write_must_not_be_ordered_before_a_confirmed_write() {
     doctor.checker.prepared(slot.0, slot.1, &early).expect("only asked");
     assert_eq!(rule(doctor.checker.decided(slot, early.index, early.hash).map(drop)), Some(Rule::Diverged));
     assert_eq!(rule(doctor.write(&post("b"), 1)), Some(Rule::WrongAnswer), "R-3: its instant is not later");
+}
+
+#[test]
+fn s2_a_completed_request_is_ordered_before_later_requests() {
+    let mut doctor = Doctor::new();
+    let first = doctor.came(&post("a"));
+    doctor.write(&post("a"), 1).expect("lawful");
+    doctor.posted("b", 2);
+    doctor.told(&first, message("a", 1), 1).expect("lawful");
+    assert_eq!(doctor.checker.floor, Index(2), "a late answer does not lower the floor");
+    doctor.checker.floor = Index(3);
+    doctor.came(&post("c"));
+    assert_eq!(rule(doctor.write(&post("c"), 3)), Some(Rule::Stale));
+}
+
+#[test]
+fn section_4_an_attempt_names_one_entry() {
+    let mut checker = Checker::default();
+    let entry = |version| Arc::new(Entry::new(Index(1), Hash::default(), Batch::Upgrade(version)));
+    assert_eq!(checker.prepared(ViewNumber(1), Attempt(1), &entry(1)), Ok(()));
+    assert_eq!(checker.prepared(ViewNumber(1), Attempt(1), &entry(1)), Ok(()));
+    assert_eq!(rule(checker.prepared(ViewNumber(1), Attempt(1), &entry(2))), Some(Rule::TwoContents));
+    assert_eq!(checker.prepared(ViewNumber(1), Attempt(2), &entry(2)), Ok(()));
 }
 
 #[test]

@@ -108,7 +108,7 @@ impl Checker {
             | Change::MessageReacted { id, .. } => *id,
             _ => return false,
         };
-        self.oracle().is_removed(id)
+        self.oracle.is_removed(id)
     }
 
     /// Whether the position belongs to this history, and events were already recorded there.
@@ -121,12 +121,12 @@ impl Checker {
     pub(super) fn read_events(&self, page: &Page, applied: Index) -> Checked {
         page.told.iter().try_for_each(|told| {
             let expected = match &told.event.change {
-                Change::MessagePosted { .. } => self.oracle().query_all(&Query::Message { id: told.event.at }, applied),
+                Change::MessagePosted { .. } => self.oracle.query_all(&Query::Message { id: told.event.at }, applied),
                 Change::MessageStarred { id, .. }
                 | Change::MessageUnstarred { id, .. }
                 | Change::MessageEdited { id, .. }
                 | Change::MessageDeleted { id, .. }
-                | Change::MessageReacted { id, .. } => self.oracle().query_all(&Query::Message { id: *id }, applied),
+                | Change::MessageReacted { id, .. } => self.oracle.query_all(&Query::Message { id: *id }, applied),
                 // These events have no subject to compare, or the simulator does not draw them.
                 Change::Account(_) | Change::UserChanged { .. } => return Ok(()),
                 Change::ChannelCreated { channel }
@@ -137,11 +137,11 @@ impl Checker {
                 | Change::ChannelChanged { channel }
                 | Change::MessagesImported { channel }
                 | Change::ConversationRead { channel, .. } => {
-                    let known = self.oracle().channel_or_removed(channel).cloned();
+                    let known = self.oracle.channel_or_removed(channel).cloned();
                     // Events of private conversations show no titles.
                     let shown = |known: Channel| match channel.is_private() {
                         true => Found::Channel(known),
-                        false => self.oracle().people().described(&known, applied),
+                        false => self.oracle.people.described(&known, applied),
                     };
                     known.map(shown).ok_or_else(|| hidden(channel))
                 }

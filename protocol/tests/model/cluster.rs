@@ -179,7 +179,7 @@ impl fmt::Debug for State {
 impl State {
     /// The number of the latest view that a node has adopted.
     pub fn view(&self) -> u64 {
-        self.stage.checker().views().last().map_or(0, |view| view.number.0)
+        self.stage.checker().views.last().map_or(0, |view| view.number.0)
     }
 
     pub fn broke(&self, rules: &[Rule]) -> bool {
