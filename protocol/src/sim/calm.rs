@@ -82,7 +82,7 @@ impl World {
                 if is_lasting {
                     self.begin_duty();
                 } else {
-                    self.pulse();
+                    self.pulse(None);
                 }
             }
             Phase::Core => self.look_at_core()?,
@@ -106,7 +106,7 @@ impl World {
         require(waited < WRITE_BOUND_US, Rule::Liveness, || {
             format!("no write was answered for {} s after the faults stopped", waited / SECOND)
         })?;
-        self.pulse();
+        self.pulse(None);
         Ok(())
     }
 

@@ -16,7 +16,7 @@ use super::story::Weight;
 use super::world::{Event, World};
 use crate::feed::Position;
 use crate::ids::{RequestId, Timestamp, ViewNumber, Voter};
-use crate::invariant::{Checked, Rule, Violation};
+use crate::invariant::Checked;
 use crate::machine::Limits;
 use crate::operation::{
     Action, Answer, Caller, ChannelName, KeyOwner, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query, Term,
@@ -118,11 +118,7 @@ impl Clients {
     /// Creates a probe write for a liveness check.
     fn pulse(&mut self, now: u64, host: Option<usize>) -> Option<usize> {
         let call = self.calls.len();
-        let action = Action::Post(Post {
-            channel: self.channel(0)?,
-            text: Text::new("are you there?").ok()?,
-            create_channel: true,
-        });
+        let action = Post { channel: self.channel(0)?, text: Text::new("are you there?").ok()?, create_channel: true };
         // The probe tests the cluster, not the permissions.
         let proof = if self.has_people { Proof::Operator } else { Proof::Claimed };
         let operation = Operation::new(KeyOwner::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
@@ -238,16 +234,9 @@ impl World {
         self.try_call(call);
     }
 
-    /// Sends a probe write.
-    pub(super) fn pulse(&mut self) {
-        if let Some(call) = self.clients.pulse(self.now, None) {
-            self.try_call(call);
-        }
-    }
-
-    /// Sends a probe write through the gateway beside `host`.
-    pub(super) fn pulse_at(&mut self, host: usize) {
-        if let Some(call) = self.clients.pulse(self.now, Some(host)) {
+    /// Sends a probe write, through the gateway beside `host` if there is one.
+    pub(super) fn pulse(&mut self, host: Option<usize>) {
+        if let Some(call) = self.clients.pulse(self.now, host) {
             self.try_call(call);
         }
     }
@@ -291,63 +280,44 @@ impl World {
 
     /// Delivers an operator's call. Nobody waits for the answer, but it is checked.
     pub(super) fn operate(&mut self, node: usize, life: u32, call: OperatorCall) {
-        let asked = call.clone();
-        self.ask_operator(node, life, asked, |id| route::operator(id, call));
+        if self.lives(node, life) {
+            self.submit(node, Request { call: None, asked: Asked::Operator(call.clone()) }, |id| {
+                route::operator(id, call)
+            });
+        }
     }
 
-    /// Like `operate`, but `heard` builds the input for the machines.
-    pub(super) fn ask_operator(
-        &mut self,
-        node: usize,
-        life: u32,
-        call: OperatorCall,
-        heard: impl FnOnce(RequestId) -> Delivery,
-    ) {
-        if !self.lives(node, life) {
-            return;
-        }
+    /// Registers a request at a running node, and delivers its input.
+    pub(super) fn submit(&mut self, node: usize, request: Request, input: impl FnOnce(RequestId) -> Delivery) {
+        let Some(process) = self.nodes[node].process.as_mut() else { return };
         self.clients.requests += 1;
         let id = RequestId(self.clients.requests);
-        if let Some(process) = self.nodes[node].process.as_mut() {
-            process.requests.insert(id, Request { call: None, asked: Asked::Operator(call) });
-        }
-        self.deliver(node, life, vec![heard(id)]);
+        process.requests.insert(id, request);
+        self.deliver(node, self.nodes[node].life, vec![input(id)]);
     }
 
     /// A copy of a request reaches a node.
     pub(super) fn ask(&mut self, call: usize, attempt: u32, node: usize) {
         let Some(open) = self.clients.calls[call].as_ref() else { return };
-        let want = open.want.clone();
-        let life = self.nodes[node].life;
         if self.nodes[node].process.is_none() {
-            self.after(200, Event::Told { call, attempt, answer: None });
-            return;
+            return self.after(200, Event::Told { call, attempt, answer: None });
         }
-        self.clients.requests += 1;
-        let id = RequestId(self.clients.requests);
-        let (asked, delivery) = match want {
+        let call = Some((call, attempt));
+        match open.want.clone() {
             Want::Write { operation, is_reuse } => {
-                (self.checker.write_came(&operation, is_reuse), route::submit(id, operation))
+                let asked = self.checker.write_came(&operation, is_reuse);
+                self.submit(node, Request { call, asked }, |id| route::submit(id, operation));
             }
-            Want::Read(query) => (self.checker.read_came(&query), route::query(id, query)),
-        };
-        if let Some(process) = self.nodes[node].process.as_mut() {
-            process.requests.insert(id, Request { call: Some((call, attempt)), asked });
+            Want::Read(query) => {
+                let asked = self.checker.read_came(&query);
+                self.submit(node, Request { call, asked }, |id| route::query(id, query));
+            }
         }
-        self.deliver(node, life, vec![delivery]);
     }
 
     /// A node answers a request.
     pub(super) fn answer(&mut self, node: usize, id: RequestId, answer: Answer) -> Checked {
-        let known = &mut self.nodes[node];
-        let request = known.process.as_mut().and_then(|process| process.requests.remove(&id));
-        let Some(request) = request else {
-            let what = format!("{} answers request {id}, which waits for nothing: {answer:?}", known.me.voter);
-            return Err(Violation::new(Rule::Unasked, what));
-        };
-        let voter = &known.me.voter;
-        self.trace.say(self.now, Weight::Call, || format!("{voter} answers call {:?}: {answer:?}", request.call));
-        self.checker.answered(&request.asked, &answer)?;
+        let request = self.observer().answered(node, id, &answer)?;
         self.count_refusal(&request.asked, &answer);
         if let Some((call, attempt)) = request.call
             && !happens(&mut self.rng, self.weather.loss_ppm)

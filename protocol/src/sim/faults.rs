@@ -12,8 +12,9 @@
 //! In both cases, another seed must know the last view. A wiped node can ask only the seeds. If all of them are empty,
 //! the bootstrap founds a new cluster (section 9).
 
+use super::checker::Asked;
 use super::met::Met;
-use super::node::Node;
+use super::node::{Node, Request};
 use super::plan::{Ambush, Fault, Moment};
 use super::story::Weight;
 use super::world::{Event, World};
@@ -287,8 +288,8 @@ impl World {
         let Some(primary) = self.primary() else { return };
         let heard = self.nodes.iter().filter(|node| node.process.is_some());
         let speakers = heard.map(|node| (node.me.voter.process_name(), NEWEST)).collect();
-        let life = self.nodes[primary].life;
-        self.ask_operator(primary, life, OperatorCall::Upgrade, |id| route::upgrade(Some(id), speakers));
+        let request = Request { call: None, asked: Asked::Operator(OperatorCall::Upgrade) };
+        self.submit(primary, request, |id| route::upgrade(Some(id), speakers));
     }
 
     /// Ends a removed node. It restarts on the same disk and is refused again, or restarts empty as a new node, or

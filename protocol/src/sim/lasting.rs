@@ -249,7 +249,7 @@ impl World {
         self.duty.asked_at = self.now;
         self.duty.waiting = self.informed().into_iter().filter(|place| !self.nodes[*place].gone).collect();
         for host in self.duty.waiting.clone() {
-            self.pulse_at(host);
+            self.pulse(Some(host));
         }
     }
 
@@ -259,7 +259,7 @@ impl World {
             return;
         }
         if !is_done {
-            self.pulse_at(host);
+            self.pulse(Some(host));
             return;
         }
         self.duty.waiting.remove(&host);

@@ -8,7 +8,12 @@
 
 use super::checker::Asked;
 use super::disk::SimDisk;
-use crate::ids::{Address, Attempt, Ballot, Hash, Index, Millis, Now, Peer, RequestId, Timestamp, ViewNumber, WriteId};
+use crate::change::{Cause, Reason};
+use crate::ids::{
+    Address, Attempt, Ballot, ClusterId, Hash, Index, Millis, NodeId, Now, Peer, RequestId, Timestamp, ViewNumber,
+    Voter, WriteId,
+};
+use crate::invariant::{Rule, Violation};
 use crate::log::Entry;
 use crate::machine::{Effect, Effects, Limits, Setup};
 use crate::node::Machines;
@@ -137,7 +142,7 @@ impl Process {
             executors: std::array::from_fn(|_| VecDeque::new()),
             rests: [0; Executor::COUNT],
             states: std::array::from_fn(|_| Vec::new()),
-            due: [false; MACHINES],
+            due: deadlines.map(|deadline| deadline == Some(Millis(0))),
             deadlines,
             idle_ticks: [(Millis(0), 0); MACHINES],
             asks: VecDeque::new(),
@@ -496,12 +501,10 @@ impl Node {
         }
     }
 
-    /// Writes a view onto the disk of a node that has not started, as if an earlier run had ended well.
-    pub fn know(&self, view: &View, limits: &Limits) {
-        let vote = VoteRecord { view: view.clone(), promised: None, accepted: None };
-        let request = StorageRequest::WriteVote { write: WriteId(0), vote };
-        let opened = Storage::open(self.disk.clone(), self.me.voter.clone(), self.me.incarnation, limits);
-        let _events = opened.map(|(mut storage, _)| storage.perform(vec![request]));
+    /// Opens the storage on the node's disk.
+    pub fn open(&self, limits: &Limits) -> Result<(Storage<SimDisk>, Recovered), Violation> {
+        Storage::open(self.disk.clone(), self.me.voter.clone(), self.me.incarnation, limits)
+            .map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", self.me.voter)))
     }
 
     /// A copy of the node with its own disk.
@@ -534,6 +537,32 @@ impl Node {
     pub fn serving(&self) -> Option<ViewNumber> {
         self.process.as_ref().and_then(|process| process.serving)
     }
+}
+
+/// Writes view 1 to the disks of its voters, as if an earlier run had ended cleanly. Returns the primary: the data node
+/// with the highest id, if there is one. The primary is also the default `founder`.
+pub(super) fn bootstrap(
+    voters: &[&Node],
+    cluster: ClusterId,
+    founder: Option<NodeId>,
+    limits: &Limits,
+) -> Option<NodeId> {
+    let (mut replicas, mut witnesses) = (BTreeMap::new(), BTreeMap::new());
+    for node in voters {
+        match &node.me.voter {
+            Voter::Replica(id) => replicas.insert(*id, node.seat()),
+            Voter::Witness(name) => witnesses.insert(name.clone(), node.seat()),
+        };
+    }
+    let primary = *replicas.keys().next_back()?;
+    let cause = Cause::new(Timestamp(0), founder.unwrap_or(primary), vec![Reason::Founded]).into();
+    let view = View { cluster, number: ViewNumber(1), primary, replicas, witnesses, cause };
+    for node in voters {
+        let vote = VoteRecord { view: view.clone(), promised: None, accepted: None };
+        let request = StorageRequest::WriteVote { write: WriteId(0), vote };
+        let _events = node.open(limits).map(|(mut storage, _)| storage.perform(vec![request]));
+    }
+    Some(primary)
 }
 
 /// The wall clock at the start of a run.

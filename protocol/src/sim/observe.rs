@@ -10,12 +10,13 @@
 //! Not here: S1 to S5 themselves (`checker.rs`).
 
 use super::checker::Checker;
-use super::node::{Mirror, Node};
+use super::node::{Mirror, Node, Request};
 use super::story::{Trace, Weight};
-use crate::ids::{Attempt, Hash, Index, ViewNumber};
+use crate::ids::{Attempt, Hash, Index, RequestId, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::machine::{Note, Timing};
 use crate::message::{BallotAnswer, PeerMessage};
+use crate::operation::Answer;
 use crate::storage::{Recovered, StorageRequest};
 use crate::view::View;
 use std::sync::Arc;
@@ -31,10 +32,10 @@ pub(super) struct Observer<'a> {
 }
 
 impl Observer<'_> {
-    fn say(&mut self, node: usize, text: impl FnOnce() -> String) {
+    fn say(&mut self, node: usize, weight: Weight, text: impl FnOnce() -> String) {
         if let Some(trace) = self.trace.as_deref_mut() {
             let voter = &self.nodes[node].me.voter;
-            trace.say(self.now, Weight::Story, || format!("{voter} {}", text()));
+            trace.say(self.now, weight, || format!("{voter} {}", text()));
         }
     }
 
@@ -94,7 +95,7 @@ impl Observer<'_> {
         if !self.checker.decided((view, attempt), index, hash)? {
             return Ok(());
         }
-        self.say(node, || format!("decides slot {index} {hash} in view {view}"));
+        self.say(node, Weight::Story, || format!("decides slot {index} {hash} in view {view}"));
         for known in self.nodes.iter().filter(|known| known.is_data()) {
             let acts_in = known.mirror.vote.as_ref().map(|vote| &vote.view).filter(|theirs| theirs.number > view);
             let concerns = match (acts_in, self.checker.views.get(view)) {
@@ -117,7 +118,7 @@ impl Observer<'_> {
                 if let Some(process) = self.nodes[node].process.as_mut() {
                     process.serving = Some(*view);
                 }
-                self.say(node, || format!("serves in view {view}"));
+                self.say(node, Weight::Story, || format!("serves in view {view}"));
                 // The coordinator may learn last that its view is over. No quorum confirms that view any more. The node
                 // may already have dropped its log for a snapshot.
                 let is_over = self.nodes[node].mirror.view() > *view;
@@ -127,7 +128,7 @@ impl Observer<'_> {
                 if let Some(process) = self.nodes[node].process.as_mut() {
                     process.serving = None;
                 }
-                self.say(node, || format!("stops serving in view {view}"));
+                self.say(node, Weight::Story, || format!("stops serving in view {view}"));
                 Ok(())
             }
             // The other notes are checked when they lead to a peer message or a write.
@@ -146,7 +147,7 @@ impl Observer<'_> {
         require(known.mirror.view() >= view.number, Rule::NotDurable, || {
             format!("{voter} acts in view {}, which is not on its disk", view.number)
         })?;
-        self.say(node, || format!("acts in view {}", brief(view)));
+        self.say(node, Weight::Story, || format!("acts in view {}", brief(view)));
         let is_listed = view.lists_replica(&self.nodes[node].me);
         if is_listed { self.lacks_nothing(node, view.number, Rule::Lacks) } else { Ok(()) }
     }
@@ -174,6 +175,18 @@ impl Observer<'_> {
         let (applied, hash) = process.storage.applied();
         known.mirror.applied = applied;
         if applied > Index(0) { self.checker.log.applied(&known.me.voter, applied, hash) } else { Ok(()) }
+    }
+
+    /// Checks the answer to a request, and returns the request.
+    pub(super) fn answered(&mut self, node: usize, id: RequestId, answer: &Answer) -> Result<Request, Violation> {
+        let known = &mut self.nodes[node];
+        let Some(request) = known.process.as_mut().and_then(|process| process.requests.remove(&id)) else {
+            let what = format!("{} answers request {id}, which is not pending: {answer:?}", known.me.voter);
+            return Err(Violation::new(Rule::Unasked, what));
+        };
+        self.say(node, Weight::Call, || format!("answers call {:?}: {answer:?}", request.call));
+        self.checker.answered(&request.asked, answer)?;
+        Ok(request)
     }
 
     /// Checks the state that a restart found.

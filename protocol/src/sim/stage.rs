@@ -8,10 +8,9 @@
 //! (`checker.rs`, `observe.rs`).
 
 use super::checker::{Asked, Checker};
-use super::node::{Mirror, Node, Process, Request};
+use super::node::{Mirror, Node, Process, Request, bootstrap};
 use super::observe::Observer;
-use crate::change::{Cause, Reason};
-use crate::ids::{Address, ClusterId, Incarnation, Millis, NodeId, Peer, RequestId, Timestamp, ViewNumber, Voter};
+use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, RequestId, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effect, Limits, Note, Setup, Timing};
@@ -19,10 +18,9 @@ use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use crate::operation::{Answer, ChannelName, Operation, Query};
 use crate::operator::OperatorCall;
 use crate::route::{self, MachineName};
-use crate::storage::{Storage, StorageEvent, StorageRequest};
+use crate::storage::{StorageEvent, StorageRequest};
 use crate::version::Speakers;
 use crate::view::View;
-use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -140,18 +138,7 @@ impl Stage {
     /// Writes view 1 of the first `count` nodes to their disks, as if an earlier run had ended cleanly. Returns the
     /// primary: the data node with the highest id, if there is one.
     pub fn found(&mut self, count: usize) -> Option<NodeId> {
-        let (mut replicas, mut witnesses) = (BTreeMap::new(), BTreeMap::new());
-        for node in &self.nodes[..count] {
-            match &node.me.voter {
-                Voter::Replica(id) => drop(replicas.insert(*id, node.seat())),
-                Voter::Witness(name) => drop(witnesses.insert(name.clone(), node.seat())),
-            }
-        }
-        let primary = *replicas.keys().next_back()?;
-        let cause = Cause::new(Timestamp(0), primary, vec![Reason::Founded]).into();
-        let view = View { cluster: ClusterId(1), number: ViewNumber(1), primary, replicas, witnesses, cause };
-        self.nodes[..count].iter().for_each(|node| node.know(&view, &self.limits));
-        Some(primary)
+        bootstrap(&Vec::from_iter(&self.nodes[..count]), ClusterId(1), None, &self.limits)
     }
 
     /// A copy of the cluster with its own disks.
@@ -188,9 +175,7 @@ impl Stage {
         if known.process.is_some() {
             return Ok(());
         }
-        let opened = Storage::open(known.disk.clone(), known.me.voter.clone(), known.me.incarnation, &self.limits);
-        let (storage, recovered) =
-            opened.map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", known.me.voter)))?;
+        let (storage, recovered) = known.open(&self.limits)?;
         let setup = Setup {
             me: known.me.clone(),
             seeds: self.seeds.clone(),
@@ -199,9 +184,7 @@ impl Stage {
             seed: 1 + node as u64 + (u64::from(known.life) << 8),
         };
         self.observer().recovered(node, &recovered)?;
-        let mut process = Process::new(&setup, storage, &recovered, self.now);
-        process.ring(Millis(0));
-        self.nodes[node].process = Some(Box::new(process));
+        self.nodes[node].process = Some(Box::new(Process::new(&setup, storage, &recovered, self.now)));
         self.settle(node)
     }
 
@@ -229,8 +212,7 @@ impl Stage {
         let address = self.nodes[target].me.address.clone();
         for node in 0..self.nodes.len() {
             let Some(process) = self.nodes[node].process.as_mut() else { continue };
-            if process.watch.as_ref().is_some_and(|(watched, _)| *watched == address) {
-                process.watch = None;
+            if process.watch.take_if(|(watched, _)| *watched == address).is_some() {
                 self.hear(node, route::watch_ended(&address))?;
             }
         }
@@ -408,39 +390,27 @@ impl Stage {
     }
 
     fn perform(&mut self, node: usize, effect: Effect) -> Checked {
-        if self.nodes[node].process.is_none() {
-            return Ok(()); // An earlier effect ended the process.
-        }
+        // An earlier effect may have ended the process.
+        let Node { me, process: Some(process), .. } = &mut self.nodes[node] else { return Ok(()) };
         match effect {
-            Effect::Send { to, message } => self.send(node, &to, message),
+            Effect::Send { to, message } => self.send(node, &to, message)?,
             // No machine owns this lock, so none needs the grant.
-            Effect::Tell(Note::Granted { owner: STRANGER }) => Ok(()),
-            Effect::Tell(note) => self.tell(node, note),
-            Effect::Storage(request) => {
-                if let Some(process) = self.nodes[node].process.as_mut() {
-                    process.asks.push_back(request);
-                }
-                Ok(())
+            Effect::Tell(Note::Granted { owner: STRANGER }) => {}
+            Effect::Tell(note) => self.tell(node, note)?,
+            Effect::Storage(request) => process.asks.push_back(request),
+            Effect::Answer { request, answer } => {
+                self.observer().answered(node, request, &answer)?;
+                self.happened.push((node, Happening::Answered(request, answer)));
             }
-            Effect::Answer { request, answer } => self.answer(node, request, answer),
-            Effect::Watch(address) => {
-                if let Some(process) = self.nodes[node].process.as_mut() {
-                    process.watch = address.map(|address| (address, 0));
-                }
-                Ok(())
-            }
-            Effect::Announce(_) => Ok(()),
+            Effect::Watch(address) => process.watch = address.map(|address| (address, 0)),
+            Effect::Announce(_) => {}
             Effect::Retire(why) => {
-                let me = &self.nodes[node].me;
                 require(self.checker.is_removed(me), Rule::Stopped, || format!("{} retires: {why}", me.voter))?;
                 self.end(node, Happening::Ended(why));
-                Ok(())
             }
-            Effect::Halt(why) => {
-                self.end(node, Happening::Halted(why));
-                Ok(())
-            }
+            Effect::Halt(why) => self.end(node, Happening::Halted(why)),
         }
+        Ok(())
     }
 
     fn send(&mut self, node: usize, to: &Address, message: PeerMessage) -> Checked {
@@ -473,18 +443,6 @@ impl Stage {
         if let Some(process) = self.nodes[node].process.as_mut() {
             route::note(note).into_iter().for_each(|delivery| process.queue(delivery));
         }
-        Ok(())
-    }
-
-    fn answer(&mut self, node: usize, id: RequestId, answer: Answer) -> Checked {
-        let known = &mut self.nodes[node];
-        let request = known.process.as_mut().and_then(|process| process.requests.remove(&id));
-        let Some(request) = request else {
-            let what = format!("{} answers request {id}, which waits for nothing: {answer:?}", known.me.voter);
-            return Err(Violation::new(Rule::Unasked, what));
-        };
-        self.checker.answered(&request.asked, &answer)?;
-        self.happened.push((node, Happening::Answered(id, answer)));
         Ok(())
     }
 

@@ -12,18 +12,16 @@ use super::followers::Followers;
 use super::lasting::Duty;
 use super::met::{Meetings, Met};
 use super::network::{Fate, Network, happens};
-use super::node::{Begun, Executor, Node, Piece, Process, when_shows};
+use super::node::{Begun, Executor, Node, Piece, Process, bootstrap, when_shows};
 use super::observe::Observer;
 use super::plan::{Ambush, Plan, Weather, ids_go_up};
 use super::story::{Trace, Weight};
-use crate::change::{Cause, Reason};
-use crate::ids::{Address, ClusterId, Incarnation, Millis, NodeId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
+use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, ViewNumber, Voter, WitnessName};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::lock::LockOwner;
 use crate::machine::{Effect, Note, Setup};
 use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use crate::route;
-use crate::storage::Storage;
 use crate::view::View;
 use fastrand::Rng;
 use std::collections::BTreeMap;
@@ -117,7 +115,9 @@ impl World {
 
     fn prepare(&mut self) {
         if self.plan.is_born {
-            self.found();
+            let (seeds, data) = (self.plan.seeds as usize, self.plan.data as usize);
+            let voters: Vec<_> = self.nodes[..seeds].iter().chain(self.nodes[data..].iter().take(seeds - 1)).collect();
+            bootstrap(&voters, ClusterId(u128::from(self.plan.seed) + 1), Some(NodeId(1)), &self.plan.limits);
         }
         for node in 0..self.nodes.len() {
             self.nodes[node].drift_ppm = self.plan.drifts_ppm.get(node).copied().unwrap_or(0);
@@ -139,31 +139,6 @@ impl World {
         self.at(upgrade_at, Event::Upgrade { times: UPGRADE_TIMES });
         for gateway in 0..2 {
             self.at(self.plan.faults_end_us / 2, Event::Follow { gateway });
-        }
-    }
-
-    /// Writes view 1 to the disks of its voters, as if an earlier run had ended cleanly.
-    fn found(&mut self) {
-        let data = self.plan.data as usize;
-        let seeds = &self.nodes[..self.plan.seeds as usize];
-        let replicas = seeds.iter().filter_map(|node| Some((node.me.voter.node()?, node.seat())));
-        let room = seeds.len() - 1;
-        let witnesses = self.nodes[data..].iter().take(room).filter_map(|node| match &node.me.voter {
-            Voter::Witness(name) => Some((name.clone(), node.seat())),
-            Voter::Replica(_) => None,
-        });
-        let view = View {
-            cluster: ClusterId(u128::from(self.plan.seed) + 1),
-            number: ViewNumber(1),
-            primary: NodeId(1),
-            replicas: replicas.collect(),
-            witnesses: witnesses.collect(),
-            cause: Cause::new(Timestamp(0), NodeId(1), vec![Reason::Founded]).into(),
-        };
-        let primary = view.replicas.keys().next_back().copied().unwrap_or(NodeId(1));
-        let view = View { primary, ..view };
-        for node in self.nodes.iter().filter(|node| view.lists(&node.me)) {
-            node.know(&view, &self.plan.limits);
         }
     }
 
@@ -253,13 +228,12 @@ impl World {
         }
         let limits = self.plan.limits.clone();
         let known = &self.nodes[node];
-        let opened = Storage::open(known.disk.clone(), known.me.voter.clone(), known.me.incarnation, &limits);
+        let opened = known.open(&limits);
         if opened.is_err() && known.disk.is_full() {
             self.starts_in_vain(node);
             return Ok(());
         }
-        let (storage, recovered) =
-            opened.map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", known.me.voter)))?;
+        let (storage, recovered) = opened?;
         self.observer().recovered(node, &recovered)?;
         self.count_recovered(&recovered);
         let setup = Setup {
@@ -269,9 +243,7 @@ impl World {
             limits,
             seed: self.rng.u64(..),
         };
-        let mut process = Process::new(&setup, storage, &recovered, self.now);
-        process.ring(Millis(0));
-        self.nodes[node].process = Some(Box::new(process));
+        self.nodes[node].process = Some(Box::new(Process::new(&setup, storage, &recovered, self.now)));
         self.nodes[node].dies = None;
         let voter = &self.nodes[node].me.voter;
         self.trace.say(self.now, Weight::Story, || {
@@ -543,7 +515,7 @@ impl World {
         }
     }
 
-    fn observer(&mut self) -> Observer<'_> {
+    pub(super) fn observer(&mut self) -> Observer<'_> {
         let Self { nodes, checker, trace, plan, now, .. } = self;
         Observer { nodes, checker, trace: Some(trace), timing: &plan.timing, now: *now }
     }
