@@ -77,11 +77,11 @@ impl World {
         match self.calm.phase {
             Phase::Faults => {
                 self.end_faults();
-                let is_lasting = self.plan.lasting.is_some();
-                self.calm.enter(if is_lasting { Phase::Core } else { Phase::Writes }, self.now);
-                if is_lasting {
+                if self.plan.lasting.is_some() {
+                    self.calm.enter(Phase::Core, self.now);
                     self.begin_duty();
                 } else {
+                    self.calm.enter(Phase::Writes, self.now);
                     self.pulse(None);
                 }
             }
@@ -115,9 +115,7 @@ impl World {
         match self.missing() {
             None => {
                 let survive = self.plan.ending == Ending::Survivors && self.lose_all_but_a_quorum();
-                if survive {
-                    self.met.add(Met::Survivors);
-                }
+                self.met.add_if(survive, Met::Survivors);
                 self.calm.enter(if survive { Phase::Survivors } else { Phase::Rest }, self.now);
                 Ok(())
             }
@@ -258,9 +256,8 @@ impl World {
             let caller = Caller { user: user.clone(), proof: Proof::Operator };
             queries = queries.into_iter().map(|query| Query::By(caller.clone(), Box::new(query))).collect();
         }
-        let requests =
-            queries.iter().map(|query| StorageRequest::Query { request: RequestId(0), query: query.clone() });
-        let requests: Vec<StorageRequest> = requests.collect();
+        let request = |query| StorageRequest::Query { request: RequestId(0), query };
+        let requests = queries.iter().cloned().map(request).collect();
         let node = &mut self.nodes[place];
         let Some(process) = node.process.as_mut() else { return Ok(()) };
         let served = process.storage.perform(requests);

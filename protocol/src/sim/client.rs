@@ -259,10 +259,8 @@ impl World {
         open.attempt += 1;
         let (attempt, node, gateway) = (open.attempt, open.target, open.gateway);
         open.gateway = gateway.map(|gateway| Gateway { has_heard: false, ..gateway });
-        if self.trace.is_on() {
-            let text = format!("call {call}, attempt {attempt}, asks {}: {:?}", self.nodes[node].me.voter, open.want);
-            self.trace.say(self.now, Weight::Call, || text);
-        }
+        let (voter, want) = (&self.nodes[node].me.voter, &open.want);
+        self.trace.say(self.now, Weight::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {want:?}"));
         let is_lost = happens(&mut self.rng, self.weather.loss_ppm);
         if let Some(wait) = self.way_us(gateway, node, false).filter(|_| !is_lost) {
             self.after(wait, Event::Ask { call, attempt, node });
@@ -368,7 +366,7 @@ impl World {
         if let Answer::Read(_, receipt) = answer
             && self.checker.has_events_after(Position::after_entry(receipt.view, receipt.index))
         {
-            self.followers.has_read(*receipt);
+            self.followers.page = Some(Position::after_entry(receipt.view, receipt.index));
         }
         if let Answer::Written(outcome, _) = answer {
             if let Some(message) = outcome.message() {

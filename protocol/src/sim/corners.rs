@@ -23,9 +23,7 @@ impl World {
             PeerMessage::Accept { view, proposal, .. } if from == to => self.count_proposal(from, *view, proposal),
             PeerMessage::SyncOk { from, .. } => {
                 self.met.add(Met::JoinsBegun);
-                if let SyncFrom::Snapshot { .. } = from {
-                    self.met.add(Met::JoinsWithSnapshot);
-                }
+                self.met.add_if(matches!(from, SyncFrom::Snapshot { .. }), Met::JoinsWithSnapshot);
             }
             PeerMessage::TakeOver { .. } => self.met.add(Met::TakeOvers),
             PeerMessage::Prepare { entry, .. } if from == to => match &entry.batch {
@@ -44,14 +42,10 @@ impl World {
 
     fn count_proposal(&mut self, candidate: usize, view: ViewNumber, proposal: &View) {
         let is_own = self.nodes[candidate].me.voter == Voter::Replica(proposal.cause.asked_by);
-        if !is_own {
-            self.met.add(Met::AcceptedTakenOver);
-        }
+        self.met.add_if(!is_own, Met::AcceptedTakenOver);
         let known = self.proposals.entry(view).or_default();
         if !known.contains(proposal) {
-            if !known.is_empty() {
-                self.met.add(Met::ViewsWhileAnotherIsDecided);
-            }
+            self.met.add_if(!known.is_empty(), Met::ViewsWhileAnotherIsDecided);
             known.push(proposal.clone());
         }
     }
@@ -76,22 +70,15 @@ impl World {
         let is_slow = |reason: &Reason| matches!(reason, Reason::SetOffline { fault: Fault::Late { .. }, .. });
         let is_slow = reasons.iter().any(is_slow);
         self.met.add(Met::Views);
-        let found = [
-            (joined > 0, Met::JoinsFinished),
-            (listed > 0, Met::WitnessesListed),
-            (hands_over, Met::HandOvers),
-            (is_slow, Met::SetOfflineSlow),
-        ];
-        found.into_iter().filter(|(is_met, _)| *is_met).for_each(|(_, met)| self.met.add(met));
+        self.met.add_if(joined > 0, Met::JoinsFinished);
+        self.met.add_if(listed > 0, Met::WitnessesListed);
+        self.met.add_if(hands_over, Met::HandOvers);
+        self.met.add_if(is_slow, Met::SetOfflineSlow);
     }
 
     pub(super) fn count_recovered(&mut self, found: &Recovered) {
-        if !found.tail.is_empty() {
-            self.met.add(Met::RestartsWithTail);
-        }
-        if found.vote.as_ref().is_some_and(|vote| vote.accepted.is_some()) {
-            self.met.add(Met::RestartsWithAccepted);
-        }
+        self.met.add_if(!found.tail.is_empty(), Met::RestartsWithTail);
+        self.met.add_if(found.vote.as_ref().is_some_and(|vote| vote.accepted.is_some()), Met::RestartsWithAccepted);
     }
 
     /// Must be called before the process dies.
@@ -99,9 +86,7 @@ impl World {
         let Some(process) = self.nodes[node].process.as_ref() else { return };
         let gives = process.serving.is_some() && process.status().sync.is_some();
         self.met.add(Met::Crashes);
-        if gives {
-            self.met.add(Met::JoinsWhileThePrimaryDies);
-        }
+        self.met.add_if(gives, Met::JoinsWhileThePrimaryDies);
     }
 
     /// Called once, at the end of the run.

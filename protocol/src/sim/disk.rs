@@ -6,7 +6,7 @@
 //!
 //! Not here: a disk that is copied or rolled back (section 1).
 
-use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
+use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, TableError, Visit, WriteBatch};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Bound;
@@ -28,9 +28,8 @@ enum Undo {
 
 #[derive(Clone, Debug, Default)]
 struct Disk {
-    meta: Arc<Pairs>,
-    log: Arc<Pairs>,
-    store: Arc<Pairs>,
+    /// Indexed by `Table`.
+    tables: [Arc<Pairs>; TABLES.len()],
     pinned: Option<Arc<Pairs>>,
     /// The next flush drops the log's pairs before this key.
     retired: Option<Bytes>,
@@ -58,7 +57,7 @@ impl fmt::Debug for SimDisk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let disk = self.disk();
         let mut hasher = blake3::Hasher::new();
-        for (key, value) in [&disk.meta, &disk.log, &disk.store].into_iter().flat_map(|pairs| pairs.iter()) {
+        for (key, value) in disk.tables.iter().flat_map(|pairs| pairs.iter()) {
             for bytes in [key, value] {
                 hasher.update(&(bytes.len() as u64).to_be_bytes());
                 hasher.update(bytes);
@@ -133,10 +132,10 @@ impl SimDisk {
     pub fn flip_bit(&self, dice: u64) -> bool {
         let mut disk = self.disk();
         let mut rng = fastrand::Rng::with_seed(dice);
-        let keys = |table: Table, pairs: &Arc<Pairs>| pairs.keys().map(|key| (table, key.clone())).collect::<Vec<_>>();
-        let mut records = keys(Table::Meta, &disk.meta);
+        let keys = |table| disk.table(table).keys().map(|key| (table, key.clone())).collect::<Vec<_>>();
+        let mut records = keys(Table::Meta);
         if records.is_empty() || rng.bool() {
-            records.extend(keys(Table::Log, &disk.log));
+            records.extend(keys(Table::Log));
         }
         let Some((table, key)) = rng.choice(&records).cloned() else { return false };
         let Some(value) = disk.table(table).get(&key).filter(|value| !value.is_empty()).cloned() else { return false };
@@ -160,19 +159,11 @@ impl SimDisk {
 
 impl Disk {
     fn table(&self, table: Table) -> &Arc<Pairs> {
-        match table {
-            Table::Meta => &self.meta,
-            Table::Log => &self.log,
-            Table::Store => &self.store,
-        }
+        &self.tables[table as usize]
     }
 
     fn table_mut(&mut self, table: Table) -> &mut Arc<Pairs> {
-        match table {
-            Table::Meta => &mut self.meta,
-            Table::Log => &mut self.log,
-            Table::Store => &mut self.store,
-        }
+        &mut self.tables[table as usize]
     }
 
     /// Sets or removes a pair, and returns the old value.
@@ -205,7 +196,7 @@ impl Disk {
 
     fn measure(&mut self, table: Table) {
         if table == Table::Store {
-            self.store_bytes = self.store.iter().map(|(key, value)| key.len() + value.len()).sum();
+            self.store_bytes = self.table(table).iter().map(|(key, value)| key.len() + value.len()).sum();
         }
     }
 
@@ -282,8 +273,8 @@ impl Kv for SimDisk {
         disk.refuse(Fault::Flush)?;
         disk.undo.clear();
         if let Some(before) = disk.retired.take() {
-            let kept = Arc::make_mut(&mut disk.log).split_off(&before);
-            disk.log = Arc::new(kept);
+            let log = Arc::make_mut(disk.table_mut(Table::Log));
+            *log = log.split_off(&before);
         }
         disk.flushes += 1;
         Ok(())
@@ -291,7 +282,7 @@ impl Kv for SimDisk {
 
     fn pin(&mut self) -> Result<(), TableError> {
         let mut disk = self.disk();
-        disk.pinned = Some(Arc::clone(&disk.store));
+        disk.pinned = Some(Arc::clone(disk.table(Table::Store)));
         Ok(())
     }
 

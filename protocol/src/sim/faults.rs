@@ -15,7 +15,7 @@
 use super::checker::Asked;
 use super::met::Met;
 use super::node::{Node, Request};
-use super::plan::{Ambush, Fault, Moment};
+use super::plan::{Ambush, Fault, Moment, Weather};
 use super::story::Weight;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
@@ -78,7 +78,7 @@ impl World {
             }
             Fault::Hundredfold { node, lasts_us } => {
                 self.met.add(Met::HundredfoldSlow);
-                self.slow_down(node, HUNDREDFOLD);
+                self.network.slowness[node] = HUNDREDFOLD;
                 self.after(lasts_us, Event::Quicken { node });
             }
             Fault::DiskFull { node, lasts_us } => {
@@ -117,20 +117,13 @@ impl World {
             return;
         }
         self.met.add(met);
-        if lasts_us == u64::MAX {
-            self.met.add(Met::TillTheEnd);
-        }
+        self.met.add_if(lasts_us == u64::MAX, Met::TillTheEnd);
         self.cut(ways, lasts_us);
-    }
-
-    pub(super) fn slow_down(&mut self, node: usize, slowness: u32) {
-        self.nodes[node].slowness = slowness;
-        self.network.slow_down(node, slowness);
     }
 
     /// Restores a node's normal speed.
     pub(super) fn quicken(&mut self, node: usize) {
-        self.slow_down(node, 1);
+        self.network.slowness[node] = 1;
         let known = &mut self.nodes[node];
         (known.turn_us, known.disk_us) = (None, None);
     }
@@ -353,9 +346,7 @@ impl World {
         let unflushed = known.disk.unflushed();
         let kept = self.rng.usize(0..=unflushed);
         known.disk.crash_keeping(kept);
-        if kept < unflushed {
-            self.met.add(Met::LostUnflushed);
-        }
+        self.met.add_if(kept < unflushed, Met::LostUnflushed);
         let voter = &known.me.voter;
         self.trace.say(self.now, Weight::Story, || format!("{voter} dies"));
         for request in process.requests.into_values() {
@@ -461,7 +452,7 @@ impl World {
     /// Heals all links, releases the held locks, and starts the dead processes.
     pub(super) fn end_faults(&mut self) {
         self.network.heal_all();
-        self.weather = self.weather.calm();
+        self.weather = Weather::calm();
         self.ambushes.clear();
         for (node, life, owner) in std::mem::take(&mut self.held) {
             self.deliver(node, life, route::note(Note::Release { owner }));
@@ -469,7 +460,7 @@ impl World {
         for node in 0..self.nodes.len() {
             let life = self.nodes[node].life;
             self.drain(node, life, false);
-            self.slow_down(node, 1);
+            self.network.slowness[node] = 1;
             let known = &mut self.nodes[node];
             (known.turn_us, known.disk_us, known.dies, known.garble) = (None, None, None, 0);
             known.flapping += 1;

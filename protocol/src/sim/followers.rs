@@ -15,7 +15,7 @@ use super::world::{Event, World};
 use crate::feed::{Buffer, BufferLimits, Change, Feed, Follower, Position, Private, Step, Told};
 use crate::ids::{Index, Millis, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
-use crate::operation::{Receipt, UserName};
+use crate::operation::UserName;
 use fastrand::Rng;
 use std::rc::Rc;
 
@@ -55,8 +55,8 @@ pub(super) struct Followers {
     data: usize,
     gateways: Vec<Gateway>,
     clients: Vec<Client>,
-    /// The position of the last page that some client read.
-    page: Option<Position>,
+    /// The position of the last page that some client read. A client may follow events from there.
+    pub(super) page: Option<Position>,
     /// Whether events are kept until the end of the run. Only then is a reset a fault.
     events_last: bool,
 }
@@ -81,16 +81,6 @@ impl Followers {
             page: None,
             events_last: plan.limits.idempotency_retention_us > plan.faults_end_us,
         }
-    }
-
-    /// A client has read a page, and may follow events from there.
-    pub(super) fn has_read(&mut self, receipt: Receipt) {
-        self.page = Some(Position::after_entry(receipt.view, receipt.index));
-    }
-
-    /// The position up to which each client has all events.
-    pub(super) fn positions(&self) -> impl Iterator<Item = Position> {
-        self.clients.iter().filter_map(|client| client.follower.as_ref().map(Follower::position))
     }
 }
 
@@ -192,10 +182,7 @@ impl World {
                     self.checker.told_event(before, &told)?;
                     self.show(client, &told)?;
                 }
-                Step::Wait => {
-                    let after = follower.position();
-                    return self.checker.passed_over(before, after);
-                }
+                Step::Wait => return self.checker.passed_over(before, follower.position()),
                 Step::Reset => {
                     let through = buffer.through();
                     clients[client].private = None;
@@ -226,9 +213,7 @@ impl World {
             (Private::new(user.clone(), own, as_of), as_of)
         });
         let is_shown = private.admits(told.id.index, &told.event.change);
-        if !is_shown {
-            self.met.add(Met::EventsHidden);
-        }
+        self.met.add_if(!is_shown, Met::EventsHidden);
         self.checker.shown_event((user, *as_of), told, is_shown)
     }
 
@@ -270,9 +255,11 @@ impl World {
 
     /// Describes a client that still lacks an event.
     pub(super) fn uninformed(&self) -> Option<String> {
-        let missing = |position: Position| self.checker.event_after(position).map(|event| (position, event));
-        let (position, event) = self.followers.positions().find_map(missing)?;
-        Some(format!("a client at {position} waits for event {event}"))
+        self.followers.clients.iter().find_map(|client| {
+            let position = client.follower.as_ref()?.position();
+            let (place, event) = self.checker.events.after(position).next()?;
+            Some(format!("a client at {position} waits for event {place:?} {event:?}"))
+        })
     }
 }
 

@@ -22,7 +22,7 @@ use super::plan::{Ending, Ill, Lasting, MS, SECOND};
 use super::story::Weight;
 use super::world::{Event, World};
 use crate::ids::{Address, ViewNumber, Voter};
-use crate::invariant::{Checked, Rule, Violation};
+use crate::invariant::{Checked, Rule, Violation, require};
 use crate::view::View;
 use fastrand::Rng;
 use std::collections::BTreeSet;
@@ -176,10 +176,10 @@ impl World {
                 self.nodes[place].is_off = true;
                 self.kill(place, false, 0);
             }
-            Ill::Hundredfold => self.slow_down(place, HUNDREDFOLD),
+            Ill::Hundredfold => self.network.slowness[place] = HUNDREDFOLD,
             Ill::Flaps { up_us, away_us } => self.begin_flapping(place, (up_us, away_us), u32::MAX),
             Ill::DiskFull => self.nodes[place].disk.fill(true),
-            Ill::Lossy => self.network.make_lossy(place, true),
+            Ill::Lossy => self.network.is_lossy[place] = true,
             Ill::Blinks { up_us, away_us } => {
                 self.nodes[place].flapping += 1;
                 self.blink(place, self.nodes[place].flapping, (up_us, away_us), true);
@@ -210,8 +210,8 @@ impl World {
     fn recover_all(&mut self) {
         self.network.heal_all();
         for node in 0..self.nodes.len() {
-            self.slow_down(node, 1);
-            self.network.make_lossy(node, false);
+            self.network.slowness[node] = 1;
+            self.network.is_lossy[node] = false;
             let known = &mut self.nodes[node];
             known.flapping += 1;
             known.is_off = false;
@@ -229,13 +229,8 @@ impl World {
             self.duty.core.iter().partition(|place| last.lists(&self.nodes[**place].me));
         loop {
             let finds = |place: &usize| {
-                let view = self.nodes[*place].mirror.vote.as_ref().map(|vote| &vote.view);
-                let known: BTreeSet<Address> = view
-                    .iter()
-                    .flat_map(|view| view.voters())
-                    .map(|peer| peer.address)
-                    .chain(self.seeds_of(*place))
-                    .collect();
+                let voters = self.nodes[*place].mirror.vote.iter().flat_map(|vote| vote.view.voters());
+                let known: BTreeSet<Address> = voters.map(|peer| peer.address).chain(self.seeds_of(*place)).collect();
                 informed.iter().any(|other| known.contains(&self.nodes[*other].me.address))
             };
             let Some(found) = lost.iter().copied().find(finds) else { return informed };
@@ -296,22 +291,16 @@ impl World {
             }
             return Ok(());
         }
-        let in_vain = self.listed_in_vain();
         let since = *self.duty.in_vain_since.get_or_insert(self.now);
-        match in_vain {
-            Some(what) if self.now >= since + LISTED_WITHIN_US => Err(Violation::new(Rule::Liveness, what)),
-            Some(_) => Ok(()),
+        match self.listed_in_vain() {
+            Some(what) => require(self.now < since + LISTED_WITHIN_US, Rule::Liveness, || what)?,
             None if self.plan.ending == Ending::Survivors && !self.duty.is_last => {
                 self.duty.is_last = true;
-                let among = self.duty.core.clone();
-                self.choose(&among.into_iter().filter(|place| !self.nodes[*place].gone).collect());
-                Ok(())
+                self.choose(&self.duty.core.iter().copied().filter(|place| !self.nodes[*place].gone).collect());
             }
-            None => {
-                self.finished = true;
-                Ok(())
-            }
+            None => self.finished = true,
         }
+        Ok(())
     }
 
     /// Whether the core is no quorum of the last view.

@@ -127,6 +127,12 @@ impl Meetings {
         self.0[met as usize] = self.0[met as usize].saturating_add(1);
     }
 
+    pub fn add_if(&mut self, is_met: bool, met: Met) {
+        if is_met {
+            self.add(met);
+        }
+    }
+
     pub fn count(&self, met: Met) -> u32 {
         self.0[met as usize]
     }

@@ -6,7 +6,7 @@
 //! # Reading order
 //!
 //! - The inputs of a run: [`plan`], `deal`.
-//! - The simulation: `world`, `schedule`, `node`, [`disk`], [`network`], `faults`, `client`.
+//! - The simulation: `world`, `schedule`, `node`, [`disk`], `network`, `faults`, `client`.
 //! - Safety: [`checker`], [`oracle`] and [`people`] (S1 to S5), `followers` and `told` (S6), `observe` (the rules
 //!   behind them).
 //! - Liveness: [`calm`] (after the faults), `lasting` (under permanent faults).
@@ -25,7 +25,7 @@ mod faults;
 mod followers;
 mod lasting;
 pub mod met;
-pub mod network;
+mod network;
 pub mod node;
 mod observe;
 pub mod oracle;
@@ -45,7 +45,7 @@ use met::Meetings;
 use plan::{Ill, Plan, Shape};
 use std::cell::RefCell;
 use std::rc::Rc;
-use story::{Sink, Story, Trace, Weight};
+use story::{Sink, Trace, Weight};
 use world::World;
 
 pub use world::Counts;
@@ -70,29 +70,30 @@ pub struct Report {
 
 /// Runs one seed.
 pub fn run(seed: u64, shape: Shape) -> Report {
-    run_plan(Plan::new(seed, shape), Trace::off())
+    run_plan(Plan::new(seed, shape), Trace::Off)
 }
 
 /// Runs one seed, and writes its trace to `sink`.
 pub fn run_traced(seed: u64, shape: Shape, most: Weight, sink: Sink) -> Report {
-    run_plan(Plan::new(seed, shape), Trace::to(most, sink))
+    run_plan(Plan::new(seed, shape), Trace::To(most, sink))
 }
 
 /// Shrinks a failing seed, and returns the trace. The last line names the violation. Empty if the seed passes.
 pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
     let plan = Plan::new(seed, shape);
-    let Some(violation) = run_plan(plan.clone(), Trace::off()).violation else { return Vec::new() };
-    let (plan, _) = story::shorten(&plan, violation.rule);
+    let Some(violation) = run_plan(plan.clone(), Trace::Off).violation else { return Vec::new() };
+    let plan = story::shorten(&plan, violation.rule);
     let (data, witnesses, faults, calls) = (plan.data, plan.witnesses, plan.faults.len(), plan.calls.len());
-    let story = Rc::new(RefCell::new(Story::default()));
+    let story = Rc::new(RefCell::new(Vec::new()));
     let sink = Rc::clone(&story);
-    let trace = Trace::to(Weight::Letter, Box::new(move |weight, line| sink.borrow_mut().push(weight, line)));
+    let trace =
+        Trace::To(Weight::Letter, Box::new(move |weight, line| sink.borrow_mut().push((weight, line.to_owned()))));
     let ill = plan.lasting.iter().flat_map(|lasting| &lasting.ills).filter(|ill| **ill != Ill::Well).count();
     let kept =
         format!("{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, at most {ill} ill for ever");
     let report = run_plan(plan, trace);
     let mut lines = vec![format!("seed {seed}, made smaller: {kept}")];
-    lines.extend(story.take().told());
+    lines.extend(story::abridge(story.take()));
     lines.extend(report.violation.map(|violation| violation.to_string()));
     lines
 }

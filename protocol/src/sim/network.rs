@@ -25,9 +25,10 @@ pub struct Network {
     cuts: [[u8; NODES_MAX]; NODES_MAX],
     /// The arrival time of each lane's last message. The next one must not arrive earlier.
     last: [[[u64; LANES]; NODES_MAX]; NODES_MAX],
-    /// The factor on the delay of messages from and to each node.
-    slowness: [u32; NODES_MAX],
-    is_lossy: [bool; NODES_MAX],
+    /// The factor on the duration of each node's peer messages, steps and disk operations.
+    pub slowness: [u32; NODES_MAX],
+    /// A lossy node loses half of the messages from and to it.
+    pub is_lossy: [bool; NODES_MAX],
 }
 
 impl Network {
@@ -47,15 +48,6 @@ impl Network {
 
     pub fn heal_all(&mut self) {
         self.cuts = [[0; NODES_MAX]; NODES_MAX];
-    }
-
-    pub fn slow_down(&mut self, node: usize, slowness: u32) {
-        self.slowness[node] = slowness;
-    }
-
-    /// A lossy node loses half of the messages from and to it.
-    pub fn make_lossy(&mut self, node: usize, is_lossy: bool) {
-        self.is_lossy[node] = is_lossy;
     }
 
     pub fn slowness(&self, from: usize, to: usize) -> u64 {
@@ -95,12 +87,6 @@ impl Network {
     }
 }
 
-impl Default for Network {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 /// Returns true with a probability of `ppm` parts per million.
 pub fn happens(rng: &mut Rng, ppm: u32) -> bool {
     ppm > 0 && rng.u32(0..super::plan::PPM) < ppm
@@ -108,7 +94,6 @@ pub fn happens(rng: &mut Rng, ppm: u32) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::plan::{Plan, Shape};
     use super::*;
 
     #[test]
@@ -126,7 +111,7 @@ mod tests {
     #[test]
     fn a_lane_keeps_its_order_in_calm_weather() {
         let (mut network, mut rng) = (Network::new(), Rng::with_seed(1));
-        let calm = Plan::new(1, Shape::default()).weather.calm();
+        let calm = Weather::calm();
         let mut last = 0;
         for now in 0..1_000 {
             let Fate::Arrives(at) = network.fate(&mut rng, &calm, now, (0, 1, Lane::Work)) else {

@@ -14,7 +14,7 @@ use crate::ids::{
     Voter, WriteId,
 };
 use crate::invariant::{Rule, Violation};
-use crate::log::Entry;
+use crate::log::{Entry, LogRecord};
 use crate::machine::{Effect, Effects, Limits, Setup};
 use crate::node::Machines;
 use crate::route::{self, ActorName, Delivery, Known, MachineName};
@@ -138,10 +138,10 @@ impl Process {
         Self {
             machines,
             storage,
-            queues: std::array::from_fn(|_| VecDeque::new()),
-            executors: std::array::from_fn(|_| VecDeque::new()),
+            queues: Default::default(),
+            executors: Default::default(),
             rests: [0; Executor::COUNT],
-            states: std::array::from_fn(|_| Vec::new()),
+            states: Default::default(),
             due: deadlines.map(|deadline| deadline == Some(Millis(0))),
             deadlines,
             idle_ticks: [(Millis(0), 0); MACHINES],
@@ -198,10 +198,9 @@ impl Process {
     pub fn bundle(&mut self, executor: Executor) {
         let mut inputs = Vec::new();
         let pieces = &mut self.executors[executor.place()];
-        while let Some(Piece::Inputs(_)) = pieces.front() {
-            if let Some(Piece::Inputs(more)) = pieces.pop_front() {
-                inputs.extend(more);
-            }
+        while let Some(Piece::Inputs(more)) = pieces.front_mut() {
+            inputs.append(more);
+            pieces.pop_front();
         }
         self.give_first(executor, inputs);
     }
@@ -219,16 +218,11 @@ impl Process {
         !self.executors[executor.place()].is_empty()
     }
 
-    /// Marks the machines whose deadline has come. True when there is any.
-    pub fn ring(&mut self, elapsed: Millis) -> bool {
-        let mut any = false;
-        for (place, deadline) in self.deadlines.iter().enumerate() {
-            if deadline.is_some_and(|deadline| deadline <= elapsed) {
-                self.due[place] = true;
-                any = true;
-            }
+    /// Marks the machines whose deadline has come.
+    pub fn ring(&mut self, elapsed: Millis) {
+        for (due, deadline) in self.due.iter_mut().zip(self.deadlines) {
+            *due |= deadline.is_some_and(|deadline| deadline <= elapsed);
         }
-        any
     }
 
     /// When a machine wants its tick.
@@ -336,6 +330,12 @@ struct Slot {
     attempt: Attempt,
 }
 
+impl Slot {
+    fn of(record: &LogRecord) -> Self {
+        Self { index: record.entry.index, hash: record.entry.hash, view: record.view, attempt: record.attempt }
+    }
+}
+
 /// The durable state of a disk, derived from the served requests. Outgoing peer messages are checked against it.
 #[derive(Clone, Debug, Default)]
 pub struct Mirror {
@@ -350,13 +350,7 @@ const SLOTS_KEPT: usize = 32;
 
 impl Mirror {
     pub fn recovered(found: &Recovered) -> Self {
-        let slot = |record: &crate::log::LogRecord| Slot {
-            index: record.entry.index,
-            hash: record.entry.hash,
-            view: record.view,
-            attempt: record.attempt,
-        };
-        Self { slots: found.tail.iter().map(slot).collect(), applied: found.committed.0, vote: found.vote.clone() }
+        Self { slots: found.tail.iter().map(Slot::of).collect(), applied: found.committed.0, vote: found.vote.clone() }
     }
 
     /// Records a served and flushed request. Returns the applied entries.
@@ -365,8 +359,7 @@ impl Mirror {
             StorageRequest::WriteVote { vote, .. } => self.vote = Some(vote.clone()),
             StorageRequest::WriteLog { record, .. } => {
                 self.cut(record.entry.index.before());
-                let (index, hash) = (record.entry.index, record.entry.hash);
-                self.slots.push_back(Slot { index, hash, view: record.view, attempt: record.attempt });
+                self.slots.push_back(Slot::of(record));
             }
             StorageRequest::Apply { entry } => {
                 self.applied = entry.index;
@@ -418,15 +411,13 @@ impl Mirror {
 
     /// Whether the promise of this ballot is on disk.
     pub fn promised(&self, view: ViewNumber, ballot: Ballot) -> bool {
-        let promised = self.vote.as_ref().map(|vote| (vote.view.number, vote.promised));
-        promised.is_some_and(|(number, promised)| number > view || (number == view && promised >= Some(ballot)))
+        self.vote.as_ref().is_some_and(|vote| (vote.view.number, vote.promised) >= (view, Some(ballot)))
     }
 
     /// Whether the acceptance of this ballot, or of a higher one, is on disk.
     pub fn accepted(&self, view: ViewNumber, ballot: Ballot) -> bool {
-        let accepted =
-            self.vote.as_ref().map(|vote| (vote.view.number, vote.accepted.as_ref().map(|(ballot, _)| *ballot)));
-        accepted.is_some_and(|(number, accepted)| number > view || (number == view && accepted >= Some(ballot)))
+        let accepted = |vote: &VoteRecord| vote.accepted.as_ref().map(|(ballot, _)| *ballot);
+        self.vote.as_ref().is_some_and(|vote| (vote.view.number, accepted(vote)) >= (view, Some(ballot)))
     }
 }
 
@@ -443,8 +434,6 @@ pub struct Node {
     pub clock_ahead: i64,
     /// How much too fast the timers run.
     pub drift_ppm: i32,
-    /// The factor on the duration of steps, peer messages and disk operations.
-    pub slowness: u32,
     /// Numbers the series of crashes or link cuts. Events of an earlier series are ignored.
     pub flapping: u32,
     /// The node does not start while this is set.
@@ -484,7 +473,6 @@ impl Node {
             life: 0,
             clock_ahead: 0,
             drift_ppm: 0,
-            slowness: 1,
             flapping: 0,
             is_off: false,
             turn_us: None,

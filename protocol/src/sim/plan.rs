@@ -33,7 +33,7 @@ pub struct Shape {
 }
 
 /// The behaviour of network, scheduler and disks while the faults last. Rates are in parts per million.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Weather {
     pub loss_ppm: u32,
     /// Duplicated messages. The copy has its own delay.
@@ -60,21 +60,8 @@ pub struct Weather {
 
 impl Weather {
     /// The conditions after the faults stop.
-    #[must_use]
-    pub fn calm(&self) -> Self {
-        Self {
-            loss_ppm: 0,
-            repeat_ppm: 0,
-            late_ppm: 0,
-            reset_ppm: 0,
-            refused_ppm: PPM,
-            late_us: 0,
-            delay_us: 500,
-            overtake: false,
-            turn_us: 20,
-            disk_us: 400,
-            between_ppm: 0,
-        }
+    pub fn calm() -> Self {
+        Self { refused_ppm: PPM, delay_us: 500, turn_us: 20, disk_us: 400, ..Self::default() }
     }
 }
 

@@ -5,12 +5,11 @@
 //!
 //! Source: Zeller, "Yesterday, my program worked. Today, it does not. Why?", 1999 (delta debugging).
 
-use super::plan::{self, Ending, Fault, Ill, Plan};
+use super::plan::{self, Ending, Fault, Ill, Plan, Weather};
 use super::run_plan;
 use crate::ids::{Address, Voter};
-use crate::invariant::{Rule, Violation};
+use crate::invariant::Rule;
 use crate::message::PeerMessage;
-use std::fmt::Write as _;
 
 /// The verbosity level of a trace line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,35 +28,17 @@ pub enum Weight {
 pub type Sink = Box<dyn FnMut(Weight, &str)>;
 
 /// The trace of a run. Lines are formatted only if their level is on.
-#[derive(Default)]
-pub struct Trace {
-    sink: Option<Sink>,
-    most: Option<Weight>,
+pub enum Trace {
+    Off,
+    /// All lines up to this level go to the sink.
+    To(Weight, Sink),
 }
 
 impl Trace {
-    pub fn off() -> Self {
-        Self::default()
-    }
-
-    /// All lines up to this weight go to `sink`.
-    pub fn to(most: Weight, sink: Sink) -> Self {
-        Self { sink: Some(sink), most: Some(most) }
-    }
-
-    pub fn is_on(&self) -> bool {
-        self.most.is_some()
-    }
-
-    pub fn is_full(&self) -> bool {
-        self.most == Some(Weight::Full)
-    }
-
     pub fn say(&mut self, now_us: u64, weight: Weight, text: impl FnOnce() -> String) {
-        if self.most.is_none_or(|most| weight > most) {
-            return;
-        }
-        if let Some(sink) = self.sink.as_mut() {
+        if let Self::To(most, sink) = self
+            && weight <= *most
+        {
             sink(weight, &format!("{:>5}.{:06} {}", now_us / 1_000_000, now_us % 1_000_000, text()));
         }
     }
@@ -94,7 +75,7 @@ fn letter(message: &PeerMessage) -> String {
     if text.len() > LINE_BYTES_MAX {
         let end = (0..=LINE_BYTES_MAX).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
         text.truncate(end);
-        let _infallible = write!(text, " ...");
+        text.push_str(" ...");
     }
     text
 }
@@ -104,48 +85,33 @@ const LINE_BYTES_MAX: usize = 300;
 /// How many of the last peer messages a story keeps.
 const LETTERS_TOLD: usize = 40;
 
-/// The collected lines of a trace.
-#[derive(Debug, Default)]
-pub struct Story {
-    lines: Vec<(Weight, String)>,
-}
-
-impl Story {
-    pub fn push(&mut self, weight: Weight, line: &str) {
-        self.lines.push((weight, line.to_owned()));
-    }
-
-    /// The lines in order, with only the last `LETTERS_TOLD` peer messages.
-    pub fn told(self) -> Vec<String> {
-        let letters = self.lines.iter().filter(|(weight, _)| *weight >= Weight::Letter).count();
-        let mut left_out = letters.saturating_sub(LETTERS_TOLD);
-        let mut keeps = |weight: Weight| {
-            let is_early = weight >= Weight::Letter && left_out > 0;
-            left_out -= usize::from(is_early);
-            !is_early
-        };
-        self.lines.into_iter().filter(|(weight, _)| keeps(*weight)).map(|(_, line)| line).collect()
-    }
+/// The lines of a trace in order, with only the last `LETTERS_TOLD` peer messages.
+pub(super) fn abridge(lines: Vec<(Weight, String)>) -> Vec<String> {
+    let mut letters = lines.iter().filter(|(weight, _)| *weight >= Weight::Letter).count();
+    let is_kept = |(weight, _): &(Weight, String)| {
+        letters -= usize::from(*weight >= Weight::Letter);
+        *weight < Weight::Letter || letters < LETTERS_TOLD
+    };
+    lines.into_iter().filter(is_kept).map(|(_, line)| line).collect()
 }
 
 /// How many runs the shrinking of a plan may take.
 const RUNS_MAX: u32 = 500;
 
 /// A smaller plan that violates the same invariant.
-pub fn shorten(plan: &Plan, rule: Rule) -> (Plan, Option<Violation>) {
-    let mut shortener = Shortener { best: plan.clone(), violation: None, rule, runs: 0 };
+pub fn shorten(plan: &Plan, rule: Rule) -> Plan {
+    let mut shortener = Shortener { best: plan.clone(), rule, runs: 0 };
     shortener.calm_down();
-    shortener.leave_out(|plan| plan.faults.len(), |plan, from, to| drop(plan.faults.drain(from..to)));
-    shortener.leave_out(|plan| plan.calls.len(), |plan, from, to| drop(plan.calls.drain(from..to)));
-    shortener.leave_out(|plan| plan.faults.len(), |plan, from, to| drop(plan.faults.drain(from..to)));
+    shortener.leave_out(|plan| &mut plan.faults);
+    shortener.leave_out(|plan| &mut plan.calls);
+    shortener.leave_out(|plan| &mut plan.faults);
     shortener.simplify_faults();
     shortener.make_well();
-    (shortener.best, shortener.violation)
+    shortener.best
 }
 
 struct Shortener {
     best: Plan,
-    violation: Option<Violation>,
     rule: Rule,
     runs: u32,
 }
@@ -162,17 +128,16 @@ impl Shortener {
         if plan == self.best {
             return false;
         }
-        let violation = run_plan(plan.clone(), Trace::off()).violation;
-        let fails = violation.as_ref().is_some_and(|violation| violation.rule == self.rule);
+        let violation = run_plan(plan.clone(), Trace::Off).violation;
+        let fails = violation.is_some_and(|violation| violation.rule == self.rule);
         if fails {
             self.best = plan;
-            self.violation = violation;
         }
         fails
     }
 
     fn calm_down(&mut self) {
-        self.attempt(|plan| plan.weather = plan.weather.calm());
+        self.attempt(|plan| plan.weather = Weather::calm());
         self.attempt(|plan| plan.weather.loss_ppm = 0);
         self.attempt(|plan| plan.weather.repeat_ppm = 0);
         self.attempt(|plan| plan.weather.late_ppm = 0);
@@ -221,13 +186,13 @@ impl Shortener {
         }
     }
 
-    fn leave_out(&mut self, count: fn(&Plan) -> usize, remove: fn(&mut Plan, usize, usize)) {
-        let mut size = count(&self.best).div_ceil(2);
+    fn leave_out<T>(&mut self, list: fn(&mut Plan) -> &mut Vec<T>) {
+        let mut size = list(&mut self.best).len().div_ceil(2);
         while size > 0 {
             let mut from = 0;
-            while from < count(&self.best) {
-                let to = (from + size).min(count(&self.best));
-                if !self.attempt(|plan| remove(plan, from, to)) {
+            while from < list(&mut self.best).len() {
+                let to = (from + size).min(list(&mut self.best).len());
+                if !self.attempt(|plan| drop(list(plan).drain(from..to))) {
                     from = to;
                 }
             }
@@ -242,13 +207,10 @@ mod tests {
 
     #[test]
     fn a_story_drops_only_early_peer_messages() {
-        let mut story = Story::default();
-        story.push(Weight::Story, "a view");
-        for letter in 0..100 {
-            story.push(Weight::Letter, &letter.to_string());
-        }
-        story.push(Weight::Call, "an answer");
-        let told = story.told();
+        let mut lines = vec![(Weight::Story, "a view".to_owned())];
+        lines.extend((0..100).map(|letter| (Weight::Letter, letter.to_string())));
+        lines.push((Weight::Call, "an answer".to_owned()));
+        let told = abridge(lines);
         assert_eq!(told.len(), LETTERS_TOLD + 2);
         assert_eq!(
             (told[0].as_str(), told[1].as_str(), told[LETTERS_TOLD + 1].as_str()),

@@ -274,7 +274,7 @@ fn an_answer_says_what_the_write_did() {
 fn told(seed: u64) -> (super::Report, Vec<String>) {
     let lines = Rc::new(RefCell::new(Vec::new()));
     let sink = Rc::clone(&lines);
-    let trace = Trace::to(Weight::Full, Box::new(move |_, line| sink.borrow_mut().push(line.to_owned())));
+    let trace = Trace::To(Weight::Full, Box::new(move |_, line| sink.borrow_mut().push(line.to_owned())));
     let report = super::run_plan(Plan::new(seed, Shape::default()), trace);
     (report, lines.take())
 }
@@ -293,7 +293,7 @@ fn two_newcomers_that_lose_their_disks_cost_the_next_view_no_quorum() {
     // A next view may be decided but still unknown. If it adds two nodes and drops one, wiping both newcomers costs its
     // quorum. So only one unlisted node may lose its disk in each view.
     let drawn = Plan::new(2, Shape { data: Some(4), witnesses: Some(0), ..Shape::default() });
-    let mut world = World::new(Plan { seeds: 2, is_born: true, ..drawn }, Trace::off());
+    let mut world = World::new(Plan { seeds: 2, is_born: true, ..drawn }, Trace::Off);
     let replicas = (0..2).filter_map(|place| Some((world.nodes[place].me.voter.node()?, world.nodes[place].seat())));
     let replicas: BTreeMap<_, _> = replicas.collect();
     let cause = Cause::new(Timestamp(0), NodeId(2), Vec::new());

@@ -66,7 +66,7 @@ impl Events {
         is.unwrap_or(false)
     }
 
-    fn after(&self, position: Position) -> impl Iterator<Item = (&Place, &Event)> {
+    pub(super) fn after(&self, position: Position) -> impl Iterator<Item = (&Place, &Event)> {
         self.all.range((std::ops::Bound::Excluded(position.place()), std::ops::Bound::Unbounded))
     }
 }
@@ -92,11 +92,6 @@ fn without_later_changes(found: Found, at: Timestamp) -> Found {
 }
 
 impl Checker {
-    /// Describes the next event after a position.
-    pub(super) fn event_after(&self, position: Position) -> Option<String> {
-        self.events.after(position).next().map(|(place, event)| format!("{place:?} {event:?}"))
-    }
-
     /// Whether the event's message has expired. Clients may or may not get such an event.
     fn is_about_nothing(&self, event: &Event) -> bool {
         let id = match &event.change {

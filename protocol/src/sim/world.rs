@@ -121,9 +121,7 @@ impl World {
         }
         for node in 0..self.nodes.len() {
             self.nodes[node].drift_ppm = self.plan.drifts_ppm.get(node).copied().unwrap_or(0);
-            if self.nodes[node].drift_ppm != 0 {
-                self.met.add(Met::ClocksThatDrift);
-            }
+            self.met.add_if(self.nodes[node].drift_ppm != 0, Met::ClocksThatDrift);
             let at = self.plan.starts.get(node).copied().unwrap_or(0);
             self.at(at, Event::Start { node });
         }
@@ -256,7 +254,7 @@ impl World {
     /// Schedules a turn if the node has work, and a wake-up for its next deadline.
     pub(super) fn stir(&mut self, node: usize) {
         let known = &mut self.nodes[node];
-        let turn_us = known.turn_us.unwrap_or(self.weather.turn_us * u64::from(known.slowness));
+        let turn_us = known.turn_us.unwrap_or(self.weather.turn_us * u64::from(self.network.slowness[node]));
         let (life, drift_ppm) = (known.life, known.drift_ppm);
         let Some(process) = known.process.as_mut() else { return };
         let (busy, born) = (process.is_busy(self.now), process.born);
@@ -289,7 +287,7 @@ impl World {
 
     fn turn(&mut self, node: usize) -> Checked {
         let now = self.nodes[node].now(self.now);
-        let is_told = self.trace.is_full();
+        let is_told = matches!(self.trace, Trace::To(Weight::Full, _));
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.turn_pending = false;
         require(process.waiting() < WAITING_MAX, Rule::Liveness, || {
@@ -536,7 +534,7 @@ impl World {
 
     pub(super) fn stir_disk(&mut self, node: usize) {
         let known = &mut self.nodes[node];
-        let slowness = u64::from(known.slowness);
+        let slowness = u64::from(self.network.slowness[node]);
         let (life, most) = (known.life, known.disk_us.unwrap_or(self.weather.disk_us * slowness));
         let Some(process) = known.process.as_mut() else { return };
         if process.disk_busy || process.asks.is_empty() {
