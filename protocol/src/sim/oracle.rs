@@ -5,12 +5,12 @@
 //!
 //! Not here: the decisions (`checker.rs`), and idempotency keys (`invariant.rs`).
 
-use super::people::{People, hidden};
+use super::people::{People, hidden, holds, value_at};
 use super::uploads::Uploads;
 use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{
-    AccountChange, Action, AddMember, AddUser, AdmitMember, BeginFile, ChangeChannel, ChangeStar, ChangeUser, Channel,
+    AccountChange, Action, AddMember, AddUser, AdmitMember, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelChange, ChannelName, Conversation, CreateChannel, DeleteMessage, Details, EditMessage, Emoji, Expire,
     Extras, File, Found, LoggedOperation, MarkRead, Message, Note, Notes, OpenConversation, Operation, OperationError,
     Outcome, Page, Post, Proof, Query, React, Reaction, Refusal, RemoveChannel, RemoveMember, RichPost, Star, Term,
@@ -61,8 +61,7 @@ impl Posted {
     }
 
     fn is_starred_by(&self, user: &UserName, at: Index) -> bool {
-        let changes = self.stars.get(user).map_or(&[][..], Vec::as_slice);
-        changes.iter().rev().find(|(index, _)| *index <= at).is_some_and(|(_, starred)| *starred)
+        holds(self.stars.get(user), at)
     }
 
     fn outcome(&self, at: Index) -> Outcome {
@@ -94,12 +93,12 @@ impl Posted {
         let files = (!self.files.is_empty()).then(|| Note::Files(self.files.clone()));
         let reactions = self.reactions_at(at);
         let reactions = (!reactions.is_empty()).then(|| Note::Reactions(reactions.to_vec()));
-        let extras = self.extras.iter().rev().find(|(index, _)| *index <= at).and_then(|(_, extras)| extras.clone());
+        let extras = value_at(&self.extras, at).cloned().flatten();
         notes.chain(files).chain(extras.map(Note::Extras)).chain(reactions).collect()
     }
 
     fn reactions_at(&self, at: Index) -> &[Reaction] {
-        self.reactions.iter().rev().find(|(index, _)| *index <= at).map_or(&[], |(_, all)| all)
+        value_at(&self.reactions, at).map_or(&[], Vec::as_slice)
     }
 
     fn has_reaction(&self, user: &UserName, name: &Emoji, at: Index) -> bool {
@@ -159,7 +158,7 @@ struct Known {
 
 impl Known {
     fn is_there(&self, at: Index) -> bool {
-        self.changes.iter().rev().find(|(index, _)| *index <= at).is_some_and(|(_, there)| *there)
+        holds(Some(&self.changes), at)
     }
 }
 
@@ -199,6 +198,7 @@ impl Oracle {
     /// Applies the next decided operation. `None` means that the operation is impossible, which is a violation.
     pub fn apply(&mut self, index: Index, logged: &LoggedOperation) -> Option<Outcome> {
         let user = &logged.operation.owner.user;
+        let done_if = |is_done| Some(if is_done { Outcome::Done(logged.at) } else { Outcome::Aborted });
         match &logged.operation.action {
             Action::Post(post) => self.post(index, logged, post, &[]),
             Action::RichPost(RichPost { post, with }) => self.post(index, logged, post, with),
@@ -222,23 +222,26 @@ impl Oracle {
                 self.change = self.people.close(index).then_some(Change::Account(AccountChange::Closed));
                 Some(Outcome::Done(logged.at))
             }
-            Action::AddUser(added) => Some(self.add_user(index, logged.at, added)),
+            Action::AddUser(AddUser { user, is_admin, .. }) => {
+                let added = AccountChange::Added { user: user.clone(), is_admin: *is_admin };
+                self.change = self.people.add(user, index).then_some(Change::Account(added));
+                done_if(self.change.is_some())
+            }
             Action::OpenConversation(open) => self.open(index, logged, open),
             Action::AddMember(AddMember { channel, member }) => {
                 let may = self.people.has_account(member, index) && self.people.sees(channel, user, index);
-                Some(self.set_member((index, logged), (channel, member), may, true))
+                done_if(may && self.set_member(index, channel, member, true))
             }
             Action::RemoveMember(RemoveMember { channel, member }) => {
                 let created_by = self.channels.get(channel).map(|known| &known.channel.created_by);
                 let may = (member == user || created_by == Some(user)) && self.people.sees(channel, user, index);
-                Some(self.set_member((index, logged), (channel, member), may, false))
+                done_if(may && self.set_member(index, channel, member, false))
             }
             Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel)),
-            Action::BeginFile(begun) => Some(self.begin_file(index, logged, begun)),
-            Action::AddPart(added) => {
-                let is_done = self.uploads.add(index, user, added, &self.people);
-                Some(if is_done { Outcome::Done(logged.at) } else { Outcome::Aborted })
-            }
+            Action::BeginFile(begun) => done_if(
+                self.may_upload(&begun.channel, user, index) && self.uploads.begin((index, logged.at), user, begun),
+            ),
+            Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.people)),
             Action::MarkRead(read) => Some(self.mark_read(index, logged, read)),
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
             Action::LinkUser(_)
@@ -251,25 +254,14 @@ impl Oracle {
             | Action::ImportFile(_)
             | Action::NoteUse(_) => None,
             Action::ChangeUser(ChangeUser { user, .. }) => {
-                if !self.people.has_account(user, index) {
-                    return Some(Outcome::Aborted);
-                }
-                self.change = Some(Change::UserChanged { user: user.clone() });
-                Some(Outcome::Done(logged.at))
+                self.change = self.people.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });
+                done_if(self.change.is_some())
             }
             Action::AdmitMember(AdmitMember { channel, member }) => {
                 let may = self.people.has_account(member, index) && self.has_channel(channel, index);
-                Some(self.set_member((index, logged), (channel, member), may, true))
+                done_if(may && self.set_member(index, channel, member, true))
             }
         }
-    }
-
-    fn add_user(&mut self, index: Index, at: Timestamp, AddUser { user, is_admin, .. }: &AddUser) -> Outcome {
-        if !self.people.add(user, index) {
-            return Outcome::Aborted;
-        }
-        self.change = Some(Change::Account(AccountChange::Added { user: user.clone(), is_admin: *is_admin }));
-        Outcome::Done(at)
     }
 
     fn remove_channel(&mut self, index: Index, channel: &ChannelName) -> Outcome {
@@ -301,13 +293,10 @@ impl Oracle {
         Outcome::Done(at)
     }
 
-    fn begin_file(&mut self, index: Index, logged: &LoggedOperation, begun: &BeginFile) -> Outcome {
-        let (user, channel) = (&logged.operation.owner.user, &begun.channel);
-        let may = self.has_channel(channel, index)
-            && self.people.sees(channel, user, index)
-            && !self.people.details(channel, index).is_archived
-            && self.uploads.begin((index, logged.at), user, begun);
-        if may { Outcome::Done(logged.at) } else { Outcome::Aborted }
+    fn may_upload(&self, channel: &ChannelName, user: &UserName, at: Index) -> bool {
+        self.has_channel(channel, at)
+            && self.people.sees(channel, user, at)
+            && !self.people.details(channel, at).is_archived
     }
 
     fn mark_read(&mut self, index: Index, logged: &LoggedOperation, MarkRead { channel, id }: &MarkRead) -> Outcome {
@@ -334,15 +323,14 @@ impl Oracle {
         if !is_possible {
             return Some(Outcome::Aborted);
         }
-        if is_there {
-            return Some(Outcome::Channel { channel: self.channels.get(channel)?.channel.clone(), created: false });
-        }
         let created = self.create(index, channel, logged);
-        for member in members {
-            self.people.set_member(channel, member, index, true);
+        if created {
+            for member in members {
+                self.people.set_member(channel, member, index, true);
+            }
+            self.people.describe(channel, index, Details { title: opening.title.clone(), ..Details::default() });
+            self.change = Some(Change::ConversationOpened { channel: channel.clone(), members: members.clone() });
         }
-        self.people.describe(channel, index, Details { title: opening.title.clone(), ..Details::default() });
-        self.change = Some(Change::ConversationOpened { channel: channel.clone(), members: members.clone() });
         Some(Outcome::Channel { channel: self.channels.get(channel)?.channel.clone(), created })
     }
 
@@ -366,23 +354,17 @@ impl Oracle {
         Outcome::Done(logged.at)
     }
 
-    /// Adds or removes a member. `may` says whether the caller is allowed to.
-    fn set_member(
-        &mut self,
-        (index, logged): (Index, &LoggedOperation),
-        (channel, member): (&ChannelName, &UserName),
-        may: bool,
-        is: bool,
-    ) -> Outcome {
-        if !may || channel.is_direct() {
-            return Outcome::Aborted;
+    /// Adds or removes a member. Returns false if the channel's members are fixed.
+    fn set_member(&mut self, index: Index, channel: &ChannelName, member: &UserName, is: bool) -> bool {
+        if channel.is_direct() {
+            return false;
         }
         let (channel, member) = (channel.clone(), member.clone());
         if self.people.set_member(&channel, &member, index, is) {
             let added = Change::MemberAdded { channel: channel.clone(), member: member.clone() };
             self.change = Some(if is { added } else { Change::MemberRemoved { channel, member } });
         }
-        Outcome::Done(logged.at)
+        true
     }
 
     fn post(&mut self, index: Index, logged: &LoggedOperation, post: &Post, with: &[With]) -> Option<Outcome> {
@@ -656,10 +638,7 @@ impl Oracle {
             }),
             Query::Search { terms, page } => self.search(terms, *page, reader, at),
             Query::StarsOf { user, page } => {
-                let starred = |posted: &Posted| posted.is_starred_by(user, at) && is_seen(posted);
-                let (found, has_more) = self.chosen(*page, at, starred);
-                let messages = found.iter().map(|posted| posted.at(at)).collect();
-                Ok(Self::noted(Found::MessagesOfAll { messages, has_more }, found, at))
+                Ok(self.page_of_all(*page, at, |posted| posted.is_starred_by(user, at) && is_seen(posted)))
             }
             Query::Message { id } => {
                 let posted = self.messages.get(id).filter(|posted| posted.is_there(at) && is_seen(posted));
@@ -701,31 +680,29 @@ impl Oracle {
         }
         let is_found =
             |posted: &Posted| self.sees(reader, &posted.message.channel, at) && has_all(&posted.at(at), terms);
-        let (found, has_more) = self.chosen(page, at, is_found);
+        Ok(self.page_of_all(page, at, is_found))
+    }
+
+    fn page_of_all(&self, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {
+        let (found, has_more) = self.chosen(page, at, wanted);
         let messages = found.iter().map(|posted| posted.at(at)).collect();
-        Ok(Self::noted(Found::MessagesOfAll { messages, has_more }, found, at))
+        Self::noted(Found::MessagesOfAll { messages, has_more }, found, at)
     }
 
     fn conversation(&self, user: &UserName, name: &ChannelName, at: Index) -> Option<Conversation> {
         let posted = || self.messages.values().filter(|posted| posted.message.channel == *name && posted.is_there(at));
         let shown = posted().filter(|posted| posted.thread.is_none_or(|(_, is_shown)| is_shown));
         let reads = self.reads.get(&(user.clone(), name.clone()));
-        let read = reads.and_then(|reads| reads.iter().rev().find(|(index, _)| *index <= at)).map(|(_, id)| *id);
+        let read = reads.and_then(|reads| value_at(reads, at)).copied();
         let unread = posted().filter(|posted| read.is_none_or(|read| posted.message.id > read));
+        let mentions = unread.filter(|posted| posted.mentions.contains(user) && !posted.is_deleted(at));
         Some(Conversation {
             channel: self.channels.get(name)?.channel.clone(),
             details: self.people.details(name, at),
             members: if name.is_direct() { self.people.members(name, at) } else { Vec::new() },
             newest: shown.map(|posted| posted.message.id).max(),
             read,
-            mentions: u32::try_from(
-                unread
-                    .filter(|posted| {
-                        posted.mentions.contains(user) && !matches!(posted.last_edit(at), Some((.., None)))
-                    })
-                    .count(),
-            )
-            .ok()?,
+            mentions: u32::try_from(mentions.count()).ok()?,
         })
     }
 

@@ -16,8 +16,13 @@ use std::collections::BTreeMap;
 /// The indexes at which a membership began (true) or ended (false).
 type Changes = Vec<(Index, bool)>;
 
-fn holds(changes: Option<&Changes>, at: Index) -> bool {
-    changes.and_then(|changes| changes.iter().rev().find(|(index, _)| *index <= at)).is_some_and(|(_, is)| *is)
+/// The value after the entry `at`. `changes` is sorted by index.
+pub(super) fn value_at<T>(changes: &[(Index, T)], at: Index) -> Option<&T> {
+    changes.iter().rfind(|(index, _)| *index <= at).map(|(_, value)| value)
+}
+
+pub(super) fn holds(changes: Option<&Changes>, at: Index) -> bool {
+    changes.and_then(|changes| value_at(changes, at)) == Some(&true)
 }
 
 #[derive(Clone, Debug, Default)]
@@ -125,8 +130,7 @@ impl People {
 
     /// The details of a channel after this entry. None if it never had any.
     pub fn known_details(&self, channel: &ChannelName, at: Index) -> Option<Details> {
-        let known = self.details.get(channel).into_iter().flatten();
-        known.rev().find(|(index, _)| *index <= at).and_then(|(_, details)| details.clone())
+        value_at(self.details.get(channel)?, at)?.clone()
     }
 
     /// Like `known_details`, with the default if there are none.
@@ -208,46 +212,44 @@ pub fn draw(rng: &mut Rng, users: &[UserName], people: &People) -> Option<(UserN
     let operator = UserName::new("operator").ok()?;
     let (caller, other) = (users[rng.usize(0..users.len())].clone(), users[rng.usize(0..users.len())].clone());
     let channel = draw_channel(rng);
-    let (user, proof, action): (_, _, Action) =
-        match people.lack(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..28)) {
-            0 => (operator, Proof::Operator, CloseCluster {}.into()),
-            number @ 1..=3 => {
-                let (user, is_admin) = (users.get(number - 1)?.clone(), number == 1);
-                (operator, Proof::Operator, AddUser { user, is_admin, link: TokenHash([0; 32]).into() }.into())
-            }
-            4 | 5 => {
-                let title = if channel.is_direct() { None } else { Label::new("Größere Pläne").ok() };
-                let opening = Opening { title, members: users[..2].to_vec() };
-                (users[0].clone(), Proof::Gateway, OpenConversation { channel, opening: opening.into() }.into())
-            }
-            6 | 7 => (caller, Proof::Gateway, AddMember { channel, member: other }.into()),
-            // The creator, who stays, is seldom refused.
-            number @ 20..=27 => {
-                let ([channel, _], member) = (private_channels(), users[rng.usize(1..users.len())].clone());
-                let action: Action = match number {
-                    20..=22 => AddMember { channel, member }.into(),
-                    _ => RemoveMember { channel, member }.into(),
-                };
-                (users[0].clone(), Proof::Gateway, action)
-            }
-            16 | 17 => {
-                let change = match rng.u8(0..4) {
-                    0 => ChannelChange::Title(Label::new(&format!("title {}", rng.u8(..))).ok()),
-                    1 => ChannelChange::Topic(None),
-                    _ => ChannelChange::Archived(rng.u8(0..3) == 0),
-                };
-                (caller, Proof::Gateway, ChangeChannel { channel, change: change.into() }.into())
-            }
-            18 => {
-                let change = UserChange::DisplayName(Label::new(&format!("Ада {}", rng.u8(..))).ok());
-                (caller, Proof::Gateway, ChangeUser { user: other, change: change.into() }.into())
-            }
-            19 => (operator, Proof::Operator, AdmitMember { channel, member: other }.into()),
-            8..=10 => (caller, Proof::Gateway, RemoveMember { channel, member: other }.into()),
-            _ => {
-                let text = Text::new(&format!("text {}", rng.u32(..))).ok()?;
-                (caller, Proof::Gateway, Post { channel, text, create_channel: rng.bool() }.into())
-            }
-        };
-    Some((user, proof, action))
+    Some(match people.lack(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..28)) {
+        0 => (operator, Proof::Operator, CloseCluster {}.into()),
+        number @ 1..=3 => {
+            let (user, is_admin) = (users.get(number - 1)?.clone(), number == 1);
+            (operator, Proof::Operator, AddUser { user, is_admin, link: TokenHash([0; 32]).into() }.into())
+        }
+        4 | 5 => {
+            let title = if channel.is_direct() { None } else { Label::new("Größere Pläne").ok() };
+            let opening = Opening { title, members: users[..2].to_vec() };
+            (users[0].clone(), Proof::Gateway, OpenConversation { channel, opening: opening.into() }.into())
+        }
+        6 | 7 => (caller, Proof::Gateway, AddMember { channel, member: other }.into()),
+        // The creator, who stays, is seldom refused.
+        number @ 20..=27 => {
+            let ([channel, _], member) = (private_channels(), users[rng.usize(1..users.len())].clone());
+            let action: Action = match number {
+                20..=22 => AddMember { channel, member }.into(),
+                _ => RemoveMember { channel, member }.into(),
+            };
+            (users[0].clone(), Proof::Gateway, action)
+        }
+        16 | 17 => {
+            let change = match rng.u8(0..4) {
+                0 => ChannelChange::Title(Label::new(&format!("title {}", rng.u8(..))).ok()),
+                1 => ChannelChange::Topic(None),
+                _ => ChannelChange::Archived(rng.u8(0..3) == 0),
+            };
+            (caller, Proof::Gateway, ChangeChannel { channel, change: change.into() }.into())
+        }
+        18 => {
+            let change = UserChange::DisplayName(Label::new(&format!("Ада {}", rng.u8(..))).ok());
+            (caller, Proof::Gateway, ChangeUser { user: other, change: change.into() }.into())
+        }
+        19 => (operator, Proof::Operator, AdmitMember { channel, member: other }.into()),
+        8..=10 => (caller, Proof::Gateway, RemoveMember { channel, member: other }.into()),
+        _ => {
+            let text = Text::new(&format!("text {}", rng.u32(..))).ok()?;
+            (caller, Proof::Gateway, Post { channel, text, create_channel: rng.bool() }.into())
+        }
+    })
 }
