@@ -149,7 +149,7 @@ impl DecidedLog {
             Some(known) => require(known.hash == hash, Rule::Diverged, || {
                 format!("{who} applied {hash} in slot {index}, where {} was decided in view {}", known.hash, known.view)
             }),
-            None => Err(Violation::new(Rule::Diverged, format!("{who} applied slot {index}, which nobody decided"))),
+            None => Err(Violation::new(Rule::Diverged, format!("{who} applied slot {index}, which is not decided"))),
         }
     }
 
@@ -171,7 +171,7 @@ impl DecidedViews {
     /// Records that a node acts on this view. Fails if a different view has the same number.
     pub fn learnt(&mut self, view: &View) -> Checked {
         let known = self.0.entry(view.number).or_insert_with(|| view.clone());
-        require(known == view, Rule::TwoViews, || format!("view {} is {known:?}, and {view:?}", view.number))
+        require(known == view, Rule::TwoViews, || format!("view {} is both {known:?} and {view:?}", view.number))
     }
 
     pub fn get(&self, number: ViewNumber) -> Option<&View> {

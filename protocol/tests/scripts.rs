@@ -50,7 +50,7 @@ fn play(script: &str) -> Result<String, String> {
         })?;
     }
     if expectations == 0 {
-        return Err("it expects nothing".to_owned());
+        return Err("the script has no `expect` line".to_owned());
     }
     if !play.halted.is_empty() {
         return Err(format!("these nodes halted, and no line expects it: {:?}", play.halted));
@@ -86,9 +86,11 @@ fn check(path: &Path, writes: bool) -> Result<(), String> {
     }
     let mut lines = golden.trim_end().lines().zip(told.lines()).enumerate();
     match lines.find(|(_, (wanted, got))| wanted != got) {
-        Some((at, (wanted, got))) => Err(format!("told line {}\n    wanted: {wanted}\n    got:    {got}", at + 1)),
+        Some((at, (wanted, got))) => {
+            Err(format!("transcript line {}\n    wanted: {wanted}\n    got:    {got}", at + 1))
+        }
         None if golden.trim_end().lines().count() != told.lines().count() => {
-            Err("more is told, or less, than is written".to_owned())
+            Err("the transcript has more or fewer lines than the script's file".to_owned())
         }
         None => Ok(()),
     }

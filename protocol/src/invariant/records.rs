@@ -27,7 +27,7 @@ impl Records {
     pub fn told(&mut self, course: &Course, before: Option<&View>) -> Checked {
         let view = course.view;
         let Some(change) = self.0.get_mut(&view) else {
-            return require(false, Rule::Untold, || format!("view {view} is told of, and never served"));
+            return require(false, Rule::Untold, || format!("view {view} has a record, but never served"));
         };
         change.course.get_or_insert_with(|| course.clone());
         let (Some(before), Some(decision)) = (before, &course.decision) else { return Ok(()) };
@@ -59,7 +59,9 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
     let is_full = after.witnesses.len() + 1 == after.replicas.len();
     for peer in before.voters().filter(|peer| !after.lists(peer)) {
         let crowded = peer.voter.node().is_none() && is_full;
-        require(crowded || names_left(cause, &peer.voter), Rule::Untold, || wrong("missing who left"))?;
+        require(crowded || names_left(cause, &peer.voter), Rule::Untold, || {
+            wrong("missing the reason why a voter left")
+        })?;
     }
     for peer in after.voters().filter(|peer| !before.lists(peer)) {
         let joined = cause.reasons.iter().any(|reason| match reason {
@@ -67,12 +69,14 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
             Reason::WitnessJoined { name } => Voter::Witness(name.clone()) == peer.voter,
             _ => false,
         });
-        require(joined, Rule::Untold, || wrong("missing who joined"))?;
+        require(joined, Rule::Untold, || wrong("missing the reason why a voter joined"))?;
     }
     let is_true = cause.reasons.iter().all(|reason| can_be(reason, before, after, timing));
     let silent = |(_, sign): &(Voter, Sign)| !matches!(sign, Sign::Silent { ms } if *ms < timing.heartbeat_timeout_ms);
     let seers = cause.seen.iter().all(|(voter, _)| before.seat(voter).is_some());
-    require(is_true && seers && cause.seen.iter().all(silent), Rule::Untold, || wrong("caused by what cannot be"))
+    require(is_true && seers && cause.seen.iter().all(silent), Rule::Untold, || {
+        wrong("recorded with an impossible cause")
+    })
 }
 
 fn names_left(cause: &Cause, who: &Voter) -> bool {

@@ -140,7 +140,7 @@ impl World {
 
     /// Describes why the cluster is not complete yet.
     fn missing(&self) -> Option<String> {
-        let Some(view) = self.checker.views.last() else { return Some("nobody knows a view".to_owned()) };
+        let Some(view) = self.checker.views.last() else { return Some("no node knows a view".to_owned()) };
         let behind = self.nodes.iter().find(|node| {
             let known = node.process.as_ref().map(|process| process.known.view);
             !node.gone && (node.is_data() || view.lists(&node.me)) && known != Some(view.number)
@@ -155,7 +155,7 @@ impl World {
             _ if removed.is_some() => Some(format!("view {} lists {removed:?}, which was removed", view.number)),
             (Some(node), _, _) => Some(format!("{} is not listed in view {}", node.me.voter, view.number)),
             (None, Some(node), _) => Some(format!("{} does not act in view {}", node.me.voter, view.number)),
-            (None, None, None) => Some(format!("nobody serves in view {}", view.number)),
+            (None, None, None) => Some(format!("no primary serves in view {}", view.number)),
             (None, None, Some(_)) if witnesses < room => Some(format!("{witnesses} witnesses are listed, not {room}")),
             (None, None, Some(_)) => None,
         }
@@ -193,7 +193,7 @@ impl World {
 
     fn comes_to_rest(&mut self, waited: u64) -> Checked {
         let restless = self.restless();
-        require(waited < REST_BOUND_US, Rule::Liveness, || format!("it does not come to rest: {restless:?}"))?;
+        require(waited < REST_BOUND_US, Rule::Liveness, || format!("the cluster stays busy: {restless:?}"))?;
         self.calm.quiet = if restless.is_none() { self.calm.quiet + 1 } else { 0 };
         if self.calm.quiet >= 3 {
             self.compare_stores()?;
@@ -207,7 +207,7 @@ impl World {
         if self.clients.open_calls() > 0 {
             return Some(format!("{} calls are open", self.clients.open_calls()));
         }
-        let Some(view) = self.checker.views.last() else { return Some("nobody knows a view".to_owned()) };
+        let Some(view) = self.checker.views.last() else { return Some("no node knows a view".to_owned()) };
         let last = self.checker.log.last();
         let listed = self.nodes.iter().filter(|node| !node.gone && node.is_data() && view.lists(&node.me));
         let mut behind = listed.filter(|node| node.mirror.applied != last);
@@ -230,7 +230,7 @@ impl World {
             let digest =
                 digest.map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", node.me.voter)))?;
             require(*first.get_or_insert(digest) == digest, Rule::Diverged, || {
-                format!("the store of {} is not that of the others", node.me.voter)
+                format!("the store of {} differs from the other replicas", node.me.voter)
             })?;
             let kept = process.storage.view_changes(VIEWS_MAX);
             let kept = kept.map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", node.me.voter)))?;
@@ -267,10 +267,7 @@ impl World {
             let expected: Result<Found, _> = self.checker.oracle.query(query, last);
             let StorageEvent::Queried { found, .. } = event else { continue };
             require(found == expected, Rule::Lost, || {
-                format!(
-                    "{} of view {} has {found:?} for {query:?}, and should have {expected:?}",
-                    node.me.voter, view.number
-                )
+                format!("{} of view {} answers {query:?} with {found:?}, not {expected:?}", node.me.voter, view.number)
             })?;
         }
         Ok(())

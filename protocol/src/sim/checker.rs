@@ -112,8 +112,7 @@ impl Checker {
         let entry = self.entries.get(&slot).filter(|entry| entry.hash == hash && entry.index == index).cloned();
         let is_new = self.log.decide(view, index, hash)?;
         let Some(entry) = entry else {
-            let what =
-                format!("slot {index} is decided in attempt {attempt} of view {view}, which asked for no votes on it");
+            let what = format!("attempt {attempt} of view {view} decided slot {index} without a vote request");
             return Err(Violation::new(Rule::TwoContents, what));
         };
         self.take(&entry)?;
@@ -156,14 +155,11 @@ impl Checker {
     fn take_operation(&mut self, (index, keys_at): (Index, Timestamp), logged: &LoggedOperation) -> Checked {
         let owner = &logged.operation.owner;
         require(logged.at > self.last_instant, Rule::WrongAnswer, || {
-            format!("R-3: slot {index} gives out {}, and the log had {} before", logged.at, self.last_instant)
+            format!("R-3: slot {index} has the timestamp {}, which is not after {}", logged.at, self.last_instant)
         })?;
         self.last_instant = logged.at;
         let Some(write) = self.writes.get_mut(owner) else {
-            return Err(Violation::new(
-                Rule::Unasked,
-                format!("slot {index} holds a write that nobody sent: {owner:?}"),
-            ));
+            return Err(Violation::new(Rule::Unasked, format!("no client sent the write {owner:?} in slot {index}")));
         };
         let is_it = write.action.as_ref().is_some_and(|action| action.is_same_request(&logged.operation.action));
         require(is_it, Rule::Twice, || {
@@ -176,7 +172,7 @@ impl Checker {
             format!("a write is decided in slot {index}, and slot {} was known before it began", write.floor)
         })?;
         let outcome = self.oracle.apply(index, logged).ok_or_else(|| {
-            Violation::new(Rule::WrongAnswer, format!("slot {index} holds what cannot be done: {logged:?}"))
+            Violation::new(Rule::WrongAnswer, format!("slot {index} holds an impossible operation: {logged:?}"))
         })?;
         if let Some(change) = self.oracle.change.take() {
             let event = Event { at: logged.at, user: owner.user.clone(), change };
@@ -248,12 +244,12 @@ impl Checker {
             }
             (Asked::Operator(OperatorCall::Remove { voter }), Answer::Operator(OperatorAnswer::Removed)) => {
                 require(self.removed.iter().any(|(known, _)| known == voter), Rule::Lost, || {
-                    format!("{voter} is said to be removed, and no entry that says so is decided")
+                    format!("{voter} is reported as removed, but the decided log has no such entry")
                 })
             }
             (Asked::Operator(OperatorCall::Upgrade), Answer::Operator(OperatorAnswer::Upgraded { version })) => {
                 require(self.version == *version, Rule::Lost, || {
-                    format!("the cluster is said to have version {version}, and the log says {}", self.version)
+                    format!("the answer reports cluster version {version}, but the log has {}", self.version)
                 })
             }
             (Asked::Operator(_), Answer::Operator(_) | Answer::Failed(_)) => Ok(()),
@@ -307,14 +303,11 @@ impl Checker {
             format!("key {key:?} is answered with {outcome:?}, and did {expected:?}; slot {floor} was known before")
         })?;
         require(receipt.index >= *index && receipt.index <= self.log.last(), Rule::WrongAnswer, || {
-            format!("key {key:?} stands in slot {index}, and its receipt names {}", receipt.index)
+            format!("key {key:?} is in slot {index}, but its receipt names {}", receipt.index)
         })?;
         let replicas = self.views.get(receipt.view).map_or(0, |view| view.replicas.len());
         require(receipt.copies >= 1 && receipt.copies as usize <= replicas, Rule::WrongAnswer, || {
-            format!(
-                "key {key:?} is said to be on {} replicas, and view {} has {replicas}",
-                receipt.copies, receipt.view
-            )
+            format!("key {key:?} reports {} copies, but view {} has {replicas} replicas", receipt.copies, receipt.view)
         })?;
         self.floor = self.floor.max(*index);
         self.acknowledged += 1;
@@ -370,7 +363,7 @@ impl Checker {
     fn key_reused(&self, operation: &Operation) -> Checked {
         let first = self.writes.get(&operation.owner).and_then(|write| write.action.as_ref());
         require(first.is_some_and(|first| *first != operation.action), Rule::WrongAnswer, || {
-            format!("key {:?} is said to stand for another request, and does not", operation.owner.key)
+            format!("key {:?} is refused as reused, but no other request used it", operation.owner.key)
         })
     }
 
@@ -399,7 +392,7 @@ impl Checker {
             | OperationError::UpgradeUnfinished => false,
         };
         require(!is_there, Rule::Stale, || {
-            format!("{caller:?} is told: {error}; that was not so in slot {floor}, known before, nor later")
+            format!("{caller:?} got the error `{error}`, which is wrong in every state since slot {floor}")
         })
     }
 

@@ -365,7 +365,7 @@ impl World {
     /// Takes a node's disk away, where that is allowed.
     fn lose_disk(&mut self, node: usize, away_us: u64) {
         if !self.may_lose_disk(node) {
-            self.trace.say(self.now, Weight::Story, || "the disk stays: too much rests on it".to_owned());
+            self.trace.say(self.now, Weight::Story, || "fault skipped: the cluster needs this disk".to_owned());
             return;
         }
         self.kill(node, false, away_us);
@@ -400,7 +400,7 @@ impl World {
             let read = scan::scan(&rotten);
             let opened = Storage::open(rotten.clone(), me.voter.clone(), me.incarnation, &self.plan.limits);
             if read.is_ok() && opened.is_ok() {
-                return Err(Violation::new(Rule::Unnoticed, format!("a bit of the disk of {} flipped", me.voter)));
+                return Err(Violation::new(Rule::Unnoticed, format!("{} missed a flipped bit on its disk", me.voter)));
             }
             self.met.add(Met::FlippedBits);
         }

@@ -223,7 +223,7 @@ impl World {
         self.met.add(Met::Resets);
         let is_ahead = through.is_some_and(|through| through.place() < position.place());
         let is_lawful = !self.followers.events_last || is_ahead || !self.checker.has_events_after(position);
-        require(is_lawful, Rule::Missed, || format!("a client at {position} is reset, and all events are there"))
+        require(is_lawful, Rule::Missed, || format!("a client at {position} is reset, but its events still exist"))
     }
 
     /// Reads events that the buffer has dropped from a data node. Returns false if the client must wait.

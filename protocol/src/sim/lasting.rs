@@ -76,7 +76,7 @@ impl World {
         };
         self.met.add(Met::CoresChosen);
         let names: Vec<String> = core.iter().map(|place| self.nodes[*place].me.voter.to_string()).collect();
-        self.trace.say(self.now, Weight::Story, || format!("from here on for ever; healthy: {}", names.join(", ")));
+        self.trace.say(self.now, Weight::Story, || format!("permanent faults begin; the core is {}", names.join(", ")));
         let (choices, is_last) = (self.duty.choices, self.duty.is_last);
         let ill =
             among.difference(&core).chain(&self.duty.ill).copied().filter(|place| !core.contains(place)).collect();
@@ -150,7 +150,7 @@ impl World {
 
     fn fall_ill(&mut self, place: usize, ill: Ill, rng: &mut Rng) {
         let voter = &self.nodes[place].me.voter;
-        self.trace.say(self.now, Weight::Story, || format!("for ever: {voter} {ill:?}"));
+        self.trace.say(self.now, Weight::Story, || format!("permanent fault: {voter} {ill:?}"));
         let core: Vec<usize> = self.duty.core.iter().copied().collect();
         let to = |mask: u8| core.iter().filter(move |other| mask >> **other & 1 == 1).map(move |other| (place, *other));
         let from = |mask: u8| to(mask).map(|(place, other)| (other, place));
@@ -261,9 +261,7 @@ impl World {
         self.counts.longest_wait_us = self.counts.longest_wait_us.max(self.now - self.duty.asked_at);
         if self.duty.waiting.is_empty() {
             let took_ms = (self.now - self.duty.asked_at) / MS;
-            self.trace.say(self.now, Weight::Story, || {
-                format!("every gateway of the core has its answer, after {took_ms} ms")
-            });
+            self.trace.say(self.now, Weight::Story, || format!("the core answered all probes in {took_ms} ms"));
             self.duty.next_round_at = self.now + self.rng.u64(0..=3 * self.plan.beat_us());
         }
     }
@@ -344,9 +342,7 @@ impl World {
         let view = self.checker.views.last().map_or("none".to_owned(), super::observe::brief);
         let states: Vec<String> = self.duty.core.iter().map(|place| self.state_of(*place)).collect();
         let (waiting, states) = (waiting.join(", "), states.join("; "));
-        let what = format!(
-            "no write was answered for {seconds} s at the gateways beside {waiting}. View {view}. The core: {states}"
-        );
+        let what = format!("the gateways beside {waiting} got no answer for {seconds} s. View {view}. Core: {states}");
         Violation::new(Rule::Liveness, what)
     }
 

@@ -90,7 +90,7 @@ pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
         Trace::To(Weight::Letter, Box::new(move |weight, line| sink.borrow_mut().push((weight, line.to_owned()))));
     let ill = plan.lasting.iter().flat_map(|lasting| &lasting.ills).filter(|ill| **ill != Ill::Well).count();
     let kept =
-        format!("{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, at most {ill} ill for ever");
+        format!("{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, up to {ill} faulty nodes");
     let report = run_plan(plan, trace);
     let mut lines = vec![format!("seed {seed}, made smaller: {kept}")];
     lines.extend(story::abridge(story.take()));

@@ -48,14 +48,14 @@ impl Observer<'_> {
             PeerMessage::Promised { view, ballot, answer: BallotAnswer::Yes(_) } => {
                 let known = &self.nodes[node];
                 require(known.mirror.promised(*view, *ballot), Rule::NotDurable, || {
-                    format!("{} promises {ballot} after view {view}, and its disk does not", known.me.voter)
+                    format!("{} promises {ballot} after view {view}, but this is not durable", known.me.voter)
                 })
             }
             PeerMessage::Accepted { view, ballot, answer: BallotAnswer::Yes(_) } => {
                 let known = &mut self.nodes[node];
                 known.left = known.left.max(Some(*view));
                 require(known.mirror.accepted(*view, *ballot), Rule::NotDurable, || {
-                    format!("{} accepts {ballot} after view {view}, and its disk does not", known.me.voter)
+                    format!("{} accepts {ballot} after view {view}, but this is not durable", known.me.voter)
                 })
             }
             PeerMessage::Commit { view, attempt, index, hash } => self.decided(node, *view, *attempt, *index, *hash),
@@ -76,10 +76,7 @@ impl Observer<'_> {
             decided && known.mirror.holds(index, entry.hash)
         });
         require(is_decided || known.mirror.voted(view, attempt, index), Rule::NotDurable, || {
-            format!(
-                "{} votes for slot {index} in attempt {attempt} of view {view}, which is not on its disk",
-                known.me.voter
-            )
+            format!("the vote of {} for slot {index} (view {view}, attempt {attempt}) is not durable", known.me.voter)
         })?;
         self.has_not_left(node, view)
     }
@@ -87,7 +84,7 @@ impl Observer<'_> {
     fn has_not_left(&self, node: usize, view: ViewNumber) -> Checked {
         let known = &self.nodes[node];
         require(known.left.is_none_or(|left| left < view), Rule::Lacks, || {
-            format!("{} votes or confirms in view {view}, after which it said that it accepted another", known.me.voter)
+            format!("{} votes or confirms in view {view}, although it accepted a next view", known.me.voter)
         })
     }
 
@@ -197,7 +194,7 @@ impl Observer<'_> {
             self.checker.log.applied(&known.me.voter, applied, hash)?;
         }
         require(found.identity.incarnation == known.me.incarnation, Rule::Stopped, || {
-            format!("{} finds the disk of another life", known.me.voter)
+            format!("{} finds the disk of another incarnation", known.me.voter)
         })?;
         known.mirror = Mirror::recovered(found);
         Ok(())

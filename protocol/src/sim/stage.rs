@@ -367,7 +367,7 @@ impl Stage {
                 self.serve(node, served)?;
             }
         }
-        Err(Violation::new(Rule::Liveness, "a node tells itself the same for ever"))
+        Err(Violation::new(Rule::Liveness, "a node is in an endless loop"))
     }
 
     fn serve(&mut self, node: usize, count: usize) -> Checked {

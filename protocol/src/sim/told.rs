@@ -165,10 +165,7 @@ impl Checker {
     pub(super) fn told_event(&mut self, before: Position, told: &Told) -> Checked {
         let is_due = |(place, event): &(&Place, &Event)| **place == told.id.place() || !self.is_about_nothing(event);
         let Some((place, event)) = self.events.after(before).find(is_due) else {
-            return Err(Violation::new(
-                Rule::Missed,
-                format!("a client at {before} is told {told:?}, which never was"),
-            ));
+            return Err(Violation::new(Rule::Missed, format!("a client at {before} gets the unknown event {told:?}")));
         };
         require((*place, event) == (told.id.place(), &told.event), Rule::Missed, || {
             format!("a client at {before} is told {told:?}, and {place:?} {event:?} comes next")

@@ -144,11 +144,11 @@ impl World {
     pub(super) fn run(&mut self) -> Checked {
         while !self.finished {
             let Some(((at, _), event)) = self.events.pop_first() else {
-                return Err(Violation::new(Rule::Liveness, "nothing happens any more"));
+                return Err(Violation::new(Rule::Liveness, "no event is scheduled, but the run has not finished"));
             };
             self.now = at;
             self.counts.events += 1;
-            require(self.counts.events < EVENTS_MAX, Rule::Liveness, || "it goes round in circles".to_owned())?;
+            require(self.counts.events < EVENTS_MAX, Rule::Liveness, || "the run has too many events".to_owned())?;
             self.happen(event)?;
         }
         Ok(())
@@ -290,9 +290,7 @@ impl World {
         let is_told = matches!(self.trace, Trace::To(Weight::Full, _));
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.turn_pending = false;
-        require(process.waiting() < WAITING_MAX, Rule::Liveness, || {
-            "a node tells itself the same for ever".to_owned()
-        })?;
+        require(process.waiting() < WAITING_MAX, Rule::Liveness, || "a node is in an endless loop".to_owned())?;
         require(!process.spins(), Rule::Liveness, || "a machine asks for ticks and does nothing with them".to_owned())?;
         if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, is_told) {
             if let Some((name, input)) = step {
@@ -413,7 +411,7 @@ impl World {
             }
             if is_alone && !self.comes_between(node, executor) {
                 let effect = self.next_effect(node, executor);
-                debug_assert!(effect.is_none(), "only a machine's step wants anything done");
+                debug_assert!(effect.is_none(), "only an actor's executor has effects");
             }
         }
         self.stir(node);
@@ -580,7 +578,7 @@ fn peer(plan: &Plan, place: usize, rng: &mut Rng) -> Peer {
 /// Checks that a peer message survives encoding and decoding.
 fn recoded(envelope: &Envelope) -> Result<Envelope, Violation> {
     let wrong = |what: &str| Violation::new(Rule::Stopped, format!("{what}: {envelope:?}"));
-    let bytes = postcard::to_stdvec(envelope).map_err(|_| wrong("a letter does not encode"))?;
-    let read: Envelope = postcard::from_bytes(&bytes).map_err(|_| wrong("a letter does not decode"))?;
-    if read == *envelope { Ok(read) } else { Err(wrong("a letter changes on the wire")) }
+    let bytes = postcard::to_stdvec(envelope).map_err(|_| wrong("a peer message cannot be encoded"))?;
+    let read: Envelope = postcard::from_bytes(&bytes).map_err(|_| wrong("a peer message cannot be decoded"))?;
+    if read == *envelope { Ok(read) } else { Err(wrong("a peer message differs after decoding")) }
 }

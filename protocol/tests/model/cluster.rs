@@ -116,7 +116,7 @@ struct Posted {
 
 fn print(write: impl FnOnce(&mut dyn fmt::Write) -> fmt::Result) -> blake3::Hash {
     let mut print = Print(blake3::Hasher::new());
-    write(&mut print).expect("a hash takes all");
+    write(&mut print).expect("hashing cannot fail");
     print.0.finalize()
 }
 

@@ -95,7 +95,7 @@ const STEPS_MAX: u32 = 200_000;
 const BEFORE_MS: u64 = 6_000;
 
 fn broken(violation: Violation) -> String {
-    format!("a promise is broken: {violation}")
+    format!("invariant violated: {violation}")
 }
 
 fn peer(name: &str, place: usize) -> Result<Peer, String> {
@@ -442,7 +442,7 @@ impl Play {
             let Some(letter) = self.mail.pop_front() else { return Ok(()) };
             self.deliver(letter)?;
         }
-        Err("letters go round in circles".to_owned())
+        Err("the nodes send peer messages in an endless loop".to_owned())
     }
 
     fn run(&mut self, ms: u64) -> Told {
@@ -460,7 +460,7 @@ impl Play {
                 }
             }
         }
-        Err("timers go round in circles".to_owned())
+        Err("the timers fire in an endless loop".to_owned())
     }
 
     fn rule(&mut self, verb: Verb, words: &[&str]) -> Told {
@@ -576,11 +576,13 @@ fn place_in_log(message: &PeerMessage) -> (Option<u64>, Option<u64>) {
 
 fn milliseconds(span: &str) -> Result<u64, String> {
     let unit = span.trim_start_matches(|c: char| c.is_ascii_digit());
-    let number: u64 = span[..span.len() - unit.len()].parse().map_err(|_| format!("{span} is no span of time"))?;
+    let number: u64 = span[..span.len() - unit.len()]
+        .parse()
+        .map_err(|_| format!("{span} is not a duration such as 500ms, 2s or 1h"))?;
     match unit {
         "ms" => Ok(number),
         "s" => Ok(number * 1_000),
         "h" => Ok(number * 3_600_000),
-        _ => Err(format!("{span} is no span of time")),
+        _ => Err(format!("{span} is not a duration such as 500ms, 2s or 1h")),
     }
 }
