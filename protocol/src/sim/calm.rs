@@ -72,27 +72,27 @@ impl Calm {
 
 impl World {
     /// Checks the progress, and schedules the next check.
-    pub(super) fn look(&mut self) -> Checked {
+    pub(super) fn check_recovery(&mut self) -> Checked {
         let waited = self.now - self.calm.since;
         match self.calm.phase {
             Phase::Faults => {
                 self.end_faults();
                 if self.plan.lasting.is_some() {
                     self.calm.enter(Phase::Core, self.now);
-                    self.begin_duty();
+                    self.begin_outages();
                 } else {
                     self.calm.enter(Phase::Writes, self.now);
-                    self.pulse(None);
+                    self.probe(None);
                 }
             }
-            Phase::Core => self.look_at_core()?,
+            Phase::Core => self.check_core()?,
             Phase::Writes => self.writes_resume(waited, Phase::Whole)?,
             Phase::Whole => self.becomes_whole(waited)?,
             Phase::Survivors => self.writes_resume(waited, Phase::Rest)?,
             Phase::Rest => self.comes_to_rest(waited)?,
         }
         let pause = (self.plan.beat_us() / 8).max(10 * MS);
-        self.after(pause, Event::Look);
+        self.after(pause, Event::CheckRecovery);
         Ok(())
     }
 
@@ -106,7 +106,7 @@ impl World {
         require(waited < WRITE_BOUND_US, Rule::Liveness, || {
             format!("no write was answered for {} s after the faults stopped", waited / SECOND)
         })?;
-        self.pulse(None);
+        self.probe(None);
         Ok(())
     }
 
@@ -192,9 +192,9 @@ impl World {
     }
 
     fn comes_to_rest(&mut self, waited: u64) -> Checked {
-        let restless = self.restless();
-        require(waited < REST_BOUND_US, Rule::Liveness, || format!("the cluster stays busy: {restless:?}"))?;
-        self.calm.quiet = if restless.is_none() { self.calm.quiet + 1 } else { 0 };
+        let why_busy = self.why_busy();
+        require(waited < REST_BOUND_US, Rule::Liveness, || format!("the cluster stays busy: {why_busy:?}"))?;
+        self.calm.quiet = if why_busy.is_none() { self.calm.quiet + 1 } else { 0 };
         if self.calm.quiet >= 3 {
             self.compare_stores()?;
             self.finished = true;
@@ -203,7 +203,7 @@ impl World {
     }
 
     /// Describes why the cluster is not idle yet.
-    fn restless(&self) -> Option<String> {
+    fn why_busy(&self) -> Option<String> {
         if self.clients.open_calls() > 0 {
             return Some(format!("{} calls are open", self.clients.open_calls()));
         }

@@ -222,8 +222,8 @@ impl Checker {
             | Query::Members { .. }
             | Query::Audit { .. } => None,
         };
-        let is_about_nothing = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
-        let told = if is_about_nothing { Index(0) } else { self.events.known(channel) };
+        let has_no_message = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
+        let told = if has_no_message { Index(0) } else { self.events.known(channel) };
         Asked::Read { query: query.clone(), floor: self.floor.max(told) }
     }
 
@@ -240,7 +240,7 @@ impl Checker {
             (Asked::Write { operation, floor }, Answer::Failed(error)) => self.write_failed(operation, *floor, error),
             (Asked::Read { query, floor }, Answer::Failed(error)) => {
                 let anybody = Caller { user: UserName::anonymous(), proof: Proof::Claimed };
-                self.not_found(query.split().0.unwrap_or(&anybody), *floor, error)
+                self.check_refusal(query.split().0.unwrap_or(&anybody), *floor, error)
             }
             (Asked::Operator(OperatorCall::Remove { voter }), Answer::Operator(OperatorAnswer::Removed)) => {
                 require(self.removed.iter().any(|(known, _)| known == voter), Rule::Lost, || {
@@ -329,7 +329,7 @@ impl Checker {
             OperationError::ChannelNotFound { .. } | OperationError::MessageNotFound { .. } => match action {
                 // A conversation is also refused in this way if its name is taken.
                 Action::OpenConversation(open) if oracle.channel_or_removed(&open.channel).is_some() => {}
-                _ => self.not_found(&caller, floor, error)?,
+                _ => self.check_refusal(&caller, floor, error)?,
             },
             OperationError::Refused(refusal) => match refusal {
                 Refusal::ChannelNotEmpty(channel) => justified(oracle.has_messages(channel))?,
@@ -341,7 +341,7 @@ impl Checker {
                 | Refusal::MessageDeleted(_)
                 | Refusal::EditedMeanwhile(_)
                 | Refusal::NothingToChange(_) => justified(oracle.forbids(refusal, operation, floor))?,
-                _ => self.not_found(&caller, floor, error)?,
+                _ => self.check_refusal(&caller, floor, error)?,
             },
             OperationError::TooManyStars { id } => justified(oracle.starrers(*id) >= STARS_MAX)?,
         }
@@ -368,7 +368,7 @@ impl Checker {
     }
 
     /// Checks that the refusal was right for this caller in some state since `floor`.
-    fn not_found(&self, caller: &Caller, floor: Index, error: &OperationError) -> Checked {
+    fn check_refusal(&self, caller: &Caller, floor: Index, error: &OperationError) -> Checked {
         let people = &self.oracle.people;
         let is_seen = |channel: &ChannelName| !people.was_hidden_since(channel, &caller.user, floor);
         let is_there = match error {

@@ -42,7 +42,7 @@ struct Call {
     attempt: u32,
     is_done: bool,
     /// The start time, if the call is a probe write for a liveness check.
-    pulse: Option<u64>,
+    probe: Option<u64>,
     /// The node to ask next.
     target: usize,
     /// Set only for the probe writes of `lasting.rs`.
@@ -116,7 +116,7 @@ impl Clients {
     }
 
     /// Creates a probe write for a liveness check.
-    fn pulse(&mut self, now: u64, host: Option<usize>) -> Option<usize> {
+    fn probe(&mut self, now: u64, host: Option<usize>) -> Option<usize> {
         let call = self.calls.len();
         let action = Post { channel: self.channel(0)?, text: Text::new("are you there?").ok()?, create_channel: true };
         // The probe tests the cluster, not the permissions.
@@ -125,7 +125,7 @@ impl Clients {
         let want = Want::Write { operation, is_reuse: false };
         let gateway = host.map(|host| Gateway { host, has_heard: true, hinted: ViewNumber(0) });
         let target = self.believed;
-        self.calls.push(Some(Call { want, attempt: 0, is_done: false, pulse: Some(now), target, gateway }));
+        self.calls.push(Some(Call { want, attempt: 0, is_done: false, probe: Some(now), target, gateway }));
         Some(call)
     }
 
@@ -230,20 +230,20 @@ impl World {
         let known = (self.checker.version.max(FIRST), &self.checker.oracle);
         let Some(want) = self.clients.draw(call, dice, known) else { return };
         let target = self.draw_target();
-        self.clients.calls[call] = Some(Call { want, attempt: 0, is_done: false, pulse: None, target, gateway: None });
+        self.clients.calls[call] = Some(Call { want, attempt: 0, is_done: false, probe: None, target, gateway: None });
         self.try_call(call);
     }
 
     /// Sends a probe write, through the gateway beside `host` if there is one.
-    pub(super) fn pulse(&mut self, host: Option<usize>) {
-        if let Some(call) = self.clients.pulse(self.now, host) {
+    pub(super) fn probe(&mut self, host: Option<usize>) {
+        if let Some(call) = self.clients.probe(self.now, host) {
             self.try_call(call);
         }
     }
 
     /// The network delay of a request or an answer. `None` if the link is cut, which affects only calls with a gateway.
-    fn way_us(&mut self, gateway: Option<Gateway>, node: usize, is_answer: bool) -> Option<u64> {
-        let wait = 50 + self.rng.u64(0..=self.weather.delay_us);
+    fn delay_us(&mut self, gateway: Option<Gateway>, node: usize, is_answer: bool) -> Option<u64> {
+        let wait = 50 + self.rng.u64(0..=self.conditions.delay_us);
         let Some(Gateway { host, .. }) = gateway else { return Some(wait) };
         let (from, to) = if is_answer { (node, host) } else { (host, node) };
         self.network.is_open(from, to).then(|| wait * self.network.slowness(from, to))
@@ -261,19 +261,19 @@ impl World {
         open.gateway = gateway.map(|gateway| Gateway { has_heard: false, ..gateway });
         let (voter, want) = (&self.nodes[node].me.voter, &open.want);
         self.trace.say(self.now, Weight::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {want:?}"));
-        let is_lost = happens(&mut self.rng, self.weather.loss_ppm);
-        if let Some(wait) = self.way_us(gateway, node, false).filter(|_| !is_lost) {
+        let is_lost = happens(&mut self.rng, self.conditions.loss_ppm);
+        if let Some(wait) = self.delay_us(gateway, node, false).filter(|_| !is_lost) {
             self.after(wait, Event::Ask { call, attempt, node });
         }
-        if happens(&mut self.rng, self.weather.repeat_ppm) {
-            let (wait, node) = (self.rng.u64(0..=2 * self.weather.late_us), self.draw_target());
+        if happens(&mut self.rng, self.conditions.repeat_ppm) {
+            let (wait, node) = (self.rng.u64(0..=2 * self.conditions.late_us), self.draw_target());
             self.after(wait, Event::Ask { call, attempt, node });
         }
         let patience = match gateway {
             Some(_) => self.rng.u64(GATEWAY_PATIENCE_US / 2..=GATEWAY_PATIENCE_US),
             None => self.plan.beat_us() / 2 + self.rng.u64(0..self.plan.beat_us()),
         };
-        self.after(patience, Event::Again { call, attempt });
+        self.after(patience, Event::Retry { call, attempt });
     }
 
     /// Delivers an operator's call. Nobody waits for the answer, but it is checked.
@@ -318,9 +318,9 @@ impl World {
         let request = self.observer().answered(node, id, &answer)?;
         self.count_refusal(&request.asked, &answer);
         if let Some((call, attempt)) = request.call
-            && !happens(&mut self.rng, self.weather.loss_ppm)
+            && !happens(&mut self.rng, self.conditions.loss_ppm)
             && let gateway = self.clients.calls[call].as_ref().and_then(|open| open.gateway)
-            && let Some(wait) = self.way_us(gateway, node, true)
+            && let Some(wait) = self.delay_us(gateway, node, true)
         {
             self.after(wait, Event::Told { call, attempt, answer: Some(Box::new(answer)) });
         }
@@ -338,16 +338,16 @@ impl World {
                 let hint =
                     primary.and_then(|id| self.nodes.iter().position(|node| node.me.voter == Voter::Replica(id)));
                 self.clients.believed = hint.unwrap_or(self.clients.believed);
-                self.soon(call, attempt, hint.map(|target| (view, target)));
+                self.retry_soon(call, attempt, hint.map(|target| (view, target)));
             }
-            Some(Answer::Failed(error)) if error.is_retryable() => self.soon(call, attempt, None),
+            Some(Answer::Failed(error)) if error.is_retryable() => self.retry_soon(call, attempt, None),
             Some(answer) => self.done(call, &answer),
-            None => self.soon(call, attempt, None),
+            None => self.retry_soon(call, attempt, None),
         }
     }
 
     /// Schedules a retry.
-    fn soon(&mut self, call: usize, attempt: u32, hint: Option<(ViewNumber, usize)>) {
+    fn retry_soon(&mut self, call: usize, attempt: u32, hint: Option<(ViewNumber, usize)>) {
         let wait = self.rng.u64(100..=1_000 + self.plan.beat_us() / 8);
         let data = self.clients.data;
         let Some(open) = self.clients.calls[call].as_mut() else { return };
@@ -359,7 +359,7 @@ impl World {
         } else if let Some((_, target)) = hint {
             open.target = target;
         }
-        self.after(wait, Event::Again { call, attempt });
+        self.after(wait, Event::Retry { call, attempt });
     }
 
     fn done(&mut self, call: usize, answer: &Answer) {
@@ -373,19 +373,19 @@ impl World {
                 self.clients.known.push(message.id);
             }
             self.clients.answered.push(call);
-            if let Some(began) = self.clients.calls[call].as_ref().and_then(|open| open.pulse) {
+            if let Some(began) = self.clients.calls[call].as_ref().and_then(|open| open.probe) {
                 self.calm.written(began);
             }
         }
         let Some(open) = self.clients.calls[call].as_mut() else { return };
         open.is_done = true;
-        if let (Some(Gateway { host, .. }), began) = (open.gateway, open.pulse) {
+        if let (Some(Gateway { host, .. }), began) = (open.gateway, open.probe) {
             let is_done = matches!(answer, Answer::Written(outcome, _) if outcome.message().is_some());
-            self.told_gateway(host, began, is_done);
+            self.on_probe_answer(host, began, is_done);
             return;
         }
         // A client that lost the answer repeats the request much later, at any node.
-        if matches!(open.want, Want::Write { .. }) && self.weather.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
+        if matches!(open.want, Want::Write { .. }) && self.conditions.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
             let attempt = open.attempt;
             let (wait, node) = (self.rng.u64(0..=3 * self.plan.beat_us()), self.draw_target());
             self.after(wait, Event::Ask { call, attempt, node });
@@ -393,14 +393,14 @@ impl World {
     }
 
     /// The client's timer has expired. It retries, perhaps at another node, or gives up.
-    pub(super) fn again(&mut self, call: usize, attempt: u32) {
+    pub(super) fn retry(&mut self, call: usize, attempt: u32) {
         let Some(open) = self.clients.calls[call].as_ref() else { return };
         if open.is_done || open.attempt != attempt {
             return;
         }
         let gives_up = match open.gateway {
             Some(_) => false,
-            None => attempt >= ATTEMPTS_MAX || (open.pulse.is_none() && self.rng.u8(0..20) == 0),
+            None => attempt >= ATTEMPTS_MAX || (open.probe.is_none() && self.rng.u8(0..20) == 0),
         };
         let hinted = open.target;
         let target = match open.gateway {

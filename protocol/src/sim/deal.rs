@@ -7,12 +7,12 @@
 //!
 //! Source: Groce and others, "Swarm Testing", 2012.
 
-use super::plan::{Ambush, Fault, Ill, Lasting, MS, Moment, SECOND, pick};
+use super::plan::{CrashPoint, Fault, Lasting, MS, MessageKind, Outage, SECOND, pick};
 use fastrand::Rng;
 
 /// The properties of the run that the faults must fit.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Ground {
+pub(super) struct Bounds {
     pub nodes: usize,
     /// The data node with the highest id.
     pub highest: usize,
@@ -28,20 +28,20 @@ const HOUR: i64 = 3_600 * SECOND.cast_signed();
 /// The largest drift of a timer, in either direction.
 pub(super) const DRIFT_PPM_MAX: i32 = 50_000;
 
-struct Dealer<'a> {
+struct Generator<'a> {
     rng: &'a mut Rng,
-    ground: Ground,
+    bounds: Bounds,
     /// The probability that a kind is switched on.
     kinds_percent: u8,
     faults: Vec<(u64, Fault)>,
 }
 
 /// The faults of a run, in order of time.
-pub(super) fn faults(rng: &mut Rng, ground: &Ground) -> Vec<(u64, Fault)> {
+pub(super) fn faults(rng: &mut Rng, bounds: &Bounds) -> Vec<(u64, Fault)> {
     let kinds_percent = pick(rng, &[0, 8, 16, 25, 25, 35, 50]);
-    let mut dealer = Dealer { rng, ground: *ground, kinds_percent, faults: Vec::new() };
-    dealer.deal();
-    let mut faults = dealer.faults;
+    let mut generator = Generator { rng, bounds: *bounds, kinds_percent, faults: Vec::new() };
+    generator.deal();
+    let mut faults = generator.faults;
     faults.sort_by_key(|(at, _)| *at);
     faults
 }
@@ -53,82 +53,82 @@ pub(super) fn drifts_ppm(rng: &mut Rng, nodes: usize) -> Vec<i32> {
 }
 
 /// Draws a permanent fault for each node. In some runs, all nodes get the same fault.
-pub(super) fn lasting(rng: &mut Rng, ground: &Ground) -> Lasting {
-    let same = (rng.u8(0..3) == 0).then(|| ill(rng, ground));
-    let ills = (0..ground.nodes).map(|_| same.unwrap_or_else(|| ill(rng, ground))).collect();
-    Lasting { ills, dice: rng.u64(..) }
+pub(super) fn lasting(rng: &mut Rng, bounds: &Bounds) -> Lasting {
+    let same = (rng.u8(0..3) == 0).then(|| ill(rng, bounds));
+    let outages = (0..bounds.nodes).map(|_| same.unwrap_or_else(|| ill(rng, bounds))).collect();
+    Lasting { outages, dice: rng.u64(..) }
 }
 
-fn ill(rng: &mut Rng, ground: &Ground) -> Ill {
-    let most = ground.beat * pick(rng, &[1, 4, 8]);
-    let (up_us, away_us) = (rng.u64(most / 20..=most), rng.u64(MS..=2 * ground.beat));
+fn ill(rng: &mut Rng, bounds: &Bounds) -> Outage {
+    let most = bounds.beat * pick(rng, &[1, 4, 8]);
+    let (up_us, away_us) = (rng.u64(most / 20..=most), rng.u64(MS..=2 * bounds.beat));
     match rng.u8(0..14) {
-        0 | 1 => Ill::Dead,
-        2 => Ill::Cut,
-        3 | 4 => Ill::Deaf,
-        5 => Ill::Mute,
-        6 | 7 => Ill::Partial { hears: rng.u8(..), heard_by: rng.u8(..) },
-        8 => Ill::Hundredfold,
-        9 => Ill::Flaps { up_us, away_us: away_us / 2 },
-        10 => Ill::DiskFull,
-        11 => Ill::Lossy,
-        12 => Ill::Blinks { up_us, away_us },
-        _ => Ill::Well,
+        0 | 1 => Outage::Dead,
+        2 => Outage::Cut,
+        3 | 4 => Outage::Deaf,
+        5 => Outage::Mute,
+        6 | 7 => Outage::Partial { hears: rng.u8(..), heard_by: rng.u8(..) },
+        8 => Outage::Hundredfold,
+        9 => Outage::Flaps { up_us, away_us: away_us / 2 },
+        10 => Outage::DiskFull,
+        11 => Outage::Lossy,
+        12 => Outage::Blinks { up_us, away_us },
+        _ => Outage::Well,
     }
 }
 
-impl Dealer<'_> {
+impl Generator<'_> {
     /// Kinds and fields are drawn in the order in which they are written. Another order changes the run of every seed.
     fn deal(&mut self) {
-        let Ground { beat, channels, .. } = self.ground;
+        let Bounds { beat, channels, .. } = self.bounds;
         self.some(4, |draw| Fault::Crash {
             node: draw.node(),
             torn: draw.rng.bool(),
             effects: draw.rng.u32(0..30),
-            away_us: draw.while_us(),
+            away_us: draw.span_us(),
         });
         self.some(4, |draw| Fault::CrashPrimary {
             torn: draw.rng.bool(),
             effects: draw.rng.u32(0..60),
-            away_us: draw.while_us(),
+            away_us: draw.span_us(),
         });
         self.some(3, |draw| Fault::Partition { side: draw.rng.u32(..), lasts_us: draw.long_us() });
-        self.some(3, |draw| Fault::IsolatePrimary { lasts_us: draw.while_us() });
+        self.some(3, |draw| Fault::IsolatePrimary { lasts_us: draw.span_us() });
         self.some(4, |draw| Fault::Cut { from: draw.node(), to: draw.node(), lasts_us: draw.long_us() });
         self.some(2, |draw| Fault::CutPair { one: draw.node(), other: draw.node(), lasts_us: draw.long_us() });
         self.some(2, |draw| Fault::Deaf { node: draw.node(), lasts_us: draw.long_us() });
         self.some(2, |draw| Fault::Mute { node: draw.node(), lasts_us: draw.long_us() });
         self.some(1, Self::flap);
-        self.some(4, Self::ambush);
+        self.some(4, Self::crash_point);
         self.some(3, Self::clock);
         self.some(3, |draw| Fault::SlowDisk {
             disk_us: draw.rng.u64(MS..=beat),
             node: draw.node(),
-            lasts_us: draw.while_us(),
+            lasts_us: draw.span_us(),
         });
         self.some(3, |draw| Fault::SlowNode {
             turn_us: draw.rng.u64(MS..=beat / 4),
             node: draw.node(),
-            lasts_us: draw.while_us(),
+            lasts_us: draw.span_us(),
         });
-        self.some(2, |draw| Fault::Hundredfold { node: draw.node(), lasts_us: draw.while_us() });
-        self.some(2, |draw| Fault::DiskFull { node: draw.node(), lasts_us: draw.while_us() });
-        self.some(2, |draw| Fault::DiskFails { node: draw.node(), write: draw.rng.bool(), away_us: draw.while_us() });
-        self.some(2, |draw| Fault::FlipBit { node: draw.node(), dice: draw.rng.u64(..), away_us: draw.while_us() });
+        self.some(2, |draw| Fault::Hundredfold { node: draw.node(), lasts_us: draw.span_us() });
+        self.some(2, |draw| Fault::DiskFull { node: draw.node(), lasts_us: draw.span_us() });
+        self.some(2, |draw| Fault::DiskFails { node: draw.node(), write: draw.rng.bool(), away_us: draw.span_us() });
+        self.some(2, |draw| Fault::FlipBit { node: draw.node(), dice: draw.rng.u64(..), away_us: draw.span_us() });
         self.some(5, |draw| Fault::HoldLock {
             channel: draw.rng.u32(0..channels),
             node: draw.node(),
-            lasts_us: draw.while_us(),
+            lasts_us: draw.span_us(),
         });
         self.some(8, |_| Fault::Garble);
-        self.some(2, |draw| Fault::Wipe { node: draw.node(), away_us: draw.while_us() });
+        self.some(2, |draw| Fault::Wipe { node: draw.node(), away_us: draw.span_us() });
         self.some(2, |draw| Fault::Stop {
             grace_us: draw.rng.u64(0..beat),
             node: draw.node(),
-            away_us: draw.while_us(),
+            away_us: draw.span_us(),
         });
         self.some(2, |draw| Fault::Remove { node: draw.node(), times: draw.rng.u8(1..=3) });
-        self.some(2, |draw| Fault::Drain { node: draw.node(), lasts_us: draw.while_us() });
+        self.some(2, |draw| Fault::Drain { node: draw.node(), lasts_us: draw.span_us() });
     }
 
     /// Draws the faults of one kind. `most` is their highest count in a run where the kind is rare.
@@ -138,40 +138,40 @@ impl Dealer<'_> {
         }
         let by = pick(self.rng, &[1, 1, 1, 1, 3]);
         for _ in 0..self.rng.u8(1..=most * by) {
-            let at = self.rng.u64(0..self.ground.end);
+            let at = self.rng.u64(0..self.bounds.end);
             let fault = draw(self);
             self.faults.push((at, fault));
         }
     }
 
     fn node(&mut self) -> usize {
-        self.rng.usize(0..self.ground.nodes)
+        self.rng.usize(0..self.bounds.nodes)
     }
 
     /// A duration that may be shorter or longer than the heartbeat timeout.
-    fn while_us(&mut self) -> u64 {
-        let most = self.ground.beat * pick(self.rng, &[1, 2, 4]);
+    fn span_us(&mut self) -> u64 {
+        let most = self.bounds.beat * pick(self.rng, &[1, 2, 4]);
         self.rng.u64(most / 20..=most)
     }
 
-    /// Like `while_us`, or until the faults end.
+    /// Like `span_us`, or until the faults end.
     fn long_us(&mut self) -> u64 {
-        if self.rng.u8(0..6) == 0 { u64::MAX } else { self.while_us() }
+        if self.rng.u8(0..6) == 0 { u64::MAX } else { self.span_us() }
     }
 
     /// Prefers the node with the highest id, because it takes over after each return.
     fn flap(&mut self) -> Fault {
-        let node = if self.rng.u8(0..4) > 0 { self.ground.highest } else { self.node() };
-        let beat = self.ground.beat;
+        let node = if self.rng.u8(0..4) > 0 { self.bounds.highest } else { self.node() };
+        let beat = self.bounds.beat;
         let (up_us, away_us) = (self.rng.u64(beat / 20..=2 * beat), self.rng.u64(MS..=beat));
         Fault::Flap { node, up_us, away_us, times: self.rng.u32(2..=8) }
     }
 
-    fn ambush(&mut self) -> Fault {
-        use Moment::{Accept, Commit, EndSync, Entries, Prepare, Promise, SyncOk, Victory};
+    fn crash_point(&mut self) -> Fault {
+        use MessageKind::{Accept, Commit, EndSync, Entries, Prepare, Promise, SyncOk, Victory};
         let moments = [Prepare, Commit, Promise, Accept, Victory, SyncOk, Entries, EndSync];
         let (at, receiver) = (pick(self.rng, &moments), self.rng.bool());
-        Fault::Ambush(Ambush { at, receiver, effects: self.rng.u32(0..12), away_us: self.while_us() })
+        Fault::CrashPoint(CrashPoint { at, receiver, effects: self.rng.u32(0..12), away_us: self.span_us() })
     }
 
     fn clock(&mut self) -> Fault {

@@ -15,7 +15,7 @@
 use super::checker::Asked;
 use super::met::Met;
 use super::node::{Node, Request};
-use super::plan::{Ambush, Fault, Moment, Weather};
+use super::plan::{Conditions, CrashPoint, Fault, MessageKind};
 use super::story::Weight;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
@@ -48,7 +48,7 @@ impl World {
                 self.nodes[node].dies = Some((effects, torn, away_us));
             }
             Fault::Flap { node, up_us, away_us, times } => self.begin_flapping(node, (up_us, away_us), times),
-            Fault::Ambush(ambush) => self.ambushes.push(ambush),
+            Fault::CrashPoint(crash_point) => self.crash_points.push(crash_point),
             Fault::Partition { side, lasts_us } => {
                 self.cut_links(Met::Partitions, self.links(|from, to| side >> from & 1 != side >> to & 1), lasts_us);
             }
@@ -69,21 +69,21 @@ impl World {
             Fault::SlowDisk { node, disk_us, lasts_us } => {
                 self.met.add(Met::SlowDisks);
                 self.nodes[node].disk_us = Some(disk_us);
-                self.after(lasts_us, Event::Quicken { node });
+                self.after(lasts_us, Event::RestoreSpeed { node });
             }
             Fault::SlowNode { node, turn_us, lasts_us } => {
                 self.met.add(Met::SlowNodes);
                 self.nodes[node].turn_us = Some(turn_us);
-                self.after(lasts_us, Event::Quicken { node });
+                self.after(lasts_us, Event::RestoreSpeed { node });
             }
             Fault::Hundredfold { node, lasts_us } => {
                 self.met.add(Met::HundredfoldSlow);
                 self.network.slowness[node] = HUNDREDFOLD;
-                self.after(lasts_us, Event::Quicken { node });
+                self.after(lasts_us, Event::RestoreSpeed { node });
             }
             Fault::DiskFull { node, lasts_us } => {
                 self.nodes[node].disk.fill(true);
-                self.after(lasts_us, Event::Space { node });
+                self.after(lasts_us, Event::FreeDisk { node });
             }
             Fault::DiskFails { node, write, away_us } => self.fail_disk(node, write, away_us),
             Fault::FlipBit { node, dice, away_us } => self.flip_bit(node, dice, away_us)?,
@@ -111,30 +111,30 @@ impl World {
         pairs.filter(|(from, to)| is_wanted(*from, *to)).collect()
     }
 
-    fn cut_links(&mut self, met: Met, mut ways: Vec<(usize, usize)>, lasts_us: u64) {
-        ways.retain(|(from, to)| from != to);
-        if ways.is_empty() {
+    fn cut_links(&mut self, met: Met, mut links: Vec<(usize, usize)>, lasts_us: u64) {
+        links.retain(|(from, to)| from != to);
+        if links.is_empty() {
             return;
         }
         self.met.add(met);
         self.met.add_if(lasts_us == u64::MAX, Met::TillTheEnd);
-        self.cut(ways, lasts_us);
+        self.cut(links, lasts_us);
     }
 
     /// Restores a node's normal speed.
-    pub(super) fn quicken(&mut self, node: usize) {
+    pub(super) fn restore_speed(&mut self, node: usize) {
         self.network.slowness[node] = 1;
         let known = &mut self.nodes[node];
         (known.turn_us, known.disk_us) = (None, None);
     }
 
-    pub(super) fn heal(&mut self, ways: Vec<(usize, usize)>) {
-        ways.into_iter().for_each(|(from, to)| self.network.heal(from, to));
+    pub(super) fn heal(&mut self, links: Vec<(usize, usize)>) {
+        links.into_iter().for_each(|(from, to)| self.network.heal(from, to));
         self.trace.say(self.now, Weight::Story, || "a cut is healed".to_owned());
     }
 
     /// A start on a full disk ends at once; it is tried again later.
-    pub(super) fn starts_in_vain(&mut self, node: usize) {
+    pub(super) fn fail_start(&mut self, node: usize) {
         self.met.add(Met::StartsOnFullDisks);
         let known = &mut self.nodes[node];
         known.life += 1;
@@ -144,9 +144,9 @@ impl World {
         self.after(self.plan.beat_us() / 4, Event::Start { node });
     }
 
-    pub(super) fn begin_flapping(&mut self, node: usize, ways: (u64, u64), times: u32) {
+    pub(super) fn begin_flapping(&mut self, node: usize, cycle: (u64, u64), times: u32) {
         self.nodes[node].flapping += 1;
-        self.flap(node, self.nodes[node].flapping, ways, times);
+        self.flap(node, self.nodes[node].flapping, cycle, times);
     }
 
     /// Crashes the node and schedules its next crash, `times` crashes in total.
@@ -159,16 +159,18 @@ impl World {
             let torn = self.rng.bool();
             self.kill(node, torn, away_us);
         }
-        self.after(away_us + up_us, Event::Flap { node, round, ways: (up_us, away_us), times: times - 1 });
+        self.after(away_us + up_us, Event::Flap { node, round, cycle: (up_us, away_us), times: times - 1 });
     }
 
     /// Triggers the first ambush that waits for this kind of message.
-    pub(super) fn spring(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
-        if self.ambushes.is_empty() || sender == receiver {
+    pub(super) fn trigger_crash_point(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
+        if self.crash_points.is_empty() || sender == receiver {
             return;
         }
-        let Some(place) = self.ambushes.iter().position(|ambush| is_at(ambush.at, message)) else { return };
-        let Ambush { receiver: dies_there, effects, away_us, .. } = self.ambushes.remove(place);
+        let Some(place) = self.crash_points.iter().position(|crash_point| is_at(crash_point.at, message)) else {
+            return;
+        };
+        let CrashPoint { receiver: dies_there, effects, away_us, .. } = self.crash_points.remove(place);
         let victim = if dies_there { receiver } else { sender };
         if self.nodes[victim].process.is_some() {
             self.met.add(Met::Ambushes);
@@ -183,16 +185,16 @@ impl World {
     }
 
     /// Some cuts end open watches at once, like a connection reset. Other cuts are silent.
-    pub(super) fn cut(&mut self, ways: Vec<(usize, usize)>, lasts_us: u64) {
+    pub(super) fn cut(&mut self, links: Vec<(usize, usize)>, lasts_us: u64) {
         let is_reset = self.rng.u8(0..3) == 0;
-        for (from, to) in &ways {
+        for (from, to) in &links {
             self.network.cut(*from, *to);
             if is_reset || self.rng.u8(0..6) == 0 {
                 self.end_watches(*from, *to);
             }
         }
         if lasts_us < u64::MAX {
-            self.after(lasts_us, Event::Heal(ways));
+            self.after(lasts_us, Event::Heal(links));
         }
     }
 
@@ -224,7 +226,7 @@ impl World {
         let life = self.nodes[node].life;
         self.deliver(node, life, route::note(Note::Acquire { owner, locks }));
         self.held.push((node, life, owner));
-        self.after(lasts_us, Event::LetGo { node, life, owner });
+        self.after(lasts_us, Event::Unlock { node, life, owner });
     }
 
     /// Corrupts the entry hash of a vote request, if a `Fault::Garble` is pending.
@@ -452,8 +454,8 @@ impl World {
     /// Heals all links, releases the held locks, and starts the dead processes.
     pub(super) fn end_faults(&mut self) {
         self.network.heal_all();
-        self.weather = Weather::calm();
-        self.ambushes.clear();
+        self.conditions = Conditions::calm();
+        self.crash_points.clear();
         for (node, life, owner) in std::mem::take(&mut self.held) {
             self.deliver(node, life, route::note(Note::Release { owner }));
         }
@@ -473,23 +475,23 @@ impl World {
                 // The disk fault has not struck yet. A crash clears it.
                 self.kill(node, false, 0);
             }
-            self.stir(node);
-            self.stir_disk(node);
+            self.schedule_turn(node);
+            self.schedule_disk(node);
             self.after(self.now % 1_000, Event::Start { node });
         }
         self.trace.say(self.now, Weight::Story, || "the faults end".to_owned());
     }
 }
 
-fn is_at(moment: Moment, message: &PeerMessage) -> bool {
+fn is_at(moment: MessageKind, message: &PeerMessage) -> bool {
     match moment {
-        Moment::Prepare => matches!(message, PeerMessage::Prepare { .. }),
-        Moment::Commit => matches!(message, PeerMessage::Commit { .. }),
-        Moment::Promise => matches!(message, PeerMessage::Promise { .. }),
-        Moment::Accept => matches!(message, PeerMessage::Accept { .. }),
-        Moment::Victory => matches!(message, PeerMessage::Victory { .. }),
-        Moment::SyncOk => matches!(message, PeerMessage::SyncOk { .. }),
-        Moment::Entries => matches!(message, PeerMessage::Entries { .. }),
-        Moment::EndSync => matches!(message, PeerMessage::EndSync { .. }),
+        MessageKind::Prepare => matches!(message, PeerMessage::Prepare { .. }),
+        MessageKind::Commit => matches!(message, PeerMessage::Commit { .. }),
+        MessageKind::Promise => matches!(message, PeerMessage::Promise { .. }),
+        MessageKind::Accept => matches!(message, PeerMessage::Accept { .. }),
+        MessageKind::Victory => matches!(message, PeerMessage::Victory { .. }),
+        MessageKind::SyncOk => matches!(message, PeerMessage::SyncOk { .. }),
+        MessageKind::Entries => matches!(message, PeerMessage::Entries { .. }),
+        MessageKind::EndSync => matches!(message, PeerMessage::EndSync { .. }),
     }
 }

@@ -1,8 +1,8 @@
 //! Liveness under permanent faults: a healthy core must serve while the other nodes stay faulty.
 //!
 //! The *core* is a set of nodes that reach each other (section 1). It contains a quorum of the last decided view, with
-//! at least one data node (section 3). The core is often minimal. Every other node gets a permanent fault (`Ill`), and
-//! may disturb the core.
+//! at least one data node (section 3). The core is often minimal. Every other node gets a permanent fault (`Outage`),
+//! and may disturb the core.
 //!
 //! In each round, every write at a gateway beside a core node must be answered within [`SERVED_WITHIN_US`]. At the end,
 //! the view must list no voter that the primary cannot reach. Otherwise the next failure could stop the cluster. In
@@ -18,7 +18,7 @@
 
 use super::faults::HUNDREDFOLD;
 use super::met::Met;
-use super::plan::{Ending, Ill, Lasting, MS, SECOND};
+use super::plan::{Ending, Lasting, MS, Outage, SECOND};
 use super::story::Weight;
 use super::world::{Event, World};
 use crate::ids::{Address, ViewNumber, Voter};
@@ -39,7 +39,7 @@ const CHOICES_MAX: u32 = 6;
 
 /// The core and its progress.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Duty {
+pub(super) struct Liveness {
     core: BTreeSet<usize>,
     ill: BTreeSet<usize>,
     /// When the core was chosen. `view` was the last view then.
@@ -54,21 +54,21 @@ pub(super) struct Duty {
     waiting: BTreeSet<usize>,
     next_round_at: u64,
     /// When the check for unreachable voters began, after the last round.
-    in_vain_since: Option<u64>,
+    served_at: Option<u64>,
 }
 
 impl World {
     /// Begins the permanent faults.
-    pub(super) fn begin_duty(&mut self) {
+    pub(super) fn begin_outages(&mut self) {
         let all = (0..self.nodes.len()).filter(|place| !self.nodes[*place].gone).collect();
         self.choose(&all);
     }
 
     /// Chooses the core from `among`, and gives the other nodes their faults.
     fn choose(&mut self, among: &BTreeSet<usize>) {
-        let Some(Lasting { ills, dice }) = self.plan.lasting.clone() else { return };
-        self.duty.choices += 1;
-        let mut rng = Rng::with_seed(dice.wrapping_add(self.duty.choices.into()));
+        let Some(Lasting { outages, dice }) = self.plan.lasting.clone() else { return };
+        self.liveness.choices += 1;
+        let mut rng = Rng::with_seed(dice.wrapping_add(self.liveness.choices.into()));
         let Some(core) = self.draw_core(&mut rng, among) else {
             self.met.add(Met::CoresWithoutDuty);
             self.finished = true;
@@ -77,17 +77,17 @@ impl World {
         self.met.add(Met::CoresChosen);
         let names: Vec<String> = core.iter().map(|place| self.nodes[*place].me.voter.to_string()).collect();
         self.trace.say(self.now, Weight::Story, || format!("permanent faults begin; the core is {}", names.join(", ")));
-        let (choices, is_last) = (self.duty.choices, self.duty.is_last);
+        let (choices, is_last) = (self.liveness.choices, self.liveness.is_last);
         let ill =
-            among.difference(&core).chain(&self.duty.ill).copied().filter(|place| !core.contains(place)).collect();
+            among.difference(&core).chain(&self.liveness.ill).copied().filter(|place| !core.contains(place)).collect();
         let view = self.checker.views.last().map_or(ViewNumber(0), |view| view.number);
-        self.duty = Duty { core, ill, since: self.now, view, choices, is_last, ..Duty::default() };
-        let isolates = self.partial_links_suffice(&ills);
-        for place in self.duty.ill.clone() {
-            let ill = ills.get(place).copied().unwrap_or(Ill::Well);
-            let ill = if isolates && matches!(ill, Ill::Partial { .. }) { Ill::Cut } else { ill };
+        self.liveness = Liveness { core, ill, since: self.now, view, choices, is_last, ..Liveness::default() };
+        let isolates = self.partial_links_suffice(&outages);
+        for place in self.liveness.ill.clone() {
+            let ill = outages.get(place).copied().unwrap_or(Outage::Well);
+            let ill = if isolates && matches!(ill, Outage::Partial { .. }) { Outage::Cut } else { ill };
             if among.contains(&place) {
-                self.fall_ill(place, ill, &mut rng);
+                self.begin_outage(place, ill, &mut rng);
             }
         }
         self.begin_round();
@@ -137,54 +137,54 @@ impl World {
 
     /// Whether the faulty nodes form a quorum with the core nodes that they reach. A faulty node could then rightly be
     /// primary, out of reach for the rest of the core.
-    fn partial_links_suffice(&self, ills: &[Ill]) -> bool {
-        let two_way = |place: &usize| match ills.get(*place) {
-            Some(Ill::Partial { hears, heard_by }) => hears & heard_by,
+    fn partial_links_suffice(&self, outages: &[Outage]) -> bool {
+        let two_way = |place: &usize| match outages.get(*place) {
+            Some(Outage::Partial { hears, heard_by }) => hears & heard_by,
             _ => 0,
         };
-        let seen = self.duty.ill.iter().map(two_way).fold(0, |all, some| all | some);
-        let mut places = self.duty.ill.clone();
-        places.extend(self.duty.core.iter().filter(|place| seen >> **place & 1 == 1));
-        self.views_in_doubt(&self.duty.core).iter().any(|view| self.is_quorum(view, &places))
+        let seen = self.liveness.ill.iter().map(two_way).fold(0, |all, some| all | some);
+        let mut places = self.liveness.ill.clone();
+        places.extend(self.liveness.core.iter().filter(|place| seen >> **place & 1 == 1));
+        self.views_in_doubt(&self.liveness.core).iter().any(|view| self.is_quorum(view, &places))
     }
 
-    fn fall_ill(&mut self, place: usize, ill: Ill, rng: &mut Rng) {
+    fn begin_outage(&mut self, place: usize, ill: Outage, rng: &mut Rng) {
         let voter = &self.nodes[place].me.voter;
         self.trace.say(self.now, Weight::Story, || format!("permanent fault: {voter} {ill:?}"));
-        let core: Vec<usize> = self.duty.core.iter().copied().collect();
+        let core: Vec<usize> = self.liveness.core.iter().copied().collect();
         let to = |mask: u8| core.iter().filter(move |other| mask >> **other & 1 == 1).map(move |other| (place, *other));
         let from = |mask: u8| to(mask).map(|(place, other)| (other, place));
-        let (met, ways): (Met, Vec<(usize, usize)>) = match ill {
-            Ill::Well => (Met::IllWell, Vec::new()),
-            Ill::Dead => {
+        let (met, links): (Met, Vec<(usize, usize)>) = match ill {
+            Outage::Well => (Met::IllWell, Vec::new()),
+            Outage::Dead => {
                 (Met::IllDead, if rng.bool() { to(u8::MAX).chain(from(u8::MAX)).collect() } else { Vec::new() })
             }
-            Ill::Cut => (Met::IllCut, to(u8::MAX).chain(from(u8::MAX)).collect()),
-            Ill::Deaf => (Met::IllDeaf, from(u8::MAX).collect()),
-            Ill::Mute => (Met::IllMute, to(u8::MAX).collect()),
-            Ill::Partial { hears, heard_by } => (Met::IllPartial, to(!heard_by).chain(from(!hears)).collect()),
-            Ill::Hundredfold => (Met::IllSlow, Vec::new()),
-            Ill::Flaps { .. } => (Met::IllFlapping, Vec::new()),
-            Ill::DiskFull => (Met::IllFullDisk, Vec::new()),
-            Ill::Lossy => (Met::IllLossy, Vec::new()),
-            Ill::Blinks { .. } => (Met::IllBlinking, Vec::new()),
+            Outage::Cut => (Met::IllCut, to(u8::MAX).chain(from(u8::MAX)).collect()),
+            Outage::Deaf => (Met::IllDeaf, from(u8::MAX).collect()),
+            Outage::Mute => (Met::IllMute, to(u8::MAX).collect()),
+            Outage::Partial { hears, heard_by } => (Met::IllPartial, to(!heard_by).chain(from(!hears)).collect()),
+            Outage::Hundredfold => (Met::IllSlow, Vec::new()),
+            Outage::Flaps { .. } => (Met::IllFlapping, Vec::new()),
+            Outage::DiskFull => (Met::IllFullDisk, Vec::new()),
+            Outage::Lossy => (Met::IllLossy, Vec::new()),
+            Outage::Blinks { .. } => (Met::IllBlinking, Vec::new()),
         };
         self.met.add(met);
-        self.cut(ways, u64::MAX);
+        self.cut(links, u64::MAX);
         match ill {
-            Ill::Dead => {
+            Outage::Dead => {
                 self.nodes[place].is_off = true;
                 self.kill(place, false, 0);
             }
-            Ill::Hundredfold => self.network.slowness[place] = HUNDREDFOLD,
-            Ill::Flaps { up_us, away_us } => self.begin_flapping(place, (up_us, away_us), u32::MAX),
-            Ill::DiskFull => self.nodes[place].disk.fill(true),
-            Ill::Lossy => self.network.is_lossy[place] = true,
-            Ill::Blinks { up_us, away_us } => {
+            Outage::Hundredfold => self.network.slowness[place] = HUNDREDFOLD,
+            Outage::Flaps { up_us, away_us } => self.begin_flapping(place, (up_us, away_us), u32::MAX),
+            Outage::DiskFull => self.nodes[place].disk.fill(true),
+            Outage::Lossy => self.network.is_lossy[place] = true,
+            Outage::Blinks { up_us, away_us } => {
                 self.nodes[place].flapping += 1;
                 self.blink(place, self.nodes[place].flapping, (up_us, away_us), true);
             }
-            Ill::Well | Ill::Cut | Ill::Deaf | Ill::Mute | Ill::Partial { .. } => {}
+            Outage::Well | Outage::Cut | Outage::Deaf | Outage::Mute | Outage::Partial { .. } => {}
         }
     }
 
@@ -193,16 +193,16 @@ impl World {
         if round != self.nodes[node].flapping {
             return;
         }
-        let ways: Vec<(usize, usize)> =
-            self.duty.core.iter().flat_map(|other| [(node, *other), (*other, node)]).collect();
+        let links: Vec<(usize, usize)> =
+            self.liveness.core.iter().flat_map(|other| [(node, *other), (*other, node)]).collect();
         if is_cut {
-            self.cut(ways, u64::MAX);
+            self.cut(links, u64::MAX);
         } else {
-            ways.into_iter().for_each(|(from, to)| self.network.heal(from, to));
+            links.into_iter().for_each(|(from, to)| self.network.heal(from, to));
         }
         self.after(
             if is_cut { away_us } else { up_us },
-            Event::Blink { node, round, ways: (up_us, away_us), is_cut: !is_cut },
+            Event::Blink { node, round, cycle: (up_us, away_us), is_cut: !is_cut },
         );
     }
 
@@ -218,15 +218,15 @@ impl World {
             known.disk.fill(false);
             self.after(1, Event::Start { node });
         }
-        self.duty.ill.clear();
+        self.liveness.ill.clear();
     }
 
     /// The core nodes that can learn the last view: it lists them, or they know the address of an informed node. An
     /// unlisted node whose seeds are all dead finds nobody.
     fn informed(&self) -> BTreeSet<usize> {
-        let Some(last) = self.checker.views.last() else { return self.duty.core.clone() };
+        let Some(last) = self.checker.views.last() else { return self.liveness.core.clone() };
         let (mut informed, mut lost): (BTreeSet<usize>, BTreeSet<usize>) =
-            self.duty.core.iter().partition(|place| last.lists(&self.nodes[**place].me));
+            self.liveness.core.iter().partition(|place| last.lists(&self.nodes[**place].me));
         loop {
             let finds = |place: &usize| {
                 let voters = self.nodes[*place].mirror.vote.iter().flat_map(|vote| vote.view.voters());
@@ -240,61 +240,61 @@ impl World {
     }
 
     fn begin_round(&mut self) {
-        self.duty.rounds += 1;
-        self.duty.asked_at = self.now;
-        self.duty.waiting = self.informed().into_iter().filter(|place| !self.nodes[*place].gone).collect();
-        for host in self.duty.waiting.clone() {
-            self.pulse(Some(host));
+        self.liveness.rounds += 1;
+        self.liveness.asked_at = self.now;
+        self.liveness.waiting = self.informed().into_iter().filter(|place| !self.nodes[*place].gone).collect();
+        for host in self.liveness.waiting.clone() {
+            self.probe(Some(host));
         }
     }
 
     /// Handles the answer to a probe write. A write that took no effect is sent again.
-    pub(super) fn told_gateway(&mut self, host: usize, began: Option<u64>, is_done: bool) {
-        if began.is_none_or(|began| began < self.duty.asked_at) || !self.duty.waiting.contains(&host) {
+    pub(super) fn on_probe_answer(&mut self, host: usize, began: Option<u64>, is_done: bool) {
+        if began.is_none_or(|began| began < self.liveness.asked_at) || !self.liveness.waiting.contains(&host) {
             return;
         }
         if !is_done {
-            self.pulse(Some(host));
+            self.probe(Some(host));
             return;
         }
-        self.duty.waiting.remove(&host);
-        self.counts.longest_wait_us = self.counts.longest_wait_us.max(self.now - self.duty.asked_at);
-        if self.duty.waiting.is_empty() {
-            let took_ms = (self.now - self.duty.asked_at) / MS;
+        self.liveness.waiting.remove(&host);
+        self.counts.longest_wait_us = self.counts.longest_wait_us.max(self.now - self.liveness.asked_at);
+        if self.liveness.waiting.is_empty() {
+            let took_ms = (self.now - self.liveness.asked_at) / MS;
             self.trace.say(self.now, Weight::Story, || format!("the core answered all probes in {took_ms} ms"));
-            self.duty.next_round_at = self.now + self.rng.u64(0..=3 * self.plan.beat_us());
+            self.liveness.next_round_at = self.now + self.rng.u64(0..=3 * self.plan.beat_us());
         }
     }
 
     /// Checks the progress of the core.
-    pub(super) fn look_at_core(&mut self) -> Checked {
-        if self.is_left_out() && (self.now < self.duty.since + self.grace_us() || self.is_outvoted()) {
-            if self.duty.choices < CHOICES_MAX {
+    pub(super) fn check_core(&mut self) -> Checked {
+        if self.is_left_out() && (self.now < self.liveness.since + self.grace_us() || self.is_outvoted()) {
+            if self.liveness.choices < CHOICES_MAX {
                 self.met.add(Met::CoresChosenAnew);
                 self.recover_all();
-                self.begin_duty();
+                self.begin_outages();
             } else {
                 self.met.add(Met::CoresWithoutDuty);
                 self.finished = true;
             }
             return Ok(());
         }
-        if !self.duty.waiting.is_empty() {
-            let is_served = self.now < self.duty.asked_at + SERVED_WITHIN_US;
-            return if is_served { Ok(()) } else { Err(self.stands_still()) };
+        if !self.liveness.waiting.is_empty() {
+            let is_served = self.now < self.liveness.asked_at + SERVED_WITHIN_US;
+            return if is_served { Ok(()) } else { Err(self.stall()) };
         }
-        if self.duty.rounds < ROUNDS {
-            if self.now >= self.duty.next_round_at {
+        if self.liveness.rounds < ROUNDS {
+            if self.now >= self.liveness.next_round_at {
                 self.begin_round();
             }
             return Ok(());
         }
-        let since = *self.duty.in_vain_since.get_or_insert(self.now);
-        match self.listed_in_vain() {
+        let since = *self.liveness.served_at.get_or_insert(self.now);
+        match self.unreachable_voter() {
             Some(what) => require(self.now < since + LISTED_WITHIN_US, Rule::Liveness, || what)?,
-            None if self.plan.ending == Ending::Survivors && !self.duty.is_last => {
-                self.duty.is_last = true;
-                self.choose(&self.duty.core.iter().copied().filter(|place| !self.nodes[*place].gone).collect());
+            None if self.plan.ending == Ending::Survivors && !self.liveness.is_last => {
+                self.liveness.is_last = true;
+                self.choose(&self.liveness.core.iter().copied().filter(|place| !self.nodes[*place].gone).collect());
             }
             None => self.finished = true,
         }
@@ -303,15 +303,15 @@ impl World {
 
     /// Whether the core is no quorum of the last view.
     fn is_left_out(&self) -> bool {
-        self.checker.views.last().is_some_and(|view| !self.is_quorum(view, &self.duty.core))
+        self.checker.views.last().is_some_and(|view| !self.is_quorum(view, &self.liveness.core))
     }
 
     /// Whether the faulty nodes alone were a quorum of a later view. They may then rightly continue without the core.
     fn is_outvoted(&self) -> bool {
         let views = &self.checker.views;
         let last = views.last().map_or(ViewNumber(0), |view| view.number);
-        let mut since = (self.duty.view.0 + 1..=last.0).filter_map(|number| views.get(ViewNumber(number)));
-        since.any(|view| self.is_quorum(view, &self.duty.ill))
+        let mut since = (self.liveness.view.0 + 1..=last.0).filter_map(|number| views.get(ViewNumber(number)));
+        since.any(|view| self.is_quorum(view, &self.liveness.ill))
     }
 
     /// How long failures from before the choice of the core may still have effects.
@@ -321,26 +321,26 @@ impl World {
 
     /// Describes a listed voter that a primary in the core cannot reach. A full disk does not count, because only a
     /// write reveals it.
-    fn listed_in_vain(&self) -> Option<String> {
+    fn unreachable_voter(&self) -> Option<String> {
         let view = self.checker.views.last()?;
         let place_of = |voter: &Voter| self.nodes.iter().position(|node| node.me.voter == *voter);
-        let primary = place_of(&Voter::Replica(view.primary)).filter(|place| self.duty.core.contains(place))?;
+        let primary = place_of(&Voter::Replica(view.primary)).filter(|place| self.liveness.core.contains(place))?;
         let is_lost = |place: &usize| {
             let is_cut = !self.network.is_open(primary, *place) || !self.network.is_open(*place, primary);
             let known = &self.nodes[*place];
             view.lists(&known.me) && (is_cut || known.is_off)
         };
-        let lost = self.duty.ill.iter().copied().find(is_lost)?;
+        let lost = self.liveness.ill.iter().copied().find(is_lost)?;
         let (voter, number) = (&self.nodes[lost].me.voter, view.number);
         Some(format!("view {number} still lists {voter}, with which its primary {} cannot talk", view.primary))
     }
 
-    fn stands_still(&self) -> Violation {
-        let seconds = (self.now - self.duty.asked_at) / SECOND;
+    fn stall(&self) -> Violation {
+        let seconds = (self.now - self.liveness.asked_at) / SECOND;
         let name = |place: &usize| self.nodes[*place].me.voter.to_string();
-        let waiting: Vec<String> = self.duty.waiting.iter().map(name).collect();
+        let waiting: Vec<String> = self.liveness.waiting.iter().map(name).collect();
         let view = self.checker.views.last().map_or("none".to_owned(), super::observe::brief);
-        let states: Vec<String> = self.duty.core.iter().map(|place| self.state_of(*place)).collect();
+        let states: Vec<String> = self.liveness.core.iter().map(|place| self.state_of(*place)).collect();
         let (waiting, states) = (waiting.join(", "), states.join("; "));
         let what = format!("the gateways beside {waiting} got no answer for {seconds} s. View {view}. Core: {states}");
         Violation::new(Rule::Liveness, what)

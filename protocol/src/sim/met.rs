@@ -114,15 +114,15 @@ impl Met {
 
 /// The counters of one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Meetings([u32; Met::ALL.len()]);
+pub struct Coverage([u32; Met::ALL.len()]);
 
-impl Default for Meetings {
+impl Default for Coverage {
     fn default() -> Self {
         Self([0; Met::ALL.len()])
     }
 }
 
-impl Meetings {
+impl Coverage {
     pub fn add(&mut self, met: Met) {
         self.0[met as usize] = self.0[met as usize].saturating_add(1);
     }
@@ -153,7 +153,7 @@ impl Default for Totals {
 }
 
 impl Totals {
-    pub fn add(&mut self, run: &Meetings) {
+    pub fn add(&mut self, run: &Coverage) {
         self.runs += 1;
         for met in Met::ALL {
             let (runs, times) = &mut self.of[met as usize];

@@ -41,8 +41,8 @@ pub mod uploads;
 mod world;
 
 use crate::invariant::Violation;
-use met::Meetings;
-use plan::{Ill, Plan, Shape};
+use met::Coverage;
+use plan::{Outage, Plan, Shape};
 use std::cell::RefCell;
 use std::rc::Rc;
 use story::{Sink, Trace, Weight};
@@ -57,7 +57,7 @@ pub struct Report {
     pub violation: Option<Violation>,
     pub counts: Counts,
     /// How often each fault and corner case occurred.
-    pub met: Meetings,
+    pub met: Coverage,
     /// Acknowledged writes.
     pub acknowledged: u64,
     /// Decided slots of the log.
@@ -82,13 +82,13 @@ pub fn run_traced(seed: u64, shape: Shape, most: Weight, sink: Sink) -> Report {
 pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
     let plan = Plan::new(seed, shape);
     let Some(violation) = run_plan(plan.clone(), Trace::Off).violation else { return Vec::new() };
-    let plan = story::shorten(&plan, violation.rule);
+    let plan = story::shrink(&plan, violation.rule);
     let (data, witnesses, faults, calls) = (plan.data, plan.witnesses, plan.faults.len(), plan.calls.len());
     let story = Rc::new(RefCell::new(Vec::new()));
     let sink = Rc::clone(&story);
     let trace =
         Trace::To(Weight::Letter, Box::new(move |weight, line| sink.borrow_mut().push((weight, line.to_owned()))));
-    let ill = plan.lasting.iter().flat_map(|lasting| &lasting.ills).filter(|ill| **ill != Ill::Well).count();
+    let ill = plan.lasting.iter().flat_map(|lasting| &lasting.outages).filter(|ill| **ill != Outage::Well).count();
     let kept =
         format!("{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, up to {ill} faulty nodes");
     let report = run_plan(plan, trace);

@@ -2,7 +2,7 @@
 //!
 //! Not here: the effect of a message, and dead nodes (`world.rs`).
 
-use super::plan::Weather;
+use super::plan::Conditions;
 use crate::message::Lane;
 use fastrand::Rng;
 
@@ -59,9 +59,9 @@ impl Network {
     }
 
     /// Draws the fate of a message that is sent now.
-    pub fn fate(&mut self, rng: &mut Rng, weather: &Weather, now: u64, way: (usize, usize, Lane)) -> Fate {
+    pub fn fate(&mut self, rng: &mut Rng, conditions: &Conditions, now: u64, way: (usize, usize, Lane)) -> Fate {
         let (from, to, lane) = way;
-        if !self.is_open(from, to) || happens(rng, weather.loss_ppm) {
+        if !self.is_open(from, to) || happens(rng, conditions.loss_ppm) {
             return Fate::Lost;
         }
         if self.is_lossy[from] || self.is_lossy[to] {
@@ -71,14 +71,14 @@ impl Network {
                 _ => {}
             }
         }
-        if happens(rng, weather.reset_ppm) {
+        if happens(rng, conditions.reset_ppm) {
             return Fate::Reset;
         }
-        let at = now + (20 + rng.u64(0..=weather.delay_us)) * self.slowness(from, to);
-        if happens(rng, weather.late_ppm) {
-            return Fate::Arrives(at + rng.u64(0..=weather.late_us));
+        let at = now + (20 + rng.u64(0..=conditions.delay_us)) * self.slowness(from, to);
+        if happens(rng, conditions.late_ppm) {
+            return Fate::Arrives(at + rng.u64(0..=conditions.late_us));
         }
-        if weather.overtake {
+        if conditions.overtake {
             return Fate::Arrives(at);
         }
         let last = &mut self.last[from][to][lane as usize];
@@ -111,7 +111,7 @@ mod tests {
     #[test]
     fn a_lane_keeps_its_order_in_calm_weather() {
         let (mut network, mut rng) = (Network::new(), Rng::with_seed(1));
-        let calm = Weather::calm();
+        let calm = Conditions::calm();
         let mut last = 0;
         for now in 0..1_000 {
             let Fate::Arrives(at) = network.fate(&mut rng, &calm, now, (0, 1, Lane::Work)) else {

@@ -219,7 +219,7 @@ impl Process {
     }
 
     /// Marks the machines whose deadline has come.
-    pub fn ring(&mut self, elapsed: Millis) {
+    pub fn mark_due(&mut self, elapsed: Millis) {
         for (due, deadline) in self.due.iter_mut().zip(self.deadlines) {
             *due |= deadline.is_some_and(|deadline| deadline <= elapsed);
         }
@@ -231,7 +231,7 @@ impl Process {
     }
 
     /// Marks one machine, whose deadline has come.
-    pub fn ring_one(&mut self, name: MachineName) {
+    pub fn mark_one_due(&mut self, name: MachineName) {
         self.due[name as usize] = true;
     }
 
@@ -438,9 +438,9 @@ pub struct Node {
     pub flapping: u32,
     /// The node does not start while this is set.
     pub is_off: bool,
-    /// Overrides `Weather::turn_us`.
+    /// Overrides `Conditions::turn_us`.
     pub turn_us: Option<u64>,
-    /// Overrides `Weather::disk_us`.
+    /// Overrides `Conditions::disk_us`.
     pub disk_us: Option<u64>,
     /// A pending crash: `effects`, `torn` and `away_us` of `Fault::Crash`.
     pub dies: Option<(u32, bool, u64)>,

@@ -40,7 +40,7 @@ impl Observer<'_> {
     }
 
     /// Checks a peer message that a node sends.
-    pub(super) fn said(&mut self, node: usize, message: &PeerMessage) -> Checked {
+    pub(super) fn sent(&mut self, node: usize, message: &PeerMessage) -> Checked {
         match message {
             PeerMessage::Prepare { view, attempt, entry, .. } => self.checker.prepared(*view, *attempt, entry),
             PeerMessage::Vote { view, attempt, index, refusal: None } => self.voted(node, *view, *attempt, *index),

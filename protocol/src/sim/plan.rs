@@ -6,7 +6,7 @@
 //!
 //! Not here: how faults are drawn (`deal.rs`).
 
-use super::deal::{self, Ground};
+use super::deal::{self, Bounds};
 use crate::machine::{Limits, Timing};
 use fastrand::Rng;
 
@@ -34,7 +34,7 @@ pub struct Shape {
 
 /// The behaviour of network, scheduler and disks while the faults last. Rates are in parts per million.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Weather {
+pub struct Conditions {
     pub loss_ppm: u32,
     /// Duplicated messages. The copy has its own delay.
     pub repeat_ppm: u32,
@@ -55,10 +55,10 @@ pub struct Weather {
     /// The longest duration of a disk operation.
     pub disk_us: u64,
     /// The probability that an executor is preempted between two pieces of work.
-    pub between_ppm: u32,
+    pub preempt_ppm: u32,
 }
 
-impl Weather {
+impl Conditions {
     /// The conditions after the faults stop.
     pub fn calm() -> Self {
         Self { refused_ppm: PPM, delay_us: 500, turn_us: 20, disk_us: 400, ..Self::default() }
@@ -90,7 +90,7 @@ pub enum Fault {
     /// The process crashes `times` times, and runs for `up_us` in between.
     Flap { node: usize, up_us: u64, away_us: u64, times: u32 },
     /// A crash in the middle of a protocol step.
-    Ambush(Ambush),
+    CrashPoint(CrashPoint),
     /// The wall clock jumps.
     ClockStep { node: usize, by_us: i64 },
     /// Each disk operation takes up to `disk_us`.
@@ -145,7 +145,7 @@ impl Fault {
             Self::CrashPrimary { .. }
             | Self::Partition { .. }
             | Self::IsolatePrimary { .. }
-            | Self::Ambush(_)
+            | Self::CrashPoint(_)
             | Self::Garble => [None, None],
         }
     }
@@ -168,7 +168,7 @@ impl Fault {
             Self::Crash { .. }
             | Self::CrashPrimary { .. }
             | Self::Flap { .. }
-            | Self::Ambush(_)
+            | Self::CrashPoint(_)
             | Self::ClockStep { .. }
             | Self::FlipBit { .. }
             | Self::DiskFails { .. }
@@ -182,8 +182,8 @@ impl Fault {
 
 /// At the next message of the kind `at`, its receiver or its sender dies after `effects` more effects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ambush {
-    pub at: Moment,
+pub struct CrashPoint {
+    pub at: MessageKind,
     pub receiver: bool,
     pub effects: u32,
     pub away_us: u64,
@@ -191,7 +191,7 @@ pub struct Ambush {
 
 /// A kind of peer message at which a crash leaves a protocol step half done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub enum MessageKind {
     Prepare,
     Commit,
     Promise,
@@ -204,7 +204,7 @@ pub enum Moment {
 
 /// The permanent fault of a node outside the healthy core.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ill {
+pub enum Outage {
     /// No fault, but the core does not rely on the node.
     Well,
     Dead,
@@ -240,7 +240,7 @@ pub enum Ill {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lasting {
     /// One for each node. It applies only if the node is outside the core.
-    pub ills: Vec<Ill>,
+    pub outages: Vec<Outage>,
     /// The seed for the choice of the core.
     pub dice: u64,
 }
@@ -271,7 +271,7 @@ pub struct Plan {
     /// How many of the data nodes are seeds; the others join.
     pub seeds: u32,
     /// Whether the run begins with a view of all seeds and as many witnesses as fit. Otherwise all disks are empty.
-    pub is_born: bool,
+    pub has_view: bool,
     /// When each process starts first.
     pub starts: Vec<u64>,
     /// How much too fast each node's timers run. At most 5 % either way.
@@ -279,7 +279,7 @@ pub struct Plan {
     pub timing: Timing,
     pub limits: Limits,
     /// Applies until `faults_end_us`.
-    pub weather: Weather,
+    pub conditions: Conditions,
     /// Sorted by time.
     pub faults: Vec<(u64, Fault)>,
     /// Sorted by time.
@@ -304,16 +304,16 @@ impl Plan {
         let faults_end_us = beat * rng.u64(4..=10);
         let nodes = (data + witnesses) as usize;
         let seeds = if rng.u8(0..4) == 0 { rng.u32(1..=data) } else { data };
-        let is_born = rng.u8(0..3) > 0;
+        let has_view = rng.u8(0..3) > 0;
         let starts = starts(&mut rng, nodes, seeds as usize, faults_end_us);
         let channels = rng.u32(1..=4);
         let highest = if ids_go_up(seed) { data as usize - 1 } else { 0 };
-        let ground = Ground { nodes, highest, beat, channels, end: faults_end_us };
-        let faults = deal::faults(&mut rng, &ground);
+        let bounds = Bounds { nodes, highest, beat, channels, end: faults_end_us };
+        let faults = deal::faults(&mut rng, &bounds);
         let limits = limits(&mut rng, faults_end_us);
         let mut calls = calls(&mut rng, faults_end_us);
         let writes_permille = pick(&mut rng, &[300, 500, 500, 700]);
-        let weather = weather(&mut rng, beat);
+        let conditions = conditions(&mut rng, beat);
         let ending = if rng.u8(0..4) == 0 { Ending::Survivors } else { Ending::All };
         let drifts_ppm = deal::drifts_ppm(&mut rng, nodes);
         if shape.has_people {
@@ -322,18 +322,18 @@ impl Plan {
             calls.extend(more);
             calls.sort_by_key(|call| call.at_us);
         }
-        let lasting = shape.is_lasting.then(|| deal::lasting(&mut rng, &ground));
+        let lasting = shape.is_lasting.then(|| deal::lasting(&mut rng, &bounds));
         Self {
             seed,
             data,
             witnesses,
             seeds,
-            is_born,
+            has_view,
             starts,
             drifts_ppm,
             timing,
             limits,
-            weather,
+            conditions,
             faults,
             calls,
             writes_permille,
@@ -356,7 +356,7 @@ impl Plan {
         self.starts.truncate(nodes);
         self.drifts_ppm.truncate(nodes);
         if let Some(lasting) = &mut self.lasting {
-            lasting.ills.truncate(nodes);
+            lasting.outages.truncate(nodes);
         }
     }
 
@@ -445,11 +445,11 @@ fn calls(rng: &mut Rng, end: u64) -> Vec<Call> {
     calls
 }
 
-fn weather(rng: &mut Rng, beat: u64) -> Weather {
+fn conditions(rng: &mut Rng, beat: u64) -> Conditions {
     let by = pick(rng, &[1, 1, 1, 3]);
     let mut rate = |most: u32| if rng.bool() { rng.u32(0..=most * by) } else { 0 };
     let (loss_ppm, repeat_ppm, late_ppm, reset_ppm) = (rate(80_000), rate(100_000), rate(60_000), rate(3_000));
-    Weather {
+    Conditions {
         loss_ppm,
         repeat_ppm,
         late_ppm,
@@ -460,7 +460,7 @@ fn weather(rng: &mut Rng, beat: u64) -> Weather {
         overtake: rng.bool(),
         turn_us: pick(rng, &[5, 50, 300]),
         disk_us: pick(rng, &[100, 500, 5_000]),
-        between_ppm: pick(rng, &[0, 20_000, 300_000]),
+        preempt_ppm: pick(rng, &[0, 20_000, 300_000]),
     }
 }
 

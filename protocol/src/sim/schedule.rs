@@ -34,15 +34,15 @@ pub(super) enum Event {
     /// A cut or a partition of these links ends.
     Heal(Vec<(usize, usize)>),
     /// A slow disk or node returns to normal speed.
-    Quicken { node: usize },
+    RestoreSpeed { node: usize },
     /// A full disk has space again.
-    Space { node: usize },
-    /// The first of `times` more crashes. `round` must match `Node::flapping`. `ways` is `(up_us, away_us)`.
-    Flap { node: usize, round: u32, ways: (u64, u64), times: u32 },
+    FreeDisk { node: usize },
+    /// The first of `times` more crashes. `round` must match `Node::flapping`. `cycle` is `(up_us, away_us)`.
+    Flap { node: usize, round: u32, cycle: (u64, u64), times: u32 },
     /// The lock of a `Fault::HoldLock` is released.
-    LetGo { node: usize, life: u32, owner: LockOwner },
-    /// The node's links to the core are cut or healed. `round` and `ways` are as in `Flap`.
-    Blink { node: usize, round: u32, ways: (u64, u64), is_cut: bool },
+    Unlock { node: usize, life: u32, owner: LockOwner },
+    /// The node's links to the core are cut or healed. `round` and `cycle` are as in `Flap`.
+    Blink { node: usize, round: u32, cycle: (u64, u64), is_cut: bool },
     /// A call begins.
     Call { call: usize },
     /// A copy of a request reaches a node.
@@ -50,7 +50,7 @@ pub(super) enum Event {
     /// An answer reaches its client; none for a connection that broke.
     Told { call: usize, attempt: u32, answer: Option<Box<Answer>> },
     /// A client's retry timer expires.
-    Again { call: usize, attempt: u32 },
+    Retry { call: usize, attempt: u32 },
     /// The operator asks the primary to remove a node, `times` more times.
     Remove { node: usize, times: u8 },
     /// The operator asks for the next cluster version, at most `times` more times.
@@ -62,5 +62,5 @@ pub(super) enum Event {
     /// The answer reaches the gateway. `None` if the data node is dead.
     Fed { gateway: usize, feed: Option<Box<Feed>> },
     /// The periodic check of the cluster's recovery.
-    Look,
+    CheckRecovery,
 }

@@ -77,7 +77,7 @@ pub struct Stage {
 }
 
 /// Holds locks that no machine asked for.
-const STRANGER: LockOwner = LockOwner::Read(RequestId(u64::MAX));
+const EXTERNAL_OWNER: LockOwner = LockOwner::Read(RequestId(u64::MAX));
 
 /// No action needs this many turns, unless a node is in an endless loop.
 const TURNS_MAX: u32 = 20_000;
@@ -277,7 +277,7 @@ impl Stage {
 
     /// Takes or releases a channel's lock from outside the machines.
     pub fn lock(&mut self, node: usize, channel: ChannelName, is_held: bool) -> Checked {
-        let owner = STRANGER;
+        let owner = EXTERNAL_OWNER;
         let locks = vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel), Mode::Exclusive)];
         let note = if is_held { Note::Acquire { owner, locks } } else { Note::Release { owner } };
         self.hear(node, route::note(note))
@@ -317,7 +317,7 @@ impl Stage {
     pub fn tick(&mut self, node: usize) -> Checked {
         let elapsed = self.nodes[node].now(self.now).elapsed;
         if let Some(process) = self.nodes[node].process.as_mut() {
-            process.ring(elapsed);
+            process.mark_due(elapsed);
         }
         self.settle(node)
     }
@@ -327,7 +327,7 @@ impl Stage {
     pub fn fire(&mut self, node: usize, name: MachineName) -> Result<bool, Violation> {
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(false) };
         let Some(deadline) = process.deadline(name) else { return Ok(false) };
-        process.ring_one(name);
+        process.mark_one_due(name);
         self.now = self.now.max(process.born + deadline.0 * 1_000);
         self.settle(node)?;
         Ok(true)
@@ -358,7 +358,7 @@ impl Stage {
                     self.perform(node, effect)?;
                 }
             } else if process.deadline(MachineName::Replica).is_some_and(|at| at <= now.elapsed) {
-                process.ring_one(MachineName::Replica); // The replica has all inputs that arrived together.
+                process.mark_one_due(MachineName::Replica); // The replica has all inputs that arrived together.
             } else {
                 let served = process.asks.iter().take_while(|ask| !self.held_disks[node] || only_reads(ask)).count();
                 if served == 0 {
@@ -395,7 +395,7 @@ impl Stage {
         match effect {
             Effect::Send { to, message } => self.send(node, &to, message)?,
             // No machine owns this lock, so none needs the grant.
-            Effect::Tell(Note::Granted { owner: STRANGER }) => {}
+            Effect::Tell(Note::Granted { owner: EXTERNAL_OWNER }) => {}
             Effect::Tell(note) => self.tell(node, note)?,
             Effect::Storage(request) => process.asks.push_back(request),
             Effect::Answer { request, answer } => {
@@ -414,7 +414,7 @@ impl Stage {
     }
 
     fn send(&mut self, node: usize, to: &Address, message: PeerMessage) -> Checked {
-        self.observer().said(node, &message)?;
+        self.observer().sent(node, &message)?;
         let known = &self.nodes[node];
         let Some(process) = known.process.as_ref() else { return Ok(()) };
         let (cluster, view) = (process.known.cluster, process.known.view);

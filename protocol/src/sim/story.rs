@@ -5,7 +5,7 @@
 //!
 //! Source: Zeller, "Yesterday, my program worked. Today, it does not. Why?", 1999 (delta debugging).
 
-use super::plan::{self, Ending, Fault, Ill, Plan, Weather};
+use super::plan::{self, Conditions, Ending, Fault, Outage, Plan};
 use super::run_plan;
 use crate::ids::{Address, Voter};
 use crate::invariant::Rule;
@@ -99,24 +99,24 @@ pub(super) fn abridge(lines: Vec<(Weight, String)>) -> Vec<String> {
 const RUNS_MAX: u32 = 500;
 
 /// A smaller plan that violates the same invariant.
-pub fn shorten(plan: &Plan, rule: Rule) -> Plan {
-    let mut shortener = Shortener { best: plan.clone(), rule, runs: 0 };
-    shortener.calm_down();
-    shortener.leave_out(|plan| &mut plan.faults);
-    shortener.leave_out(|plan| &mut plan.calls);
-    shortener.leave_out(|plan| &mut plan.faults);
-    shortener.simplify_faults();
-    shortener.make_well();
-    shortener.best
+pub fn shrink(plan: &Plan, rule: Rule) -> Plan {
+    let mut shrinker = Shrinker { best: plan.clone(), rule, runs: 0 };
+    shrinker.calm_down();
+    shrinker.leave_out(|plan| &mut plan.faults);
+    shrinker.leave_out(|plan| &mut plan.calls);
+    shrinker.leave_out(|plan| &mut plan.faults);
+    shrinker.simplify_faults();
+    shrinker.simplify_outages();
+    shrinker.best
 }
 
-struct Shortener {
+struct Shrinker {
     best: Plan,
     rule: Rule,
     runs: u32,
 }
 
-impl Shortener {
+impl Shrinker {
     /// Keeps the change if the invariant still fails.
     fn attempt(&mut self, change: impl FnOnce(&mut Plan)) -> bool {
         if self.runs >= RUNS_MAX {
@@ -137,17 +137,17 @@ impl Shortener {
     }
 
     fn calm_down(&mut self) {
-        self.attempt(|plan| plan.weather = Weather::calm());
-        self.attempt(|plan| plan.weather.loss_ppm = 0);
-        self.attempt(|plan| plan.weather.repeat_ppm = 0);
-        self.attempt(|plan| plan.weather.late_ppm = 0);
-        self.attempt(|plan| plan.weather.reset_ppm = 0);
-        self.attempt(|plan| plan.weather.overtake = false);
-        self.attempt(|plan| plan.weather.between_ppm = 0);
+        self.attempt(|plan| plan.conditions = Conditions::calm());
+        self.attempt(|plan| plan.conditions.loss_ppm = 0);
+        self.attempt(|plan| plan.conditions.repeat_ppm = 0);
+        self.attempt(|plan| plan.conditions.late_ppm = 0);
+        self.attempt(|plan| plan.conditions.reset_ppm = 0);
+        self.attempt(|plan| plan.conditions.overtake = false);
+        self.attempt(|plan| plan.conditions.preempt_ppm = 0);
         self.attempt(|plan| plan.ending = Ending::All);
         self.attempt(|plan| plan.starts.fill(0));
         self.attempt(|plan| plan.drifts_ppm.fill(0));
-        self.attempt(|plan| plan.is_born = true);
+        self.attempt(|plan| plan.has_view = true);
         for _ in 0..plan::WITNESSES_MAX {
             self.attempt(Plan::without_a_witness);
         }
@@ -170,12 +170,12 @@ impl Shortener {
         }
     }
 
-    /// Tries to remove each permanent fault, or to replace it with `Ill::Dead`.
-    fn make_well(&mut self) {
+    /// Tries to remove each permanent fault, or to replace it with `Outage::Dead`.
+    fn simplify_outages(&mut self) {
         for place in 0..self.best.nodes() {
-            for ill in [Ill::Well, Ill::Dead] {
+            for ill in [Outage::Well, Outage::Dead] {
                 let kept = self.attempt(|plan| {
-                    if let Some(known) = plan.lasting.as_mut().and_then(|lasting| lasting.ills.get_mut(place)) {
+                    if let Some(known) = plan.lasting.as_mut().and_then(|lasting| lasting.outages.get_mut(place)) {
                         *known = ill;
                     }
                 });

@@ -52,13 +52,13 @@ fn found(messages: Vec<Message>) -> Found {
 }
 
 /// Builds a history step by step, in one view with one replica.
-struct Doctor {
+struct Forger {
     checker: Checker,
     end: (Index, Hash),
     attempts: u64,
 }
 
-impl Doctor {
+impl Forger {
     fn new() -> Self {
         let mut checker = Checker::default();
         let seat = Seat { incarnation: Incarnation(1), address: Address::new("node-1") };
@@ -124,86 +124,86 @@ fn rule(checked: Checked) -> Option<Rule> {
 
 #[test]
 fn a_lawful_history_passes() {
-    let mut doctor = Doctor::new();
-    doctor.posted("a", 1);
-    let asked = doctor.checker.read_came(&history());
-    doctor.posted("b", 2);
+    let mut forger = Forger::new();
+    forger.posted("a", 1);
+    let asked = forger.checker.read_came(&history());
+    forger.posted("b", 2);
     for (index, messages) in [(1, vec![message("a", 1)]), (2, vec![message("a", 1), message("b", 2)])] {
-        let answer = Answer::Read(found(messages), Doctor::receipt(index));
-        assert_eq!(doctor.checker.answered(&asked, &answer), Ok(()), "a read may see what came while it waited");
+        let answer = Answer::Read(found(messages), Forger::receipt(index));
+        assert_eq!(forger.checker.answered(&asked, &answer), Ok(()), "a read may see what came while it waited");
     }
-    assert_eq!(doctor.checker.acknowledged, 2);
+    assert_eq!(forger.checker.acknowledged, 2);
 }
 
 #[test]
 fn s1_an_acknowledged_write_that_nobody_decided_is_lost() {
-    let mut doctor = Doctor::new();
-    let asked = doctor.came(&post("a"));
-    assert_eq!(rule(doctor.told(&asked, message("a", 1), 1)), Some(Rule::Lost));
+    let mut forger = Forger::new();
+    let asked = forger.came(&post("a"));
+    assert_eq!(rule(forger.told(&asked, message("a", 1), 1)), Some(Rule::Lost));
 }
 
 #[test]
 fn s2_a_read_that_misses_a_confirmed_write_is_stale() {
-    let mut doctor = Doctor::new();
-    doctor.posted("a", 1);
-    doctor.posted("b", 2);
-    let asked = doctor.checker.read_came(&history());
-    let old = Answer::Read(found(vec![message("a", 1)]), Doctor::receipt(1));
-    assert_eq!(rule(doctor.checker.answered(&asked, &old)), Some(Rule::Stale));
+    let mut forger = Forger::new();
+    forger.posted("a", 1);
+    forger.posted("b", 2);
+    let asked = forger.checker.read_came(&history());
+    let old = Answer::Read(found(vec![message("a", 1)]), Forger::receipt(1));
+    assert_eq!(rule(forger.checker.answered(&asked, &old)), Some(Rule::Stale));
     let not_found = Answer::Failed(OperationError::ChannelNotFound { channel: channel() });
-    assert_eq!(rule(doctor.checker.answered(&asked, &not_found)), Some(Rule::Stale));
+    assert_eq!(rule(forger.checker.answered(&asked, &not_found)), Some(Rule::Stale));
 }
 
 #[test]
 fn s2_a_later_read_must_not_show_an_older_state() {
-    let mut doctor = Doctor::new();
-    let first = doctor.checker.read_came(&history());
-    let _pending = doctor.came(&post("a"));
-    doctor.write(&post("a"), 1).expect("lawful");
-    let seen = Answer::Read(found(vec![message("a", 1)]), Doctor::receipt(1));
-    assert_eq!(doctor.checker.answered(&first, &seen), Ok(()));
-    let second = doctor.checker.read_came(&history());
+    let mut forger = Forger::new();
+    let first = forger.checker.read_came(&history());
+    let _pending = forger.came(&post("a"));
+    forger.write(&post("a"), 1).expect("lawful");
+    let seen = Answer::Read(found(vec![message("a", 1)]), Forger::receipt(1));
+    assert_eq!(forger.checker.answered(&first, &seen), Ok(()));
+    let second = forger.checker.read_came(&history());
     let not_found = Answer::Failed(OperationError::ChannelNotFound { channel: channel() });
-    assert_eq!(rule(doctor.checker.answered(&second, &not_found)), Some(Rule::Stale));
+    assert_eq!(rule(forger.checker.answered(&second, &not_found)), Some(Rule::Stale));
 }
 
 #[test]
 fn s2_a_read_that_does_not_show_its_index_is_wrong() {
-    let mut doctor = Doctor::new();
-    doctor.posted("a", 1);
-    doctor.posted("b", 2);
-    let asked = doctor.checker.read_came(&history());
+    let mut forger = Forger::new();
+    forger.posted("a", 1);
+    forger.posted("b", 2);
+    let asked = forger.checker.read_came(&history());
     let reordered = found(vec![message("b", 2), message("a", 1)]);
-    let answer = Answer::Read(reordered, Doctor::receipt(2));
-    assert_eq!(rule(doctor.checker.answered(&asked, &answer)), Some(Rule::WrongAnswer));
-    let lost = Answer::Read(found(vec![message("b", 2)]), Doctor::receipt(2));
-    assert_eq!(rule(doctor.checker.answered(&asked, &lost)), Some(Rule::WrongAnswer));
+    let answer = Answer::Read(reordered, Forger::receipt(2));
+    assert_eq!(rule(forger.checker.answered(&asked, &answer)), Some(Rule::WrongAnswer));
+    let lost = Answer::Read(found(vec![message("b", 2)]), Forger::receipt(2));
+    assert_eq!(rule(forger.checker.answered(&asked, &lost)), Some(Rule::WrongAnswer));
 }
 
 #[test]
 fn s2_a_write_must_not_be_ordered_before_a_confirmed_write() {
-    let mut doctor = Doctor::new();
-    doctor.posted("a", 1);
-    let _asked = doctor.came(&post("b"));
+    let mut forger = Forger::new();
+    forger.posted("a", 1);
+    let _asked = forger.came(&post("b"));
     let early =
         Arc::new(Entry::new(Index(1), Hash::default(), Batch::Abort { keys: Vec::new(), keys_at: Timestamp(0) }));
     let slot = (ViewNumber(1), Attempt(99));
-    doctor.checker.prepared(slot.0, slot.1, &early).expect("only asked");
-    assert_eq!(rule(doctor.checker.decided(slot, early.index, early.hash).map(drop)), Some(Rule::Diverged));
-    assert_eq!(rule(doctor.write(&post("b"), 1)), Some(Rule::WrongAnswer), "R-3: its instant is not later");
+    forger.checker.prepared(slot.0, slot.1, &early).expect("only asked");
+    assert_eq!(rule(forger.checker.decided(slot, early.index, early.hash).map(drop)), Some(Rule::Diverged));
+    assert_eq!(rule(forger.write(&post("b"), 1)), Some(Rule::WrongAnswer), "R-3: its instant is not later");
 }
 
 #[test]
 fn s2_a_completed_request_is_ordered_before_later_requests() {
-    let mut doctor = Doctor::new();
-    let first = doctor.came(&post("a"));
-    doctor.write(&post("a"), 1).expect("lawful");
-    doctor.posted("b", 2);
-    doctor.told(&first, message("a", 1), 1).expect("lawful");
-    assert_eq!(doctor.checker.floor, Index(2), "a late answer does not lower the floor");
-    doctor.checker.floor = Index(3);
-    doctor.came(&post("c"));
-    assert_eq!(rule(doctor.write(&post("c"), 3)), Some(Rule::Stale));
+    let mut forger = Forger::new();
+    let first = forger.came(&post("a"));
+    forger.write(&post("a"), 1).expect("lawful");
+    forger.posted("b", 2);
+    forger.told(&first, message("a", 1), 1).expect("lawful");
+    assert_eq!(forger.checker.floor, Index(2), "a late answer does not lower the floor");
+    forger.checker.floor = Index(3);
+    forger.came(&post("c"));
+    assert_eq!(rule(forger.write(&post("c"), 3)), Some(Rule::Stale));
 }
 
 #[test]
@@ -218,57 +218,57 @@ fn section_4_an_attempt_names_one_entry() {
 
 #[test]
 fn s3_a_key_takes_effect_once() {
-    let mut doctor = Doctor::new();
-    doctor.posted("a", 1);
-    let _again = doctor.came(&post("a"));
-    assert_eq!(rule(doctor.write(&post("a"), 2)), Some(Rule::Twice));
+    let mut forger = Forger::new();
+    forger.posted("a", 1);
+    let _again = forger.came(&post("a"));
+    assert_eq!(rule(forger.write(&post("a"), 2)), Some(Rule::Twice));
 }
 
 #[test]
 fn s4_an_aborted_write_never_takes_effect() {
-    let mut doctor = Doctor::new();
-    let asked = doctor.came(&post("a"));
-    doctor.abort(&post("a"), 1).expect("lawful");
-    assert_eq!(doctor.checker.answered(&asked, &Answer::Failed(OperationError::Aborted)), Ok(()));
-    assert_eq!(rule(doctor.write(&post("a"), 2)), Some(Rule::Resurrected));
+    let mut forger = Forger::new();
+    let asked = forger.came(&post("a"));
+    forger.abort(&post("a"), 1).expect("lawful");
+    assert_eq!(forger.checker.answered(&asked, &Answer::Failed(OperationError::Aborted)), Ok(()));
+    assert_eq!(rule(forger.write(&post("a"), 2)), Some(Rule::Resurrected));
 }
 
 #[test]
 fn s4_the_answer_aborted_needs_a_decided_abort() {
-    let mut doctor = Doctor::new();
-    let asked = doctor.came(&post("a"));
+    let mut forger = Forger::new();
+    let asked = forger.came(&post("a"));
     let aborted = Answer::Failed(OperationError::Aborted);
-    assert_eq!(rule(doctor.checker.answered(&asked, &aborted)), Some(Rule::Resurrected));
-    doctor.write(&post("a"), 1).expect("lawful");
-    assert_eq!(rule(doctor.checker.answered(&asked, &aborted)), Some(Rule::Resurrected));
+    assert_eq!(rule(forger.checker.answered(&asked, &aborted)), Some(Rule::Resurrected));
+    forger.write(&post("a"), 1).expect("lawful");
+    assert_eq!(rule(forger.checker.answered(&asked, &aborted)), Some(Rule::Resurrected));
 }
 
 #[test]
 fn r10_a_write_never_takes_effect_if_every_copy_was_refused() {
-    let mut doctor = Doctor::new();
-    let asked = doctor.came(&post("a"));
-    assert_eq!(doctor.checker.answered(&asked, &Answer::Failed(OperationError::Overloaded)), Ok(()));
-    assert_eq!(rule(doctor.write(&post("a"), 1)), Some(Rule::Resurrected));
-    let mut doctor = Doctor::new();
-    let (asked, _another_copy) = (doctor.came(&post("a")), doctor.came(&post("a")));
-    assert_eq!(doctor.checker.answered(&asked, &Answer::Failed(OperationError::Overloaded)), Ok(()));
-    assert_eq!(doctor.write(&post("a"), 1), Ok(()), "the other copy may have done it");
+    let mut forger = Forger::new();
+    let asked = forger.came(&post("a"));
+    assert_eq!(forger.checker.answered(&asked, &Answer::Failed(OperationError::Overloaded)), Ok(()));
+    assert_eq!(rule(forger.write(&post("a"), 1)), Some(Rule::Resurrected));
+    let mut forger = Forger::new();
+    let (asked, _another_copy) = (forger.came(&post("a")), forger.came(&post("a")));
+    assert_eq!(forger.checker.answered(&asked, &Answer::Failed(OperationError::Overloaded)), Ok(()));
+    assert_eq!(forger.write(&post("a"), 1), Ok(()), "the other copy may have done it");
 }
 
 #[test]
 fn a_logged_write_needs_a_request() {
-    let mut doctor = Doctor::new();
-    assert_eq!(rule(doctor.write(&post("a"), 1)), Some(Rule::Unasked));
+    let mut forger = Forger::new();
+    assert_eq!(rule(forger.write(&post("a"), 1)), Some(Rule::Unasked));
 }
 
 #[test]
 fn an_answer_says_what_the_write_did() {
-    let mut doctor = Doctor::new();
-    let asked = doctor.came(&post("a"));
-    doctor.write(&post("a"), 1).expect("lawful");
-    assert_eq!(rule(doctor.told(&asked, message("a", 7), 1)), Some(Rule::WrongAnswer));
-    assert_eq!(rule(doctor.told(&asked, message("a", 1), 2)), Some(Rule::WrongAnswer), "its receipt is of the future");
-    assert_eq!(doctor.told(&asked, message("a", 1), 1), Ok(()));
+    let mut forger = Forger::new();
+    let asked = forger.came(&post("a"));
+    forger.write(&post("a"), 1).expect("lawful");
+    assert_eq!(rule(forger.told(&asked, message("a", 7), 1)), Some(Rule::WrongAnswer));
+    assert_eq!(rule(forger.told(&asked, message("a", 1), 2)), Some(Rule::WrongAnswer), "its receipt is of the future");
+    assert_eq!(forger.told(&asked, message("a", 1), 1), Ok(()));
 }
 
 fn told(seed: u64) -> (super::Report, Vec<String>) {
@@ -293,7 +293,7 @@ fn two_newcomers_that_lose_their_disks_cost_the_next_view_no_quorum() {
     // A next view may be decided but still unknown. If it adds two nodes and drops one, wiping both newcomers costs its
     // quorum. So only one unlisted node may lose its disk in each view.
     let drawn = Plan::new(2, Shape { data: Some(4), witnesses: Some(0), ..Shape::default() });
-    let mut world = World::new(Plan { seeds: 2, is_born: true, ..drawn }, Trace::Off);
+    let mut world = World::new(Plan { seeds: 2, has_view: true, ..drawn }, Trace::Off);
     let replicas = (0..2).filter_map(|place| Some((world.nodes[place].me.voter.node()?, world.nodes[place].seat())));
     let replicas: BTreeMap<_, _> = replicas.collect();
     let cause = Cause::new(Timestamp(0), NodeId(2), Vec::new());

@@ -9,12 +9,12 @@ use super::calm::Calm;
 use super::checker::Checker;
 use super::client::Clients;
 use super::followers::Followers;
-use super::lasting::Duty;
-use super::met::{Meetings, Met};
+use super::lasting::Liveness;
+use super::met::{Coverage, Met};
 use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, bootstrap, when_shows};
 use super::observe::Observer;
-use super::plan::{Ambush, Plan, Weather, ids_go_up};
+use super::plan::{Conditions, CrashPoint, Plan, ids_go_up};
 use super::story::{Trace, Weight};
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, ViewNumber, Voter, WitnessName};
 use crate::invariant::{Checked, Rule, Violation, require};
@@ -50,19 +50,19 @@ pub(super) struct World {
     order: u64,
     pub(super) nodes: Vec<Node>,
     pub(super) network: Network,
-    pub(super) weather: Weather,
+    pub(super) conditions: Conditions,
     pub(super) checker: Checker,
     pub(super) clients: Clients,
     pub(super) followers: Followers,
     pub(super) calm: Calm,
     pub(super) trace: Trace,
     pub(super) counts: Counts,
-    pub(super) met: Meetings,
-    pub(super) ambushes: Vec<Ambush>,
+    pub(super) met: Coverage,
+    pub(super) crash_points: Vec<CrashPoint>,
     /// The proposed successors of each view.
     pub(super) proposals: BTreeMap<ViewNumber, Vec<View>>,
     /// Used only in a liveness run.
-    pub(super) duty: Duty,
+    pub(super) liveness: Liveness,
     /// Locks that a fault holds.
     pub(super) held: Vec<(usize, u32, LockOwner)>,
     /// The last view in which an unlisted node lost its disk.
@@ -92,17 +92,17 @@ impl World {
             order: 0,
             nodes,
             network: Network::new(),
-            weather: plan.weather.clone(),
+            conditions: plan.conditions.clone(),
             checker: Checker::default(),
             followers: Followers::new(&plan, clients.users()),
             clients,
             calm: Calm::default(),
             trace,
             counts: Counts::default(),
-            met: Meetings::default(),
-            ambushes: Vec::new(),
+            met: Coverage::default(),
+            crash_points: Vec::new(),
             proposals: BTreeMap::new(),
-            duty: Duty::default(),
+            liveness: Liveness::default(),
             held: Vec::new(),
             newcomer_lost: None,
             finished: false,
@@ -114,7 +114,7 @@ impl World {
     }
 
     fn prepare(&mut self) {
-        if self.plan.is_born {
+        if self.plan.has_view {
             let (seeds, data) = (self.plan.seeds as usize, self.plan.data as usize);
             let voters: Vec<_> = self.nodes[..seeds].iter().chain(self.nodes[data..].iter().take(seeds - 1)).collect();
             bootstrap(&voters, ClusterId(u128::from(self.plan.seed) + 1), Some(NodeId(1)), &self.plan.limits);
@@ -131,7 +131,7 @@ impl World {
         for call in 0..self.plan.calls.len() {
             self.at(self.plan.calls[call].at_us, Event::Call { call });
         }
-        self.at(self.plan.faults_end_us, Event::Look);
+        self.at(self.plan.faults_end_us, Event::CheckRecovery);
         // Accounts need the newer cluster version.
         let upgrade_at = self.plan.faults_end_us / if self.plan.has_people { 20 } else { 2 };
         self.at(upgrade_at, Event::Upgrade { times: UPGRADE_TIMES });
@@ -165,7 +165,11 @@ impl World {
             | Event::Die { node, life, .. }
                 if !self.lives(node, life) => {}
             // No temporary fault begins after the faults have ended, and a permanent fault does not heal.
-            Event::Fault(_) | Event::Remove { .. } | Event::Heal(_) | Event::Quicken { .. } | Event::Space { .. }
+            Event::Fault(_)
+            | Event::Remove { .. }
+            | Event::Heal(_)
+            | Event::RestoreSpeed { .. }
+            | Event::FreeDisk { .. }
                 if self.calm.has_begun() => {}
             // A pending stop is cancelled when the healthy core has to serve.
             Event::Die { .. } if self.plan.lasting.is_some() && self.calm.has_begun() => {}
@@ -173,25 +177,25 @@ impl World {
             Event::Disk { node, .. } => self.disk(node)?,
             Event::Start { node } => self.start(node)?,
             Event::Fault(fault) => self.fault(fault)?,
-            Event::Look => self.look()?,
+            Event::CheckRecovery => self.check_recovery()?,
             Event::Follow { gateway } => self.follow(gateway)?,
             Event::Fed { gateway, feed } => self.fed(gateway, feed.map(|feed| *feed))?,
             Event::Wake { node, .. } => self.wake(node),
-            Event::Rested { node, .. } => self.stir(node),
+            Event::Rested { node, .. } => self.schedule_turn(node),
             Event::Letter { from, life, to, envelope } => self.letter(from, life, to, *envelope),
             Event::Unreachable { node, life, address } => self.deliver(node, life, route::unreachable(&address)),
             Event::WatchEnded { node, watch, .. } => self.watch_ended(node, watch),
             Event::Die { node, away_us, .. } => self.kill(node, false, away_us),
-            Event::Heal(ways) => self.heal(ways),
-            Event::Quicken { node } => self.quicken(node),
-            Event::Space { node } => self.nodes[node].disk.fill(false),
-            Event::Flap { node, round, ways, times } => self.flap(node, round, ways, times),
-            Event::Blink { node, round, ways, is_cut } => self.blink(node, round, ways, is_cut),
-            Event::LetGo { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
+            Event::Heal(links) => self.heal(links),
+            Event::RestoreSpeed { node } => self.restore_speed(node),
+            Event::FreeDisk { node } => self.nodes[node].disk.fill(false),
+            Event::Flap { node, round, cycle, times } => self.flap(node, round, cycle, times),
+            Event::Blink { node, round, cycle, is_cut } => self.blink(node, round, cycle, is_cut),
+            Event::Unlock { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
             Event::Call { call } => self.call(call),
             Event::Ask { call, attempt, node } => self.ask(call, attempt, node),
             Event::Told { call, attempt, answer } => self.told(call, attempt, answer.map(|answer| *answer)),
-            Event::Again { call, attempt } => self.again(call, attempt),
+            Event::Retry { call, attempt } => self.retry(call, attempt),
             Event::Remove { node, times } => self.remove(node, times),
             Event::Upgrade { times } => self.upgrade(times),
             Event::EndDrain { node, life } => self.drain(node, life, false),
@@ -228,7 +232,7 @@ impl World {
         let known = &self.nodes[node];
         let opened = known.open(&limits);
         if opened.is_err() && known.disk.is_full() {
-            self.starts_in_vain(node);
+            self.fail_start(node);
             return Ok(());
         }
         let (storage, recovered) = opened?;
@@ -247,14 +251,14 @@ impl World {
         self.trace.say(self.now, Weight::Story, || {
             format!("{voter} starts, committed {}, tail {}", recovered.committed.0, recovered.tail.len())
         });
-        self.stir(node);
+        self.schedule_turn(node);
         Ok(())
     }
 
     /// Schedules a turn if the node has work, and a wake-up for its next deadline.
-    pub(super) fn stir(&mut self, node: usize) {
+    pub(super) fn schedule_turn(&mut self, node: usize) {
         let known = &mut self.nodes[node];
-        let turn_us = known.turn_us.unwrap_or(self.weather.turn_us * u64::from(self.network.slowness[node]));
+        let turn_us = known.turn_us.unwrap_or(self.conditions.turn_us * u64::from(self.network.slowness[node]));
         let (life, drift_ppm) = (known.life, known.drift_ppm);
         let Some(process) = known.process.as_mut() else { return };
         let (busy, born) = (process.is_busy(self.now), process.born);
@@ -280,9 +284,9 @@ impl World {
             if process.wake_at.is_some_and(|at| at <= self.now) {
                 process.wake_at = None;
             }
-            process.ring(elapsed);
+            process.mark_due(elapsed);
         }
-        self.stir(node);
+        self.schedule_turn(node);
     }
 
     fn turn(&mut self, node: usize) -> Checked {
@@ -300,7 +304,7 @@ impl World {
             }
             self.carry_out(node, executor)?;
         }
-        self.stir(node);
+        self.schedule_turn(node);
         Ok(())
     }
 
@@ -312,7 +316,7 @@ impl World {
             }
             self.perform((node, executor), effect)?;
             let has_more = self.nodes[node].process.as_ref().is_some_and(|process| process.has_work(executor));
-            if has_more && self.comes_between(node, executor) {
+            if has_more && self.is_preempted(node, executor) {
                 return Ok(());
             }
         }
@@ -328,7 +332,7 @@ impl World {
                 Piece::Inputs(inputs) => {
                     let process = self.nodes[node].process.as_mut()?;
                     inputs.into_iter().for_each(|delivery| process.queue(delivery));
-                    if process.has_work(executor) && self.comes_between(node, executor) {
+                    if process.has_work(executor) && self.is_preempted(node, executor) {
                         return None;
                     }
                 }
@@ -339,8 +343,8 @@ impl World {
 
     /// Draws whether the executor is preempted now. A few pauses are long, as when the operating system suspends a
     /// thread.
-    fn comes_between(&mut self, node: usize, executor: Executor) -> bool {
-        if !happens(&mut self.rng, self.weather.between_ppm) {
+    fn is_preempted(&mut self, node: usize, executor: Executor) -> bool {
+        if !happens(&mut self.rng, self.conditions.preempt_ppm) {
             return false;
         }
         self.met.add(Met::ComeBetween);
@@ -383,7 +387,7 @@ impl World {
             }
             Effect::Storage(request) => {
                 process.asks.push_back(request);
-                self.stir_disk(node);
+                self.schedule_disk(node);
             }
             Effect::Answer { request, answer } => self.answer(node, request, answer)?,
             Effect::Watch(address) => self.watch(node, address),
@@ -409,17 +413,17 @@ impl World {
             if !is_alone && self.rng.bool() {
                 process.bundle(executor);
             }
-            if is_alone && !self.comes_between(node, executor) {
+            if is_alone && !self.is_preempted(node, executor) {
                 let effect = self.next_effect(node, executor);
                 debug_assert!(effect.is_none(), "only an actor's executor has effects");
             }
         }
-        self.stir(node);
+        self.schedule_turn(node);
     }
 
     fn send(&mut self, (node, executor): (usize, Executor), to: &Address, message: PeerMessage) -> Checked {
         self.counts.letters += 1;
-        self.observer().said(node, &message)?;
+        self.observer().sent(node, &message)?;
         let voter = &self.nodes[node].me.voter;
         self.trace.letter(self.now, voter, to, &message);
         let (lane, life, me) = (message.lane(), self.nodes[node].life, self.nodes[node].me.clone());
@@ -427,7 +431,7 @@ impl World {
         let (cluster, view) = (process.known.cluster, process.known.view);
         let Some(target) = self.place_of(to) else { return Ok(()) };
         self.count_letter((node, target), &message);
-        self.spring(node, target, &message);
+        self.trigger_crash_point(node, target, &message);
         let mut envelope = Envelope { version: PROTOCOL_VERSION, cluster, from: me, view, message };
         if target == node {
             let opened = self.open(node, envelope);
@@ -440,7 +444,7 @@ impl World {
         if self.rng.u8(..) == 0 {
             envelope = recoded(&envelope)?;
         }
-        let again = happens(&mut self.rng, self.weather.repeat_ppm).then(|| envelope.clone());
+        let again = happens(&mut self.rng, self.conditions.repeat_ppm).then(|| envelope.clone());
         self.post((node, life, target), lane, envelope, false);
         if let Some(copy) = again {
             self.post((node, life, target), lane, copy, true);
@@ -450,8 +454,8 @@ impl World {
 
     fn post(&mut self, way: (usize, u32, usize), lane: crate::message::Lane, envelope: Envelope, is_copy: bool) {
         let (from, life, to) = way;
-        let wait = if is_copy { self.rng.u64(0..=self.weather.late_us) } else { 0 };
-        match self.network.fate(&mut self.rng, &self.weather, self.now, (from, to, lane)) {
+        let wait = if is_copy { self.rng.u64(0..=self.conditions.late_us) } else { 0 };
+        match self.network.fate(&mut self.rng, &self.conditions, self.now, (from, to, lane)) {
             Fate::Lost => {}
             Fate::Reset => self.unreachable(from, life, to),
             Fate::Arrives(at) => self.at(at + wait, Event::Letter { from, life, to, envelope: Box::new(envelope) }),
@@ -471,7 +475,7 @@ impl World {
         if self.nodes[to].process.is_some() {
             let opened = self.open(to, envelope);
             self.hear(to, Executor::Letters, opened);
-        } else if happens(&mut self.rng, self.weather.refused_ppm) {
+        } else if happens(&mut self.rng, self.conditions.refused_ppm) {
             self.unreachable(from, life, to);
         }
     }
@@ -530,10 +534,10 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn stir_disk(&mut self, node: usize) {
+    pub(super) fn schedule_disk(&mut self, node: usize) {
         let known = &mut self.nodes[node];
         let slowness = u64::from(self.network.slowness[node]);
-        let (life, most) = (known.life, known.disk_us.unwrap_or(self.weather.disk_us * slowness));
+        let (life, most) = (known.life, known.disk_us.unwrap_or(self.conditions.disk_us * slowness));
         let Some(process) = known.process.as_mut() else { return };
         if process.disk_busy || process.asks.is_empty() {
             return;
@@ -557,7 +561,7 @@ impl World {
             }
             Err(error) => self.disk_failed(node, &error)?,
         }
-        self.stir_disk(node);
+        self.schedule_disk(node);
         Ok(())
     }
 }
