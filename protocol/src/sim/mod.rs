@@ -25,6 +25,7 @@ mod faults;
 mod followers;
 mod lasting;
 pub mod met;
+mod mirror;
 mod network;
 pub mod node;
 mod observe;

@@ -1,0 +1,107 @@
+//! The durable state of a node's disk, against which its votes and promises are checked.
+
+use crate::ids::{Attempt, Ballot, Hash, Index, ViewNumber};
+use crate::log::{Entry, LogRecord};
+use crate::storage::{Recovered, StorageRequest, VoteRecord};
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// A slot of the log, as the disk holds it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Slot {
+    index: Index,
+    hash: Hash,
+    view: ViewNumber,
+    attempt: Attempt,
+}
+
+impl Slot {
+    fn of(record: &LogRecord) -> Self {
+        Self { index: record.entry.index, hash: record.entry.hash, view: record.view, attempt: record.attempt }
+    }
+}
+
+/// The durable state of a disk, derived from the served requests. Outgoing peer messages are checked against it.
+#[derive(Clone, Debug, Default)]
+pub struct Mirror {
+    slots: VecDeque<Slot>,
+    /// The last applied entry.
+    pub applied: Index,
+    pub vote: Option<VoteRecord>,
+}
+
+/// How many applied slots keep their attempt.
+const SLOTS_KEPT: usize = 32;
+
+impl Mirror {
+    pub fn recovered(found: &Recovered) -> Self {
+        Self { slots: found.tail.iter().map(Slot::of).collect(), applied: found.committed.0, vote: found.vote.clone() }
+    }
+
+    /// Records a served and flushed request. Returns the applied entries.
+    pub fn served(&mut self, request: &StorageRequest) -> Vec<Arc<Entry>> {
+        match request {
+            StorageRequest::WriteVote { vote, .. } => self.vote = Some(vote.clone()),
+            StorageRequest::WriteLog { record, .. } => {
+                self.cut(record.entry.index.before());
+                self.slots.push_back(Slot::of(record));
+            }
+            StorageRequest::Apply { entry } => {
+                self.applied = entry.index;
+                return vec![entry.clone()];
+            }
+            StorageRequest::DropTail => self.cut(self.applied),
+            StorageRequest::InstallBegin => *self = Self { vote: self.vote.take(), ..Self::default() },
+            StorageRequest::InstallEnd { index, .. } => self.applied = *index,
+            StorageRequest::WriteCommitted { entries, .. } => {
+                self.cut(self.applied);
+                self.applied = entries.last().map_or(self.applied, |entry| entry.index);
+                return entries.clone();
+            }
+            StorageRequest::Locate { .. }
+            | StorageRequest::Examine { .. }
+            | StorageRequest::Query { .. }
+            | StorageRequest::Pin { .. }
+            | StorageRequest::ReadChunk { .. }
+            | StorageRequest::Unpin { .. }
+            | StorageRequest::ReadLog { .. }
+            | StorageRequest::InstallChunk { .. } => {}
+        }
+        Vec::new()
+    }
+
+    fn cut(&mut self, last: Index) {
+        while self.slots.back().is_some_and(|slot| slot.index > last) {
+            self.slots.pop_back();
+        }
+        while self.slots.len() > SLOTS_KEPT && self.slots.front().is_some_and(|slot| slot.index < self.applied) {
+            self.slots.pop_front();
+        }
+    }
+
+    /// Whether the log holds this entry. The hash of an applied entry was checked when it was applied.
+    pub fn holds(&self, index: Index, hash: Hash) -> bool {
+        index <= self.applied || self.slots.iter().any(|slot| slot.index == index && slot.hash == hash)
+    }
+
+    /// Whether the slot has this attempt or a later one.
+    pub fn voted(&self, view: ViewNumber, attempt: Attempt, index: Index) -> bool {
+        self.slots.iter().any(|slot| slot.index == index && (slot.view, slot.attempt) >= (view, attempt))
+    }
+
+    /// The last decided view on this disk.
+    pub fn view(&self) -> ViewNumber {
+        self.vote.as_ref().map_or(ViewNumber(0), |vote| vote.view.number)
+    }
+
+    /// Whether the promise of this ballot is on disk.
+    pub fn promised(&self, view: ViewNumber, ballot: Ballot) -> bool {
+        self.vote.as_ref().is_some_and(|vote| (vote.view.number, vote.promised) >= (view, Some(ballot)))
+    }
+
+    /// Whether the acceptance of this ballot, or of a higher one, is on disk.
+    pub fn accepted(&self, view: ViewNumber, ballot: Ballot) -> bool {
+        let accepted = |vote: &VoteRecord| vote.accepted.as_ref().map(|(ballot, _)| *ballot);
+        self.vote.as_ref().is_some_and(|vote| (vote.view.number, accepted(vote)) >= (view, Some(ballot)))
+    }
+}

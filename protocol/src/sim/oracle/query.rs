@@ -1,0 +1,207 @@
+//! The oracle's answers to queries, at any log index (S2).
+
+use super::{Oracle, Posted};
+use crate::ids::Index;
+use crate::operation::{
+    Channel, ChannelName, Conversation, Found, Message, Notes, OperationError, Page, Proof, Query, Refusal, Term,
+    UserName,
+};
+use crate::page::Messages;
+use crate::sim::people::{hidden, value_at};
+
+/// For whom a query is answered.
+#[derive(Clone, Copy)]
+enum Reader<'a> {
+    /// A user; none for a caller without a proof.
+    Is(Option<&'a UserName>),
+    Gateway,
+}
+
+/// Whether a message matches all search terms. The simulator's texts are plain words with single spaces.
+fn has_all(message: &Message, terms: &[Term]) -> bool {
+    let text = format!(" {}", message.text.as_str());
+    let has = |term: &Term| match term {
+        Term::Words(words) => text.contains(&format!(" {words}")),
+        Term::From(user) => message.user == *user,
+        Term::In(channel) => message.channel == *channel,
+    };
+    text.len() > 1 && terms.iter().all(has)
+}
+
+impl Oracle {
+    /// The expected result of the query in the state after `at`, with the same errors as the store.
+    pub fn query(&self, query: &Query, at: Index) -> Result<Found, OperationError> {
+        let (caller, query) = query.split();
+        let is_known = caller.is_some_and(|caller| match caller.proof {
+            Proof::Operator => true,
+            Proof::Gateway => self.people.has_account(&caller.user, at),
+            Proof::Claimed | Proof::Token(_) => false,
+        });
+        if self.people.is_closed(at) && !is_known {
+            return Err(Refusal::Unauthenticated.into());
+        }
+        self.answer(query, Reader::Is(caller.map(|caller| &caller.user)), at)
+    }
+
+    /// Like `query`, but without access checks. A gateway filters for each user itself.
+    pub fn query_all(&self, query: &Query, at: Index) -> Result<Found, OperationError> {
+        self.answer(query, Reader::Gateway, at)
+    }
+
+    fn sees(&self, reader: Reader<'_>, channel: &ChannelName, at: Index) -> bool {
+        match reader {
+            Reader::Is(Some(user)) => self.people.sees(channel, user, at),
+            Reader::Is(None) => !channel.is_private(),
+            Reader::Gateway => true,
+        }
+    }
+
+    fn answer(&self, query: &Query, reader: Reader<'_>, at: Index) -> Result<Found, OperationError> {
+        if let Query::History { channel, .. }
+        | Query::WithoutReplies { channel, .. }
+        | Query::Stars { channel, .. }
+        | Query::Channel { channel }
+        | Query::Members { channel, .. } = query
+            && !self.sees(reader, channel, at)
+        {
+            return Err(hidden(channel));
+        }
+        let is_seen = |posted: &Posted| self.sees(reader, &posted.message.channel, at);
+        match query {
+            Query::History { channel, page } => self.page(channel, *page, at, |_| true),
+            Query::WithoutReplies { channel, page } => {
+                self.page(channel, *page, at, |posted| posted.thread.is_none_or(|(_, is_shown)| is_shown))
+            }
+            Query::Replies { id, page } => {
+                let first = self.messages.get(id).filter(|posted| posted.is_there(at) && is_seen(posted));
+                let channel = &first.ok_or(OperationError::MessageNotFound { id: *id })?.message.channel;
+                self.page(channel, *page, at, |posted| posted.thread.is_some_and(|(first, _)| first == *id))
+            }
+            Query::Stars { channel, user, page } => self.page(channel, *page, at, |posted| match user {
+                Some(user) => posted.is_starred_by(user, at),
+                None => posted.stars.keys().any(|user| posted.is_starred_by(user, at)),
+            }),
+            Query::Search { terms, page } => self.search(terms, *page, reader, at),
+            Query::StarsOf { user, page } => {
+                Ok(self.page_of_all(*page, at, |posted| posted.is_starred_by(user, at) && is_seen(posted)))
+            }
+            Query::Message { id } => {
+                let posted = self.messages.get(id).filter(|posted| posted.is_there(at) && is_seen(posted));
+                let found = posted.map(|posted| Self::noted(Found::Message(posted.at(at)), [posted], at));
+                found.ok_or(OperationError::MessageNotFound { id: *id })
+            }
+            Query::File(id) => Ok(self.uploads.state(*id, at, |channel| self.sees(reader, channel, at))?),
+            Query::FilePart(id, offset) => {
+                Ok(self.uploads.part((*id, *offset), at, |channel| self.sees(reader, channel, at))?)
+            }
+            Query::Channels { limit, after } => Ok(self.list(*limit, after.as_ref(), at)),
+            Query::Channel { channel } => Ok(self.people.described(self.known_channel(channel, at)?, at)),
+            Query::By(_, query) => self.answer(query, reader, at),
+            Query::Members { channel, .. } => {
+                self.known_channel(channel, at)?;
+                Ok(Found::Members { members: self.people.members(channel, at), has_more: false })
+            }
+            Query::Joined(user) => {
+                let joined = self.people.joined(user, at).filter(|channel| self.has_channel(channel, at));
+                Ok(Found::Conversations(joined.filter_map(|channel| self.conversation(user, channel, at)).collect()))
+            }
+            // The simulator's clients do not ask these.
+            Query::Access => Ok(Found::Access { is_closed: false, account: None }),
+            Query::Token(_) => Err(Refusal::Unauthenticated.into()),
+            Query::Password(_) => Ok(Found::Password(None)),
+            Query::Accounts { .. } => Ok(Found::Accounts { accounts: Vec::new(), has_more: false }),
+            Query::Tokens(_) => Ok(Found::Tokens(Vec::new())),
+            Query::Audit { .. } => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
+            Query::Expired(_) => Ok(Found::Names(Vec::new())),
+        }
+    }
+
+    fn search(&self, terms: &[Term], page: Page, reader: Reader<'_>, at: Index) -> Result<Found, OperationError> {
+        for channel in terms.iter().filter_map(|term| if let Term::In(name) = term { Some(name) } else { None }) {
+            if !self.sees(reader, channel, at) {
+                return Err(hidden(channel));
+            }
+            self.known_channel(channel, at)?;
+        }
+        let is_found =
+            |posted: &Posted| self.sees(reader, &posted.message.channel, at) && has_all(&posted.at(at), terms);
+        Ok(self.page_of_all(page, at, is_found))
+    }
+
+    fn page_of_all(&self, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {
+        let (found, has_more) = self.chosen(page, at, wanted);
+        let messages = found.iter().map(|posted| posted.at(at)).collect();
+        Self::noted(Found::MessagesOfAll { messages, has_more }, found, at)
+    }
+
+    fn conversation(&self, user: &UserName, name: &ChannelName, at: Index) -> Option<Conversation> {
+        let posted = || self.messages.values().filter(|posted| posted.message.channel == *name && posted.is_there(at));
+        let shown = posted().filter(|posted| posted.thread.is_none_or(|(_, is_shown)| is_shown));
+        let reads = self.reads.get(&(user.clone(), name.clone()));
+        let read = reads.and_then(|reads| value_at(reads, at)).copied();
+        let unread = posted().filter(|posted| read.is_none_or(|read| posted.message.id > read));
+        let mentions = unread.filter(|posted| posted.mentions.contains(user) && !posted.is_deleted(at));
+        Some(Conversation {
+            channel: self.channels.get(name)?.channel.clone(),
+            details: self.people.details(name, at),
+            members: if name.is_direct() { self.people.members(name, at) } else { Vec::new() },
+            newest: shown.map(|posted| posted.message.id).max(),
+            read,
+            mentions: u32::try_from(mentions.count()).ok()?,
+        })
+    }
+
+    fn noted<'a>(found: Found, messages: impl IntoIterator<Item = &'a Posted>, at: Index) -> Found {
+        let notes = messages.into_iter().map(|posted| (posted.message.id, posted.notes_at(at)));
+        let notes: Notes = notes.filter(|(_, notes)| !notes.is_empty()).collect();
+        if notes.is_empty() { found } else { Found::WithNotes(Box::new(found), notes) }
+    }
+
+    fn known_channel(&self, name: &ChannelName, at: Index) -> Result<&Channel, OperationError> {
+        let known = self.channels.get(name).filter(|known| known.is_there(at));
+        known.map(|known| &known.channel).ok_or_else(|| OperationError::ChannelNotFound { channel: name.clone() })
+    }
+
+    fn list(&self, limit: u32, after: Option<&ChannelName>, at: Index) -> Found {
+        let there = self.channels.values().filter(|known| known.is_there(at) && !known.channel.name.is_private());
+        let there = there.map(|known| &known.channel);
+        let mut wanted = there.filter(|channel| after.is_none_or(|after| channel.name > *after)).cloned();
+        let channels: Vec<Channel> = wanted.by_ref().take(limit as usize).collect();
+        let names: Vec<_> = channels.iter().map(|channel| channel.name.clone()).collect();
+        let found = Found::Channels { channels, has_more: wanted.next().is_some() };
+        self.people.with_details(found, &names, at)
+    }
+
+    fn page(
+        &self,
+        channel: &ChannelName,
+        page: Page,
+        at: Index,
+        wanted: impl Fn(&Posted) -> bool,
+    ) -> Result<Found, OperationError> {
+        self.known_channel(channel, at)?;
+        let (found, has_more) = self.chosen(page, at, |posted| posted.message.channel == *channel && wanted(posted));
+        let messages: Vec<_> = found.iter().map(|posted| posted.at(at)).collect();
+        let page = Found::Messages { messages: Messages::of(channel.clone(), &messages), has_more };
+        Ok(Self::noted(page, found, at))
+    }
+
+    /// The messages of a page, and whether there are more.
+    fn chosen(&self, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> (Vec<&Posted>, bool) {
+        let in_page = |posted: &&Posted| {
+            posted.is_there(at)
+                && page.before.is_none_or(|before| posted.message.id < before)
+                && page.after.is_none_or(|after| posted.message.id > after)
+                && wanted(posted)
+        };
+        let limit = page.limit as usize;
+        let mut found: Vec<&Posted> = if page.ascending {
+            self.messages.values().filter(in_page).take(limit + 1).collect()
+        } else {
+            self.messages.values().rev().filter(in_page).take(limit + 1).collect()
+        };
+        let has_more = found.len() > limit;
+        found.truncate(limit);
+        (found, has_more)
+    }
+}
