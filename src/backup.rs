@@ -25,7 +25,7 @@ const RECORD_BYTES_MAX: usize = 1 << 30;
 
 /// The reason why a backup cannot be used.
 #[derive(Debug, thiserror::Error)]
-pub enum Unusable {
+pub enum BackupError {
     #[error("{0}: {1}")]
     File(PathBuf, io::Error),
     #[error("{0} is no backup of Lockstep")]
@@ -57,8 +57,8 @@ pub struct Writer {
 
 impl Writer {
     /// Begins a file, which must not exist yet.
-    pub fn create(path: &Path, head: &Head) -> Result<Self, Unusable> {
-        let failed = |error| Unusable::File(path.to_owned(), error);
+    pub fn create(path: &Path, head: &Head) -> Result<Self, BackupError> {
+        let failed = |error| BackupError::File(path.to_owned(), error);
         if path.exists() {
             return Err(failed(io::Error::new(ErrorKind::AlreadyExists, "the file exists; choose another name")));
         }
@@ -70,8 +70,8 @@ impl Writer {
         Ok(writer)
     }
 
-    pub fn put(&mut self, record: &Record) -> Result<(), Unusable> {
-        self.write(record).map_err(|error| Unusable::File(self.path.clone(), error))
+    pub fn put(&mut self, record: &Record) -> Result<(), BackupError> {
+        self.write(record).map_err(|error| BackupError::File(self.path.clone(), error))
     }
 
     fn write(&mut self, record: &Record) -> io::Result<()> {
@@ -88,7 +88,7 @@ impl Writer {
     }
 
     /// Ends the file. Returns its last record, and its size in bytes.
-    pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> Result<(End, u64), Unusable> {
+    pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> Result<(End, u64), BackupError> {
         let end = End { index, hash, content, records: digest(self.records.clone(), (index, hash), content) };
         self.put(&Record::End(end.clone()))?;
         let Self { path, out, .. } = self;
@@ -99,7 +99,7 @@ impl Writer {
             File::open(folder_of(&path))?.sync_all()?;
             Ok((end, file.metadata()?.len()))
         };
-        keep().map_err(|error| Unusable::File(path.clone(), error))
+        keep().map_err(|error| BackupError::File(path.clone(), error))
     }
 }
 
@@ -110,22 +110,22 @@ pub struct Summary {
 }
 
 /// Reads a backup to its end. `visit` sees the records before their digest is checked.
-pub fn read<E: From<Unusable>>(path: &Path, mut visit: impl FnMut(Record) -> Result<(), E>) -> Result<Summary, E> {
+pub fn read<E: From<BackupError>>(path: &Path, mut visit: impl FnMut(Record) -> Result<(), E>) -> Result<Summary, E> {
     let failed = |error: io::Error| match error.kind() {
         ErrorKind::NotFound | ErrorKind::PermissionDenied | ErrorKind::IsADirectory => {
-            Unusable::File(path.to_owned(), error)
+            BackupError::File(path.to_owned(), error)
         }
-        _ => Unusable::Damaged(path.to_owned()),
+        _ => BackupError::Damaged(path.to_owned()),
     };
-    let damaged = || Unusable::Damaged(path.to_owned());
+    let damaged = || BackupError::Damaged(path.to_owned());
     let mut file = BufReader::new(File::open(path).map_err(failed)?);
     let mut first = [0; FIRST_LINE.len()];
     let is_whole = file.read_exact(&mut first).is_ok();
     if !first.starts_with(TITLE) {
-        return Err(Unusable::Other(path.to_owned()).into());
+        return Err(BackupError::Other(path.to_owned()).into());
     }
     if is_whole && first != FIRST_LINE {
-        return Err(Unusable::Later(path.to_owned()).into());
+        return Err(BackupError::Later(path.to_owned()).into());
     }
     let mut records = zstd::Decoder::with_buffer(file).map_err(failed)?;
     let (mut hasher, mut head) = (blake3::Hasher::new(), None);
@@ -157,11 +157,11 @@ mod tests {
     use std::fs;
     use std::os::unix::fs::MetadataExt;
 
-    fn all(path: &Path) -> Result<(Summary, Vec<Record>), Unusable> {
+    fn all(path: &Path) -> Result<(Summary, Vec<Record>), BackupError> {
         let mut records = Vec::new();
         let summary = read(path, |record| {
             records.push(record);
-            Ok::<_, Unusable>(())
+            Ok::<_, BackupError>(())
         })?;
         Ok((summary, records))
     }
@@ -183,13 +183,13 @@ mod tests {
         assert_eq!(fs::metadata(&path).expect("a file").mode() & 0o777, 0o600);
         let (summary, records) = all(&path).expect("whole");
         assert_eq!((summary.head.clone(), summary.end.index, records), (head.clone(), Index(5), vec![record]));
-        assert!(matches!(Writer::create(&path, &head), Err(Unusable::File(..))), "it would be lost");
+        assert!(matches!(Writer::create(&path, &head), Err(BackupError::File(..))), "it would be lost");
 
         let whole = fs::read(&path).expect("bytes");
         assert_eq!(whole.len() as u64, length);
         for cut in [FIRST_LINE.len(), whole.len() / 2, whole.len() - 1] {
             fs::write(&path, &whole[..cut]).expect("written");
-            assert!(matches!(all(&path), Err(Unusable::Damaged(_))), "cut at {cut}");
+            assert!(matches!(all(&path), Err(BackupError::Damaged(_))), "cut at {cut}");
         }
         for at in FIRST_LINE.len()..whole.len() {
             let mut changed = whole.clone();
@@ -197,11 +197,11 @@ mod tests {
             fs::write(&path, changed).expect("written");
             // Some bits of the compressed form mean nothing.
             let is_same = all(&path).is_ok_and(|(read, _)| read == summary);
-            assert!(is_same || matches!(all(&path), Err(Unusable::Damaged(_))), "byte {at}");
+            assert!(is_same || matches!(all(&path), Err(BackupError::Damaged(_))), "byte {at}");
         }
         fs::write(&path, "PK").expect("written");
-        assert!(matches!(all(&path), Err(Unusable::Other(_))));
+        assert!(matches!(all(&path), Err(BackupError::Other(_))));
         fs::write(&path, "LOCKSTEP BACKUP 2\n").expect("written");
-        assert!(matches!(all(&path), Err(Unusable::Later(_))));
+        assert!(matches!(all(&path), Err(BackupError::Later(_))));
     }
 }

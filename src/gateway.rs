@@ -42,7 +42,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     let started_at = unix_seconds();
     let GatewayPlan { mut config, name, url, listen, key, witness, tls, metrics } = plan;
     let tls = tls.map(|files| Tls::read(&files, Plain::FromHere)).transpose()?.map(Arc::new);
-    let mut told = Signals::new()?;
+    let mut signals = Signals::new()?;
     let listener = node::listen_on(listen)?;
     let mut witness = match witness {
         Some(plan) => Some(node::start(plan).await?),
@@ -69,9 +69,9 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     actix_rt::spawn(async move { service.learn_access().await });
     log::info!("the client port is {listen}");
     let stopped = tokio::select! {
-        why = told.next() => {
+        why = signals.next() => {
             log::info!("{why}: stopping");
-            Stopped::Told
+            Stopped::Signal
         }
         () = is_removed(witness.as_mut()) => Stopped::Removed,
     };
@@ -84,7 +84,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     };
     tokio::select! {
         () = stop => {}
-        why = told.next() => log::warn!("{why} again: stopping at once"),
+        why = signals.next() => log::warn!("{why} again: stopping at once"),
     }
     Ok(stopped)
 }

@@ -33,7 +33,7 @@ pub const EXIT_REMOVED: u8 = 71;
 const HAND_OVER_PATIENCE: Duration = Duration::from_secs(5);
 
 /// The time for the last answers to be sent.
-const LAST_WORDS: Duration = Duration::from_millis(20);
+const DRAIN_DELAY: Duration = Duration::from_millis(20);
 
 /// The validated settings of a node.
 #[derive(Clone, Debug)]
@@ -60,7 +60,7 @@ pub struct Running {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stopped {
     /// The process received a signal.
-    Told,
+    Signal,
     /// The process was permanently removed from its cluster.
     Removed,
 }
@@ -69,7 +69,7 @@ pub enum Stopped {
 /// system. An error tells the operator why the start failed.
 pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped, String> {
     let started_at = unix_seconds();
-    let mut told = Signals::new()?;
+    let mut signals = Signals::new()?;
     metrics.map(listen_on).transpose()?; // Only tests the port, for the same reasons as in `start`.
     let certificates = Certificates::new(None, &plan.key);
     let mut running = start(plan).await?;
@@ -77,7 +77,7 @@ pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped,
     serve_metrics(metrics, sources)?;
     log::info!("{} runs at {}", running.node.me().voter, running.node.me().address);
     let why = tokio::select! {
-        why = told.next() => why,
+        why = signals.next() => why,
         () = running.is_removed() => {
             running.stop().await;
             return Ok(Stopped::Removed);
@@ -86,9 +86,9 @@ pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped,
     log::info!("{why}: handing over and stopping");
     tokio::select! {
         () = running.stop() => {}
-        why = told.next() => log::warn!("{why} again: stopping at once"),
+        why = signals.next() => log::warn!("{why} again: stopping at once"),
     }
-    Ok(Stopped::Told)
+    Ok(Stopped::Signal)
 }
 
 /// Serves the metrics port, if one is configured.
@@ -198,7 +198,7 @@ impl Running {
         self.node.hand_over(HAND_OVER_PATIENCE).await;
         self.stop.send_replace(true);
         // All answers are written by now. A graceful stop would wait in vain for connections that peers keep open.
-        sleep(LAST_WORDS).await;
+        sleep(DRAIN_DELAY).await;
         self.server.stop_at_once().await;
         for arbiter in self.arbiters {
             arbiter.stop();

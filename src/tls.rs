@@ -17,7 +17,7 @@ use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 
 /// How often the files are checked for changes.
-const LOOK: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Files in PEM.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -115,13 +115,13 @@ struct Current<T> {
 }
 
 /// A value that is built from TLS files, and rebuilt when they change.
-pub struct Renewed<T> {
+pub struct Reloadable<T> {
     files: TlsFiles,
     make: fn(&TlsFiles) -> Result<T, String>,
     current: Mutex<Current<T>>,
 }
 
-impl<T> Renewed<T> {
+impl<T> Reloadable<T> {
     pub fn read(files: &TlsFiles, make: fn(&TlsFiles) -> Result<T, String>) -> Result<Self, String> {
         let stamp = files.stamp();
         let current = Current { made: make(files)?.into(), stamp, looked_at: Instant::now() };
@@ -131,7 +131,7 @@ impl<T> Renewed<T> {
     /// The value from the latest files that were valid.
     pub fn get(&self) -> Arc<T> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        if current.looked_at.elapsed() < LOOK {
+        if current.looked_at.elapsed() < POLL_INTERVAL {
             return current.made.clone();
         }
         current.looked_at = Instant::now();

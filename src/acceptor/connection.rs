@@ -40,7 +40,7 @@ pub(super) struct Connection {
     open: Rc<Open>,
     address: Option<IpAddr>,
     /// Counts activity: each start and end of a request, and each part of a stream.
-    turns: Cell<u64>,
+    activity: Cell<u64>,
     is_served: Cell<bool>,
     is_trusted: Cell<bool>,
 }
@@ -54,8 +54,8 @@ impl Connection {
     pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
         open.count.set(open.count.get() + 1);
         *open.addresses.borrow_mut().entry(address).or_default() += 1;
-        let (turns, is_served, is_trusted) = Default::default();
-        Rc::new(Self { open: open.clone(), address, turns, is_served, is_trusted })
+        let (activity, is_served, is_trusted) = Default::default();
+        Rc::new(Self { open: open.clone(), address, activity, is_served, is_trusted })
     }
 
     /// Runs `served` in a new task until it ends or the connection falls silent. Its result concerns only the client.
@@ -69,8 +69,8 @@ impl Connection {
         }));
     }
 
-    fn turn(&self, is_served: bool) {
-        self.turns.set(self.turns.get() + 1);
+    fn record_activity(&self, is_served: bool) {
+        self.activity.set(self.activity.get() + 1);
         self.is_served.set(is_served);
         self.open.served.set(if is_served { self.open.served.get() + 1 } else { self.open.served.get() - 1 });
     }
@@ -78,12 +78,12 @@ impl Connection {
     /// Returns after no request was served for one to two times `silence_max`.
     async fn is_silent(&self, silence_max: Duration) {
         loop {
-            let turns = self.turns.get();
+            let activity = self.activity.get();
             tokio::time::sleep(silence_max).await;
             if self.is_trusted.get() {
                 return pending().await;
             }
-            if self.turns.get() == turns && !self.is_served.get() {
+            if self.activity.get() == activity && !self.is_served.get() {
                 return;
             }
         }
@@ -109,26 +109,26 @@ impl Serving {
     /// None outside the task of a connection, as in tests.
     pub fn begins() -> Option<Self> {
         let connection = CONNECTION.try_with(Rc::clone).ok()?;
-        connection.turn(true);
+        connection.record_activity(true);
         Some(Self(connection))
     }
 }
 
 impl Drop for Serving {
     fn drop(&mut self) {
-        self.0.turn(false);
+        self.0.record_activity(false);
         self.0.open.left.notify_one();
     }
 }
 
 /// Wraps the body of a stream, so that the connection stays open while its client keeps reading.
-pub fn living<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
-    Living(Box::pin(body))
+pub fn keep_alive<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
+    KeepAlive(Box::pin(body))
 }
 
-struct Living<B>(Pin<Box<B>>);
+struct KeepAlive<B>(Pin<Box<B>>);
 
-impl<B: MessageBody> MessageBody for Living<B> {
+impl<B: MessageBody> MessageBody for KeepAlive<B> {
     type Error = B::Error;
 
     fn size(&self) -> BodySize {
@@ -138,7 +138,7 @@ impl<B: MessageBody> MessageBody for Living<B> {
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Bytes, Self::Error>>> {
         let next = self.0.as_mut().poll_next(context);
         if next.is_ready() {
-            let _ = CONNECTION.try_with(|connection| connection.turns.set(connection.turns.get() + 1)); // Not in tests.
+            let _ = CONNECTION.try_with(|connection| connection.activity.set(connection.activity.get() + 1)); // Not in tests.
         }
         next
     }

@@ -12,7 +12,7 @@
 mod connection;
 pub mod tls;
 
-pub use connection::{Serving, living, trust};
+pub use connection::{Serving, keep_alive, trust};
 
 use crate::metrics::sources::Connections;
 use actix_http::body::{BoxBody, MessageBody};
@@ -120,12 +120,12 @@ where
     B: MessageBody + 'static,
 {
     port.listener.set_nonblocking(true)?;
-    let (stop, told) = oneshot::channel();
+    let (stop, stop_requested) = oneshot::channel();
     let (tell, stopped) = oneshot::channel();
     Arbiter::new().spawn_fn(move || {
         on_thread();
         actix_rt::spawn(async move {
-            if let Err(error) = serve_here(port, app(), told).await {
+            if let Err(error) = serve_here(port, app(), stop_requested).await {
                 log::error!("a port is closed: {error}");
             }
             let _ = tell.send(()); // The handle may have been dropped.
@@ -135,7 +135,7 @@ where
     Ok(Server { stop, stopped })
 }
 
-async fn serve_here<A, S, B>(port: Port, app: A, told: oneshot::Receiver<Stop>) -> io::Result<()>
+async fn serve_here<A, S, B>(port: Port, app: A, stop_requested: oneshot::Receiver<Stop>) -> io::Result<()>
 where
     A: IntoServiceFactory<S, Request>,
     S: ServiceFactory<Request, Config = AppConfig> + 'static,
@@ -155,7 +155,7 @@ where
         .h1(map_config(app, |()| AppConfig::default()));
     let service = service.new_service(()).await.map_err(|_| io::Error::other("the service cannot be made"))?;
     let acceptor = Acceptor { service: Rc::new(service), open: Rc::default(), limits, tls };
-    acceptor.serve(TcpListener::from_std(listener)?, told, &is_closed).await
+    acceptor.serve(TcpListener::from_std(listener)?, stop_requested, &is_closed).await
 }
 
 struct Acceptor<S> {
@@ -169,12 +169,12 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
     async fn serve(
         &self,
         listener: TcpListener,
-        told: oneshot::Receiver<Stop>,
+        stop_requested: oneshot::Receiver<Stop>,
         is_closed: &AtomicBool,
     ) -> io::Result<()> {
         let stop = tokio::select! {
             biased;
-            Ok(stop) = told => stop,
+            Ok(stop) = stop_requested => stop,
             never = self.accept_all(&listener) => match never {},
         };
         if stop == Stop::AtOnce {
@@ -207,7 +207,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
             }
             match listener.accept().await {
                 Ok((stream, _)) => self.take(stream).await,
-                Err(error) if is_clients_affair(&error) => {}
+                Err(error) if is_client_disconnect(&error) => {}
                 Err(error) => {
                     log::warn!("no connection is accepted for {ACCEPT_PAUSE:?}: {error}");
                     tokio::time::sleep(ACCEPT_PAUSE).await;
@@ -240,6 +240,6 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
     }
 }
 
-fn is_clients_affair(error: &io::Error) -> bool {
+fn is_client_disconnect(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::ConnectionAborted | io::ErrorKind::ConnectionReset)
 }

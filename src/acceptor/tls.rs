@@ -1,6 +1,6 @@
 //! The TLS of a port, and which clients may use plain HTTP there.
 
-use crate::tls::{Renewed, TlsFiles};
+use crate::tls::{Reloadable, TlsFiles};
 use std::io::{self, ErrorKind};
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,20 +31,20 @@ pub enum Plain {
 }
 
 /// The configuration and the expiry, as read from a port's files.
-struct Made {
+struct Loaded {
     config: Arc<ServerConfig>,
     end: Option<u64>,
 }
 
 pub struct Tls {
-    made: Renewed<Made>,
+    made: Reloadable<Loaded>,
     plain: Plain,
 }
 
 impl Tls {
     pub fn read(files: &TlsFiles, plain: Plain) -> Result<Self, String> {
-        let make = |files: &TlsFiles| Ok(Made { config: files.server()?.into(), end: files.end() });
-        Ok(Self { made: Renewed::read(files, make)?, plain })
+        let make = |files: &TlsFiles| Ok(Loaded { config: files.server()?.into(), end: files.end() });
+        Ok(Self { made: Reloadable::read(files, make)?, plain })
     }
 
     /// The expiry of the certificate, or of its authority if that is earlier. Seconds since 1970.

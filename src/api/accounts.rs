@@ -77,7 +77,7 @@ pub async fn write(
 }
 
 /// One request, with its caller.
-pub(super) struct Asked<'a> {
+pub(super) struct UserRequest<'a> {
     pub(super) api: &'a ClientApi,
     pub(super) request: &'a HttpRequest,
     pub(super) caller: Caller<'a>,
@@ -92,7 +92,7 @@ pub async fn answer(
     request: &HttpRequest,
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
-    let asked = Asked::of(api, found, request).await?;
+    let asked = UserRequest::of(api, found, request).await?;
     match found.route.call {
         Call::AddUser => asked.add_user(payload).await,
         Call::LinkUser => asked.link_user().await,
@@ -106,7 +106,7 @@ pub async fn answer(
     }
 }
 
-impl<'a> Asked<'a> {
+impl<'a> UserRequest<'a> {
     pub(super) async fn of(
         api: &'a ClientApi,
         found: &'a Match<'_>,
@@ -121,7 +121,7 @@ impl<'a> Asked<'a> {
     }
 }
 
-impl Asked<'_> {
+impl UserRequest<'_> {
     async fn read(&self, call: Call) -> Result<HttpResponse, ApiError> {
         let query = match call {
             Call::Users => query::users(self.request.query_string())?,

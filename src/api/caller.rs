@@ -111,7 +111,7 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
         let user = named.map(Cow::Borrowed).or(in_cookie.map(Cow::Owned));
         return Ok(Caller { user, proof: Proof::Claimed, is_from_cookie });
     };
-    let user = service.whose(hash).await?.user;
+    let user = service.resolve_token(hash).await?.user;
     if named.is_some_and(|named| named != user.as_str()) {
         return Err(Invalid::new(USER_HEADER, "names another user than the token does; leave this header out").into());
     }

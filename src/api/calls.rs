@@ -9,7 +9,7 @@ use crate::api::cluster_json::ClusterJson;
 use crate::api::error::ApiError;
 use crate::api::json::Body;
 use crate::api::names;
-use crate::api::posted::Sent;
+use crate::api::posted::PostBody;
 use crate::api::query;
 use crate::api::routes::Call;
 use crate::api::service::ClientService;
@@ -58,7 +58,7 @@ pub struct Reply {
     pub json: Bytes,
 }
 
-pub type Answered = Result<Reply, ApiError>;
+pub type CallResult = Result<Reply, ApiError>;
 
 /// Executes a call. `sent` reads the text of a post or an edit. It is awaited only after the rest of the request is
 /// validated.
@@ -66,8 +66,8 @@ pub async fn answer(
     service: &ClientService,
     call: Call,
     request: Request<'_>,
-    sent: impl Future<Output = Result<Sent, ApiError>>,
-) -> Answered {
+    sent: impl Future<Output = Result<PostBody, ApiError>>,
+) -> CallResult {
     match call {
         Call::History => read(service, request, query::history(request.query, names::channel(request.subject)?)?).await,
         Call::Stars => read(service, request, query::stars(request.query, names::channel(request.subject)?)?).await,
@@ -113,7 +113,7 @@ pub async fn answer(
     }
 }
 
-async fn mark_read(service: &ClientService, request: Request<'_>) -> Answered {
+async fn mark_read(service: &ClientService, request: Request<'_>) -> CallResult {
     let (channel, id) = (names::channel(request.subject)?, query::last_read(request.query)?);
     let reader = (names::user(request.caller.user.as_deref())?, request.caller.proof);
     service.mark_read(reader, channel.clone(), id).await?;
@@ -124,27 +124,27 @@ async fn mark_read(service: &ClientService, request: Request<'_>) -> Answered {
 async fn post(
     service: &ClientService,
     request: Request<'_>,
-    sent: impl Future<Output = Result<Sent, ApiError>>,
-) -> Answered {
+    sent: impl Future<Output = Result<PostBody, ApiError>>,
+) -> CallResult {
     let (channel, owner) = (names::channel(request.subject)?, request.owner()?);
-    let Sent { text, beside } = sent.await?;
+    let PostBody { text, options } = sent.await?;
     let post = Post { channel, text, create_channel: request.rules.creates };
-    let with = beside.with()?;
+    let with = options.with()?;
     // The first release does not know `RichPost`.
     let action = if with.is_empty() { post.into() } else { RichPost { post: post.into(), with }.into() };
-    carry_out(service, request, owner, action).await
+    execute(service, request, owner, action).await
 }
 
 async fn edit(
     service: &ClientService,
     request: Request<'_>,
-    sent: impl Future<Output = Result<Sent, ApiError>>,
-) -> Answered {
+    sent: impl Future<Output = Result<PostBody, ApiError>>,
+) -> CallResult {
     let (id, owner) = (names::message(request.subject)?, request.owner()?);
     may_edit(service, request.caller.proof, request.rules).await?;
-    let Sent { text, beside } = sent.await?;
-    let (known_edit, extras) = (beside.known_edit()?, beside.extras()?.map(Box::new));
-    carry_out(service, request, owner, EditMessage { id, text: text.into(), known_edit, extras }.into()).await
+    let PostBody { text, options } = sent.await?;
+    let (known_edit, extras) = (options.known_edit()?, options.extras()?.map(Box::new));
+    execute(service, request, owner, EditMessage { id, text: text.into(), known_edit, extras }.into()).await
 }
 
 /// In an open cluster anybody can claim to be the author, so edits need the setting `channels.edit`.
@@ -153,11 +153,11 @@ pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: Rules
     if is_allowed || service.is_closed_by_now().await { Ok(()) } else { Err(ApiError::EditsOff) }
 }
 
-async fn write(service: &ClientService, request: Request<'_>, action: Action) -> Answered {
-    carry_out(service, request, request.owner()?, action).await
+async fn write(service: &ClientService, request: Request<'_>, action: Action) -> CallResult {
+    execute(service, request, request.owner()?, action).await
 }
 
-async fn carry_out(service: &ClientService, request: Request<'_>, owner: KeyOwner, action: Action) -> Answered {
+async fn execute(service: &ClientService, request: Request<'_>, owner: KeyOwner, action: Action) -> CallResult {
     let (is_post, key) = (matches!(action, Action::Post(_) | Action::RichPost(_)), owner.key.clone());
     let written = service.write(Operation::new(owner, action).with_proof(request.caller.proof)).await;
     let (outcome, receipt) = written.map_err(|failure| ApiError::of_write(failure, key))?;
@@ -168,19 +168,19 @@ async fn carry_out(service: &ClientService, request: Request<'_>, owner: KeyOwne
     Ok(Reply { status, receipt: Some(receipt), json })
 }
 
-async fn read(service: &ClientService, request: Request<'_>, query: Query) -> Answered {
+async fn read(service: &ClientService, request: Request<'_>, query: Query) -> CallResult {
     let reading = service.read(request.caller.asks(query)?).await?;
     let json = reading.json().ok_or(NO_JSON)?;
     Ok(Reply { status: StatusCode::OK, receipt: Some(reading.receipt), json })
 }
 
-async fn view_changes(service: &ClientService, request: Request<'_>) -> Answered {
+async fn view_changes(service: &ClientService, request: Request<'_>) -> CallResult {
     caller::may_see_cluster(service, request.caller).await?;
     let changes = service.view_changes(query::limit(request.query)?).await?;
     status(&ChangesJson::from(&changes[..]))
 }
 
-async fn ready(service: &ClientService) -> Answered {
+async fn ready(service: &ClientService) -> CallResult {
     service.ready().await?;
     status(&json!({ "status": "ready" }))
 }
@@ -188,7 +188,7 @@ async fn ready(service: &ClientService) -> Answered {
 const NO_JSON: ApiError = ApiError::Internal("an answer has no JSON");
 
 /// An answer that is not about stored data.
-fn status(body: &impl Serialize) -> Answered {
+fn status(body: &impl Serialize) -> CallResult {
     let json = serde_json::to_vec(body).map_err(|_| NO_JSON)?.into();
     Ok(Reply { status: StatusCode::OK, receipt: None, json })
 }

@@ -37,8 +37,8 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
         let reports = || report.nodes.iter().filter_map(|node| node.report.as_ref().ok());
         let cluster_id = view.map(|view| view.cluster).or_else(|| reports().find_map(|node| node.cluster));
         // Without a primary, the list comes from the node that knows the latest change.
-        let teller = primary.or_else(|| reports().max_by_key(|node| node.changes.last().map(|change| change.view)));
-        let members = Known::of(report);
+        let reporter = primary.or_else(|| reports().max_by_key(|node| node.changes.last().map(|change| change.view)));
+        let members = KnownMembers::of(report);
         let is_witness = |node: &&NodeAnswer| matches!(node.voter, Some(Voter::Witness(_)));
         let there = || report.nodes.iter().filter(|node| !members.has_left(node, view));
         let nodes = there().filter(|node| !is_witness(node)).map(|node| NodeJson::new(node, view, primary));
@@ -57,15 +57,17 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             certificates: certificates(report),
             sync: primary.and_then(|primary| SyncJson::new(&primary.status)),
             outlook: view.map(|view| OutlookJson::new(report, view)),
-            changes: teller.map(|teller| teller.changes.iter().map(ChangeJson::from).collect()).unwrap_or_default(),
+            changes: reporter
+                .map(|reporter| reporter.changes.iter().map(ChangeJson::from).collect())
+                .unwrap_or_default(),
         }
     }
 }
 
 /// The members, as the node that has applied most entries knows them.
-struct Known<'a>(Option<&'a Members>);
+struct KnownMembers<'a>(Option<&'a Members>);
 
-impl<'a> Known<'a> {
+impl<'a> KnownMembers<'a> {
     fn of(report: &'a ClusterReport) -> Self {
         let statuses = report.nodes.iter().filter_map(|node| Some(&node.report.as_ref().ok()?.status));
         Self(statuses.max_by_key(|status| status.applied).map(|status| &status.members))

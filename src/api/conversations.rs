@@ -2,7 +2,7 @@
 //!
 //! Not here: who may see what (`lockstep_chat::conversations`).
 
-use crate::api::accounts::{Asked, body};
+use crate::api::accounts::{UserRequest, body};
 use crate::api::caller;
 use crate::api::error::ApiError;
 use crate::api::json::instant;
@@ -43,7 +43,7 @@ enum Change {
     Archived(bool),
 }
 
-impl Asked<'_> {
+impl UserRequest<'_> {
     pub(super) async fn conversation(&self, call: Call, payload: web::Payload) -> Result<HttpResponse, ApiError> {
         match call {
             Call::Me => self.list().await,
@@ -58,7 +58,7 @@ impl Asked<'_> {
 
     async fn list(&self) -> Result<HttpResponse, ApiError> {
         let reading = self.api.service.read(self.caller.asks_as(&self.me, Query::Joined(self.me.clone()))).await?;
-        let Found::Conversations(all) = &reading.found else { return Err(ANOTHER) };
+        let Found::Conversations(all) = &reading.found else { return Err(UNEXPECTED_ANSWER) };
         let all: Vec<_> = all.iter().map(conversation_json).collect();
         Ok(HttpResponse::Ok().json(json!({ "user": self.me.as_str(), "conversations": all })))
     }
@@ -76,7 +76,7 @@ impl Asked<'_> {
         let key = owner.key.clone();
         let written = self.api.service.write(Operation::new(owner, open).with_proof(self.caller.proof)).await;
         let (outcome, _) = written.map_err(|failure| ApiError::of_write(failure, key))?;
-        let Outcome::Channel { channel, created } = outcome else { return Err(ANOTHER) };
+        let Outcome::Channel { channel, created } = outcome else { return Err(UNEXPECTED_ANSWER) };
         let status = if created { StatusCode::CREATED } else { StatusCode::OK };
         let mut json = channel_json(&channel);
         json["title"] = json!(asked.title.as_deref().map(str::trim));
@@ -90,7 +90,7 @@ impl Asked<'_> {
     async fn members(&self) -> Result<HttpResponse, ApiError> {
         let query = query::members(self.request.query_string(), self.channel()?)?;
         let reading = self.api.service.read(self.caller.asks(query)?).await?;
-        let Found::Members { members, has_more } = &reading.found else { return Err(ANOTHER) };
+        let Found::Members { members, has_more } = &reading.found else { return Err(UNEXPECTED_ANSWER) };
         let names: Vec<_> = members.iter().map(UserName::as_str).collect();
         let next = names.last().filter(|_| *has_more);
         Ok(HttpResponse::Ok().json(json!({ "members": names, "next": next, "has_more": has_more })))
@@ -123,7 +123,7 @@ impl Asked<'_> {
     }
 }
 
-const ANOTHER: ApiError = ApiError::Internal("another request was answered");
+const UNEXPECTED_ANSWER: ApiError = ApiError::Internal("another request was answered");
 
 /// Names a conversation. A direct conversation of the same users always gets the same name.
 pub(super) fn named(mut opening: Opening) -> Result<OpenConversation, ApiError> {

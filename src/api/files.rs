@@ -4,7 +4,7 @@
 //!
 //! Not here: how files are stored (`lockstep_chat::files`).
 
-use crate::api::accounts::{Asked, write};
+use crate::api::accounts::{UserRequest, write};
 use crate::api::body::{Parts, fresh_key};
 use crate::api::error::ApiError;
 use crate::api::limits::announced_bytes;
@@ -47,11 +47,11 @@ pub async fn answer(
     request: &HttpRequest,
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
-    let asked = Asked::of(api, found, request).await?;
+    let asked = UserRequest::of(api, found, request).await?;
     if found.route.call == Call::Upload { asked.upload(payload).await } else { asked.download().await }
 }
 
-impl Asked<'_> {
+impl UserRequest<'_> {
     async fn upload(&self, payload: web::Payload) -> Result<HttpResponse, ApiError> {
         let (channel, name) = (names::channel(self.subject)?, query::file_name(self.request.query_string())?);
         let bytes = u32::try_from(announced_bytes(self.request)).unwrap_or(u32::MAX);

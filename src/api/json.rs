@@ -256,7 +256,7 @@ const BODY_BYTES: usize = 1_024;
 /// The usual JSON overhead of a message, on top of its size in a page.
 const MESSAGE_BYTES: usize = 256;
 
-type Beside<'a> = (Option<&'a Notes>, Option<&'a BTreeMap<ChannelName, Details>>);
+type Annotations<'a> = (Option<&'a Notes>, Option<&'a BTreeMap<ChannelName, Details>>);
 
 impl<'a> Body<'a> {
     /// The answer to a query about stored messages. None when it is about something else.
@@ -273,7 +273,7 @@ impl<'a> Body<'a> {
     fn noted(
         query: &Query,
         (found, last): (&'a Found, Option<Timestamp>),
-        (notes, details): Beside<'a>,
+        (notes, details): Annotations<'a>,
     ) -> Option<Self> {
         let next = query::next(query.split().1, found, last);
         let json = |message: &'a Message| MessageJson::of(message, notes_about(message.id, notes));

@@ -4,7 +4,7 @@
 //!
 //! - Calls: [`routes`] (the table of all calls), [`calls`] (one function for each), [`service`] (typed reads and
 //!   writes), [`pages`] (one read for many equal requests), [`positions`] (how far users have read).
-//! - Request parsing: [`names`], [`query`], [`sought`], [`instants`].
+//! - Request parsing: [`names`], [`query`], [`search_terms`], [`instants`].
 //! - Answers: [`json`], [`cluster_json`], [`change_json`], [`plain_json`], [`error`].
 //! - HTTP: [`v1`] (the handler), [`limits`], [`rates`], [`body`], [`media_type`], [`plain_bytes`] and [`posted`] (from
 //!   bytes to a post's text), [`origins`] (other websites), [`caller`] (authentication), [`ignored`], [`listener`] (the
@@ -16,7 +16,6 @@
 //! - The web page: [`web`].
 
 pub mod accounts;
-pub mod beside;
 pub mod body;
 pub mod caller;
 pub mod calls;
@@ -40,16 +39,17 @@ pub mod passwords;
 pub mod plain_bytes;
 pub mod plain_json;
 pub mod positions;
+pub mod post_options;
 pub mod posted;
 pub mod proxies;
 pub mod query;
 pub mod rates;
 pub mod retention;
 pub mod routes;
+pub mod search_terms;
 pub mod service;
 pub mod session;
 pub mod slack;
 pub mod socket;
-pub mod sought;
 pub mod v1;
 pub mod web;

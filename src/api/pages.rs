@@ -46,18 +46,18 @@ impl Reading {
     }
 }
 
-pub type Told = Result<Arc<Reading>, Failure>;
+pub type ReadResult = Result<Arc<Reading>, Failure>;
 
 /// The requests that wait for the next read of a page.
-type Askers = Vec<oneshot::Sender<Told>>;
+type Waiters = Vec<oneshot::Sender<ReadResult>>;
 
 /// The pages that are being read now.
 #[derive(Debug, Default)]
-pub struct Pages(Mutex<HashMap<Query, Askers>>);
+pub struct Pages(Mutex<HashMap<Query, Waiters>>);
 
 impl Pages {
     /// The result of a `read` of this query that begins after this call. Needs an actix thread.
-    pub async fn get(self: &Arc<Self>, query: Query, read: impl AsyncFn(Query) -> Told + 'static) -> Told {
+    pub async fn get(self: &Arc<Self>, query: Query, read: impl AsyncFn(Query) -> ReadResult + 'static) -> ReadResult {
         let (tell, told) = oneshot::channel();
         if self.ask(&query, tell) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
@@ -66,11 +66,11 @@ impl Pages {
     }
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.
-    fn ask(&self, query: &Query, tell: oneshot::Sender<Told>) -> bool {
+    fn ask(&self, query: &Query, tell: oneshot::Sender<ReadResult>) -> bool {
         let mut read = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match read.get_mut(query) {
-            Some(askers) => {
-                askers.push(tell);
+            Some(waiters) => {
+                waiters.push(tell);
                 false
             }
             None => read.insert(query.clone(), vec![tell]).is_none(),
@@ -78,14 +78,14 @@ impl Pages {
     }
 
     /// Reads the page again and again, until no request waits for it.
-    async fn read_for_all(self: Arc<Self>, query: Query, read: impl AsyncFn(Query) -> Told + 'static) {
+    async fn read_for_all(self: Arc<Self>, query: Query, read: impl AsyncFn(Query) -> ReadResult + 'static) {
         let read = Rc::new(read);
-        while let Some(askers) = self.next(&query) {
+        while let Some(waiters) = self.next(&query) {
             let (read, query) = (read.clone(), query.clone());
             let reading = actix_rt::spawn(async move {
                 let told = read(query).await;
-                for asker in askers {
-                    let _ = asker.send(told.clone()); // Its client may have gone.
+                for waiter in waiters {
+                    let _ = waiter.send(told.clone()); // Its client may have gone.
                 }
             });
             let _ = timeout(PATIENCE, reading).await; // A slow read continues by itself.
@@ -93,15 +93,15 @@ impl Pages {
     }
 
     /// The requests that the next read answers. Without any, the page is forgotten.
-    fn next(&self, query: &Query) -> Option<Askers> {
+    fn next(&self, query: &Query) -> Option<Waiters> {
         let mut read = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let askers = read.get_mut(query)?;
-        askers.retain(|asker| !asker.is_closed());
-        if askers.is_empty() {
+        let waiters = read.get_mut(query)?;
+        waiters.retain(|waiter| !waiter.is_closed());
+        if waiters.is_empty() {
             read.remove(query);
             return None;
         }
-        Some(take(askers))
+        Some(take(waiters))
     }
 }
 
@@ -124,7 +124,7 @@ mod tests {
     }
 
     impl Cluster {
-        async fn read(&self) -> Told {
+        async fn read(&self) -> ReadResult {
             let (answer, answered) = oneshot::channel();
             let seen = self.committed.get();
             self.readings.borrow_mut().push_back((seen, answer));
@@ -161,14 +161,14 @@ mod tests {
     }
 
     /// Asks for the newest messages of this channel.
-    async fn ask(pages: &Arc<Pages>, cluster: &Rc<Cluster>, channel: &str) -> actix_rt::task::JoinHandle<Told> {
+    async fn ask(pages: &Arc<Pages>, cluster: &Rc<Cluster>, channel: &str) -> actix_rt::task::JoinHandle<ReadResult> {
         let (query, pages, cluster) = (newest(channel), pages.clone(), cluster.clone());
         let asked = actix_rt::spawn(async move { pages.get(query, async move |_| cluster.read().await).await });
         settle().await;
         asked
     }
 
-    fn told(asked: actix_rt::task::JoinHandle<Told>) -> Option<Told> {
+    fn told(asked: actix_rt::task::JoinHandle<ReadResult>) -> Option<ReadResult> {
         asked.now_or_never().map(|told| told.expect("no panic"))
     }
 

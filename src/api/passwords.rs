@@ -29,12 +29,12 @@ const FORGET: Duration = Duration::from_secs(900);
 const KNOWN_MAX: usize = 10_000;
 
 #[derive(Clone, Copy, Debug)]
-struct Wrong {
+struct FailedAttempts {
     count: u32,
     last: Instant,
 }
 
-impl Wrong {
+impl FailedAttempts {
     fn pause(self, free: u32) -> Duration {
         let doublings = self.count.saturating_sub(free);
         if doublings == 0 { Duration::ZERO } else { Duration::from_secs(1 << doublings.min(6)).min(PAUSE_MAX) }
@@ -45,7 +45,7 @@ impl Wrong {
 #[derive(Clone, Debug)]
 pub struct Passwords {
     threads: Arc<Semaphore>,
-    wrong: Arc<Mutex<HashMap<String, Wrong>>>,
+    wrong: Arc<Mutex<HashMap<String, FailedAttempts>>>,
 }
 
 impl Default for Passwords {
@@ -115,8 +115,8 @@ impl Passwords {
             wrong.retain(|_, wrong| wrong.last.elapsed() < PAUSE_MAX);
         }
         for (key, _) in keys {
-            let known = wrong.entry(key.clone()).or_insert(Wrong { count: 0, last: Instant::now() });
-            *known = Wrong { count: known.count + 1, last: Instant::now() };
+            let known = wrong.entry(key.clone()).or_insert(FailedAttempts { count: 0, last: Instant::now() });
+            *known = FailedAttempts { count: known.count + 1, last: Instant::now() };
         }
     }
 

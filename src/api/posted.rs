@@ -6,10 +6,10 @@
 //!
 //! Not here: the encoding of the body (`plain_bytes.rs`), and cross-site requests (`origins.rs`).
 
-use crate::api::beside::{Beside, EXTRAS};
 use crate::api::error::ApiError;
 use crate::api::media_type::MediaType;
 use crate::api::plain_bytes::{characters, unpacked};
+use crate::api::post_options::{EXTRAS, PostOptions};
 use crate::api::routes::Call;
 use bytes::Bytes;
 use futures_util::stream::once;
@@ -32,24 +32,24 @@ const TEXT: &str = "text";
 #[derive(Debug, PartialEq, Eq)]
 pub struct Posted {
     pub text: Text,
-    pub beside: Beside,
+    pub options: PostOptions,
     /// The names of fields that were ignored.
     pub ignored: BTreeSet<String>,
 }
 
 /// The parts of a body that one call uses.
 #[derive(Debug)]
-pub struct Sent {
+pub struct PostBody {
     pub text: Text,
-    pub beside: Beside,
+    pub options: PostOptions,
 }
 
 impl Posted {
     /// Keeps the fields that `call` reads, and adds the names of the others to `ignored`.
-    pub fn read_by(mut self, call: Call, ignored: &mut BTreeSet<String>) -> Sent {
+    pub fn read_by(mut self, call: Call, ignored: &mut BTreeSet<String>) -> PostBody {
         ignored.append(&mut self.ignored);
-        self.beside.keep_for(call, ignored);
-        Sent { text: self.text, beside: self.beside }
+        self.options.keep_for(call, ignored);
+        PostBody { text: self.text, options: self.options }
     }
 }
 
@@ -67,7 +67,7 @@ pub async fn parse(body: Bytes, kind: MediaType<'_>, bytes_max: usize) -> Result
         "" | FORM if text.is_empty() => Err(ApiError::Malformed(format!("the body is empty: {EXPECTED}"))),
         "" | FORM => form(&text),
         plain if plain.eq_ignore_ascii_case("text/plain") => {
-            Ok(Posted { text: Text::new(&text)?, beside: Beside::default(), ignored: BTreeSet::new() })
+            Ok(Posted { text: Text::new(&text)?, options: PostOptions::default(), ignored: BTreeSet::new() })
         }
         _ => Err(ApiError::UnsupportedMediaType(EXPECTED)),
     }
@@ -86,9 +86,9 @@ fn missing() -> Invalid {
 }
 
 fn object(json: &str) -> Result<Posted, ApiError> {
-    let Object { text, beside, ignored } = serde_json::from_str(json).map_err(|error| not_an_object(&error))?;
+    let Object { text, options, ignored } = serde_json::from_str(json).map_err(|error| not_an_object(&error))?;
     match text {
-        Some(Value::String(text)) => Ok(Posted { text: Text::new(&text)?, beside, ignored }),
+        Some(Value::String(text)) => Ok(Posted { text: Text::new(&text)?, options, ignored }),
         Some(_) => Err(Invalid::new(TEXT, "must be a string: 1 to 40000 characters").into()),
         None => Err(missing().into()),
     }
@@ -164,15 +164,15 @@ fn not_parts(error: &multer::Error) -> ApiError {
 #[derive(Default)]
 struct Fields {
     text: Option<String>,
-    beside: Beside,
+    options: PostOptions,
     ignored: BTreeSet<String>,
 }
 
 impl Fields {
     fn add(&mut self, name: String, value: impl FnOnce() -> Result<String, ApiError>) -> Result<(), ApiError> {
-        let known = Beside::field(&name);
+        let known = PostOptions::field(&name);
         let is_twice = match known {
-            Some(known) => self.beside.0.insert(known, Value::String(value()?)).is_some(),
+            Some(known) => self.options.0.insert(known, Value::String(value()?)).is_some(),
             None if name == TEXT => self.text.replace(value()?).is_some(),
             None => {
                 self.ignored.insert(name);
@@ -184,14 +184,14 @@ impl Fields {
 
     fn posted(self) -> Result<Posted, ApiError> {
         let text = self.text.ok_or_else(missing)?;
-        Ok(Posted { text: Text::new(&text)?, beside: self.beside, ignored: self.ignored })
+        Ok(Posted { text: Text::new(&text)?, options: self.options, ignored: self.ignored })
     }
 }
 
 /// The `text` of a JSON object, the other fields that some call reads, and the keys that no call reads.
 struct Object {
     text: Option<Value>,
-    beside: Beside,
+    options: PostOptions,
     ignored: BTreeSet<String>,
 }
 
@@ -214,16 +214,16 @@ impl<'de> Visitor<'de> for ObjectVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Object, A::Error> {
-        let (mut text, mut beside, mut keys) = (None, Beside::default(), BTreeSet::new());
+        let (mut text, mut options, mut keys) = (None, PostOptions::default(), BTreeSet::new());
         while let Some(key) = map.next_key::<Key<'de>>()? {
             if key.0 == TEXT && text.is_none() {
                 text = Some(map.next_value()?);
-            } else if let Some(known) = Beside::field(&key.0) {
+            } else if let Some(known) = PostOptions::field(&key.0) {
                 let value = match known {
                     EXTRAS => Value::String(map.next_value::<Box<RawValue>>()?.get().to_owned()),
                     _ => map.next_value()?,
                 };
-                beside.0.insert(known, value);
+                options.0.insert(known, value);
             } else {
                 map.next_value::<IgnoredAny>()?;
             }
@@ -231,7 +231,7 @@ impl<'de> Visitor<'de> for ObjectVisitor {
                 return Err(A::Error::custom("a key is given twice"));
             }
         }
-        let ignored = keys.into_iter().filter(|key| key.0 != TEXT && Beside::field(&key.0).is_none());
-        Ok(Object { text, beside, ignored: ignored.map(|key| key.0.into_owned()).collect() })
+        let ignored = keys.into_iter().filter(|key| key.0 != TEXT && PostOptions::field(&key.0).is_none());
+        Ok(Object { text, options, ignored: ignored.map(|key| key.0.into_owned()).collect() })
     }
 }

@@ -4,7 +4,7 @@
 //! others post. A cursor of another list is refused. A cursor replaces `before`, `after` and `order`.
 
 use crate::api::error::ApiError;
-use crate::api::{hex, instants, names, sought};
+use crate::api::{hex, instants, names, search_terms};
 use actix_web::web;
 use lockstep_protocol::feed::{NoPosition, Position};
 use lockstep_protocol::ids::Timestamp;
@@ -37,7 +37,7 @@ enum List {
 
 /// The events that a client subscribes to.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Wanted {
+pub struct EventFilter {
     /// None starts at the current position.
     pub after: Option<Position>,
     /// Only these channels. Empty for all.
@@ -147,7 +147,7 @@ pub fn file_name(query: &str) -> Result<FileName, ApiError> {
 /// `GET /v1/search`.
 pub fn search(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
-    let terms = sought::terms(parameters.get("q")?.unwrap_or_default())?;
+    let terms = search_terms::terms(parameters.get("q")?.unwrap_or_default())?;
     let page = parameters.page(&List::Search { terms: terms.clone() })?;
     if page.ascending {
         return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
@@ -225,7 +225,7 @@ pub fn audit(query: &str) -> Result<Query, ApiError> {
 
 /// `GET /v1/events` and `GET /v1/socket`. `last` is the position that a browser sends when it reconnects. It overrides
 /// `after`, which still has its old value in the URL.
-pub fn events(query: &str, last: Option<&str>) -> Result<Wanted, ApiError> {
+pub fn events(query: &str, last: Option<&str>) -> Result<EventFilter, ApiError> {
     let parameters = Parameters::of(query)?;
     let position =
         |name: &str, text: &str| text.parse().map_err(|error: NoPosition| Invalid::new(name, error.to_string()));
@@ -235,7 +235,7 @@ pub fn events(query: &str, last: Option<&str>) -> Result<Wanted, ApiError> {
     };
     let channels = parameters.0.iter().filter(|(name, _)| name == "channel").map(|(_, name)| names::channel(name));
     let has_events = parameters.flag("events")?.unwrap_or(true);
-    Ok(Wanted { after, channels: channels.collect::<Result<_, _>>()?, has_events })
+    Ok(EventFilter { after, channels: channels.collect::<Result<_, _>>()?, has_events })
 }
 
 /// `GET /v1/cluster/changes`.

@@ -64,7 +64,7 @@ pub enum Call {
 
 impl Call {
     /// Whether the call works over HTTP only.
-    pub fn is_of_http(self) -> bool {
+    pub fn is_http_only(self) -> bool {
         self.is_of_slack()
             || self.is_of_accounts()
             || matches!(self, Self::Metrics | Self::Events | Self::Socket | Self::Upload | Self::File)

@@ -5,7 +5,7 @@
 
 use crate::api::instants::now;
 use crate::api::names;
-use crate::api::pages::{Pages, Reading, Told};
+use crate::api::pages::{Pages, ReadResult, Reading};
 use crate::api::positions::Positions;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
@@ -44,14 +44,14 @@ pub struct ClientService {
     /// Whether the cluster is known to be closed. It is never opened again.
     is_closed: Arc<AtomicBool>,
     /// Whether the cluster has said if it is closed.
-    has_said: Arc<AtomicBool>,
+    is_access_known: Arc<AtomicBool>,
     /// Caches the owner and kind of each token. They never change, so entries are evicted only to save memory.
-    tokens: Arc<Mutex<HashMap<TokenHash, Known>>>,
+    tokens: Arc<Mutex<HashMap<TokenHash, CachedToken>>>,
     pub(super) positions: Positions,
 }
 
 /// A token that was looked up before.
-struct Known {
+struct CachedToken {
     token: Token,
     /// When the gateway last checked that the token's use is recorded.
     looked: Instant,
@@ -60,7 +60,7 @@ struct Known {
 /// The use of a token is recorded again after this time.
 const USE_PAUSE_US: u64 = 3_600_000_000;
 /// How often a gateway checks that a token's use is recorded. Another gateway may have recorded it.
-const LOOK_PAUSE: Duration = Duration::from_secs(600);
+const USE_CHECK_INTERVAL: Duration = Duration::from_secs(600);
 
 /// The pause between retries in `learn_access`.
 const LEARN_PAUSE: Duration = Duration::from_secs(5);
@@ -75,7 +75,7 @@ impl ClientService {
             pages: Arc::default(),
             is_leaving: Arc::default(),
             is_closed: Arc::default(),
-            has_said: Arc::default(),
+            is_access_known: Arc::default(),
             tokens: Arc::default(),
             positions: Positions::default(),
         }
@@ -92,7 +92,7 @@ impl ClientService {
     }
 
     /// Answers a query. Concurrent requests for the same page share one read. Needs an actix thread.
-    pub async fn read(&self, query: Query) -> Told {
+    pub async fn read(&self, query: Query) -> ReadResult {
         if !query.is_page() {
             return self.ask(query).await;
         }
@@ -100,12 +100,12 @@ impl ClientService {
         self.pages.get(query, async move |query| service.ask(query).await).await
     }
 
-    async fn ask(&self, query: Query) -> Told {
+    async fn ask(&self, query: Query) -> ReadResult {
         match self.gateway.call(ClientCall::Read(query.clone())).await {
             Answer::Read(found, receipt) => {
                 if let Found::Access { is_closed, .. } = &found {
                     self.is_closed.fetch_or(*is_closed, Ordering::Relaxed);
-                    self.has_said.store(true, Ordering::Relaxed);
+                    self.is_access_known.store(true, Ordering::Relaxed);
                 }
                 Ok(Arc::new(Reading::new(query, found, receipt)))
             }
@@ -130,7 +130,7 @@ impl ClientService {
 
     /// Whether the cluster is closed. Asks the cluster only if it has never answered.
     pub async fn learn_closed(&self) -> bool {
-        if !self.has_said.load(Ordering::Relaxed) {
+        if !self.is_access_known.load(Ordering::Relaxed) {
             let _ = self.ask(Query::Access).await; // The next caller asks again.
         }
         self.is_closed()
@@ -153,7 +153,7 @@ impl ClientService {
     pub fn known_token(&self, hash: &TokenHash) -> Option<Token> {
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         let known = tokens.get_mut(hash)?;
-        if known.looked.elapsed() > LOOK_PAUSE {
+        if known.looked.elapsed() > USE_CHECK_INTERVAL {
             known.looked = Instant::now();
             let (service, hash) = (self.clone(), *hash);
             actix_rt::spawn(async move {
@@ -167,7 +167,7 @@ impl ClientService {
 
     /// A token from the cache, or else from the cluster. Only the primary knows whether it is still valid. Needs an
     /// actix thread.
-    pub async fn whose(&self, hash: TokenHash) -> Result<Token, Failure> {
+    pub async fn resolve_token(&self, hash: TokenHash) -> Result<Token, Failure> {
         match self.known_token(&hash) {
             Some(token) => Ok(token),
             None => Box::pin(self.token(hash)).await, // Boxed to keep the usual future small.
@@ -186,7 +186,7 @@ impl ClientService {
         if tokens.len() >= TOKENS_MAX {
             tokens.clear();
         }
-        let known = Known { token: token.clone(), looked: Instant::now() };
+        let known = CachedToken { token: token.clone(), looked: Instant::now() };
         if tokens.insert(hash, known).is_none() {
             let (service, token) = (self.clone(), token.clone());
             actix_rt::spawn(async move { service.note_use(hash, &token).await });
@@ -220,13 +220,13 @@ impl ClientService {
 
     /// The last view changes, the newest last. Fails if no node answers.
     pub async fn view_changes(&self, limit: usize) -> Result<Vec<Change>, Failure> {
-        self.gateway.view_changes(limit).await.ok_or_else(nobody_leads)
+        self.gateway.view_changes(limit).await.ok_or_else(no_primary)
     }
 
     /// Fails if no primary is known, or if the gateway is about to stop.
     pub async fn ready(&self) -> Result<(), Failure> {
         let is_ready = !self.is_leaving.load(Ordering::Relaxed) && self.gateway.ready().await;
-        is_ready.then_some(()).ok_or_else(nobody_leads)
+        is_ready.then_some(()).ok_or_else(no_primary)
     }
 
     /// Makes `ready` fail from now on. Requests are still served.
@@ -235,6 +235,6 @@ impl ClientService {
     }
 }
 
-fn nobody_leads() -> Failure {
+fn no_primary() -> Failure {
     Failure::Operation(OperationError::NotPrimary { view: ViewNumber::default(), primary: None })
 }

@@ -7,9 +7,9 @@
 
 use crate::acceptor;
 use crate::api::caller::{self, Caller};
-use crate::api::calls::{self, Answered, Request};
+use crate::api::calls::{self, CallResult, Request};
 use crate::api::error::ApiError;
-use crate::api::events::{Subscription, Word};
+use crate::api::events::{StreamItem, Subscription};
 use crate::api::media_type::MediaType;
 use crate::api::rates::Sender;
 use crate::api::routes;
@@ -36,7 +36,7 @@ const REQUESTS_MAX: usize = 1_000;
 
 /// A request as the client sends it.
 #[derive(Deserialize)]
-struct Asked<'a> {
+struct SocketRequest<'a> {
     n: u64,
     #[serde(borrow, default)]
     method: Option<Cow<'a, str>>,
@@ -56,7 +56,7 @@ struct Socket {
     sender: Sender,
     session: Session,
     events: Option<Subscription>,
-    under_way: FuturesUnordered<LocalBoxFuture<'static, ByteString>>,
+    in_flight: FuturesUnordered<LocalBoxFuture<'static, ByteString>>,
 }
 
 pub async fn open(api: &Api, request: &HttpRequest, body: web::Payload) -> Result<HttpResponse, ApiError> {
@@ -72,9 +72,9 @@ pub async fn open(api: &Api, request: &HttpRequest, body: web::Payload) -> Resul
         .map_err(|error| ApiError::Malformed(format!("this path is for web sockets: {error}")))?;
     let bytes_max = api.limits.body_bytes_max;
     let frames = frames.max_frame_size(bytes_max).aggregate_continuations().max_continuation_size(bytes_max);
-    let socket = Socket { api: api.clone(), caller, sender, session, events, under_way: FuturesUnordered::new() };
+    let socket = Socket { api: api.clone(), caller, sender, session, events, in_flight: FuturesUnordered::new() };
     actix_rt::spawn(socket.serve(frames));
-    Ok(response.map_body(|_, body| acceptor::living(body)).map_into_boxed_body())
+    Ok(response.map_body(|_, body| acceptor::keep_alive(body)).map_into_boxed_body())
 }
 
 impl Socket {
@@ -92,13 +92,13 @@ impl Socket {
             "page": page::version(),
         });
         self.session.text(hello.to_string()).await?;
-        let mut words = Vec::new();
+        let mut items = Vec::new();
         loop {
             tokio::select! {
-                frame = frames.next(), if self.under_way.len() < REQUESTS_MAX => match frame {
-                    Some(Ok(AggregatedMessage::Text(text))) => self.under_way.push(self.ask(text)),
+                frame = frames.next(), if self.in_flight.len() < REQUESTS_MAX => match frame {
+                    Some(Ok(AggregatedMessage::Text(text))) => self.in_flight.push(self.ask(text)),
                     Some(Ok(AggregatedMessage::Binary(bytes))) => match ByteString::try_from(bytes) {
-                        Ok(text) => self.under_way.push(self.ask(text)),
+                        Ok(text) => self.in_flight.push(self.ask(text)),
                         Err(_) => return Ok(Some(CloseCode::Invalid.into())),
                     },
                     Some(Ok(AggregatedMessage::Ping(asked))) => self.session.pong(&asked).await?,
@@ -106,14 +106,14 @@ impl Socket {
                     Some(Ok(AggregatedMessage::Close(_))) | None => return Ok(None),
                     Some(Err(_)) => return Ok(Some(CloseCode::Protocol.into())),
                 },
-                Some(answer) = self.under_way.next() => self.session.text(answer).await?,
-                () = next(&mut self.events, &mut words) => {
-                    for word in words.drain(..) {
-                        self.session.text(word.message()).await?;
-                        match word {
-                            Word::Stopping => return Ok(Some(CloseCode::Away.into())),
-                            Word::SignedOut => return Ok(Some(CloseCode::Policy.into())),
-                            Word::Event(_) | Word::Position(_) | Word::Reset(_) => {}
+                Some(answer) = self.in_flight.next() => self.session.text(answer).await?,
+                () = next(&mut self.events, &mut items) => {
+                    for item in items.drain(..) {
+                        self.session.text(item.message()).await?;
+                        match item {
+                            StreamItem::Stopping => return Ok(Some(CloseCode::Away.into())),
+                            StreamItem::SignedOut => return Ok(Some(CloseCode::Policy.into())),
+                            StreamItem::Event(_) | StreamItem::Position(_) | StreamItem::Reset(_) => {}
                         }
                     }
                 }
@@ -127,16 +127,16 @@ impl Socket {
     }
 }
 
-async fn next(events: &mut Option<Subscription>, words: &mut Vec<Word>) {
+async fn next(events: &mut Option<Subscription>, items: &mut Vec<StreamItem>) {
     match events {
-        Some(events) => events.next(words).await,
+        Some(events) => events.next(items).await,
         None => std::future::pending().await,
     }
 }
 
 async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str) -> ByteString {
     let begun = Instant::now();
-    let asked: Asked<'_> = match serde_json::from_str(text) {
+    let asked: SocketRequest<'_> = match serde_json::from_str(text) {
         Ok(asked) => asked,
         Err(error) => {
             let reason = format!(
@@ -148,7 +148,7 @@ async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str
     let mut ignored = BTreeSet::new();
     let counted = if api.rates.is_on(api.service.is_closed()) { api.rates.count(sender, begun) } else { Ok(()) };
     let (route, answered) = match counted {
-        Ok(()) => carry_out(api, caller, &asked, &mut ignored).await,
+        Ok(()) => execute(api, caller, &asked, &mut ignored).await,
         Err(error) => (None, Err(error)),
     };
     let status = answered.as_ref().map_or_else(ApiError::status, |reply| reply.status);
@@ -157,12 +157,12 @@ async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str
 }
 
 /// Executes the request. Also returns its index in the table of routes.
-async fn carry_out(
+async fn execute(
     api: &ClientApi,
     caller: &Caller<'_>,
-    asked: &Asked<'_>,
+    asked: &SocketRequest<'_>,
     ignored: &mut BTreeSet<String>,
-) -> (Option<usize>, Answered) {
+) -> (Option<usize>, CallResult) {
     let (path, query) = asked.path.split_once('?').unwrap_or((&asked.path, ""));
     let method = asked.method.as_deref().unwrap_or("GET").to_ascii_uppercase();
     let Some(found) = method.parse().ok().and_then(|method| routes::find(&method, path)) else {
@@ -170,7 +170,7 @@ async fn carry_out(
         return (None, Err(error));
     };
     let index = Some(found.index);
-    if found.route.call.is_of_http() {
+    if found.route.call.is_http_only() {
         return (index, Err(ApiError::Malformed("this call works over HTTP only".to_owned())));
     }
     match ignored::before_the_body(found.route, query, asked.body.is_some()) {
@@ -187,7 +187,7 @@ async fn carry_out(
 }
 
 /// An answer with the same body as over HTTP. The status and the headers become fields.
-fn message(n: Option<u64>, answered: &Answered, ignored: &BTreeSet<String>) -> ByteString {
+fn message(n: Option<u64>, answered: &CallResult, ignored: &BTreeSet<String>) -> ByteString {
     let mut text = String::with_capacity(answered.as_ref().map_or(512, |reply| reply.json.len() + 128));
     text.push_str(r#"{"type":"answer""#);
     let mut field = |name: &str, value: u64| {

@@ -15,12 +15,12 @@ use crate::api::media_type::MediaType;
 use crate::api::names::{KEY_HEADER, fresh_key, single};
 use crate::api::origins::Origins;
 use crate::api::passwords::Passwords;
-use crate::api::posted::Sent;
+use crate::api::posted::PostBody;
 use crate::api::proxies::Proxies;
 use crate::api::rates::{Rates, Sender};
 use crate::api::routes::{self, Call, Match};
 use crate::api::service::ClientService;
-use crate::api::slack::refused::Refused;
+use crate::api::slack::refused::SlackError;
 use crate::api::slack::tickets::Tickets;
 use crate::api::slack::{self, webhook};
 use crate::api::{accounts, body, files, posted, session, socket, web as page};
@@ -141,7 +141,7 @@ async fn serve(api: Api, request: HttpRequest, body: web::Payload) -> HttpRespon
 /// An error in the form that the client of this call knows.
 fn refusal(call: Option<Call>, error: ApiError) -> HttpResponse {
     match call {
-        Some(Call::Slack) => Refused::from(error).response(),
+        Some(Call::Slack) => SlackError::from(error).response(),
         Some(Call::Webhook) => webhook::refusal(&error.into()),
         _ => error.error_response(),
     }
@@ -181,7 +181,7 @@ async fn answer(
     let Some(found) = found else { return no_route(api, request) };
     let has_body = announced_bytes(request) > 0;
     let ignored = RefCell::new(ignored::before_the_body(found.route, request.query_string(), has_body)?);
-    if found.route.call.is_of_http() {
+    if found.route.call.is_http_only() {
         return Box::pin(of_http(api, request, &found, body)).await;
     }
     let caller = caller(api, request, &found).await?;
@@ -189,11 +189,11 @@ async fn answer(
     let request = without_body(api, request, &found, &caller)?;
     let answered = calls::answer(&api.service, found.route.call, request, text).await;
     let mut response = answered.map_or_else(|error| error.error_response(), response);
-    tell_ignored(&mut response, &ignored.into_inner());
+    add_ignored_header(&mut response, &ignored.into_inner());
     Ok(response)
 }
 
-fn tell_ignored(response: &mut HttpResponse, names: &BTreeSet<String>) {
+fn add_ignored_header(response: &mut HttpResponse, names: &BTreeSet<String>) {
     if let Some(names) = ignored::header(names) {
         response.headers_mut().insert(IGNORED, names);
     }
@@ -265,7 +265,7 @@ async fn text(
     request: &HttpRequest,
     (call, body): (Call, web::Payload),
     ignored: &RefCell<BTreeSet<String>>,
-) -> Result<Sent, ApiError> {
+) -> Result<PostBody, ApiError> {
     let kind = request.headers().get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
     let kind = MediaType(kind.unwrap_or_default());
     api.origins.check(request.headers(), kind)?;

@@ -3,7 +3,7 @@
 use super::markup::without_tokens;
 use super::walk::Walk;
 use super::{OURS, UPLOADS, strings, text};
-use crate::api::beside;
+use crate::api::post_options;
 use crate::api::slack::content::Content;
 use crate::api::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
@@ -107,7 +107,7 @@ fn own_content(record: &Value) -> Option<(Text, Option<Extras>)> {
         return Some((Text::deleted(), None));
     }
     let text = Text::new(ours["text"].as_str().or(record["text"].as_str())?).ok()?;
-    Some((text, ours["extras"].as_str().and_then(|extras| beside::extras(extras).ok())))
+    Some((text, ours["extras"].as_str().and_then(|extras| post_options::extras(extras).ok())))
 }
 
 impl<'a> Reader<'a> {
@@ -227,7 +227,7 @@ impl<'a> Reader<'a> {
                 || extras.as_ref().is_some_and(|extras| extras[part].is_array())
         };
         let is_whole = is_kept("blocks") && is_kept("attachments");
-        let extras = extras.and_then(|extras| beside::extras(&extras.to_string()).ok());
+        let extras = extras.and_then(|extras| post_options::extras(&extras.to_string()).ok());
         if is_rich && !(is_whole && extras.is_some()) {
             self.walk
                 .report

@@ -28,14 +28,14 @@ const DAY_BYTES_MAX: usize = 8 << 20;
 
 /// Why an archive could not be written.
 #[derive(Debug, thiserror::Error)]
-pub enum Unwritten {
+pub enum ExportError {
     #[error("the file cannot be written: {0}")]
     File(#[from] io::Error),
     #[error(transparent)]
     Table(#[from] TableError),
 }
 
-impl From<zip::result::ZipError> for Unwritten {
+impl From<zip::result::ZipError> for ExportError {
     fn from(error: zip::result::ZipError) -> Self {
         Self::File(error.into())
     }
@@ -67,8 +67,8 @@ struct Channel<'c> {
 fn walk<K: ReadKv>(
     kv: &K,
     query: impl Fn(Page) -> Query,
-    mut visit: impl FnMut(MessageRef<'_>, &[Note]) -> Result<(), Unwritten>,
-) -> Result<(), Unwritten> {
+    mut visit: impl FnMut(MessageRef<'_>, &[Note]) -> Result<(), ExportError>,
+) -> Result<(), ExportError> {
     let mut page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
     loop {
         let Ok(found) = export::see(kv, &query(page))? else { return Ok(()) };
@@ -93,19 +93,19 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         Self { kv, zip: ZipWriter::new(BufWriter::new(file)), users: BTreeSet::new(), me, messages: 0 }
     }
 
-    fn put(&mut self, path: &str, json: &impl serde::Serialize) -> Result<(), Unwritten> {
+    fn put(&mut self, path: &str, json: &impl serde::Serialize) -> Result<(), ExportError> {
         self.zip.start_file(path, SimpleFileOptions::default())?;
         serde_json::to_writer_pretty(&mut self.zip, json).map_err(io::Error::from)?;
         Ok(())
     }
 
     /// An imported message keeps the `ts` of its source.
-    fn ts(&self, channel: &ChannelName, id: Timestamp, notes: &[Note]) -> Result<Timestamp, Unwritten> {
+    fn ts(&self, channel: &ChannelName, id: Timestamp, notes: &[Note]) -> Result<Timestamp, ExportError> {
         Ok(export::imported_at(self.kv, (channel, id), notes)?.unwrap_or(id))
     }
 
     /// Writes these channels with their messages, and then the lists.
-    pub fn write(mut self, channels: &[Listed]) -> Result<u64, Unwritten> {
+    pub fn write(mut self, channels: &[Listed]) -> Result<u64, ExportError> {
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
         for Listed { channel, details, members } in channels {
@@ -135,7 +135,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         Ok(self.messages)
     }
 
-    fn channel(&mut self, name: &ChannelName) -> Result<(), Unwritten> {
+    fn channel(&mut self, name: &ChannelName) -> Result<(), ExportError> {
         let mut channel = Channel { name, day: 0, messages: Vec::new(), threads: BTreeMap::new() };
         let kv = self.kv;
         walk(
@@ -146,7 +146,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         self.end_day(&mut channel)
     }
 
-    fn end_day(&mut self, channel: &mut Channel<'_>) -> Result<(), Unwritten> {
+    fn end_day(&mut self, channel: &mut Channel<'_>) -> Result<(), ExportError> {
         if channel.messages.is_empty() {
             return Ok(());
         }
@@ -156,7 +156,12 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         Ok(self.zip.write_all(&std::mem::take(&mut channel.messages))?)
     }
 
-    fn message(&mut self, channel: &mut Channel<'_>, message: MessageRef<'_>, notes: &[Note]) -> Result<(), Unwritten> {
+    fn message(
+        &mut self,
+        channel: &mut Channel<'_>,
+        message: MessageRef<'_>,
+        notes: &[Note],
+    ) -> Result<(), ExportError> {
         let ts = self.ts(channel.name, message.id, notes)?;
         let Some(mut json) = (View { me: &self.me, url: "" }).message(message, notes) else { return Ok(()) };
         if ts.0 / DAY_US > channel.day || channel.messages.len() > DAY_BYTES_MAX {
@@ -198,7 +203,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     }
 
     /// Writes the contents of a message's files. `shown` lists them with Slack's ids.
-    fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), Unwritten> {
+    fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), ExportError> {
         for (position, Attached { id, info }) in files.iter().enumerate() {
             let mut content = Vec::new();
             while let Ok(Found::FilePart(part)) = export::see(self.kv, &Query::FilePart(*id, content.len() as u32))? {
@@ -222,7 +227,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         json: &mut Value,
         (channel, id): (&ChannelName, Timestamp),
         ts: Timestamp,
-    ) -> Result<(), Unwritten> {
+    ) -> Result<(), ExportError> {
         let (mut replies, mut users, mut latest) = (Vec::new(), BTreeSet::new(), ts);
         let kv = self.kv;
         walk(
@@ -250,7 +255,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
 }
 
 /// Writes the messages of these channels as lines of JSON, each as our own API shows it.
-pub fn lines<K: ReadKv>(kv: &K, file: File, channels: &[Listed]) -> Result<u64, Unwritten> {
+pub fn lines<K: ReadKv>(kv: &K, file: File, channels: &[Listed]) -> Result<u64, ExportError> {
     let (mut out, mut count) = (BufWriter::new(file), 0);
     for Listed { channel, .. } in channels {
         let query = |page| Query::History { channel: channel.name.clone(), page };

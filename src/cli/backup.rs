@@ -10,7 +10,7 @@ use super::verify::{last_applied, places};
 use super::{Failure, block_on};
 use crate::api::instants::now;
 use crate::api::json::instant;
-use crate::backup::{Summary, Unusable, Writer, read};
+use crate::backup::{BackupError, Summary, Writer, read};
 use clap::{Args, Subcommand};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_lab::typed_path;
@@ -61,8 +61,8 @@ enum BackupCommand {
     },
 }
 
-impl From<Unusable> for Failure {
-    fn from(error: Unusable) -> Self {
+impl From<BackupError> for Failure {
+    fn from(error: BackupError) -> Self {
         Self::new(error.to_string())
     }
 }
@@ -72,7 +72,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     let Backup { what, file, since, config, json } = arguments;
     if let Some(BackupCommand::Check { file }) = what {
         let summary = read(file, |_| Ok::<_, Failure>(()))?;
-        print(*json, &summary_json(&summary), [format!("{} is whole: {}", file.display(), told(&summary))]);
+        print(*json, &summary_json(&summary), [format!("{} is whole: {}", file.display(), describe(&summary))]);
         return Ok(ExitCode::SUCCESS);
     }
     let (Some(file), Some(config)) = (file, config) else { return Err(Failure::new("name a file and the settings")) };
@@ -80,7 +80,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     let (summary, bytes) = block_on(async { Source::freeze(config).await?.copy_to(file, since.as_ref()).await })?;
     let mut answer = summary_json(&summary);
     answer["bytes"] = json!(bytes);
-    let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, told(&summary))];
+    let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, describe(&summary))];
     if since.is_some() && summary.head.since.is_none() {
         lines.push("The log does not reach back to the earlier backup, so this one is whole.".into());
     }
@@ -89,7 +89,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
 }
 
 /// Describes a backup for people.
-pub fn told(Summary { head, end }: &Summary) -> String {
+pub fn describe(Summary { head, end }: &Summary) -> String {
     let what = match head.since {
         Some((index, _)) => format!("the changes after entry {index}"),
         None => "everything".to_owned(),
@@ -214,7 +214,7 @@ fn another() -> Failure {
 }
 
 /// Compresses and writes on a thread of its own, while the next part is on its way.
-fn write_aside(mut writer: Writer) -> (SyncSender<Record>, JoinHandle<Result<Writer, Unusable>>) {
+fn write_aside(mut writer: Writer) -> (SyncSender<Record>, JoinHandle<Result<Writer, BackupError>>) {
     let (parts, queue) = sync_channel(PARTS_MAX);
     let thread = std::thread::spawn(move || {
         queue.iter().try_for_each(|record| writer.put(&record))?;

@@ -35,7 +35,7 @@ const ANSWER: Duration = Duration::from_secs(3);
 /// The handle of the first admin.
 const ADMIN: &str = "admin";
 /// The polling interval.
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -135,7 +135,7 @@ async fn serve(layout: &Layout, children: &mut Children, has_accounts: bool) -> 
         if children.is_empty() {
             return Err(Failure::new("every process has ended"));
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -158,7 +158,7 @@ async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<()
         if client(gateway)?.is_ready().await {
             waited_for.pop();
         } else {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
     Ok(())
@@ -178,7 +178,7 @@ async fn wait_until_joined(layout: &Layout, operator: &Operator) -> usize {
         if joined >= layout.node_count() || begun.elapsed() > JOIN {
             return joined;
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

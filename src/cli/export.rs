@@ -8,7 +8,7 @@ use super::backup::Source;
 use super::people::print;
 use super::restore::Target;
 use super::{Failure, block_on};
-use crate::archive::writer::{Unwritten, Writer, lines};
+use crate::archive::writer::{ExportError, Writer, lines};
 use crate::backup::folder_of;
 use clap::{Args, Subcommand};
 use lockstep_lab::typed_path;
@@ -32,13 +32,13 @@ pub struct Export {
 #[derive(Debug, Subcommand)]
 enum ExportCommand {
     /// A zip as Slack's export makes it. `lockstep import slack` reads it without loss
-    Slack(Wanted),
+    Slack(ExportArguments),
     /// A line of JSON for each message, as the HTTP API shows it
-    Jsonl(Wanted),
+    Jsonl(ExportArguments),
 }
 
 #[derive(Debug, Args)]
-struct Wanted {
+struct ExportArguments {
     /// The file to write
     #[arg(value_parser = typed_path())]
     file: PathBuf,
@@ -56,8 +56,8 @@ struct Wanted {
     json: bool,
 }
 
-impl From<Unwritten> for Failure {
-    fn from(error: Unwritten) -> Self {
+impl From<ExportError> for Failure {
+    fn from(error: ExportError) -> Self {
         Self::new(error.to_string())
     }
 }
@@ -78,11 +78,11 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn write(what: &ExportCommand, wanted: &Wanted, file: File) -> Result<(usize, u64), Failure> {
+fn write(what: &ExportCommand, wanted: &ExportArguments, file: File) -> Result<(usize, u64), Failure> {
     // Beside the file, because the system's folder for temporary files is often in memory.
     let mut copy = tempfile::Builder::new();
     let copy = copy.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
-    let copy = copy.tempdir_in(folder_of(&wanted.file)).map_err(Unwritten::File)?;
+    let copy = copy.tempdir_in(folder_of(&wanted.file)).map_err(ExportError::File)?;
     let mut target = copy_to(copy.path(), &wanted.config)?;
     let kv = target.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;

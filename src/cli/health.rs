@@ -58,10 +58,10 @@ async fn node(listen: SocketAddr, key: PeerKey) -> Result<String, Failure> {
     let asked = CallClient::new(&key, "health", None).leading(&address, ViewNumber(u64::MAX));
     let answer = tokio::time::timeout(PATIENCE, asked).await;
     let answer = answer.map_err(|_| Failure::new(format!("{address}: no answer in {} s", PATIENCE.as_secs())))?;
-    told(&answer.map_err(|error| Failure::new(format!("{address}: {error}")))?)
+    describe(&answer.map_err(|error| Failure::new(format!("{address}: {error}")))?)
 }
 
-fn told(leading: &Leading) -> Result<String, Failure> {
+fn describe(leading: &Leading) -> Result<String, Failure> {
     match (leading.cluster, leading.serving) {
         (Some(cluster), Some(view)) => Ok(format!("of cluster {cluster}, primary in view {view}")),
         (Some(cluster), None) => Ok(format!("of cluster {cluster}, not the primary")),
@@ -95,10 +95,10 @@ mod tests {
     #[test]
     fn a_node_is_well_once_it_belongs_to_a_cluster() {
         let mut leading = Leading::default();
-        assert!(told(&leading).is_err());
+        assert!(describe(&leading).is_err());
         leading.cluster = Some(ClusterId(7));
-        assert!(told(&leading).is_ok_and(|text| text.ends_with("not the primary")));
+        assert!(describe(&leading).is_ok_and(|text| text.ends_with("not the primary")));
         leading.serving = Some(ViewNumber(3));
-        assert!(told(&leading).is_ok_and(|text| text.ends_with("primary in view 3")));
+        assert!(describe(&leading).is_ok_and(|text| text.ends_with("primary in view 3")));
     }
 }

@@ -28,20 +28,20 @@ pub struct Arguments {
     dir: PathBuf,
     /// The hosts of the data nodes, with commas between them. Several on one host need ports, such as 10.0.0.1:7102
     #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = place(NODE_PORT))]
-    nodes: Vec<Place>,
+    nodes: Vec<Endpoint>,
     /// The hosts of the gateways. Clients use port 8080, or the one that is given
     #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = place(CLIENT_PORT))]
-    gateways: Vec<Place>,
+    gateways: Vec<Endpoint>,
 }
 
 /// Where a process runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Place {
+struct Endpoint {
     host: String,
     port: u16,
 }
 
-impl Place {
+impl Endpoint {
     /// The listen address. A host name gives the wildcard address, because it may stand for several addresses of the
     /// machine.
     fn listen(&self, port: u16) -> String {
@@ -57,7 +57,7 @@ impl Place {
     }
 }
 
-fn place(default: u16) -> impl Fn(&str) -> Result<Place, String> + Clone + Send + Sync + 'static {
+fn place(default: u16) -> impl Fn(&str) -> Result<Endpoint, String> + Clone + Send + Sync + 'static {
     move |typed| {
         let typed = typed.trim();
         let url = url::Url::parse(&format!("http://{typed}")).ok().filter(|url| url.path() == "/");
@@ -67,7 +67,7 @@ fn place(default: u16) -> impl Fn(&str) -> Result<Place, String> + Clone + Send 
             Some((_, port)) if !port.contains(']') => port.parse().map_err(|_| format!("{port:?} is no port"))?,
             _ => default,
         };
-        Ok(Place { host: host.trim_matches(['[', ']']).to_owned(), port })
+        Ok(Endpoint { host: host.trim_matches(['[', ']']).to_owned(), port })
     }
 }
 
@@ -75,7 +75,7 @@ fn place(default: u16) -> impl Fn(&str) -> Result<Place, String> + Clone + Send 
 struct Member {
     name: String,
     command: &'static str,
-    place: Place,
+    place: Endpoint,
     own: String,
 }
 
@@ -110,10 +110,11 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn refuse_doubles(nodes: &[Place], gateways: &[Place]) -> Result<(), Failure> {
-    let witnesses =
-        gateways.iter().map(|gateway| Place { port: gateway.port.saturating_add(WITNESS_OFFSET), ..gateway.clone() });
-    let mut all: Vec<Place> = nodes.iter().chain(gateways).cloned().chain(witnesses).collect();
+fn refuse_doubles(nodes: &[Endpoint], gateways: &[Endpoint]) -> Result<(), Failure> {
+    let witnesses = gateways
+        .iter()
+        .map(|gateway| Endpoint { port: gateway.port.saturating_add(WITNESS_OFFSET), ..gateway.clone() });
+    let mut all: Vec<Endpoint> = nodes.iter().chain(gateways).cloned().chain(witnesses).collect();
     while let Some(one) = all.pop() {
         if all.contains(&one) {
             let address = one.address(one.port);
@@ -126,8 +127,8 @@ fn refuse_doubles(nodes: &[Place], gateways: &[Place]) -> Result<(), Failure> {
     Ok(())
 }
 
-fn members(dir: &Path, nodes: &[Place], gateways: &[Place]) -> Vec<Member> {
-    let node = |(id, place): (u32, &Place)| {
+fn members(dir: &Path, nodes: &[Endpoint], gateways: &[Endpoint]) -> Vec<Member> {
+    let node = |(id, place): (u32, &Endpoint)| {
         let name = format!("node-{id}");
         let own = format!(
             "[node]\nid = {id}\ndata_dir = {:?}\nlisten = {:?}\naddress = {:?}\n",
@@ -137,7 +138,7 @@ fn members(dir: &Path, nodes: &[Place], gateways: &[Place]) -> Vec<Member> {
         );
         Member { name, command: "node", place: place.clone(), own }
     };
-    let gateway = |(number, place): (u32, &Place)| {
+    let gateway = |(number, place): (u32, &Endpoint)| {
         let (name, witness) = (format!("gateway-{number}"), place.port.saturating_add(WITNESS_OFFSET));
         let folder = dir.join(&name);
         let own = format!(

@@ -29,7 +29,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// The polling interval while a node leaves.
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long the node itself may take to answer.
 const NODE_PATIENCE: Duration = Duration::from_secs(5);
@@ -213,7 +213,7 @@ impl Operator {
                 let waited = self.patience.as_secs();
                 return Err(Failure::new(format!("{voter} is in the view still, after {waited} s: {else_what}")));
             }
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }

@@ -36,7 +36,7 @@ pub struct Arguments {
 }
 
 /// Replaces the text while the rest of the command line is parsed. No real argument can contain NUL.
-const PLACE: &str = "\0";
+const PLACEHOLDER: &str = "\0";
 
 /// Parses a refused command line again, and takes an argument that looks like a flag as the text. So
 /// `post general --json` posts `--json`.
@@ -44,9 +44,9 @@ pub fn read_again(typed: &[OsString]) -> Option<Arguments> {
     let may_be_text = |place: &usize| typed[*place].as_encoded_bytes().starts_with(b"-") && !is_help(&typed[*place]);
     (2..typed.len()).rev().filter(may_be_text).find_map(|place| {
         let mut typed = typed.to_vec();
-        let text = std::mem::replace(&mut typed[place], PLACE.into()).into_string().ok()?;
+        let text = std::mem::replace(&mut typed[place], PLACEHOLDER.into()).into_string().ok()?;
         let Command::Post(arguments) = CommandLine::try_parse_from(typed).ok()?.command else { return None };
-        (arguments.text == PLACE).then_some(Arguments { text, ..arguments })
+        (arguments.text == PLACEHOLDER).then_some(Arguments { text, ..arguments })
     })
 }
 

@@ -55,7 +55,7 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
 
 fn exit_code(stopped: Stopped) -> ExitCode {
     match stopped {
-        Stopped::Told => ExitCode::SUCCESS,
+        Stopped::Signal => ExitCode::SUCCESS,
         Stopped::Removed => ExitCode::from(EXIT_REMOVED),
     }
 }

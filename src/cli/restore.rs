@@ -3,7 +3,7 @@
 //! The data is written to a folder inside the data directory, which may be a mount point, and moved when it is whole.
 
 use super::Failure;
-use super::backup::told;
+use super::backup::describe;
 use super::people::print;
 use super::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
 use crate::backup::{Summary, read};
@@ -51,7 +51,7 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     Engine::relocate(&draft, place).map_err(StorageError::from)?;
     remove(&draft)?;
     let lines = [
-        format!("{} has {}.", place.display(), told(&last)),
+        format!("{} has {}.", place.display(), describe(&last)),
         format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
         "Then start the other data nodes, each with an empty data directory.".to_owned(),
     ];

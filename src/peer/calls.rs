@@ -272,21 +272,21 @@ impl Route {
         self.waiting.borrow_mut().push_back(Waiting { call, known, reply });
         if self.flights.get() < FLIGHTS_MAX {
             self.flights.set(self.flights.get() + 1);
-            actix_rt::spawn(self.fly());
+            actix_rt::spawn(self.send_batches());
         }
         answered.map(|reply| reply.unwrap_or(Err(CallFailed::Lost)))
     }
 
     /// Sends batches until the queue is empty.
-    async fn fly(self: Rc<Self>) {
-        while let Some((request, replies)) = self.board() {
+    async fn send_batches(self: Rc<Self>) {
+        while let Some((request, replies)) = self.next_batch() {
             self.take(request, replies).await;
         }
         self.flights.set(self.flights.get().saturating_sub(1));
     }
 
     /// Takes the next batch from the queue. Drops calls whose callers have gone.
-    fn board(&self) -> Option<(CallRequest, Vec<oneshot::Sender<Reply>>)> {
+    fn next_batch(&self) -> Option<(CallRequest, Vec<oneshot::Sender<Reply>>)> {
         let mut waiting = self.waiting.borrow_mut();
         let mut request = CallRequest { known: ViewNumber(u64::MAX), calls: Vec::new() };
         let mut replies = Vec::new();

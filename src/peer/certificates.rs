@@ -20,7 +20,7 @@ pub const CERTIFICATES_HEADER: &str = "lockstep-certificates";
 const PORTS: [&str; 2] = ["clients", "peers"];
 
 /// How long a gateway's report stays valid. This is longer than the largest `gateway.refresh_ms`.
-const LATELY: Duration = Duration::from_secs(900);
+const REPORT_LIFETIME: Duration = Duration::from_secs(900);
 
 /// The most gateways that are remembered. A caller with the secret could make up any number.
 const NAMES_MAX: usize = 1_000;
@@ -72,7 +72,7 @@ impl HeardCertificates {
         };
         let ends: Vec<_> = said.split(',').filter_map(one).take(PORTS.len()).collect();
         let mut heard = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        heard.retain(|_, (at, _)| at.elapsed() < LATELY);
+        heard.retain(|_, (at, _)| at.elapsed() < REPORT_LIFETIME);
         if ends.is_empty() {
             heard.remove(name);
         } else if heard.len() < NAMES_MAX || heard.contains_key(name) {
@@ -80,10 +80,10 @@ impl HeardCertificates {
         }
     }
 
-    /// All certificates that were reported within `LATELY`.
+    /// All certificates that were reported within `REPORT_LIFETIME`.
     pub fn lately(&self) -> Vec<CertificateSeen> {
         let heard = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let lately = heard.values().filter(|(at, _)| at.elapsed() < LATELY);
+        let lately = heard.values().filter(|(at, _)| at.elapsed() < REPORT_LIFETIME);
         lately.flat_map(|(_, ends)| ends).cloned().collect()
     }
 }

@@ -5,7 +5,7 @@
 //! `cluster.tls_required`, which forbids plain connections.
 
 use crate::acceptor::tls::{Plain, Tls};
-use crate::tls::{Renewed, TlsFiles};
+use crate::tls::{Reloadable, TlsFiles};
 use actix_rt::net::{ActixStream, Ready, TcpStream};
 use std::collections::HashMap;
 use std::io::{self, Error, ErrorKind};
@@ -31,7 +31,7 @@ pub struct PeerKey {
 
 struct PeerTls {
     server: Arc<Tls>,
-    client: Renewed<ClientConfig>,
+    client: Reloadable<ClientConfig>,
     is_required: bool,
     /// The time of each peer's last failed handshake.
     plain: Mutex<HashMap<String, Instant>>,
@@ -42,7 +42,7 @@ impl PeerKey {
         let tls = |files: &TlsFiles| {
             let plain = if is_required { Plain::Never } else { Plain::Always };
             let server = Arc::new(Tls::read(files, plain)?);
-            let client = Renewed::read(files, TlsFiles::client)?;
+            let client = Reloadable::read(files, TlsFiles::client)?;
             Ok::<_, String>(Arc::new(PeerTls { server, client, is_required, plain: Mutex::default() }))
         };
         Ok(Self { secret: secret.into(), tls: files.map(tls).transpose()? })

@@ -59,7 +59,7 @@ const REFUSED_PAUSE: Duration = Duration::from_millis(25);
 const LOSSES_PER_LINE: u64 = 1_000;
 
 /// Receives reports of network failures.
-pub trait HearsNetwork: Send + Sync {
+pub trait NetworkObserver: Send + Sync {
     /// A connection to this address was refused or reset.
     fn unreachable(&self, address: &Address);
 
@@ -68,7 +68,7 @@ pub trait HearsNetwork: Send + Sync {
 }
 
 /// Reports are dropped until the node runs.
-impl HearsNetwork for OnceLock<Node> {
+impl NetworkObserver for OnceLock<Node> {
     fn unreachable(&self, address: &Address) {
         if let Some(node) = self.get() {
             node.unreachable(address);
@@ -94,17 +94,22 @@ pub struct PeerClient {
 struct LaneContext {
     key: PeerKey,
     own_name: String,
-    hears: Arc<dyn HearsNetwork>,
+    observer: Arc<dyn NetworkObserver>,
     refusals: Refusals,
     letters: Arc<LetterFigures>,
 }
 
 impl PeerClient {
-    /// Reports network failures to `hears`. The tasks run on `arbiters`.
-    pub fn new(key: impl Into<PeerKey>, own_name: &str, hears: Arc<dyn HearsNetwork>, arbiters: Arbiters) -> Arc<Self> {
+    /// Reports network failures to `observer`. The tasks run on `arbiters`.
+    pub fn new(
+        key: impl Into<PeerKey>,
+        own_name: &str,
+        observer: Arc<dyn NetworkObserver>,
+        arbiters: Arbiters,
+    ) -> Arc<Self> {
         let (key, own_name) = (key.into(), own_name.to_owned());
         let context =
-            Arc::new(LaneContext { key, own_name, hears, refusals: Refusals::default(), letters: Arc::default() });
+            Arc::new(LaneContext { key, own_name, observer, refusals: Refusals::default(), letters: Arc::default() });
         let (watched, watching) = watch::channel(None);
         let keeper = context.clone();
         arbiters.vital.spawn_fn(move || {
@@ -250,7 +255,7 @@ impl LaneTask {
         match posted {
             Ok(_) => return true,
             Err(PostFailed::Refused | PostFailed::Broken) => {
-                self.context.hears.unreachable(&self.to);
+                self.context.observer.unreachable(&self.to);
                 sleep(REFUSED_PAUSE).await;
             }
             Err(PostFailed::Silent | PostFailed::NotReady) => {
@@ -343,10 +348,10 @@ async fn keep_watch(context: Arc<LaneContext>, mut watched: watch::Receiver<Opti
             let ended = hold_open(&context, &client, address);
             tokio::select! {
                 () = ended => {
-                    context.hears.watch_ended(address);
+                    context.observer.watch_ended(address);
                     sleep(REFUSED_PAUSE).await; // Prevents a busy loop if the node reopens it at once.
                 }
-                is_told = told_another(&mut watched, address) => if is_told { continue } else { return },
+                is_told = address_changed(&mut watched, address) => if is_told { continue } else { return },
             }
         }
         if watched.changed().await.is_err() {
@@ -356,7 +361,7 @@ async fn keep_watch(context: Arc<LaneContext>, mut watched: watch::Receiver<Opti
 }
 
 /// Waits until the watched address changes. Returns false if the sender was dropped.
-async fn told_another(watched: &mut watch::Receiver<Option<Address>>, address: &Address) -> bool {
+async fn address_changed(watched: &mut watch::Receiver<Option<Address>>, address: &Address) -> bool {
     watched.wait_for(|now| now.as_ref() != Some(address)).await.is_ok()
 }
 
@@ -421,7 +426,7 @@ mod tests {
         }
     }
 
-    impl HearsNetwork for Heard {
+    impl NetworkObserver for Heard {
         fn unreachable(&self, address: &Address) {
             self.0.lock().expect("no panic").push(format!("unreachable {address}"));
         }

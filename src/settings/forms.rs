@@ -3,7 +3,7 @@
 //! An unambiguous value is accepted. Any other is refused, and the error shows the right form.
 
 use super::BOUNDS;
-use super::toml_file::Written;
+use super::toml_file::RawValue;
 use crate::api::origins::origin;
 use crate::api::proxies::network;
 use config::ValueKind;
@@ -54,31 +54,31 @@ const LEVELS: [&str; 6] = ["off", "error", "warn", "info", "debug", "trace"];
 
 impl Form {
     /// The form of a key: that of its default, or a narrower one.
-    pub(super) fn of(key: &str, default: &Written) -> Self {
+    pub(super) fn of(key: &str, default: &RawValue) -> Self {
         let name = key.split_once('.').map_or(key, |(_, name)| name);
         let is_it = |pattern: &str| pattern == key || pattern.strip_prefix("*.") == Some(name);
         let narrower = FORMS.iter().find(|(pattern, _)| is_it(pattern)).map(|(_, form)| *form);
         narrower.unwrap_or(match default {
-            Written::Bare(text) if text.parse::<bool>().is_ok() => Self::Flag,
-            Written::Bare(_) => Self::Number,
-            Written::Text(_) | Written::Table => Self::Text,
-            Written::List(_) => Self::Texts,
+            RawValue::Bare(text) if text.parse::<bool>().is_ok() => Self::Flag,
+            RawValue::Bare(_) => Self::Number,
+            RawValue::Text(_) | RawValue::Table => Self::Text,
+            RawValue::List(_) => Self::Texts,
         })
     }
 
     /// None if the value is invalid or ambiguous.
-    pub(super) fn read(self, written: &Written) -> Option<ValueKind> {
+    pub(super) fn read(self, written: &RawValue) -> Option<ValueKind> {
         match (self, written) {
-            (Self::Flag, Written::Bare(text) | Written::Text(text)) => flag(text).map(ValueKind::Boolean),
-            (Self::Number, Written::Bare(text) | Written::Text(text)) => whole(text).map(ValueKind::I64),
-            (Self::Path, Written::Text(text)) => Some(ValueKind::String(text.clone())),
-            (Self::Text, Written::Text(text)) => Some(ValueKind::String(plain(text).to_owned())),
-            (Self::Level, Written::Text(text)) => level(text).map(ValueKind::String),
-            (Self::Listen, Written::Text(text)) => listen(plain(text)).map(ValueKind::String),
-            (Self::Address, Written::Text(text)) => {
+            (Self::Flag, RawValue::Bare(text) | RawValue::Text(text)) => flag(text).map(ValueKind::Boolean),
+            (Self::Number, RawValue::Bare(text) | RawValue::Text(text)) => whole(text).map(ValueKind::I64),
+            (Self::Path, RawValue::Text(text)) => Some(ValueKind::String(text.clone())),
+            (Self::Text, RawValue::Text(text)) => Some(ValueKind::String(plain(text).to_owned())),
+            (Self::Level, RawValue::Text(text)) => level(text).map(ValueKind::String),
+            (Self::Listen, RawValue::Text(text)) => listen(plain(text)).map(ValueKind::String),
+            (Self::Address, RawValue::Text(text)) => {
                 Some(plain(text)).filter(|text| is_address(text)).map(|text| text.to_owned().into())
             }
-            (Self::Url, Written::Text(text)) => origin(plain(text)).map(ValueKind::String),
+            (Self::Url, RawValue::Text(text)) => origin(plain(text)).map(ValueKind::String),
             (Self::Texts, written) => texts(written).map(ValueKind::from),
             (Self::Addresses, written) => {
                 texts(written).filter(|all| all.iter().all(|text| is_address(text))).map(ValueKind::from)
@@ -94,7 +94,7 @@ impl Form {
     }
 
     /// The right form, for an error.
-    pub(super) fn allowed(self, key: &str, written: &Written) -> String {
+    pub(super) fn allowed(self, key: &str, written: &RawValue) -> String {
         match self {
             Self::Flag => "true or false".to_owned(),
             Self::Number => BOUNDS.iter().find(|bound| bound.key == key).map_or_else(String::new, |b| b.allowed()),
@@ -157,8 +157,8 @@ fn listen(text: &str) -> Option<String> {
 }
 
 /// `:8080` and `8080` do not say to which interfaces the port belongs.
-fn listen_allowed(written: &Written) -> String {
-    let (Written::Text(text) | Written::Bare(text)) = written else {
+fn listen_allowed(written: &RawValue) -> String {
+    let (RawValue::Text(text) | RawValue::Bare(text)) = written else {
         return "an IP address and a port, such as \"127.0.0.1:8080\"".to_owned();
     };
     let port = plain(text).trim_start_matches(['*', ':']).parse().unwrap_or(0_u16);
@@ -169,19 +169,19 @@ fn listen_allowed(written: &Written) -> String {
 }
 
 /// Parses a list. A variable may hold it as a comma-separated text, or in TOML syntax.
-fn texts(written: &Written) -> Option<Vec<String>> {
+fn texts(written: &RawValue) -> Option<Vec<String>> {
     match written {
-        Written::List(parts) => {
+        RawValue::List(parts) => {
             let parts =
-                parts.iter().map(|part| if let Written::Text(text) = part { Some(text.as_str()) } else { None });
+                parts.iter().map(|part| if let RawValue::Text(text) = part { Some(text.as_str()) } else { None });
             Some(parts.collect::<Option<Vec<_>>>()?.into_iter().flat_map(between_commas).collect())
         }
-        Written::Text(text) if text.trim().starts_with('[') => match DeValue::parse(text.trim()) {
-            Ok(list) => texts(&Written::new(list.get_ref())),
+        RawValue::Text(text) if text.trim().starts_with('[') => match DeValue::parse(text.trim()) {
+            Ok(list) => texts(&RawValue::new(list.get_ref())),
             Err(_) => None,
         },
-        Written::Text(text) => Some(between_commas(plain(text)).collect()),
-        Written::Bare(_) | Written::Table => None,
+        RawValue::Text(text) => Some(between_commas(plain(text)).collect()),
+        RawValue::Bare(_) | RawValue::Table => None,
     }
 }
 

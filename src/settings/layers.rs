@@ -4,7 +4,7 @@
 
 use super::forms::Form;
 use super::schema::Schema;
-use super::toml_file::{self, Written};
+use super::toml_file::{self, RawValue};
 use super::{DEFAULT_TOML, Settings, SettingsError, paths, text};
 use config::{Config, ConfigError, ValueKind};
 use std::collections::BTreeMap;
@@ -13,9 +13,9 @@ use std::path::Path;
 
 /// A value, how it was written, and where: in a file, a variable, or the defaults.
 #[derive(Clone, Debug)]
-struct Placed {
+struct SourcedValue {
     value: ValueKind,
-    written: Written,
+    written: RawValue,
     /// None: the defaults.
     origin: Option<String>,
 }
@@ -23,7 +23,7 @@ struct Placed {
 /// All settings by their dotted keys.
 #[derive(Debug)]
 pub(super) struct Layers {
-    values: BTreeMap<String, Placed>,
+    values: BTreeMap<String, SourcedValue>,
     /// The file that the error for a missing key names.
     file: String,
     pub(super) warnings: Vec<String>,
@@ -48,7 +48,7 @@ impl Layers {
         if let Some(path) = file {
             let values = read_file(path, &name)?;
             values.iter().try_for_each(|(key, value)| schema.check(key, value, &name))?;
-            let values = values.into_iter().filter(|(_, value)| *value != Written::Table);
+            let values = values.into_iter().filter(|(_, value)| *value != RawValue::Table);
             written.extend(values.map(|(key, value)| (key, (value, Some(name.clone())))));
         }
         let (mut home, mut warnings) = (None, Vec::new());
@@ -56,7 +56,7 @@ impl Layers {
             if variable == "HOME" {
                 home = Some(text);
             } else if let Some(key) = schema.key_of(&variable)? {
-                written.insert(key, (Written::Text(text), Some(format!("variable {variable}"))));
+                written.insert(key, (RawValue::Text(text), Some(format!("variable {variable}"))));
             } else if let Some(meant) = schema.nearly(&variable) {
                 warnings.push(format!("variable {variable} sets nothing. Did you mean {meant}?"));
             }
@@ -73,7 +73,7 @@ impl Layers {
         &mut self,
         schema: &Schema,
         key: String,
-        written: Written,
+        written: RawValue,
         origin: Option<String>,
         home: Option<&str>,
     ) -> Result<(), SettingsError> {
@@ -90,7 +90,7 @@ impl Layers {
             self.warnings.extend(resolved.warning.map(|warning| format!("{place}: `{key}`: {warning}")));
             value = ValueKind::String(resolved.path);
         }
-        self.values.insert(key, Placed { value, written, origin });
+        self.values.insert(key, SourcedValue { value, written, origin });
         Ok(())
     }
 
@@ -146,11 +146,11 @@ impl Layers {
 }
 
 /// The values of a settings file. Characters in an unknown encoding are tolerated in comments.
-fn read_file(path: &Path, name: &str) -> Result<BTreeMap<String, Written>, SettingsError> {
+fn read_file(path: &Path, name: &str) -> Result<BTreeMap<String, RawValue>, SettingsError> {
     let file = text::read(path, "the settings file")?;
     match (toml_file::parse(&file.text, name), file.broken) {
         (Err(_), Some(error)) => Err(error),
-        (Ok(values), Some(error)) if values.values().any(Written::is_broken) => Err(error),
+        (Ok(values), Some(error)) if values.values().any(RawValue::is_broken) => Err(error),
         (values, _) => values,
     }
 }

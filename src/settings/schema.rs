@@ -2,7 +2,7 @@
 
 use super::SettingsError;
 use super::forms::{Form, plain};
-use super::toml_file::Written;
+use super::toml_file::RawValue;
 use config::ValueKind;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,8 +16,8 @@ pub(super) struct Schema {
 }
 
 impl Schema {
-    pub(super) fn new(defaults: &BTreeMap<String, Written>) -> Self {
-        let empty = defaults.iter().filter(|(_, default)| **default == Written::Text(String::new()));
+    pub(super) fn new(defaults: &BTreeMap<String, RawValue>) -> Self {
+        let empty = defaults.iter().filter(|(_, default)| **default == RawValue::Text(String::new()));
         Self {
             forms: defaults.iter().map(|(key, default)| (key.clone(), Form::of(key, default))).collect(),
             optional: empty.map(|(key, _)| key.clone()).collect(),
@@ -29,9 +29,9 @@ impl Schema {
     }
 
     /// Parses the value of a key. None if it is invalid or ambiguous.
-    pub(super) fn read(&self, key: &str, written: &Written) -> Option<ValueKind> {
+    pub(super) fn read(&self, key: &str, written: &RawValue) -> Option<ValueKind> {
         match written {
-            Written::Text(text) if plain(text).is_empty() && self.optional.contains(key) => {
+            RawValue::Text(text) if plain(text).is_empty() && self.optional.contains(key) => {
                 Some(ValueKind::String(String::new()))
             }
             written => self.form(key).read(written),
@@ -44,10 +44,10 @@ impl Schema {
     }
 
     /// Refuses a key of a file that is unknown, and a value in the place of a table.
-    pub(super) fn check(&self, key: &str, written: &Written, origin: &str) -> Result<(), SettingsError> {
+    pub(super) fn check(&self, key: &str, written: &RawValue, origin: &str) -> Result<(), SettingsError> {
         let (key, origin) = (key.to_owned(), origin.to_owned());
         match (self.is_table(&key), written) {
-            (true, Written::Table) => Ok(()),
+            (true, RawValue::Table) => Ok(()),
             (true, written) => {
                 let allowed = format!("a table: a line [{key}], and its keys below it");
                 Err(SettingsError::Invalid { key, origin, allowed, found: written.shown() })

@@ -7,15 +7,15 @@ use toml::de::{DeTable, DeValue, Error};
 
 /// A value as somebody wrote it. Its meaning depends on the key (`forms.rs`).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Written {
+pub(super) enum RawValue {
     /// A number, `true`, `false` or a date.
     Bare(String),
     Text(String),
-    List(Vec<Written>),
+    List(Vec<RawValue>),
     Table,
 }
 
-impl Written {
+impl RawValue {
     /// Whether a part of the text was not in UTF-8 and got lost.
     pub(super) fn is_broken(&self) -> bool {
         match self {
@@ -52,7 +52,7 @@ impl Written {
 }
 
 /// The document's values by their dotted keys. An empty table is kept, so that a misspelt one is noticed.
-pub(super) fn parse(text: &str, path: &str) -> Result<BTreeMap<String, Written>, SettingsError> {
+pub(super) fn parse(text: &str, path: &str) -> Result<BTreeMap<String, RawValue>, SettingsError> {
     let mut lines: Vec<Cow<'_, str>> = text.lines().map(Cow::from).collect();
     loop {
         let text = lines.join("\n");
@@ -83,19 +83,19 @@ fn mended(line: &str) -> Option<String> {
     (is_word && !line.chars().any(|sign| look_alike(sign).is_some())).then(|| format!("{key}= '{value}'"))
 }
 
-fn flat(table: &DeTable<'_>) -> BTreeMap<String, Written> {
+fn flat(table: &DeTable<'_>) -> BTreeMap<String, RawValue> {
     let mut values = BTreeMap::new();
     flatten(table, "", &mut values);
     values
 }
 
-fn flatten(table: &DeTable<'_>, prefix: &str, values: &mut BTreeMap<String, Written>) {
+fn flatten(table: &DeTable<'_>, prefix: &str, values: &mut BTreeMap<String, RawValue>) {
     for (name, value) in table {
         let key = format!("{prefix}{}", name.get_ref());
         match value.get_ref() {
             DeValue::Table(inner) if !inner.is_empty() => flatten(inner, &format!("{key}."), values),
             value => {
-                values.insert(key, Written::new(value));
+                values.insert(key, RawValue::new(value));
             }
         }
     }

@@ -182,7 +182,7 @@ async fn answers(address: SocketAddr, (header, value): (&str, String), frames: V
 #[test]
 fn rights_every_call_on_a_socket_follows_the_same_table() {
     let (cluster, tokens) = closed(Plan { nodes: 1, witnesses: 0, ..DEMO });
-    let on_socket: Vec<_> = ROUTES.iter().filter(|route| !route.call.is_of_http()).collect();
+    let on_socket: Vec<_> = ROUTES.iter().filter(|route| !route.call.is_http_only()).collect();
     assert!(on_socket.iter().any(|route| route.call == Call::Post), "posts travel over sockets");
     let frame = |(n, route): (usize, &&Route)| {
         let (path, body) = asked(route);

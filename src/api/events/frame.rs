@@ -1,6 +1,6 @@
 //! An event as clients receive it. It is serialized once for all clients, when the first one needs it.
 
-use super::Word;
+use super::StreamItem;
 use crate::api::json::{ChannelJson, Id, Instant, MessageJson};
 use crate::api::plain_json::{self, PlainStr};
 use bytes::Bytes;
@@ -18,10 +18,10 @@ const EVENT_BYTES: usize = 512;
 
 /// An event, for web sockets and for server-sent events.
 #[derive(Clone, Debug)]
-pub struct Frame(Arc<(Told, OnceLock<Written>)>);
+pub struct Frame(Arc<(Told, OnceLock<Encoded>)>);
 
 #[derive(Debug)]
-struct Written {
+struct Encoded {
     /// A slice of `stream`.
     json: ByteString,
     stream: Bytes,
@@ -90,14 +90,14 @@ impl Frame {
         &self.0.0.event.change
     }
 
-    fn written(&self) -> &Written {
+    fn written(&self) -> &Encoded {
         let (told, written) = &*self.0;
-        written.get_or_init(|| Written::of(told))
+        written.get_or_init(|| Encoded::of(told))
     }
 
     /// The approximate memory use.
     pub fn bytes(&self) -> usize {
-        const BESIDE: usize = 600;
+        const OVERHEAD_BYTES: usize = 600;
         let text = match &self.0.0.subject {
             Subject::Message(message, notes) => {
                 notes.iter().map(Note::bytes).sum::<usize>()
@@ -107,11 +107,11 @@ impl Frame {
             Subject::Described(_, details) => details.bytes(),
             Subject::Channel(_) | Subject::Account | Subject::User(_) => 0,
         };
-        BESIDE + 2 * text
+        OVERHEAD_BYTES + 2 * text
     }
 }
 
-impl Written {
+impl Encoded {
     fn of(told: &Told) -> Self {
         let (message, channel) = match &told.subject {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
@@ -161,7 +161,7 @@ fn server_sent(id: &str, json: &[u8]) -> Bytes {
     [b"id: ", id.as_bytes(), b"\ndata: ", json, b"\n\n"].concat().into()
 }
 
-impl Word {
+impl StreamItem {
     /// As a message of a web socket.
     pub fn message(&self) -> ByteString {
         match self {

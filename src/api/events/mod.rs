@@ -15,7 +15,7 @@ pub mod stream;
 mod subscription;
 
 pub use frame::Frame;
-pub use subscription::{Subscription, Word};
+pub use subscription::{StreamItem, Subscription};
 
 use crate::api::caller::Caller;
 use crate::api::error::ApiError;
@@ -35,7 +35,7 @@ const FEED_WAIT: Duration = Duration::from_secs(1);
 /// The pause before the next data node is asked.
 const RETRY: Duration = Duration::from_millis(50);
 /// How often all clients are woken while events come. An idle client must move on before the buffer drops its position.
-const BEAT: Duration = Duration::from_millis(250);
+const WAKE_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause between two deliveries of events.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
@@ -51,7 +51,7 @@ pub struct Events(Arc<Shared>);
 struct Shared {
     gateway: Arc<dyn GatewayHandle>,
     state: Mutex<State>,
-    news: watch::Sender<News>,
+    news: watch::Sender<Wakeup>,
     begun: Instant,
     streams_max: usize,
 }
@@ -64,7 +64,7 @@ struct State {
     /// Whether the cluster has events. None while no data node has said so.
     has_events: Option<bool>,
     /// The clients that follow some channels only, by these channels. Events elsewhere do not wake them.
-    groups: HashMap<BTreeSet<ChannelName>, watch::Sender<News>>,
+    groups: HashMap<BTreeSet<ChannelName>, watch::Sender<Wakeup>>,
     is_followed: bool,
     streams: usize,
     /// When the last client left.
@@ -72,8 +72,8 @@ struct State {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct News {
-    /// Grows with each delivery of events, and with each `BEAT`.
+struct Wakeup {
+    /// Grows with each delivery of events, and with each `WAKE_INTERVAL`.
     count: u64,
     is_stopping: bool,
 }
@@ -112,7 +112,7 @@ impl Events {
         after: Option<Position>,
         channels: BTreeSet<ChannelName>,
     ) -> Result<Subscription, ApiError> {
-        let place = Place::take(&self.0)?;
+        let place = StreamSlot::take(&self.0)?;
         let mut news = self.0.news.subscribe();
         let deadline = (Instant::now() + START_PATIENCE).into();
         loop {
@@ -193,7 +193,7 @@ impl Shared {
         }
     }
 
-    fn join_group(&self, channels: &BTreeSet<ChannelName>) -> watch::Receiver<News> {
+    fn join_group(&self, channels: &BTreeSet<ChannelName>) -> watch::Receiver<Wakeup> {
         self.state()
             .groups
             .entry(channels.clone())
@@ -220,7 +220,7 @@ impl Shared {
             let wants = self.state().buffer.wants();
             let feed = self.gateway.feed(wants, FEED_WAIT).await;
             let heard = feed.map(|feed| self.hear(feed));
-            if woken_at.elapsed() >= BEAT {
+            if woken_at.elapsed() >= WAKE_INTERVAL {
                 self.wake(None);
                 woken_at = Instant::now();
             } else if heard == Some(Heard::More) {
@@ -294,9 +294,9 @@ async fn rest(pause: Duration) -> Duration {
 }
 
 /// One of the gateway's `streams_max` slots for subscriptions.
-struct Place(Arc<Shared>);
+struct StreamSlot(Arc<Shared>);
 
-impl Place {
+impl StreamSlot {
     fn take(shared: &Arc<Shared>) -> Result<Self, ApiError> {
         let mut state = shared.state();
         if state.streams >= shared.streams_max {
@@ -311,7 +311,7 @@ impl Place {
     }
 }
 
-impl Drop for Place {
+impl Drop for StreamSlot {
     fn drop(&mut self) {
         let mut state = self.0.state();
         state.streams -= 1;

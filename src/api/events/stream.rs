@@ -2,7 +2,7 @@
 //!
 //! Source: the HTML standard, section "Server-sent events".
 
-use super::{Subscription, Word};
+use super::{StreamItem, Subscription};
 use crate::acceptor;
 use crate::api::caller;
 use crate::api::error::ApiError;
@@ -31,31 +31,31 @@ pub async fn answer(api: &ClientApi, request: &HttpRequest) -> Result<HttpRespon
     let response = HttpResponse::Ok()
         .insert_header((CONTENT_TYPE, "text/event-stream"))
         .insert_header((X_ACCEL_BUFFERING, "no"))
-        .body(acceptor::living(BodyStream::new(body(subscription))));
+        .body(acceptor::keep_alive(BodyStream::new(body(subscription))));
     Ok(response)
 }
 
 fn body(subscription: Subscription) -> impl Stream<Item = Result<Bytes, Infallible>> {
     // The first item gives the client its position, and shows proxies that the answer has begun.
-    let hello = vec![Word::Position(subscription.position())];
-    unfold((Some(subscription), hello), |(subscription, mut words)| async move {
+    let hello = vec![StreamItem::Position(subscription.position())];
+    unfold((Some(subscription), hello), |(subscription, mut items)| async move {
         let mut subscription = subscription?;
-        if words.is_empty() {
-            subscription.next(&mut words).await;
+        if items.is_empty() {
+            subscription.next(&mut items).await;
         }
-        let is_last = matches!(words.last(), Some(Word::Stopping | Word::SignedOut));
-        let bytes = joined(&words);
-        words.clear();
-        Some((Ok(bytes), ((!is_last).then_some(subscription), words)))
+        let is_last = matches!(items.last(), Some(StreamItem::Stopping | StreamItem::SignedOut));
+        let bytes = joined(&items);
+        items.clear();
+        Some((Ok(bytes), ((!is_last).then_some(subscription), items)))
     })
 }
 
-fn joined(words: &[Word]) -> Bytes {
-    match words {
-        [word] => word.server_sent(),
-        words => {
+fn joined(items: &[StreamItem]) -> Bytes {
+    match items {
+        [item] => item.server_sent(),
+        items => {
             let mut all = BytesMut::new();
-            words.iter().for_each(|word| all.extend_from_slice(&word.server_sent()));
+            items.iter().for_each(|item| all.extend_from_slice(&item.server_sent()));
             all.freeze()
         }
     }

@@ -1,6 +1,6 @@
 //! The events of one client, in order and independent of the transport.
 
-use super::{News, Place};
+use super::{StreamSlot, Wakeup};
 use crate::api::caller::Caller;
 use crate::api::events::Frame;
 use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Position, Private, Step};
@@ -15,7 +15,7 @@ use tokio::time::{sleep, sleep_until};
 /// After about this time without an event, the client gets its position as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(4);
 /// How many events are passed on at once.
-const WORDS_MAX: usize = 256;
+const ITEMS_MAX: usize = 256;
 /// When a gateway stops, its clients leave at random moments within this time. So they do not all reconnect at once.
 const LEAVING_MAX_MS: u64 = 3_000;
 /// The pause after a data node could not supply the next events.
@@ -23,7 +23,7 @@ const RETRY: Duration = Duration::from_millis(100);
 
 /// An item of a client's event stream.
 #[derive(Clone, Debug)]
-pub enum Word {
+pub enum StreamItem {
     Event(Frame),
     /// Nothing has happened up to this position.
     Position(Position),
@@ -36,45 +36,45 @@ pub enum Word {
 }
 
 pub struct Subscription {
-    place: Place,
+    place: StreamSlot,
     follower: Follower,
     caller: Caller<'static>,
     private: Private,
     /// This entry may have changed the caller's rights. They must be checked before the caller gets more events.
-    doubt: Option<Index>,
+    recheck_at: Option<Index>,
     /// The pending result of the check of rights.
     checked: Option<oneshot::Receiver<Option<Private>>>,
     /// Empty for all channels.
     channels: BTreeSet<ChannelName>,
-    news: watch::Receiver<News>,
-    spoke_at: Instant,
+    news: watch::Receiver<Wakeup>,
+    last_sent_at: Instant,
     leaves_at: Option<Instant>,
 }
 
 /// Why there is no event yet.
 enum Blocked {
-    Waits,
-    Reads,
-    Doubts,
+    CaughtUp,
+    BehindBuffer,
+    NeedsAccessCheck,
 }
 
 impl Subscription {
     pub(super) fn new(
-        place: Place,
+        place: StreamSlot,
         follower: Follower,
         (caller, private, channels): (Caller<'static>, Private, BTreeSet<ChannelName>),
-        news: watch::Receiver<News>,
+        news: watch::Receiver<Wakeup>,
     ) -> Self {
         Self {
             place,
             follower,
             caller,
             private,
-            doubt: None,
+            recheck_at: None,
             checked: None,
             channels,
             news,
-            spoke_at: Instant::now(),
+            last_sent_at: Instant::now(),
             leaves_at: None,
         }
     }
@@ -84,32 +84,32 @@ impl Subscription {
         self.follower.position()
     }
 
-    /// Waits for the next items, and appends them to `words`. Cancel-safe.
-    pub async fn next(&mut self, words: &mut Vec<Word>) {
+    /// Waits for the next items, and appends them to `items`. Cancel-safe.
+    pub async fn next(&mut self, items: &mut Vec<StreamItem>) {
         loop {
             if self.news.borrow_and_update().is_stopping {
                 let share = Duration::from_millis(fastrand::u64(0..LEAVING_MAX_MS));
                 let leaves_at = *self.leaves_at.get_or_insert_with(|| Instant::now() + share);
                 sleep_until(leaves_at.into()).await;
-                return words.push(Word::Stopping);
+                return items.push(StreamItem::Stopping);
             }
-            if let Some(entry) = self.doubt {
-                if !self.is_confirmed(entry, words).await {
+            if let Some(entry) = self.recheck_at {
+                if !self.is_confirmed(entry, items).await {
                     return;
                 }
-                self.doubt = None;
+                self.recheck_at = None;
             }
-            match self.take(words) {
-                Blocked::Waits => {}
-                Blocked::Reads => self.read(words).await,
-                Blocked::Doubts if words.is_empty() => continue,
-                Blocked::Doubts => {}
+            match self.take(items) {
+                Blocked::CaughtUp => {}
+                Blocked::BehindBuffer => self.read(items).await,
+                Blocked::NeedsAccessCheck if items.is_empty() => continue,
+                Blocked::NeedsAccessCheck => {}
             }
-            if words.is_empty() && self.spoke_at.elapsed() >= QUIET_MAX {
-                words.push(Word::Position(self.position()));
+            if items.is_empty() && self.last_sent_at.elapsed() >= QUIET_MAX {
+                items.push(StreamItem::Position(self.position()));
             }
-            if !words.is_empty() {
-                self.spoke_at = Instant::now();
+            if !items.is_empty() {
+                self.last_sent_at = Instant::now();
                 return;
             }
             if self.news.changed().await.is_err() {
@@ -120,7 +120,7 @@ impl Subscription {
 
     /// Asks the primary whether the caller may still read, and in which private conversations. If not, appends
     /// `SignedOut`. The check survives cancellation, because a busy socket cancels this future often.
-    async fn is_confirmed(&mut self, entry: Index, words: &mut Vec<Word>) -> bool {
+    async fn is_confirmed(&mut self, entry: Index, items: &mut Vec<StreamItem>) -> bool {
         let (shared, caller) = (&self.place.0, &self.caller);
         let checked = self.checked.get_or_insert_with(|| {
             let (tell, checked) = oneshot::channel();
@@ -138,7 +138,7 @@ impl Subscription {
                 true
             }
             None => {
-                words.push(Word::SignedOut);
+                items.push(StreamItem::SignedOut);
                 false
             }
         }
@@ -154,7 +154,7 @@ impl Subscription {
     }
 
     /// Takes the next events from the buffer.
-    fn take(&mut self, words: &mut Vec<Word>) -> Blocked {
+    fn take(&mut self, items: &mut Vec<StreamItem>) -> Blocked {
         let now = self.place.0.now();
         let state = self.place.0.state();
         if !self.channels.is_empty() {
@@ -162,57 +162,57 @@ impl Subscription {
             let newest = all.filter_map(|channel| state.newest.get(channel).copied());
             self.follower.skip(&state.buffer, newest.max_by_key(Position::place));
         }
-        while words.len() < WORDS_MAX {
+        while items.len() < ITEMS_MAX {
             match self.follower.step(now, &state.buffer) {
                 Step::Event(at, frame) => match frame.change().account() {
                     Some(change) if self.is_about_caller(change) => {
-                        self.doubt = Some(at.index);
-                        return Blocked::Doubts;
+                        self.recheck_at = Some(at.index);
+                        return Blocked::NeedsAccessCheck;
                     }
                     Some(_) => {}
                     None if !self.private.admits(at.index, frame.change()) => {}
-                    None if self.is_wanted(frame.channel()) => words.push(Word::Event(frame.clone())),
+                    None if self.is_wanted(frame.channel()) => items.push(StreamItem::Event(frame.clone())),
                     None => {}
                 },
                 Step::Wait => break,
-                Step::Read => return Blocked::Reads,
+                Step::Read => return Blocked::BehindBuffer,
                 Step::Reset => {
-                    words.push(Word::Reset(self.follower.position()));
-                    self.doubt = Some(self.follower.position().index); // Skipped events may have changed rights.
+                    items.push(StreamItem::Reset(self.follower.position()));
+                    self.recheck_at = Some(self.follower.position().index); // Skipped events may have changed rights.
                     break;
                 }
             }
         }
-        Blocked::Waits
+        Blocked::CaughtUp
     }
 
     /// Fetches from a data node the events that the buffer no longer has.
-    async fn read(&mut self, words: &mut Vec<Word>) {
+    async fn read(&mut self, items: &mut Vec<StreamItem>) {
         let feed = self.place.0.gateway.feed(Some(self.position()), Duration::ZERO).await;
         match feed {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
                 let mut changes = page.told.iter().filter_map(|told| told.event.change.account());
-                let is_doubtful = changes.any(|change| self.is_about_caller(change));
-                if is_doubtful && !self.is_confirmed(page.through.index, words).await {
+                let needs_recheck = changes.any(|change| self.is_about_caller(change));
+                if needs_recheck && !self.is_confirmed(page.through.index, items).await {
                     return;
                 }
                 for told in &page.told {
                     let change = &told.event.change;
                     let is_shown = change.account().is_none() && self.private.admits(told.id.index, change);
                     if is_shown && self.is_wanted(change.channel()) {
-                        words.push(Word::Event(Frame::of(told.clone())));
+                        items.push(StreamItem::Event(Frame::of(told.clone())));
                     }
                 }
                 let is_reset = self.follower.on_read(&Feed::Page(page));
                 debug_assert!(!is_reset, "a page is no reset");
-                if words.is_empty() {
-                    words.push(Word::Position(self.position()));
+                if items.is_empty() {
+                    items.push(StreamItem::Position(self.position()));
                 }
             }
             Some(Feed::Reset) => {
                 let _reset = self.follower.reset(&self.place.0.state().buffer);
-                words.push(Word::Reset(self.position()));
-                self.doubt = Some(self.position().index);
+                items.push(StreamItem::Reset(self.position()));
+                self.recheck_at = Some(self.position().index);
             }
             Some(Feed::Page(_) | Feed::Behind | Feed::NoEvents) | None => sleep(RETRY).await,
         }

@@ -1,10 +1,10 @@
 //! `chat.*`: messages are posted, edited and deleted.
 
-use super::asked::{Asked, another, key_of};
 use super::content::{Content, current};
 use super::json::{layers, reference};
 use super::methods::Answer;
-use super::refused::Refused;
+use super::refused::SlackError;
+use super::request::{SlackRequest, key_of, unexpected_answer};
 use crate::api::calls::may_edit;
 use crate::api::json::notes_about;
 use lockstep_protocol::ids::Timestamp;
@@ -21,20 +21,20 @@ pub fn posted(
     (channel, thread): (ChannelName, Option<&str>),
     is_shown: bool,
     content: Content,
-) -> Result<Action, Refused> {
+) -> Result<Action, SlackError> {
     let post = Post { channel, text: content.text, create_channel: false };
     let to = thread.map(Timestamp::parse).transpose();
-    let to = to.map_err(|reason| Refused::because("invalid_thread_ts", reason))?;
+    let to = to.map_err(|reason| SlackError::because("invalid_thread_ts", reason))?;
     let reply = to.map(|to| With::Reply { to, is_shown });
     let with: Vec<_> = reply.into_iter().chain(content.extras.map(With::Extras)).collect();
     Ok(if with.is_empty() { post.into() } else { RichPost { post: post.into(), with }.into() })
 }
 
-impl Asked<'_> {
+impl SlackRequest<'_> {
     /// The message of an outcome, as the caller sees it.
     fn shown(&self, outcome: Outcome) -> Answer {
         let (outcome, notes) = outcome.split();
-        let message = outcome.message().ok_or_else(another)?;
+        let message = outcome.message().ok_or_else(unexpected_answer)?;
         Ok(json!({
             "channel": slack::channel_id(&message.channel),
             "ts": message.id.to_string(),
@@ -75,7 +75,7 @@ impl Asked<'_> {
     async fn try_to_update(&self) -> Answer {
         let (id, reading) = self.message("ts").await?;
         let (found, notes, _) = layers(&reading.found);
-        let Found::Message(message) = found else { return Err(another()) };
+        let Found::Message(message) = found else { return Err(unexpected_answer()) };
         let (mut extras, mut edited_at) = (None, None);
         for note in notes_about(id, notes) {
             match note {

@@ -5,8 +5,8 @@
 
 use super::parameters::Parameters;
 use super::plain::shown;
-use super::refused::Refused;
-use crate::api::beside;
+use super::refused::SlackError;
+use crate::api::post_options;
 use lockstep_protocol::operation::{Extras, TEXT_CHARS_MAX, Text};
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
@@ -42,11 +42,11 @@ fn has_known_type(block: &Value) -> bool {
 }
 
 /// A parameter that holds a list. None if the caller omits it.
-fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Option<Vec<Value>>, Refused> {
+fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Option<Vec<Value>>, SlackError> {
     match parameters.json(name).map(|value| value.map(Cow::into_owned)) {
         None => Ok(None),
         Some(Some(Value::Array(all))) => Ok(Some(all)),
-        Some(_) => Err(Refused::because(wrong, format!("{name}: must be a list in JSON"))),
+        Some(_) => Err(SlackError::because(wrong, format!("{name}: must be a list in JSON"))),
     }
 }
 
@@ -57,13 +57,13 @@ fn cut(text: &str) -> &str {
 
 impl Content {
     /// The content of a new message.
-    pub fn of(parameters: &Parameters) -> Result<Self, Refused> {
+    pub fn of(parameters: &Parameters) -> Result<Self, SlackError> {
         Self::changed(parameters, "", Map::new())
     }
 
     /// The content of a message after an edit. Omitted fields keep their values, but a new text without blocks removes
     /// the old blocks.
-    pub fn changed(parameters: &Parameters, old: &str, mut extras: Map<String, Value>) -> Result<Self, Refused> {
+    pub fn changed(parameters: &Parameters, old: &str, mut extras: Map<String, Value>) -> Result<Self, SlackError> {
         let given = parameters.text("text").or(parameters.text("markdown_text"));
         let blocks = list(parameters, "blocks", "invalid_blocks_format")?;
         let attachments = list(parameters, "attachments", "invalid_attachments")?;
@@ -74,7 +74,7 @@ impl Content {
             (None, None, _) => old.to_owned(),
         };
         if cut(&text).len() < text.len() {
-            return Err(Refused::because("msg_too_long", format!("a text has at most {TEXT_CHARS_MAX} characters")));
+            return Err(SlackError::because("msg_too_long", format!("a text has at most {TEXT_CHARS_MAX} characters")));
         }
         if given.is_some() || blocks.is_some() {
             extras.insert("blocks".to_owned(), blocks.unwrap_or_default().into());
@@ -85,14 +85,14 @@ impl Content {
         let (blocks, attachments) = (part("blocks"), part("attachments"));
         if blocks.len() > BLOCKS_MAX || !blocks.iter().all(has_known_type) {
             let reason = format!("blocks: at most {BLOCKS_MAX}, each with one of the types {}", BLOCKS.join(", "));
-            return Err(Refused::because("invalid_blocks", reason));
+            return Err(SlackError::because("invalid_blocks", reason));
         }
         if attachments.len() > ATTACHMENTS_MAX {
-            return Err(Refused::because("too_many_attachments", format!("at most {ATTACHMENTS_MAX}")));
+            return Err(SlackError::because("too_many_attachments", format!("at most {ATTACHMENTS_MAX}")));
         }
         let shown = shown(&text, blocks, attachments);
         let shown = Text::new(cut(&shown)).ok().filter(|shown| !shown.as_str().trim().is_empty());
-        let shown = shown.ok_or_else(|| Refused::because("no_text", "send a text, or blocks that have one"))?;
+        let shown = shown.ok_or_else(|| SlackError::because("no_text", "send a text, or blocks that have one"))?;
         extras.retain(|_, value| value.as_array().is_none_or(|all| !all.is_empty()));
         if shown.as_str() != text {
             extras.insert("text".to_owned(), text.into());
@@ -134,12 +134,12 @@ pub fn current(extras: &Extras, text: &str, is_edited: bool) -> Map<String, Valu
     extras
 }
 
-fn packed(extras: &Map<String, Value>) -> Result<Option<Extras>, Refused> {
+fn packed(extras: &Map<String, Value>) -> Result<Option<Extras>, SlackError> {
     if extras.is_empty() {
         return Ok(None);
     }
-    let packed = beside::extras(&serde_json::to_string(extras).unwrap_or_default());
-    let too_long = |_| Refused::because("msg_too_long", "metadata has at most 32 KiB");
+    let packed = post_options::extras(&serde_json::to_string(extras).unwrap_or_default());
+    let too_long = |_| SlackError::because("msg_too_long", "metadata has at most 32 KiB");
     packed.map(Some).map_err(too_long)
 }
 

@@ -2,10 +2,10 @@
 //!
 //! Every user can read and post in public channels. So every user counts as a member, and joining changes nothing.
 
-use super::asked::{Asked, another};
 use super::history::paged;
 use super::methods::Answer;
-use super::refused::Refused;
+use super::refused::SlackError;
+use super::request::{SlackRequest, unexpected_answer};
 use crate::api::conversations::named;
 use crate::api::names;
 use lockstep_protocol::operation::{
@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 const TYPES: [(&str, &str); 4] =
     [("public_channel", "is_channel"), ("private_channel", "is_group"), ("mpim", "is_mpim"), ("im", "is_im")];
 
-fn check_name(name: &str) -> Result<(), Refused> {
+fn check_name(name: &str) -> Result<(), SlackError> {
     let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
     let code = if name.is_empty() {
         "invalid_name_required"
@@ -31,46 +31,49 @@ fn check_name(name: &str) -> Result<(), Refused> {
     } else {
         return Ok(());
     };
-    Err(Refused::because(code, "a channel's name is 1 to 80 of a-z, 0-9, _ and -, and begins with a letter or digit"))
+    Err(SlackError::because(
+        code,
+        "a channel's name is 1 to 80 of a-z, 0-9, _ and -, and begins with a letter or digit",
+    ))
 }
 
-fn users_of(list: &str) -> Result<Vec<UserName>, Refused> {
+fn users_of(list: &str) -> Result<Vec<UserName>, SlackError> {
     let user = |id: &str| slack::user_of(id).or_else(|| UserName::new(id.trim_start_matches('@')).ok());
     let users: Option<Vec<_>> = list.split(',').map(|id| user(id.trim())).collect();
-    users.ok_or_else(|| Refused::because("user_not_found", "users: must be ids of users, with commas between them"))
+    users.ok_or_else(|| SlackError::because("user_not_found", "users: must be ids of users, with commas between them"))
 }
 
-impl Asked<'_> {
-    async fn described(&self, channel: ChannelName) -> Result<(Channel, Details), Refused> {
+impl SlackRequest<'_> {
+    async fn described(&self, channel: ChannelName) -> Result<(Channel, Details), SlackError> {
         let reading = self.read(Query::Channel { channel }).await?;
         let (found, details) = match &reading.found {
             Found::WithDetails(found, details) => (&**found, details.values().next().cloned()),
             found => (found, None),
         };
-        let Found::Channel(channel) = found else { return Err(another()) };
+        let Found::Channel(channel) = found else { return Err(unexpected_answer()) };
         Ok((channel.clone(), details.unwrap_or_default()))
     }
 
     /// The caller's private channels with this title. The gateway vouches for the read, because a token may only post.
-    async fn titled(&self, title: &str) -> Result<Vec<ChannelName>, Refused> {
+    async fn titled(&self, title: &str) -> Result<Vec<ChannelName>, SlackError> {
         if self.caller.proof == Proof::Claimed {
             return Ok(Vec::new());
         }
         let caller = Caller { user: self.me.clone(), proof: Proof::Gateway };
         let reading = self.api.service.read(Query::By(caller, Query::Joined(self.me.clone()).into())).await?;
-        let Found::Conversations(all) = &reading.found else { return Err(another()) };
+        let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
         let titled = all.iter().filter(|one| one.details.title.as_ref().is_some_and(|own| own.as_str() == title));
         Ok(titled.map(|one| one.channel.name.clone()).filter(ChannelName::is_private).collect())
     }
 
     /// The channel for a post. Titles are not unique, and a guess could publish a private text.
-    pub async fn destination(&self, to: &str) -> Result<ChannelName, Refused> {
-        let named = super::asked::channel(to)?;
+    pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
+        let named = super::request::channel(to)?;
         if slack::channel_of(to.trim()).is_some() {
             return Ok(named);
         }
         let ambiguous =
-            || Refused::because("invalid_arguments", "a private channel has this title; send the id of the channel");
+            || SlackError::because("invalid_arguments", "a private channel has this title; send the id of the channel");
         match &self.titled(named.as_str()).await?[..] {
             [] => Ok(named),
             [private] => match self.described(named).await {
@@ -81,11 +84,11 @@ impl Asked<'_> {
         }
     }
 
-    async fn members_of(&self, channel: &ChannelName, limit: u32) -> Result<Vec<UserName>, Refused> {
+    async fn members_of(&self, channel: &ChannelName, limit: u32) -> Result<Vec<UserName>, SlackError> {
         let query = Query::Members { channel: channel.clone(), limit, after: None };
         match &self.read(query).await?.found {
             Found::Members { members, .. } => Ok(members.clone()),
-            _ => Err(another()),
+            _ => Err(unexpected_answer()),
         }
     }
 
@@ -109,7 +112,7 @@ impl Asked<'_> {
         check_name(name)?;
         let outcome = if self.parameters.has("is_private") {
             if !self.titled(name).await?.is_empty() {
-                return Err(Refused::because("name_taken", "you are in a private channel of this name"));
+                return Err(SlackError::because("name_taken", "you are in a private channel of this name"));
             }
             let opening = Opening { title: Some(Label::new(name)?), members: vec![self.me.clone()] };
             self.write(named(opening)?).await?
@@ -121,15 +124,15 @@ impl Asked<'_> {
                 let (channel, details) = self.described(channel.name).await?;
                 Ok(json!({ "channel": self.channel_json(&channel, &details).await? }))
             }
-            Outcome::Channel { .. } => Err(Refused::because("name_taken", "there is a channel of this name")),
-            _ => Err(another()),
+            Outcome::Channel { .. } => Err(SlackError::because("name_taken", "there is a channel of this name")),
+            _ => Err(unexpected_answer()),
         }
     }
 
     pub async fn join(&self) -> Answer {
         let (channel, details) = self.described(self.channel()?).await?;
         if details.is_archived {
-            return Err(Refused::new("is_archived"));
+            return Err(SlackError::new("is_archived"));
         }
         let warning = "already_in_channel";
         Ok(json!({
@@ -144,7 +147,7 @@ impl Asked<'_> {
         &self,
         channel: &ChannelName,
         limit: u32,
-    ) -> Result<(Vec<UserName>, Option<String>), Refused> {
+    ) -> Result<(Vec<UserName>, Option<String>), SlackError> {
         let after = self.user_before()?;
         let query = match channel.is_private() {
             true => Query::Members { channel: channel.clone(), limit, after },
@@ -158,7 +161,7 @@ impl Asked<'_> {
                 let last = accounts.last().filter(|_| *has_more).map(|last| &last.user);
                 (active.map(|account| account.user.clone()).collect(), last)
             }
-            _ => return Err(another()),
+            _ => return Err(unexpected_answer()),
         };
         let next = last.map(|last| slack::user_id(last.as_str()));
         // Nobody needs an account in an open cluster.
@@ -174,11 +177,11 @@ impl Asked<'_> {
     }
 
     /// The direct conversation of the caller and these users.
-    pub async fn open_with(&self, mut members: Vec<UserName>) -> Result<Channel, Refused> {
+    pub async fn open_with(&self, mut members: Vec<UserName>) -> Result<Channel, SlackError> {
         members.push(self.me.clone());
         match self.write_as(None, named(Opening { title: None, members })?.into()).await? {
             Outcome::Channel { channel, .. } => Ok(channel),
-            _ => Err(another()),
+            _ => Err(unexpected_answer()),
         }
     }
 
@@ -188,7 +191,7 @@ impl Asked<'_> {
         }
         let users = users_of(self.parameters.needed("users")?)?;
         if users.len() >= DIRECT_MAX {
-            return Err(Refused::because("too_many_users", format!("at most {DIRECT_MAX} users, with yourself")));
+            return Err(SlackError::because("too_many_users", format!("at most {DIRECT_MAX} users, with yourself")));
         }
         let channel = self.open_with(users).await?;
         Ok(json!({ "channel": self.channel_json(&channel, &Details::default()).await? }))
@@ -197,7 +200,7 @@ impl Asked<'_> {
     pub async fn archive(&self, on: bool) -> Answer {
         let (channel, details) = self.described(self.channel()?).await?;
         if details.is_archived == on {
-            return Err(Refused::new(if on { "already_archived" } else { "not_archived" }));
+            return Err(SlackError::new(if on { "already_archived" } else { "not_archived" }));
         }
         self.write(ChangeChannel { channel: channel.name, change: ChannelChange::Archived(on).into() }).await?;
         Ok(json!({}))
@@ -207,7 +210,7 @@ impl Asked<'_> {
         let (channel, mut details) = self.described(self.channel()?).await?;
         let topic = names::line("topic", self.parameters.text("topic"), Topic::new);
         details.topic = topic
-            .map_err(|_| Refused::because("too_long", "a topic has at most 250 characters, and no line breaks"))?;
+            .map_err(|_| SlackError::because("too_long", "a topic has at most 250 characters, and no line breaks"))?;
         let change = ChannelChange::Topic(details.topic.clone()).into();
         self.write(ChangeChannel { channel: channel.name.clone(), change }).await?;
         Ok(json!({ "channel": self.channel_json(&channel, &details).await? }))
@@ -219,7 +222,7 @@ impl Asked<'_> {
         let types = self.parameters.text("types").unwrap_or(TYPES[0].0);
         let types: Vec<_> = types.split(',').map(str::trim).collect();
         if !types.iter().all(|wanted| TYPES.iter().any(|(name, _)| name == wanted)) {
-            return Err(Refused::because("invalid_types", "types: public_channel, private_channel, mpim and im"));
+            return Err(SlackError::because("invalid_types", "types: public_channel, private_channel, mpim and im"));
         }
         let leaves_archived_out = self.parameters.has("exclude_archived");
         let is_wanted = |json: &Value| {
@@ -228,7 +231,7 @@ impl Asked<'_> {
         };
         let after = self.parameters.text("cursor").map(|cursor| {
             slack::channel_of(cursor)
-                .ok_or_else(|| Refused::because("invalid_cursor", "take `next_cursor` of the page before"))
+                .ok_or_else(|| SlackError::because("invalid_cursor", "take `next_cursor` of the page before"))
         });
         let (after, limit) = (after.transpose()?, self.parameters.limit()? as usize);
         let mut all = Vec::new();
@@ -248,9 +251,9 @@ impl Asked<'_> {
         Ok(paged(json!({ "channels": all }), cursor))
     }
 
-    async fn private_channels(&self, after: Option<&ChannelName>) -> Result<Vec<Value>, Refused> {
+    async fn private_channels(&self, after: Option<&ChannelName>) -> Result<Vec<Value>, SlackError> {
         let reading = self.read_own(Query::Joined(self.me.clone())).await?;
-        let Found::Conversations(all) = &reading.found else { return Err(another()) };
+        let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
         let is_next = |name: &ChannelName| name.is_private() && after.is_none_or(|after| name > after);
         let next = all.iter().filter(|one| is_next(&one.channel.name));
         let json = |one: &Conversation| self.view().channel(&one.channel, &one.details, &one.members);
@@ -258,13 +261,16 @@ impl Asked<'_> {
     }
 
     /// A page of public channels, and the last one if there are more.
-    async fn public_channels(&self, after: Option<ChannelName>) -> Result<(Vec<Value>, Option<ChannelName>), Refused> {
+    async fn public_channels(
+        &self,
+        after: Option<ChannelName>,
+    ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
         let reading = self.read(Query::Channels { limit: PAGE_MAX, after }).await?;
         let (found, details) = match &reading.found {
             Found::WithDetails(found, details) => (&**found, Some(details)),
             found => (found, None),
         };
-        let Found::Channels { channels, has_more } = found else { return Err(another()) };
+        let Found::Channels { channels, has_more } = found else { return Err(unexpected_answer()) };
         let none = Details::default();
         let json = |channel: &Channel| {
             let details = details.and_then(|details| details.get(&channel.name)).unwrap_or(&none);

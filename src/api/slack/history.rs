@@ -2,10 +2,10 @@
 //!
 //! A cursor is the id of the last message of a page. So pages neither repeat nor skip messages while others post.
 
-use super::asked::{Asked, another};
 use super::json::{layers, reference};
 use super::methods::Answer;
-use super::refused::Refused;
+use super::refused::SlackError;
+use super::request::{SlackRequest, unexpected_answer};
 use crate::api::json::notes_about;
 use crate::api::pages::Reading;
 use lockstep_protocol::ids::Timestamp;
@@ -35,16 +35,16 @@ pub fn paged(mut json: Value, next: Option<String>) -> Value {
     json
 }
 
-impl Asked<'_> {
-    fn bound(&self, name: &str, wrong: &'static str) -> Result<Option<Timestamp>, Refused> {
+impl SlackRequest<'_> {
+    fn bound(&self, name: &str, wrong: &'static str) -> Result<Option<Timestamp>, SlackError> {
         let Some(text) = self.parameters.text(name) else { return Ok(None) };
         let reason =
-            || Refused::because(wrong, format!("{name}: must be seconds since 1970, such as 1700000000.000123"));
+            || SlackError::because(wrong, format!("{name}: must be seconds since 1970, such as 1700000000.000123"));
         instant(text).map(Some).ok_or_else(reason)
     }
 
     /// The requested page. `oldest` and `latest` are exclusive, unless `inclusive` is set.
-    fn page(&self, ascending: bool) -> Result<Page, Refused> {
+    fn page(&self, ascending: bool) -> Result<Page, SlackError> {
         let limit = self.parameters.limit()?;
         let (oldest, latest) = (self.bound("oldest", "invalid_ts_oldest")?, self.bound("latest", "invalid_ts_latest")?);
         let more = u64::from(self.parameters.has("inclusive"));
@@ -61,9 +61,9 @@ impl Asked<'_> {
     }
 
     /// The last message of the previous page.
-    pub fn cursor(&self) -> Result<Option<Timestamp>, Refused> {
+    pub fn cursor(&self) -> Result<Option<Timestamp>, SlackError> {
         let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
-        let wrong = |_| Refused::because("invalid_cursor", "take `next_cursor` of the page before");
+        let wrong = |_| SlackError::because("invalid_cursor", "take `next_cursor` of the page before");
         Timestamp::parse(cursor).map(Some).map_err(wrong)
     }
 
@@ -72,12 +72,12 @@ impl Asked<'_> {
         &self,
         mut page: Page,
         query: impl Fn(Page) -> Query,
-    ) -> Result<(Vec<Value>, Option<String>), Refused> {
+    ) -> Result<(Vec<Value>, Option<String>), SlackError> {
         let (mut shown, limit) = (Vec::new(), page.limit as usize);
         loop {
             let reading = self.read(query(page)).await?;
             let (found, notes, looked) = layers(&reading.found);
-            let Found::Messages { messages, has_more } = found else { return Err(another()) };
+            let Found::Messages { messages, has_more } = found else { return Err(unexpected_answer()) };
             let view = self.view();
             shown.extend(messages.iter().filter_map(|one| view.message(one, notes_about(one.id, notes))));
             let Some(last) = looked.or(messages.last()).filter(|_| *has_more) else { return Ok((shown, None)) };
@@ -96,7 +96,7 @@ impl Asked<'_> {
     }
 
     /// The first message of the thread that the caller names by any of its messages.
-    async fn thread(&self) -> Result<Arc<Reading>, Refused> {
+    async fn thread(&self) -> Result<Arc<Reading>, SlackError> {
         let found = self.found("ts").await;
         let (id, reading) = found.map_err(|refused| refused.or("message_not_found", "thread_not_found"))?;
         let first = notes_about(id, layers(&reading.found).1).iter().find_map(|note| match note {
@@ -112,7 +112,7 @@ impl Asked<'_> {
     /// A thread: its first message, and then the replies, the oldest one first.
     pub async fn replies(&self) -> Answer {
         let reading = self.thread().await?;
-        let (Found::Message(first), notes, _) = layers(&reading.found) else { return Err(another()) };
+        let (Found::Message(first), notes, _) = layers(&reading.found) else { return Err(unexpected_answer()) };
         let (id, notes) = (first.id, notes_about(first.id, notes));
         let (mut page, mut messages) = (self.page(true)?, Vec::new());
         if self.cursor()?.is_none() {

@@ -3,11 +3,11 @@
 //! Slack reports whether a star or a reaction changed anything. So these methods use operations that are refused if
 //! they would change nothing.
 
-use super::asked::{Asked, another, channel};
 use super::history::paged;
 use super::json::{layers, reference};
 use super::methods::Answer;
-use super::refused::Refused;
+use super::refused::SlackError;
+use super::request::{SlackRequest, channel, unexpected_answer};
 use crate::api::json::notes_about;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChangeStar, ChannelName, Emoji, Found, Page, Query, React, slack};
@@ -18,11 +18,11 @@ const SECOND_US: u64 = 1_000_000;
 /// The highest `page` number. Cursors reach the later pages.
 const PAGES_MAX: u32 = 1_000;
 
-impl Asked<'_> {
+impl SlackRequest<'_> {
     /// The message that the star or the reaction is for.
-    async fn item(&self) -> Result<Timestamp, Refused> {
+    async fn item(&self) -> Result<Timestamp, SlackError> {
         if self.parameters.text("channel").or(self.parameters.text("timestamp")).is_none() {
-            return Err(Refused::because("no_item_specified", "name the message with `channel` and `timestamp`"));
+            return Err(SlackError::because("no_item_specified", "name the message with `channel` and `timestamp`"));
         }
         Ok(self.message("timestamp").await?.0)
     }
@@ -36,7 +36,7 @@ impl Asked<'_> {
 
     pub async fn react(&self, on: bool) -> Answer {
         let name = self.parameters.needed("name")?.trim_matches(':').to_ascii_lowercase();
-        let name = Emoji::new(&name).map_err(|invalid| Refused::because("invalid_name", invalid.reason))?;
+        let name = Emoji::new(&name).map_err(|invalid| SlackError::because("invalid_name", invalid.reason))?;
         let reacted = self.write(React { id: self.item().await?, name, on, is_strict: true }).await;
         let code = if on { "already_reacted" } else { "no_reaction" };
         reacted.map_err(|refused| refused.or("nothing_to_change", code))?;
@@ -45,7 +45,7 @@ impl Asked<'_> {
 
     pub async fn reactions(&self) -> Answer {
         let (id, reading) = self.message("timestamp").await?;
-        let (Found::Message(message), notes, _) = layers(&reading.found) else { return Err(another()) };
+        let (Found::Message(message), notes, _) = layers(&reading.found) else { return Err(unexpected_answer()) };
         let json = self.view().message(reference(message), notes_about(id, notes));
         Ok(json!({ "type": "message", "channel": slack::channel_id(&message.channel), "message": json }))
     }
@@ -55,7 +55,7 @@ impl Asked<'_> {
         &self,
         channel: Option<&ChannelName>,
         page: Page,
-    ) -> Result<(Vec<Value>, Option<Timestamp>), Refused> {
+    ) -> Result<(Vec<Value>, Option<Timestamp>), SlackError> {
         let user = self.me.clone();
         let reading = match channel {
             Some(channel) => self.read(Query::Stars { channel: channel.clone(), user: Some(user), page }).await?,
@@ -75,7 +75,7 @@ impl Asked<'_> {
                 let last = messages.last().filter(|_| *has_more).map(|last| last.id);
                 (messages.iter().map(reference).filter_map(item).collect(), last)
             }
-            _ => return Err(another()),
+            _ => return Err(unexpected_answer()),
         })
     }
 

@@ -1,8 +1,8 @@
 //! The table of methods, and the few that are about the API itself.
 
-use super::asked::{Asked, another};
 use super::parameters::Parameters;
-use super::refused::Refused;
+use super::refused::SlackError;
+use super::request::{SlackRequest, unexpected_answer};
 use super::tickets::Kind;
 use super::{TEAM, TEAM_NAME};
 use crate::api::instants::now;
@@ -11,14 +11,14 @@ use actix_web::{HttpRequest, web};
 use lockstep_protocol::operation::{Caller, Query, slack};
 use serde_json::{Map, Value, json};
 
-pub type Answer = Result<Value, Refused>;
+pub type Answer = Result<Value, SlackError>;
 
 pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload: web::Payload) -> Answer {
     let parameters = Parameters::of(api, request, payload).await?;
     if method == "api.test" {
         return Ok(test(&parameters));
     }
-    let asked = Asked::of(api, request, parameters).await?;
+    let asked = SlackRequest::of(api, request, parameters).await?;
     let mut json = asked.answer(method).await?;
     json["ok"] = json!(true);
     Ok(json)
@@ -35,7 +35,7 @@ fn test(parameters: &Parameters) -> Value {
     }
 }
 
-impl Asked<'_> {
+impl SlackRequest<'_> {
     async fn answer(&self, method: &str) -> Answer {
         match method {
             "auth.test" => self.who_am_i().await,
@@ -65,7 +65,7 @@ impl Asked<'_> {
             "rtm.connect" | "rtm.start" => self.connect(Kind::Rtm).await,
             "apps.connections.open" => self.connect(Kind::App).await,
             "emoji.list" => Ok(json!({ "emoji": {} })),
-            _ => Err(Refused::because(
+            _ => Err(SlackError::because(
                 "unknown_method",
                 "docs/integrations.md lists the methods of Slack that this server has",
             )),
@@ -93,7 +93,7 @@ impl Asked<'_> {
     async fn connect(&self, kind: Kind) -> Answer {
         self.read_own(Query::Access).await?;
         let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
-        let ticket = self.api.tickets.issue(caller, kind, now()).ok_or_else(another)?;
+        let ticket = self.api.tickets.issue(caller, kind, now()).ok_or_else(unexpected_answer)?;
         let (scheme, own) = self.api.url.split_once("://").unwrap_or(("http", &self.api.url));
         let (scheme, host) = (if scheme == "https" { "wss" } else { "ws" }, self.host.as_deref().unwrap_or(own));
         Ok(json!({

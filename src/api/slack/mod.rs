@@ -7,11 +7,10 @@
 //! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`).
 //! - Channels and users have ids (`lockstep_chat::slack`).
 //!
-//! Reading order: `asked` (one request), `methods` (the table of methods), then a file for each group of methods.
+//! Reading order: `request` (one request), `methods` (the table of methods), then a file for each group of methods.
 //! `content` splits a post into a text and extras; `plain` turns blocks and attachments into text. `webhook` is for
 //! programs that only post. `tickets` let a client open a `socket`, which carries `events`.
 
-mod asked;
 mod chat;
 pub mod content;
 mod conversations;
@@ -25,6 +24,7 @@ mod methods;
 pub mod parameters;
 mod plain;
 pub mod refused;
+mod request;
 pub mod socket;
 pub mod tickets;
 mod users;

@@ -1,6 +1,6 @@
 //! The parameters of a call. Each of Slack's clients sends them in another way: in the query, as a form, as JSON, or as multipart/form-data.
 
-use super::refused::Refused;
+use super::refused::SlackError;
 use crate::api::body;
 use crate::api::media_type::MediaType;
 use crate::api::plain_bytes::{characters, unpacked};
@@ -20,7 +20,7 @@ use url::form_urlencoded;
 pub struct Parameters(pub Map<String, Value>);
 
 impl Parameters {
-    pub async fn of(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -> Result<Self, Refused> {
+    pub async fn of(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -> Result<Self, SlackError> {
         let kind = request.headers().get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default();
         let body = unpacked(body::read(payload, &api.limits).await?, api.limits.body_bytes_max)?;
         let mut all = Self::of_form(request.query_string().as_bytes());
@@ -28,7 +28,7 @@ impl Parameters {
         Ok(all)
     }
 
-    async fn of_body(body: Bytes, kind: MediaType<'_>) -> Result<Self, Refused> {
+    async fn of_body(body: Bytes, kind: MediaType<'_>) -> Result<Self, SlackError> {
         if kind.is("multipart/form-data") && !body.is_empty() {
             return Self::of_parts(body, kind).await;
         }
@@ -41,14 +41,14 @@ impl Parameters {
             _ if text.is_empty() => Ok(Self::default()),
             "" | "text/plain" => Ok(Self::of_form(text.as_bytes())),
             _ if kind.is("application/x-www-form-urlencoded") => Ok(Self::of_form(text.as_bytes())),
-            _ if kind.is_json() => Err(Refused::because("json_not_object", "the body must be one JSON object")),
-            _ => Err(Refused::because("invalid_post_type", "send a form, or JSON as application/json")),
+            _ if kind.is_json() => Err(SlackError::because("json_not_object", "the body must be one JSON object")),
+            _ => Err(SlackError::because("invalid_post_type", "send a form, or JSON as application/json")),
         }
     }
 
-    pub fn of_json(text: &str) -> Result<Self, Refused> {
+    pub fn of_json(text: &str) -> Result<Self, SlackError> {
         let all: Map<String, Value> =
-            serde_json::from_str(text).map_err(|error| Refused::because("invalid_json", error.to_string()))?;
+            serde_json::from_str(text).map_err(|error| SlackError::because("invalid_json", error.to_string()))?;
         let plain = all.into_iter().filter_map(|(name, value)| match value {
             Value::Null => None,
             Value::Bool(_) | Value::Number(_) => Some((name, Value::String(value.to_string()))),
@@ -62,8 +62,8 @@ impl Parameters {
         Self(fields.map(|(name, value)| (name.into_owned(), Value::String(value.into_owned()))).collect())
     }
 
-    async fn of_parts(body: Bytes, kind: MediaType<'_>) -> Result<Self, Refused> {
-        let unreadable = |error: multer::Error| Refused::because("invalid_form_data", error.to_string());
+    async fn of_parts(body: Bytes, kind: MediaType<'_>) -> Result<Self, SlackError> {
+        let unreadable = |error: multer::Error| SlackError::because("invalid_form_data", error.to_string());
         let boundary = multer::parse_boundary(kind.0).map_err(unreadable)?;
         let mut parts = Multipart::new(once(ready(Ok::<_, multer::Error>(body))), boundary);
         let mut all = Map::new();
@@ -79,8 +79,9 @@ impl Parameters {
         self.0.get(name)?.as_str().filter(|text| !text.is_empty())
     }
 
-    pub fn needed(&self, name: &str) -> Result<&str, Refused> {
-        self.text(name).ok_or_else(|| Refused::because("invalid_arguments", format!("missing required field: {name}")))
+    pub fn needed(&self, name: &str) -> Result<&str, SlackError> {
+        self.text(name)
+            .ok_or_else(|| SlackError::because("invalid_arguments", format!("missing required field: {name}")))
     }
 
     /// Whether something is switched on: `true` or `1`.
@@ -99,14 +100,14 @@ impl Parameters {
     }
 
     /// The page size, from `limit` or `count`.
-    pub fn limit(&self) -> Result<u32, Refused> {
+    pub fn limit(&self) -> Result<u32, SlackError> {
         const DEFAULT: u32 = 100;
         const MAX: u32 = 1_000;
         let Some(text) = self.text("limit").or(self.text("count")) else { return Ok(DEFAULT) };
         match text.parse::<u32>() {
             Ok(0) => Ok(DEFAULT),
             Ok(limit) => Ok(limit.min(MAX)),
-            Err(_) => Err(Refused::because("invalid_limit", "limit: must be a whole number")),
+            Err(_) => Err(SlackError::because("invalid_limit", "limit: must be a whole number")),
         }
     }
 }

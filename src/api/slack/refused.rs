@@ -8,7 +8,7 @@ use lockstep_protocol::operation::{Invalid, OperationError, Refusal};
 use serde_json::json;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Refused {
+pub struct SlackError {
     /// Slack's code.
     pub code: &'static str,
     /// The reason, for people.
@@ -16,7 +16,7 @@ pub struct Refused {
     retry_after_s: Option<u64>,
 }
 
-impl Refused {
+impl SlackError {
     pub fn new(code: &'static str) -> Self {
         Self { code, detail: None, retry_after_s: None }
     }
@@ -25,10 +25,10 @@ impl Refused {
         Self { detail: Some(detail.into()), ..Self::new(code) }
     }
 
-    /// Replaces the code `code` with `another`. Some of Slack's codes depend on the method.
+    /// Replaces the code `code` with `unexpected_answer`. Some of Slack's codes depend on the method.
     #[must_use]
-    pub fn or(self, code: &str, another: &'static str) -> Self {
-        if self.code == code { Self { code: another, ..self } } else { self }
+    pub fn or(self, code: &str, unexpected_answer: &'static str) -> Self {
+        if self.code == code { Self { code: unexpected_answer, ..self } } else { self }
     }
 
     pub fn response(&self) -> HttpResponse {
@@ -70,7 +70,7 @@ fn code_of_operation(error: &OperationError) -> &'static str {
     }
 }
 
-impl From<ApiError> for Refused {
+impl From<ApiError> for SlackError {
     fn from(error: ApiError) -> Self {
         let code = match &error {
             ApiError::Operation { error, .. } => code_of_operation(error),
@@ -90,13 +90,13 @@ impl From<ApiError> for Refused {
     }
 }
 
-impl From<Failure> for Refused {
+impl From<Failure> for SlackError {
     fn from(failure: Failure) -> Self {
         ApiError::from(failure).into()
     }
 }
 
-impl From<Invalid> for Refused {
+impl From<Invalid> for SlackError {
     fn from(invalid: Invalid) -> Self {
         ApiError::from(invalid).into()
     }

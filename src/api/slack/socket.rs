@@ -4,17 +4,17 @@
 //! echoes the payload of its ping. A client that reconnects gets no missed events. It reads the history after its last
 //! message instead.
 
-use super::asked::Asked;
 use super::envelopes::Envelopes;
 use super::events;
 use super::json::View;
 use super::methods::Answer;
 use super::parameters::Parameters;
+use super::request::SlackRequest;
 use super::tickets::Kind;
 use crate::acceptor;
 use crate::api::caller::Caller;
 use crate::api::error::ApiError;
-use crate::api::events::{Subscription, Word};
+use crate::api::events::{StreamItem, Subscription};
 use crate::api::instants::now;
 use crate::api::rates::Sender;
 use crate::api::v1::ClientApi;
@@ -32,7 +32,7 @@ use tokio::time::{interval, interval_at};
 /// How many posts of one client may be queued.
 const POSTS_MAX: usize = 100;
 /// The interval of the check for unacknowledged events.
-const LOOK: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The client port closes a silent connection. Node's clients expect the next ping within 30 s.
 const PING: Duration = Duration::from_secs(10);
 
@@ -66,7 +66,7 @@ pub async fn open(
     let bytes_max = api.limits.body_bytes_max;
     let frames = frames.max_frame_size(bytes_max).aggregate_continuations().max_continuation_size(bytes_max);
     actix_rt::spawn(socket.serve(frames));
-    Ok(response.map_body(|_, body| acceptor::living(body)).map_into_boxed_body())
+    Ok(response.map_body(|_, body| acceptor::keep_alive(body)).map_into_boxed_body())
 }
 
 fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>, Kind), ApiError> {
@@ -102,7 +102,7 @@ async fn post(api: &Api, (caller, me, sender): (&Caller<'static>, &UserName, &Se
         api.rates.count(sender.clone(), Instant::now())?;
     }
     let parameters = Parameters::of_json(&sent.to_string())?;
-    Asked { api, parameters, caller: caller.clone(), me: me.clone(), key: None, host: None }.post().await
+    SlackRequest { api, parameters, caller: caller.clone(), me: me.clone(), key: None, host: None }.post().await
 }
 
 impl Socket {
@@ -113,7 +113,7 @@ impl Socket {
 
     /// Returns the close reason, or an error if the client has disconnected.
     async fn serve_until_closed(&mut self, mut frames: AggregatedMessageStream) -> Result<Option<CloseReason>, Closed> {
-        let (mut words, mut look) = (Vec::new(), interval(LOOK));
+        let (mut items, mut look) = (Vec::new(), interval(POLL_INTERVAL));
         let mut ping = interval_at((Instant::now() + PING).into(), PING);
         let info = json!({ "app_id": "ALOCKSTEP" });
         self.session
@@ -128,8 +128,8 @@ impl Socket {
                     Some(Ok(AggregatedMessage::Close(_))) | None => return Ok(None),
                     Some(Err(_)) => return Ok(Some(CloseCode::Protocol.into())),
                 },
-                () = self.events.next(&mut words) => for word in words.drain(..) {
-                    if let Some(reason) = self.tell(word).await? {
+                () = self.events.next(&mut items) => for item in items.drain(..) {
+                    if let Some(reason) = self.tell(item).await? {
                         return Ok(Some(reason));
                     }
                 },
@@ -162,18 +162,18 @@ impl Socket {
 
     /// Sends one item of the event stream. Returns a close reason if the stream ends. The client then reconnects at any
     /// gateway.
-    async fn tell(&mut self, word: Word) -> Result<Option<CloseReason>, Closed> {
-        match word {
-            Word::Position(_) => {}
-            Word::SignedOut => return Ok(Some(CloseCode::Policy.into())),
-            Word::Stopping | Word::Reset(_) => {
+    async fn tell(&mut self, item: StreamItem) -> Result<Option<CloseReason>, Closed> {
+        match item {
+            StreamItem::Position(_) => {}
+            StreamItem::SignedOut => return Ok(Some(CloseCode::Policy.into())),
+            StreamItem::Stopping | StreamItem::Reset(_) => {
                 let is_app = self.envelopes.is_some();
                 let last =
                     json!({ "type": if is_app { "disconnect" } else { "goodbye" }, "reason": "refresh_requested" });
                 self.session.text(last.to_string()).await?;
                 return Ok(Some(CloseCode::Away.into()));
             }
-            Word::Event(frame) => {
+            StreamItem::Event(frame) => {
                 let view = View { me: &self.me, url: &self.api.url };
                 for event in events::of(view, frame.told()) {
                     let text = match &mut self.envelopes {

@@ -1,10 +1,10 @@
 //! `users.*`: accounts. In an open cluster every name is a user, and needs no account.
 
-use super::asked::{Asked, another};
 use super::history::paged;
 use super::json::user;
 use super::methods::Answer;
-use super::refused::Refused;
+use super::refused::SlackError;
+use super::request::{SlackRequest, unexpected_answer};
 use lockstep_protocol::operation::{Account, Found, Query, USER_BYTES_MAX, UserName, slack};
 use serde_json::json;
 
@@ -20,31 +20,31 @@ fn before(user: &UserName) -> Option<UserName> {
     UserName::new(&format!("{name:~<USER_BYTES_MAX$}")).ok()
 }
 
-impl Asked<'_> {
+impl SlackRequest<'_> {
     /// The last user of the previous page.
-    pub fn user_before(&self) -> Result<Option<UserName>, Refused> {
+    pub fn user_before(&self) -> Result<Option<UserName>, SlackError> {
         let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
-        let wrong = || Refused::because("invalid_cursor", "take `next_cursor` of the page before");
+        let wrong = || SlackError::because("invalid_cursor", "take `next_cursor` of the page before");
         slack::user_of(cursor).map(Some).ok_or_else(wrong)
     }
 
     pub async fn users(&self) -> Answer {
         let query = Query::Accounts { limit: self.parameters.limit()?, after: self.user_before()? };
         let reading = self.read(query).await?;
-        let Found::Accounts { accounts, has_more } = &reading.found else { return Err(another()) };
+        let Found::Accounts { accounts, has_more } = &reading.found else { return Err(unexpected_answer()) };
         let members: Vec<_> = accounts.iter().map(|account| user(&account.user, Some(account))).collect();
         let next = accounts.last().filter(|_| *has_more).map(|last| slack::user_id(last.user.as_str()));
         Ok(paged(json!({ "members": members }), next))
     }
 
-    async fn account(&self, name: &UserName) -> Result<Option<Account>, Refused> {
+    async fn account(&self, name: &UserName) -> Result<Option<Account>, SlackError> {
         let reading = self.read(Query::Accounts { limit: 1, after: before(name) }).await?;
-        let Found::Accounts { accounts, .. } = &reading.found else { return Err(another()) };
+        let Found::Accounts { accounts, .. } = &reading.found else { return Err(unexpected_answer()) };
         Ok(accounts.first().filter(|account| account.user == *name).cloned())
     }
 
     pub async fn user(&self) -> Answer {
-        let unknown = || Refused::because("user_not_found", "there is no user with this id");
+        let unknown = || SlackError::because("user_not_found", "there is no user with this id");
         let name = slack::user_of(self.parameters.needed("user")?).ok_or_else(unknown)?;
         let account = self.account(&name).await?;
         if account.is_none() && self.api.service.is_closed_by_now().await {

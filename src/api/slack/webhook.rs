@@ -5,12 +5,12 @@
 //!
 //! Source: Slack's change log of 2016-05-17, "Changes to errors for incoming webhooks".
 
-use super::asked::{channel, key_of, write};
 use super::chat::posted;
 use super::content::Content;
 use super::discord;
 use super::parameters::Parameters;
-use super::refused::Refused;
+use super::refused::SlackError;
+use super::request::{channel, key_of, write};
 use crate::api::caller::{self, TOKEN_PREFIX};
 use crate::api::names::{KEY_HEADER, single};
 use crate::api::routes::Match;
@@ -29,10 +29,10 @@ pub async fn answer(api: &ClientApi, found: &Match<'_>, request: &HttpRequest, p
     }
 }
 
-async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> Result<(), Refused> {
+async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> Result<(), SlackError> {
     let hash = caller::hash(&format!("{TOKEN_PREFIX}{secret}"));
-    let token = api.service.whose(hash).await?;
-    let TokenKind::Webhook { channel: own } = &token.kind else { return Err(Refused::new("invalid_auth")) };
+    let token = api.service.resolve_token(hash).await?;
+    let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
     let mut sent = Parameters::of(api, request, payload).await?;
     if let Some(json) = sent.text("payload") {
         sent = Parameters::of_json(json)?;
@@ -48,7 +48,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
 }
 
-pub fn refusal(refused: &Refused) -> HttpResponse {
+pub fn refusal(refused: &SlackError) -> HttpResponse {
     let (status, text) = match refused.code {
         "invalid_json" | "json_not_object" | "invalid_form_data" | "invalid_post_type" | "request_timeout" => {
             (StatusCode::BAD_REQUEST, "invalid_payload")

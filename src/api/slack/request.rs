@@ -2,7 +2,7 @@
 
 use super::json::{View, is_deleted, layers};
 use super::parameters::Parameters;
-use super::refused::Refused;
+use super::refused::SlackError;
 use crate::api::caller::{self, Caller, TOKEN_PREFIX};
 use crate::api::error::ApiError;
 use crate::api::names::{self, KEY_HEADER, fresh_key, single};
@@ -24,7 +24,7 @@ const TRIES_MAX: u32 = 5;
 /// Replaces a token in an open cluster. `open-ada` claims to be ada, without a proof.
 const OPEN: &str = "open";
 
-pub struct Asked<'a> {
+pub struct SlackRequest<'a> {
     pub api: &'a ClientApi,
     pub parameters: Parameters,
     pub caller: Caller<'static>,
@@ -36,7 +36,7 @@ pub struct Asked<'a> {
 }
 
 /// The error for an answer of an unexpected type.
-pub fn another() -> Refused {
+pub fn unexpected_answer() -> SlackError {
     ApiError::Internal("another request was answered").into()
 }
 
@@ -57,7 +57,7 @@ pub async fn write(
     (user, proof): (&UserName, Proof),
     key: Option<&str>,
     action: Action,
-) -> Result<Outcome, Refused> {
+) -> Result<Outcome, SlackError> {
     let mut key = key.map_or_else(fresh_key, str::to_owned);
     for _ in 0..TRIES_MAX {
         let owner = KeyOwner { user: user.clone(), key: IdempotencyKey::new(&key)? };
@@ -73,12 +73,13 @@ async fn caller_of(
     api: &ClientApi,
     request: &HttpRequest,
     parameters: &Parameters,
-) -> Result<Caller<'static>, Refused> {
+) -> Result<Caller<'static>, SlackError> {
     let token = caller::bearers(request.headers()).next().or(parameters.text("token"));
-    let token = token.ok_or_else(|| Refused::because("not_authed", "send a token as `Authorization: Bearer TOKEN`"))?;
+    let token =
+        token.ok_or_else(|| SlackError::because("not_authed", "send a token as `Authorization: Bearer TOKEN`"))?;
     if token.starts_with(TOKEN_PREFIX) {
         let hash = caller::hash(token);
-        let user = api.service.whose(hash).await?.user;
+        let user = api.service.resolve_token(hash).await?.user;
         let user = Some(Cow::Owned(user.as_str().to_owned()));
         return Ok(Caller { user, proof: Proof::Token(hash), is_from_cookie: false });
     }
@@ -89,14 +90,14 @@ async fn caller_of(
         Some(name) if name.starts_with('-') => Some(Cow::Owned(names::user(Some(&name[1..]))?.as_str().to_owned())),
         Some(_) | None => {
             let reason = "no token of this cluster; create one with `lockstep token create`. In an open cluster, `open-ada` stands for ada";
-            return Err(Refused::because("invalid_auth", reason));
+            return Err(SlackError::because("invalid_auth", reason));
         }
     };
     Ok(Caller { user, proof: Proof::Claimed, is_from_cookie: false })
 }
 
-impl<'a> Asked<'a> {
-    pub async fn of(api: &'a ClientApi, request: &HttpRequest, parameters: Parameters) -> Result<Self, Refused> {
+impl<'a> SlackRequest<'a> {
+    pub async fn of(api: &'a ClientApi, request: &HttpRequest, parameters: Parameters) -> Result<Self, SlackError> {
         let caller = caller_of(api, request, &parameters).await?;
         let (me, key) = (names::user(caller.user.as_deref())?, single(request.headers(), KEY_HEADER)?);
         let host = single(request.headers(), "Host")?.map(str::to_owned);
@@ -107,42 +108,42 @@ impl<'a> Asked<'a> {
         View { me: &self.me, url: &self.api.url }
     }
 
-    pub async fn read(&self, query: Query) -> Result<Arc<Reading>, Refused> {
+    pub async fn read(&self, query: Query) -> Result<Arc<Reading>, SlackError> {
         Ok(self.api.service.read(self.caller.asks(query)?).await?)
     }
 
     /// Like `read`, but always sends the caller's name, even without a proof.
-    pub async fn read_own(&self, query: Query) -> Result<Arc<Reading>, Refused> {
+    pub async fn read_own(&self, query: Query) -> Result<Arc<Reading>, SlackError> {
         Ok(self.api.service.read(self.caller.asks_as(&self.me, query)).await?)
     }
 
-    pub async fn write(&self, action: impl Into<Action>) -> Result<Outcome, Refused> {
+    pub async fn write(&self, action: impl Into<Action>) -> Result<Outcome, SlackError> {
         self.write_as(self.key.as_deref(), action.into()).await
     }
 
-    pub async fn write_as(&self, key: Option<&str>, action: Action) -> Result<Outcome, Refused> {
+    pub async fn write_as(&self, key: Option<&str>, action: Action) -> Result<Outcome, SlackError> {
         write(&self.api.service, (&self.me, self.caller.proof), key, action).await
     }
 
     /// The channel that the parameter `channel` names: by its id, or by its name.
-    pub fn channel(&self) -> Result<ChannelName, Refused> {
+    pub fn channel(&self) -> Result<ChannelName, SlackError> {
         channel(self.parameters.needed("channel")?)
     }
 
     /// The message that `field` names, if it is in the channel.
-    pub async fn found(&self, field: &str) -> Result<(Timestamp, Arc<Reading>), Refused> {
+    pub async fn found(&self, field: &str) -> Result<(Timestamp, Arc<Reading>), SlackError> {
         let (channel, text) = (self.channel()?, self.parameters.needed(field)?);
-        let id = Timestamp::parse(text).map_err(|reason| Refused::because("bad_timestamp", reason))?;
+        let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
         let reading = self.read(Query::Message { id }).await?;
         match layers(&reading.found).0 {
             Found::Message(message) if message.channel == channel => Ok((id, reading)),
             Found::Message(_) => Err(Failure::Operation(Refusal::MessageNotFound(id).into()).into()),
-            _ => Err(another()),
+            _ => Err(unexpected_answer()),
         }
     }
 
     /// Like `found`, but fails for a deleted message.
-    pub async fn message(&self, field: &str) -> Result<(Timestamp, Arc<Reading>), Refused> {
+    pub async fn message(&self, field: &str) -> Result<(Timestamp, Arc<Reading>), SlackError> {
         let (id, reading) = self.found(field).await?;
         if is_deleted(id, layers(&reading.found).1) {
             return Err(Failure::Operation(Refusal::MessageDeleted(id).into()).into());
@@ -152,7 +153,7 @@ impl<'a> Asked<'a> {
 }
 
 /// The channel with this id or name.
-pub fn channel(text: &str) -> Result<ChannelName, Refused> {
+pub fn channel(text: &str) -> Result<ChannelName, SlackError> {
     let known = slack::channel_of(text.trim()).map_or_else(|| names::channel(text.trim()), Ok);
-    known.map_err(|_| Refused::because("channel_not_found", "no channel can have this name"))
+    known.map_err(|_| SlackError::because("channel_not_found", "no channel can have this name"))
 }

@@ -32,9 +32,9 @@ const FIELDS: &[(&str, Call)] = &[
 
 /// The fields that some call reads, and their values. In forms, all values are strings.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Beside(pub(super) BTreeMap<&'static str, Value>);
+pub struct PostOptions(pub(super) BTreeMap<&'static str, Value>);
 
-impl Beside {
+impl PostOptions {
     /// The field of this name, if some call reads it.
     pub(super) fn field(name: &str) -> Option<&'static str> {
         FIELDS.iter().map(|(field, _)| *field).find(|field| *field == name)
