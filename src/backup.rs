@@ -28,7 +28,7 @@ const RECORD_BYTES_MAX: usize = 1 << 30;
 pub enum BackupError {
     #[error("{0}: {1}")]
     File(PathBuf, io::Error),
-    #[error("{0} is no backup of Lockstep")]
+    #[error("{0} is not a Lockstep backup")]
     Other(PathBuf),
     #[error("{0} was made by a later release; use the lockstep program of that release")]
     Later(PathBuf),

@@ -49,7 +49,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         None => None,
     };
     config.cluster = witness.as_ref().and_then(|witness| witness.node.leading(ViewNumber(0)).cluster);
-    let seed = getrandom::u64().map_err(|error| format!("no randomness: {error}"))?;
+    let seed = getrandom::u64().map_err(|error| format!("cannot get random numbers: {error}"))?;
     let gateway = Gateway::default();
     let figures = Arc::<GatewayFigures>::default();
     let counts = figures.clone();

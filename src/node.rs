@@ -95,7 +95,7 @@ pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped,
 pub fn serve_metrics(listen: Option<SocketAddr>, sources: Sources) -> Result<(), String> {
     let Some(listen) = listen else { return Ok(()) };
     drop(metrics_server::serve(listen_on(listen)?, sources).map_err(|error| format!("{listen}: {error}"))?);
-    log::info!("metrics are told at {listen}");
+    log::info!("serving metrics at {listen}");
     Ok(())
 }
 
@@ -108,7 +108,7 @@ pub struct Signals {
 impl Signals {
     /// Installs the handlers, so that the signals no longer end the process by themselves.
     pub fn new() -> Result<Self, String> {
-        let hear = |kind| signal(kind).map_err(|error| format!("signals cannot be heard: {error}"));
+        let hear = |kind| signal(kind).map_err(|error| format!("cannot install a signal handler: {error}"));
         Ok(Self { terminate: hear(SignalKind::terminate())?, interrupt: hear(SignalKind::interrupt())? })
     }
 

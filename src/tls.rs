@@ -59,7 +59,7 @@ impl TlsFiles {
         let roots = self.authority.as_deref().map_or(Ok(Vec::new()), certificates);
         let end = self.chain().and_then(|chain| end::first_end(&chain, &roots?));
         end.unwrap_or_else(|reason| {
-            log::warn!("the end of the certificate {} cannot be read: {reason}", self.certificate.display());
+            log::warn!("the expiry of the certificate {} cannot be read: {reason}", self.certificate.display());
             None
         })
     }
@@ -143,7 +143,7 @@ impl<T> Reloadable<T> {
                     (current.made, current.stamp) = (made.into(), stamp);
                 }
                 // One of the files may be written a moment later than the other.
-                Err(reason) => log::warn!("the certificate stays as it was: {reason}"),
+                Err(reason) => log::warn!("cannot reload the certificate; keeping the old one: {reason}"),
             }
         }
         current.made.clone()

@@ -126,7 +126,7 @@ where
         on_thread();
         actix_rt::spawn(async move {
             if let Err(error) = serve_here(port, app(), stop_requested).await {
-                log::error!("a port is closed: {error}");
+                log::error!("a port closed after an error: {error}");
             }
             let _ = tell.send(()); // The handle may have been dropped.
             Arbiter::current().stop();
@@ -153,7 +153,7 @@ where
         .client_request_timeout(limits.header_timeout)
         .client_disconnect_timeout(DISCONNECT_PATIENCE)
         .h1(map_config(app, |()| AppConfig::default()));
-    let service = service.new_service(()).await.map_err(|_| io::Error::other("the service cannot be made"))?;
+    let service = service.new_service(()).await.map_err(|_| io::Error::other("cannot create the HTTP service"))?;
     let acceptor = Acceptor { service: Rc::new(service), open: Rc::default(), limits, tls };
     acceptor.serve(TcpListener::from_std(listener)?, stop_requested, &is_closed).await
 }
@@ -209,7 +209,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
                 Ok((stream, _)) => self.take(stream).await,
                 Err(error) if is_client_disconnect(&error) => {}
                 Err(error) => {
-                    log::warn!("no connection is accepted for {ACCEPT_PAUSE:?}: {error}");
+                    log::warn!("cannot accept connections; retrying in {ACCEPT_PAUSE:?}: {error}");
                     tokio::time::sleep(ACCEPT_PAUSE).await;
                 }
             }

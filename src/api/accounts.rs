@@ -72,7 +72,7 @@ pub async fn write(
     let written = api.service.write(Operation::new(owner, action).with_proof(proof)).await;
     match written.map_err(|failure| ApiError::of_write(failure, key))? {
         (Outcome::Done(at), _) => Ok(at),
-        _ => Err(ApiError::Internal("another write was answered")),
+        _ => Err(ApiError::Internal("unexpected answer type for a write")),
     }
 }
 
@@ -129,7 +129,7 @@ impl UserRequest<'_> {
             _ => Query::Tokens(self.me.clone()),
         };
         let reading = self.api.service.read(self.caller.asks(query)?).await?;
-        let json = json_of(&reading.found).ok_or(ApiError::Internal("another query was answered"))?;
+        let json = json_of(&reading.found).ok_or(ApiError::Internal("unexpected answer type for a query"))?;
         Ok(HttpResponse::Ok().json(json))
     }
 

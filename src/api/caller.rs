@@ -60,7 +60,7 @@ impl Caller<'_> {
 
 pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], ApiError> {
     let mut bytes = [0; BYTES];
-    getrandom::fill(&mut bytes).map_err(|_| ApiError::Internal("the system gives no random numbers"))?;
+    getrandom::fill(&mut bytes).map_err(|_| ApiError::Internal("the system's random number generator failed"))?;
     Ok(bytes)
 }
 

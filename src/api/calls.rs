@@ -109,7 +109,7 @@ pub async fn answer(
         Call::Healthz => status(&json!({ "status": "ok" })),
         Call::Readyz => ready(service).await,
         // The other calls work over HTTP only.
-        _ => Err(ApiError::Internal("this call is answered elsewhere")),
+        _ => Err(ApiError::Internal("the call reached the wrong handler")),
     }
 }
 
@@ -185,7 +185,7 @@ async fn ready(service: &ClientService) -> CallResult {
     status(&json!({ "status": "ready" }))
 }
 
-const NO_JSON: ApiError = ApiError::Internal("an answer has no JSON");
+const NO_JSON: ApiError = ApiError::Internal("cannot serialize the answer as JSON");
 
 /// An answer that is not about stored data.
 fn status(body: &impl Serialize) -> CallResult {

@@ -52,7 +52,7 @@ impl UserRequest<'_> {
             Call::AddMember => self.add_member(payload).await,
             Call::RemoveMember => self.remove_member().await,
             Call::ChangeChannel => self.change(payload).await,
-            _ => Err(ApiError::Internal("this call is answered elsewhere")),
+            _ => Err(ApiError::Internal("the call reached the wrong handler")),
         }
     }
 
@@ -123,7 +123,7 @@ impl UserRequest<'_> {
     }
 }
 
-const UNEXPECTED_ANSWER: ApiError = ApiError::Internal("another request was answered");
+const UNEXPECTED_ANSWER: ApiError = ApiError::Internal("unexpected answer type for a request");
 
 /// Names a conversation. A direct conversation of the same users always gets the same name.
 pub(super) fn named(mut opening: Opening) -> Result<OpenConversation, ApiError> {

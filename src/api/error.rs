@@ -96,7 +96,7 @@ impl ApiError {
             Self::UnsupportedMediaType(_) => row(
                 StatusCode::UNSUPPORTED_MEDIA_TYPE,
                 "unsupported_media_type",
-                "The body has another type than it must",
+                "The body's media type is not supported",
             ),
             Self::ForeignOrigin => {
                 row(StatusCode::FORBIDDEN, "foreign_origin", "A page of another website may not do this")
@@ -108,7 +108,7 @@ impl ApiError {
                 row(StatusCode::UNAUTHORIZED, "wrong_password", "The handle or the password is wrong")
             }
             Self::TooManyTries { .. } => {
-                row(StatusCode::TOO_MANY_REQUESTS, "too_many_tries", "Too many wrong passwords came")
+                row(StatusCode::TOO_MANY_REQUESTS, "too_many_tries", "Too many wrong passwords")
             }
             Self::TooManyRequests { .. } => {
                 row(StatusCode::TOO_MANY_REQUESTS, "too_many_requests", "This client sends too many requests")
@@ -142,7 +142,7 @@ impl ApiError {
             Self::TooManyRequests { max } => {
                 format!("at most {max} a second are answered; the setting gateway.requests_per_second_max changes that")
             }
-            Self::DeadLink => "it was used, replaced, or is older than a week; ask an admin for a new one".to_owned(),
+            Self::DeadLink => "the link was used, replaced, or is older than a week; ask an admin for a new one".to_owned(),
             Self::EditsOff => "this cluster is open, so nobody checks the names of authors; the setting `channels.edit = true` of the \
                                gateway allows it all the same"
                 .to_owned(),

@@ -125,7 +125,7 @@ impl UserRequest<'_> {
     async fn find(&self, id: Timestamp) -> Result<(File, u32), ApiError> {
         match &self.api.service.read(self.caller.asks(Query::File(id))?).await?.found {
             Found::File { file, received } => Ok((file.clone(), *received)),
-            _ => Err(ApiError::Internal("another query was answered")),
+            _ => Err(ApiError::Internal("unexpected answer type for a query")),
         }
     }
 
@@ -185,7 +185,7 @@ async fn next_part(
             let end = offset + u32::try_from(part.0.len()).unwrap_or(u32::MAX);
             Ok(Some((Bytes::copy_from_slice(&part.0), (service, end))))
         }
-        _ => Err(io::Error::other("another query was answered")),
+        _ => Err(io::Error::other("unexpected answer type for a query")),
     }
 }
 

@@ -62,7 +62,7 @@ impl Pages {
         if self.ask(&query, tell) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
         }
-        told.await.unwrap_or(Err(Failure::Internal("the reading of a page was given up")))
+        told.await.unwrap_or(Err(Failure::Internal("the read of a page was cancelled")))
     }
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.

@@ -74,7 +74,7 @@ impl PostOptions {
         };
         let ids = ids.into_iter().map(Timestamp::parse).collect::<Result<BTreeSet<_>, _>>();
         let ids = ids.ok().filter(|ids| ids.len() <= FILES_MAX);
-        let reason = format!("must be a list of at most {FILES_MAX} ids that uploads were answered with");
+        let reason = format!("must be a list of at most {FILES_MAX} ids of uploaded files");
         let ids = ids.ok_or_else(|| Invalid::new(FILES, reason))?;
         Ok((!ids.is_empty()).then(|| With::Files(ids.into_iter().collect())))
     }

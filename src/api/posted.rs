@@ -98,7 +98,7 @@ fn object(json: &str) -> Result<Posted, ApiError> {
 fn not_an_object(error: &serde_json::Error) -> ApiError {
     let reason = match error.classify() {
         Category::Eof => "the body ends too early".to_owned(),
-        Category::Syntax | Category::Io => format!("the body is no JSON: {error}"),
+        Category::Syntax | Category::Io => format!("the body is not valid JSON: {error}"),
         Category::Data => "the body must be one JSON object in which no key is given twice".to_owned(),
     };
     ApiError::Malformed(reason)
@@ -157,7 +157,7 @@ async fn parts(body: Bytes, kind: MediaType<'_>) -> Result<Posted, ApiError> {
 }
 
 fn not_parts(error: &multer::Error) -> ApiError {
-    ApiError::Malformed(format!("the body is no multipart/form-data: {error}"))
+    ApiError::Malformed(format!("the body is not valid multipart/form-data: {error}"))
 }
 
 /// The fields of a form.

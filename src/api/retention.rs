@@ -27,13 +27,13 @@ pub async fn run(service: ClientService) {
     loop {
         tokio::time::sleep(PAUSE).await;
         if let Err(failure) = remove_old(&service).await {
-            log::debug!("old messages were not removed: {failure:?}; the next look is in {} s", PAUSE.as_secs());
+            log::debug!("old messages were not removed: {failure:?}; retrying in {} s", PAUSE.as_secs());
         }
     }
 }
 
 async fn remove_old(service: &ClientService) -> Result<(), Failure> {
-    let operator = UserName::new("operator").map_err(|_| Failure::Internal("operators have a name"))?;
+    let operator = UserName::new("operator").map_err(|_| Failure::Internal("the operator's user name is invalid"))?;
     for _ in 0..ROUNDS_MAX {
         let caller = Caller { user: operator.clone(), proof: Proof::Operator };
         let reading = service.read(Query::By(caller, Query::Expired(now()).into())).await?;
@@ -50,6 +50,6 @@ async fn remove_old(service: &ClientService) -> Result<(), Failure> {
 
 fn expire(operator: &UserName, channel: &ChannelName) -> Result<Operation, Failure> {
     let owner = KeyOwner::new(operator.as_str(), &fresh_key());
-    let owner = owner.map_err(|_| Failure::Internal("a fresh key is a key"))?;
+    let owner = owner.map_err(|_| Failure::Internal("the generated idempotency key is invalid"))?;
     Ok(Operation::new(owner, Expire { channel: channel.clone() }).with_proof(Proof::Operator))
 }

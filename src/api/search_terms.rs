@@ -31,8 +31,8 @@ fn term(typed: &str) -> Result<Term, ApiError> {
         before.eq_ignore_ascii_case(sign).then_some(value)
     };
     match (behind("from:"), behind("in:")) {
-        (Some(""), _) => Err(Invalid::new("q", "needs a handle right behind from:, such as from:ada").into()),
-        (_, Some("")) => Err(Invalid::new("q", "needs a channel right behind in:, such as in:general").into()),
+        (Some(""), _) => Err(Invalid::new("q", "needs a handle directly after from:, such as from:ada").into()),
+        (_, Some("")) => Err(Invalid::new("q", "needs a channel directly after in:, such as in:general").into()),
         (Some(user), _) => Ok(Term::From(names::handle(user)?)),
         (_, Some(channel)) => Ok(Term::In(names::channel(channel)?)),
         (None, None) => Ok(Term::Words(fold(typed).into())),

@@ -117,7 +117,7 @@ impl ClientService {
                 }
                 Err(failure)
             }
-            Answer::Written(..) | Answer::Operator(_) => Err(Failure::Internal("a query was answered like a write")),
+            Answer::Written(..) | Answer::Operator(_) => Err(Failure::Internal("unexpected answer type for a query")),
         }
     }
 
@@ -139,7 +139,7 @@ impl ClientService {
     /// Whether the cluster is closed now. An open one may have been closed since it was asked last.
     pub async fn is_closed_by_now(&self) -> bool {
         if !self.is_closed() {
-            let _ = self.ask(Query::Access).await; // Without an answer, the last one counts.
+            let _ = self.ask(Query::Access).await; // Without an answer, the cached state applies.
         }
         self.is_closed()
     }
@@ -196,7 +196,9 @@ impl ClientService {
 
     async fn look_up(&self, hash: TokenHash) -> Result<Token, Failure> {
         let reading = self.ask(Query::Token(hash)).await?;
-        let Found::Token(token) = &reading.found else { return Err(Failure::Internal("no token was answered")) };
+        let Found::Token(token) = &reading.found else {
+            return Err(Failure::Internal("unexpected answer type for a token query"));
+        };
         self.is_closed_by_now().await; // The caller needs this state, too.
         Ok(token.clone())
     }

@@ -75,7 +75,7 @@ async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, 
     match asked {
         Ok(Ok(reading)) => match &reading.found {
             Found::Access { is_closed, account } => Ok(Some((*is_closed, account.clone()))),
-            _ => Err(ApiError::Internal("another query was answered")),
+            _ => Err(ApiError::Internal("unexpected answer type for a query")),
         },
         Ok(Err(failure)) => {
             let error = ApiError::from(failure);
@@ -148,7 +148,9 @@ async fn sign_in(api: &ClientApi, request: &HttpRequest, asked: SignIn) -> Resul
 
 async fn stored(api: &ClientApi, user: &UserName) -> Result<Option<Password>, ApiError> {
     let reading = api.service.read(Query::Password(user.clone())).await?;
-    let Found::Password(stored) = &reading.found else { return Err(ApiError::Internal("no password was answered")) };
+    let Found::Password(stored) = &reading.found else {
+        return Err(ApiError::Internal("unexpected answer type for a password query"));
+    };
     Ok(stored.clone())
 }
 
@@ -191,7 +193,7 @@ async fn set_password(api: &ClientApi, request: &HttpRequest, asked: NewPassword
             check(api, request, &user, old).await?;
             (user, Proof::Gateway)
         }
-        (None, None) => return Err(Invalid::new("old", "is missing: the password so far, or a link's secret").into()),
+        (None, None) => return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into()),
     };
     let password = api.passwords.hash(asked.password).await?;
     accounts::write(api, None, (user.clone(), proof), SetPassword { password: password.clone() }).await?;

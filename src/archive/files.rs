@@ -25,13 +25,13 @@ const CHANNELS: &str = "channels.json";
 pub enum Unreadable {
     #[error("cannot be read: {0}")]
     File(std::io::Error),
-    #[error("is no whole zip file. If it is one, the download was cut short: download it again")]
+    #[error("is not a complete zip file. If it is one, the download was cut short: download it again")]
     Zip,
     #[error("is encrypted: unpack it with its password, and import the folder")]
     Encrypted,
     #[error("would unpack to {0} MB, which no export of Slack does")]
     Bomb(u64),
-    #[error("has no channels.json, so it is no export of Slack. {0}")]
+    #[error("has no channels.json, so it is not a Slack export. {0}")]
     Other(&'static str),
     #[error(
         "is the export of an organisation. Ask Slack for the export of one workspace, or import a folder below teams/"

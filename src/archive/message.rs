@@ -170,7 +170,7 @@ impl<'a> Reader<'a> {
         if matches!(subtype, Subtype::Deleted) && record[OURS].is_null() {
             return self.deleted(at);
         }
-        // The author and the text of a comment lie deeper.
+        // The author and the text of a comment are in a nested object.
         let comment = &record["comment"];
         let record = if comment.is_object() && record["user"].is_null() {
             &json!({ "user": comment["user"], "text": comment["comment"], "thread_ts": record["thread_ts"] })

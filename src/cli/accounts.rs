@@ -348,7 +348,9 @@ impl Target {
 
     fn read(&self, query: Query) -> Result<Value, Failure> {
         let found = block_on(async { read(&self.operator()?, query).await })?;
-        json_of(&found).ok_or_else(|| Failure::new("the answer is to something else"))
+        json_of(&found).ok_or_else(|| {
+            Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
+        })
     }
 
     /// Prints a link with which the user sets a password.
@@ -427,9 +429,13 @@ pub(super) async fn gateway_url(operator: &Operator) -> String {
 fn refusal(answer: Answer) -> Failure {
     match answer {
         Answer::Failed(OperationError::Refused(refusal @ Refusal::UserExists(_))) => Failure::new(refusal.to_string()),
-        Answer::Failed(error) if error.is_retryable() => Failure::new(format!("{error}; ask again, that is no error")),
+        Answer::Failed(error) if error.is_retryable() => {
+            Failure::new(format!("{error}; it is safe to run the command again"))
+        }
         Answer::Failed(error) => Failure::new(error.to_string()),
-        Answer::Written(Outcome::Aborted, _) => Failure::new("something else changed meanwhile; try again"),
-        Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => Failure::new("the answer is to something else"),
+        Answer::Written(Outcome::Aborted, _) => Failure::new("the write was aborted; try again"),
+        Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => {
+            Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
+        }
     }
 }

@@ -44,7 +44,7 @@ impl Target {
         let patience_s = self.patience.unwrap_or(PATIENCE_S);
         let client = Client::of(Gateway::named_or_default(self.gateway.as_deref())?);
         let client = client.patient_for(Duration::from_secs(patience_s)).telling(move |error| {
-            complain(format_args!("lockstep: {}; trying on for {patience_s} s", explain(error)));
+            complain(format_args!("lockstep: {}; retrying for {patience_s} s", explain(error)));
         });
         let user = self.user.clone().or_else(|| std::env::var("LOCKSTEP_USER").ok());
         let client = match user.filter(|user| !user.is_empty()) {
@@ -66,7 +66,7 @@ impl Target {
         }
         Ok(client.patient_with_nobody_for(NOBODY_PATIENCE).telling(|error| {
             if !matches!(error, Error::Unreachable(_)) {
-                complain(format_args!("lockstep: {}; trying on for {PATIENCE_S} s", explain(error)));
+                complain(format_args!("lockstep: {}; retrying for {PATIENCE_S} s", explain(error)));
             }
         }))
     }

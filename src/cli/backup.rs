@@ -82,7 +82,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     answer["bytes"] = json!(bytes);
     let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, describe(&summary))];
     if since.is_some() && summary.head.since.is_none() {
-        lines.push("The log does not reach back to the earlier backup, so this one is whole.".into());
+        lines.push("The log does not reach back to the earlier backup, so this is a full backup.".into());
     }
     print(*json, &answer, lines);
     Ok(ExitCode::SUCCESS)
@@ -136,14 +136,14 @@ impl Source {
                 FreezeAnswer::NoStore => break,
             }
         }
-        Err(Failure::new(format!("the data node at {address} is not whole yet; try again")))
+        Err(Failure::new(format!("the data node at {address} is still syncing; try again")))
     }
 
     /// The next part. None when the log does not reach back so far.
     async fn part(&self, from: CopyFrom) -> Result<Option<Copied>, Failure> {
         let part = self.operator.port.copy(&self.address, self.ticket, &from).await;
         match part.map_err(|failed| Failure::new(format!("{}: {failed}", self.address)))? {
-            Copied::Unreadable(why) => Err(Failure::new(format!("{} cannot read what it holds: {why}", self.address))),
+            Copied::Unreadable(why) => Err(Failure::new(format!("{} cannot read its data: {why}", self.address))),
             Copied::Gone if matches!(from, CopyFrom::Entry(..)) => Ok(None),
             Copied::Gone => Err(Failure::new(format!("{} has restarted, or was too busy; try again", self.address))),
             part => Ok(Some(part)),
@@ -204,13 +204,13 @@ impl Source {
                 return Ok(end);
             }
             let next = self.part(CopyFrom::Entry(end.0, end.1)).await?;
-            part = next.ok_or_else(|| Failure::new("the log was cut meanwhile; try again"))?;
+            part = next.ok_or_else(|| Failure::new("the log was truncated during the backup; try again"))?;
         }
     }
 }
 
 fn another() -> Failure {
-    Failure::new("the data node answered something else")
+    Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
 }
 
 /// Compresses and writes on a thread of its own, while the next part is on its way.

@@ -38,7 +38,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
         match change {
             Some(change) => {
                 let answer = target.writer()?.ask(&change).await?;
-                let done = if add.is_some() { "is a member of" } else { "is no member any more of" };
+                let done = if add.is_some() { "is a member of" } else { "is no longer a member of" };
                 let line = format!("{} {done} {}", people::field(&answer, "member"), people::field(&answer, "channel"));
                 people::print(target.json, &answer, [line]);
             }

@@ -153,7 +153,11 @@ async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<()
         }
         if begun.elapsed() > START {
             let logs = layout.dir.join("*/log");
-            return Err(Failure::new(format!("it does not serve after {} s; see {}", START.as_secs(), logs.display())));
+            return Err(Failure::new(format!(
+                "the cluster does not serve after {} s; see {}",
+                START.as_secs(),
+                logs.display()
+            )));
         }
         if client(gateway)?.is_ready().await {
             waited_for.pop();

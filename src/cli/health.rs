@@ -65,7 +65,7 @@ fn describe(leading: &Leading) -> Result<String, Failure> {
     match (leading.cluster, leading.serving) {
         (Some(cluster), Some(view)) => Ok(format!("of cluster {cluster}, primary in view {view}")),
         (Some(cluster), None) => Ok(format!("of cluster {cluster}, not the primary")),
-        (None, _) => Err(Failure::new("it answers, and belongs to no cluster yet")),
+        (None, _) => Err(Failure::new("the node answers, but belongs to no cluster yet")),
     }
 }
 

@@ -62,9 +62,11 @@ fn place(default: u16) -> impl Fn(&str) -> Result<Endpoint, String> + Clone + Se
         let typed = typed.trim();
         let url = url::Url::parse(&format!("http://{typed}")).ok().filter(|url| url.path() == "/");
         let host = url.as_ref().and_then(url::Url::host_str).filter(|_| !typed.contains('/'));
-        let host = host.ok_or_else(|| format!("{typed:?} is no host, such as 10.0.0.1 or db1.example.com:7101"))?;
+        let host = host.ok_or_else(|| format!("{typed:?} is not a host, such as 10.0.0.1 or db1.example.com:7101"))?;
         let port = match typed.rsplit_once(':') {
-            Some((_, port)) if !port.contains(']') => port.parse().map_err(|_| format!("{port:?} is no port"))?,
+            Some((_, port)) if !port.contains(']') => {
+                port.parse().map_err(|_| format!("{port:?} is not a port number"))?
+            }
             _ => default,
         };
         Ok(Endpoint { host: host.trim_matches(['[', ']']).to_owned(), port })
@@ -202,7 +204,7 @@ impl Authority {
 
     /// A certificate for a host, and its key.
     fn issue(&self, host: &str) -> Result<(String, String), Failure> {
-        let wrong = |error: rcgen::Error| Failure::new(format!("{host} can have no certificate: {error}"));
+        let wrong = |error: rcgen::Error| Failure::new(format!("cannot create a certificate for {host}: {error}"));
         let mut parameters = CertificateParams::new(vec![host.to_owned()]).map_err(wrong)?;
         parameters.distinguished_name.push(DnType::CommonName, host);
         let key = KeyPair::generate().map_err(wrong)?;

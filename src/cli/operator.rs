@@ -100,7 +100,7 @@ fn voter(text: &str) -> Result<Voter, Infallible> {
 
 fn data_node(text: &str) -> Result<NodeId, String> {
     let number = text.strip_prefix("node").map_or(text, |rest| rest.trim_start_matches(['-', ' ']));
-    number.parse().map(NodeId).map_err(|_| format!("{text} is no data node; `lockstep status` shows their ids"))
+    number.parse().map(NodeId).map_err(|_| format!("{text} is not a data node; `lockstep status` shows their ids"))
 }
 
 /// An operator's client for the peer ports.
@@ -130,7 +130,7 @@ impl Operator {
             refresh: Duration::from_secs(1),
             requests_max: 16,
         };
-        let seed = getrandom::u64().map_err(|error| Failure::new(format!("no randomness: {error}")))?;
+        let seed = getrandom::u64().map_err(|error| Failure::new(format!("cannot get random numbers: {error}")))?;
         let gateway = Gateway::default();
         let shown = key.clone();
         gateway.start_here(move || {
@@ -198,7 +198,7 @@ impl Operator {
                 return Ok(member.peer.address.clone());
             }
         }
-        Err(Failure::new(format!("{voter} is nowhere to be found")))
+        Err(Failure::new(format!("{voter} was not found; `lockstep status` lists the nodes")))
     }
 
     /// Waits until a primary serves in a view without `voter`.
@@ -211,7 +211,7 @@ impl Operator {
             }
             if begin.elapsed() > self.patience {
                 let waited = self.patience.as_secs();
-                return Err(Failure::new(format!("{voter} is in the view still, after {waited} s: {else_what}")));
+                return Err(Failure::new(format!("{voter} is still in the view after {waited} s: {else_what}")));
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
@@ -233,8 +233,10 @@ fn judge(answer: Answer) -> Result<(), Failure> {
             | OperatorAnswer::DrainEnded
             | OperatorAnswer::Upgraded { .. },
         ) => Ok(()),
-        Answer::Failed(error) => Err(Failure::new(format!("{error}; ask again, that is no error"))),
-        Answer::Written(..) | Answer::Read(..) => Err(Failure::new("the answer is to something else")),
+        Answer::Failed(error) => Err(Failure::new(format!("{error}; it is safe to run the command again"))),
+        Answer::Written(..) | Answer::Read(..) => {
+            Err(Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`"))
+        }
     }
 }
 

@@ -123,7 +123,7 @@ fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>
         && let Some(files) = files.filter(|files| *files < clients + OTHER_FILES)
     {
         log::warn!(
-            "gateway.connections_max is {clients}, and this process may open {files} files: raise that limit, or lower this one"
+            "gateway.connections_max is {clients}, and this process may open {files} files: raise `ulimit -n`, or lower the setting"
         );
     }
     let pid_file = arguments.pid_file.as_deref().map(PidFile::write).transpose()?;
@@ -157,7 +157,7 @@ impl PidFile {
             TryLockError::Error(error) => failed(&error),
         })?;
         if !holds_pid(&mut file).map_err(|error| failed(&error))? {
-            return Err(failed(&"it holds something else than a process id; name a new file"));
+            return Err(failed(&"the file does not hold a process id; name a new file"));
         }
         let emptied = file.rewind().and_then(|()| file.set_len(0));
         let written = emptied.and_then(|()| writeln!(file, "{}", std::process::id()));

@@ -49,7 +49,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
 fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Write) -> Result<ExitCode, Failure> {
     let (mut storage, recovered) = open(&settings.node.data_dir, settings.node_voter(), &settings.limits())?;
     let plan = Plan::new(&recovered, NodeId(settings.node.id), settings.node_address())?;
-    let said = |e: std::io::Error| Failure::new(format!("the terminal does not answer: {e}"));
+    let said = |e: std::io::Error| Failure::new(format!("cannot use the terminal: {e}"));
     for line in &plan.story {
         writeln!(output, "{line}").map_err(said)?;
     }
@@ -58,7 +58,7 @@ fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Writ
     let mut typed = String::new();
     input.read_line(&mut typed).map_err(said)?;
     if typed.trim() != cluster {
-        writeln!(output, "That is not it. Nothing was changed.").map_err(said)?;
+        writeln!(output, "That is not the cluster's id. Nothing was changed.").map_err(said)?;
         return Ok(ExitCode::FAILURE);
     }
     let number = plan.vote.view.number;
@@ -96,7 +96,11 @@ pub(super) fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: VoteRecord) -> R
     let events = storage.perform(vec![StorageRequest::WriteVote { write, vote }]).map_err(StorageError::from)?;
     let durable =
         events.iter().any(|event| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write));
-    if durable { Ok(()) } else { Err(Failure::new("the storage did not confirm the write; nothing is certain")) }
+    if durable {
+        Ok(())
+    } else {
+        Err(Failure::new("the storage did not confirm the write; check the disk, and try again"))
+    }
 }
 
 /// The vote to write, and the explanation that the operator sees first.

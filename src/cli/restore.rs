@@ -128,7 +128,7 @@ impl Target {
         }
     }
 
-    /// Ends the part of a backup that is whole by itself.
+    /// Finishes the installation of a full backup.
     pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<Vec<StorageEvent>, Failure> {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
     }
@@ -142,7 +142,11 @@ impl Target {
         self.storage.kv_mut().tidy().map_err(StorageError::from)?;
         let is_done =
             |event: &StorageEvent| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write);
-        if events.iter().any(is_done) { Ok(events) } else { Err(Failure::new("the backup does not fit together")) }
+        if events.iter().any(is_done) {
+            Ok(events)
+        } else {
+            Err(Failure::new("the backup is inconsistent; use another backup"))
+        }
     }
 }
 

@@ -52,7 +52,7 @@ pub struct SimArgs {
 }
 
 fn parse_range(text: &str) -> Result<Range<u64>, String> {
-    let wrong = || format!("{text:?} is no range of seeds: expected A..B with A below B");
+    let wrong = || format!("{text:?} is not a range of seeds: expected A..B with A below B");
     let (from, to) = text.split_once("..").ok_or_else(wrong)?;
     match (from.parse(), to.parse()) {
         (Ok(from), Ok(to)) if from < to => Ok(from..to),
@@ -152,7 +152,7 @@ fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
         say(format_args!("the longest wait of a write at a gateway of a healthy core: {longest_ms} ms, simulated"));
     }
     if seeds.end - seeds.start > 1 {
-        say("of these seeds, how many met what, and how often in all:");
+        say("of these seeds, how many covered each case, and how often in total:");
         whole(&shared.met).table().iter().for_each(say);
     }
     let mut failed = std::mem::take(&mut *whole(&shared.failed));

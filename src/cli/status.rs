@@ -59,9 +59,9 @@ impl Health {
     fn word(self) -> &'static str {
         match self {
             Self::Healthy => "healthy",
-            Self::Degraded => "degraded: it serves, but somebody is missing",
+            Self::Degraded => "degraded: it serves, but a member is missing",
             Self::NoWrites => "NOT SERVING WRITES: too few copies",
-            Self::NotServing => "NOT SERVING: nobody leads",
+            Self::NotServing => "NOT SERVING: no primary",
         }
     }
 
@@ -86,7 +86,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
         let code = once(&client, target.json, clear).await?;
         tokio::select! {
             ended = tokio::signal::ctrl_c() => {
-                ended.map_err(|error| Failure::new(format!("signals cannot be heard: {error}")))?;
+                ended.map_err(|error| Failure::new(format!("cannot install a signal handler: {error}")))?;
                 return Ok(code);
             }
             () = tokio::time::sleep(Duration::from_secs(seconds)) => {}

@@ -99,9 +99,7 @@ impl Run {
                 match &answer {
                     Ok(FreezeAnswer::Frozen { ticket, .. }) => drop(tickets.insert(id, *ticket)),
                     Ok(FreezeAnswer::Passed { .. }) => {}
-                    Ok(FreezeAnswer::NoStore) => {
-                        drop(places.insert(id, Err("it joins: its store is not whole".into())))
-                    }
+                    Ok(FreezeAnswer::NoStore) => drop(places.insert(id, Err("the node is still syncing".into()))),
                     Err(failed) => drop(places.insert(id, Err(failed.to_string()))),
                 }
                 told.extend(answer.ok());
@@ -111,13 +109,13 @@ impl Run {
                 Target::Again(later) => at = later,
             }
         }
-        Err(Failure::new("the replicas could not be read at one index; ask again, or when less is written"))
+        Err(Failure::new("the replicas could not be read at one index; try again when there are fewer writes"))
     }
 
     async fn scan(&self, places: &BTreeMap<NodeId, Place>, tickets: &BTreeMap<NodeId, u64>) -> BTreeMap<NodeId, Held> {
         let each = places.iter().map(|(id, place)| async move {
             let (Ok(address), Some(ticket)) = (place, tickets.get(id)) else {
-                let why = place.as_ref().err().cloned().unwrap_or_else(|| "it kept nothing to read".to_owned());
+                let why = place.as_ref().err().cloned().unwrap_or_else(|| "the node has no snapshot".to_owned());
                 return (*id, Held::NotAsked(why));
             };
             (*id, held(self.operator.port.scan(address, *ticket, self.patience).await))
@@ -161,7 +159,7 @@ fn held(answer: Result<ScanAnswer, CallFailed>) -> Held {
         Ok(ScanAnswer::Whole(scan)) => Held::Scanned(scan),
         Ok(ScanAnswer::WithContent(scan, content)) => Held::Scanned(Scan { content: Some(content), ..scan }),
         Ok(ScanAnswer::Unreadable(why)) => Held::Unreadable(why),
-        Ok(ScanAnswer::Gone) => Held::NotAsked("somebody else's verify came between; ask again".to_owned()),
+        Ok(ScanAnswer::Gone) => Held::NotAsked("another verify replaced the snapshot; try again".to_owned()),
         Err(failed) => Held::NotAsked(format!("while it was read: {failed}")),
     }
 }
@@ -188,7 +186,7 @@ fn place(voter: &Voter, cluster: &ClusterReport, view: &View) -> Place {
         Some((address, Ok(_))) if view.seat(voter).is_some() => Ok(address.clone()),
         Some((_, Ok(_))) => Err("it is not in the view".to_owned()),
         Some((_, Err(why))) => Err(why.clone()),
-        None => Err("it is nowhere to be found".to_owned()),
+        None => Err("the node was not found".to_owned()),
     }
 }
 
@@ -200,7 +198,7 @@ impl Report {
             (true, _) if count == 1 => format!("One replica, whole and readable at entry {index}, view {view}."),
             (true, _) => format!("All {count} replicas hold the same at entry {index}, view {view}."),
             (false, Some(measure)) => {
-                format!("NOT ALL EQUAL at entry {index}, view {view}; the measure is node {measure}.")
+                format!("NOT ALL EQUAL at entry {index}, view {view}; the reference is node {measure}.")
             }
             (false, None) => format!("Nothing could be read, view {view}."),
         };
@@ -229,7 +227,7 @@ impl Report {
         match self.since.get(&id) {
             Some(Since::Entry(index)) => format!("since entry {index}"),
             Some(Since::NoLater(index)) => {
-                format!("no later than entry {index}: before that, not both logs know any more")
+                format!("no later than entry {index}: one of the logs no longer has the earlier entries")
             }
             None => format!("no later than entry {}", self.index),
         }
@@ -251,7 +249,7 @@ impl Report {
             lines.push(format!("Next, for {differ}: {empty}. Keep the old directory for a report. Then verify again."));
         }
         if !rotten.is_empty() {
-            lines.push(format!("Next, for {rotten}: its disk lost or changed bytes. Another disk; {empty}."));
+            lines.push(format!("Next, for {rotten}: its disk lost or changed bytes. Replace the disk; {empty}."));
         }
         if !away.is_empty() {
             lines.push(format!("Next, for {away}: see `lockstep status`; verify again when it is in the view."));
@@ -349,7 +347,7 @@ mod tests {
     fn s5_the_report_names_the_differing_replica_the_entry_and_the_remedy() {
         let apart = report(vec![scan(1, 1), scan(2, 2), scan(1, 1)], Since::Entry(Index(7)));
         let lines = apart.lines();
-        assert_eq!(lines[0], "NOT ALL EQUAL at entry 9, view 4; the measure is node 3.");
+        assert_eq!(lines[0], "NOT ALL EQUAL at entry 9, view 4; the reference is node 3.");
         assert!(lines[2].starts_with("node 2: DIFFERS: it applied other entries, since entry 7 ("), "{}", lines[2]);
         assert!(lines[4].starts_with("Next, for 2: `lockstep drain ID`, stop it"), "{}", lines[4]);
         assert_eq!(apart.json()["nodes"][1]["since"]["entry"], 7);

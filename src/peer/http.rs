@@ -130,7 +130,7 @@ fn connector(
 
 fn without_delay(stream: &TcpStream) {
     if let Err(error) = stream.set_nodelay(true) {
-        log::debug!("a connection to a peer sends with delays: {error}");
+        log::debug!("cannot set TCP_NODELAY on a peer connection: {error}");
     }
 }
 
@@ -222,7 +222,7 @@ impl Refusals {
     /// Logs a refusal, unless it was logged within `REFUSAL_QUIET`.
     pub fn log(&self, peer: &Address, reason: &str) {
         if self.is_news(peer, reason, Instant::now()) {
-            log::warn!("{peer} refuses what this process sends: {reason}");
+            log::warn!("{peer} refuses requests from this process: {reason}");
         }
     }
 

@@ -154,7 +154,7 @@ impl Outbox for PeerClient {
             self.context.letters.add(lane, false, 1);
             let count = self.losses.fetch_add(1, Ordering::Relaxed);
             if count.is_multiple_of(LOSSES_PER_LINE) {
-                log::warn!("{to} does not take letters as fast as they come ({lane:?}): {} lost", count + 1);
+                log::warn!("the queue of peer messages to {to} is full ({lane:?}): {} lost", count + 1);
             }
         }
     }
@@ -184,11 +184,11 @@ impl Bundle {
                 self.letters_count += 1;
             }
             Ok(mut encoded) => {
-                log::error!("a letter of {} bytes cannot be sent", encoded.len() - start);
+                log::error!("dropped a peer message of {} bytes: too large", encoded.len() - start);
                 encoded.truncate(start);
                 self.encoded = encoded;
             }
-            Err(error) => log::error!("a letter cannot be encoded: {error}"),
+            Err(error) => log::error!("cannot encode a peer message: {error}"),
         }
     }
 
@@ -259,7 +259,7 @@ impl LaneTask {
                 sleep(REFUSED_PAUSE).await;
             }
             Err(PostFailed::Silent | PostFailed::NotReady) => {
-                log::debug!("{} did not take them; letters are lost ({:?})", self.to, self.lane);
+                log::debug!("{} timed out or is not ready; peer messages are lost ({:?})", self.to, self.lane);
             }
             Err(PostFailed::Denied(reason)) => self.context.refusals.log(&self.to, &reason),
         }
@@ -271,7 +271,7 @@ impl LaneTask {
         match timeout(PATIENCE, opening).await {
             Ok(Ok((_, stream))) => Some(stream),
             Ok(Err(error)) => {
-                log::debug!("{} takes no stream of letters: {error}", self.to);
+                log::debug!("cannot open a peer stream to {}: {error}", self.to);
                 None
             }
             Err(_) => None,
@@ -368,7 +368,7 @@ async fn address_changed(watched: &mut watch::Receiver<Option<Address>>, address
 /// Returns when the other process ended, or cannot be reached.
 async fn hold_open(context: &LaneContext, client: &awc::Client, address: &Address) {
     while falls_silent(context, client, address).await {
-        log::debug!("the watch at {address} shows nothing: it is opened anew");
+        log::debug!("the watch at {address} timed out; reopening it");
     }
 }
 

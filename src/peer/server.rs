@@ -238,7 +238,7 @@ async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session
             Frame::Text(_) | Frame::Continuation(_) | Frame::Close(_) => break,
         };
         if let Err(refused) = taken {
-            log::debug!("a stream of letters ends: {refused}");
+            log::debug!("closing a peer stream: {refused}");
             break;
         }
     }

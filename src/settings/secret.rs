@@ -31,7 +31,7 @@ impl Secret {
             return Ok(Self(secret.to_owned()));
         }
         let reason = format!(
-            "this is no secret for `cluster.secret_file`. \
+            "this is not a valid secret for `cluster.secret_file`. \
              Put {SECRET_BYTES_MIN} to {SECRET_BYTES_MAX} visible ASCII characters without spaces into the file"
         );
         Err(SettingsError::File { path: path.display().to_string(), reason })

@@ -21,7 +21,7 @@ pub(super) fn read(path: &Path, purpose: &str) -> Result<Text, SettingsError> {
     let (encoding, mark) = Encoding::for_bom(&bytes).unwrap_or_else(|| (unmarked(&bytes), 0));
     let (text, is_broken) = encoding.decode_without_bom_handling(&bytes[mark..]);
     if text.contains('\0') {
-        return Err(failed("this is no text file. Save it as plain text in UTF-8".to_owned()));
+        return Err(failed("this is not a text file. Save it as plain text in UTF-8".to_owned()));
     }
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let broken = is_broken.then(|| failed(not_in(encoding, &text)));

@@ -35,7 +35,7 @@ fn members_are_shown_and_changed() {
     let output = gateway.run(&["conversations", "GABCDEFGHIJKLMNOPQRST"], "");
     assert_eq!(String::from_utf8_lossy(&output.stdout), "ada\nbob\n", "{}", said(&output));
     let gateway = Gateway::answering(json!({"channel": "GABCDEFGHIJKLMNOPQRST", "member": "eve"}));
-    for (flag, expected) in [("--add", "eve is a member of"), ("--remove", "eve is no member any more of")] {
+    for (flag, expected) in [("--add", "eve is a member of"), ("--remove", "eve is no longer a member of")] {
         let output = gateway.run(&["conversations", "GABCDEFGHIJKLMNOPQRST", flag, "eve"], "");
         assert!(String::from_utf8_lossy(&output.stdout).starts_with(expected), "{}", said(&output));
     }

@@ -53,7 +53,7 @@ fn a_value_in_an_older_encoding_names_its_line() {
         "line 4 is not in UTF-8. It seems to be in an older encoding, such as Windows-1252. Save the file as UTF-8.";
     assert_eq!(error, expected);
     let error = load(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR").expect_err("a picture");
-    assert_eq!(error, "this is no text file. Save it as plain text in UTF-8.");
+    assert_eq!(error, "this is not a text file. Save it as plain text in UTF-8.");
 }
 
 #[test]

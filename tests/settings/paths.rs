@@ -82,5 +82,5 @@ fn a_folder_that_is_named_like_home_and_holds_data_stays_in_use() {
     let said = String::from_utf8(command.output().expect("it runs").stderr).expect("text");
     let warning = "lockstep: warning: node.toml: `node.data_dir`: \"~/x\" is used as it is, since there is data. \
                    Write \"./~/x\" to keep it, or move it to \"/srv/ada/x\".\n";
-    assert!(said.contains(warning) && said.contains("secret: this is no secret"), "{said}");
+    assert!(said.contains(warning) && said.contains("secret: this is not a valid secret"), "{said}");
 }

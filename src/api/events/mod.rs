@@ -174,7 +174,9 @@ impl Shared {
         }
         let user = names::user(caller.user.as_deref())?;
         let (found, as_of) = self.ask(caller.asks_as_itself(Query::Joined(user.clone()))?, entry).await?;
-        let Found::Conversations(all) = found else { return Err(ApiError::Internal("another query was answered")) };
+        let Found::Conversations(all) = found else {
+            return Err(ApiError::Internal("unexpected answer type for a query"));
+        };
         Ok(Private::new(user, all.into_iter().map(|one| one.channel.name), as_of))
     }
 
@@ -187,7 +189,7 @@ impl Shared {
                 Answer::Read(..) => sleep(RETRY).await,
                 Answer::Failed(error) => return Err(unavailable(error)),
                 Answer::Written(..) | Answer::Operator(_) => {
-                    return Err(ApiError::Internal("a query was answered like a write"));
+                    return Err(ApiError::Internal("unexpected answer type for a query"));
                 }
             }
         }

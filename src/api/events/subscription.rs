@@ -51,7 +51,7 @@ pub struct Subscription {
     leaves_at: Option<Instant>,
 }
 
-/// Why there is no event yet.
+/// Why `take` stopped reading the buffer.
 enum Blocked {
     CaughtUp,
     BehindBuffer,

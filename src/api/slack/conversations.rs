@@ -231,7 +231,7 @@ impl SlackRequest<'_> {
         };
         let after = self.parameters.text("cursor").map(|cursor| {
             slack::channel_of(cursor)
-                .ok_or_else(|| SlackError::because("invalid_cursor", "take `next_cursor` of the page before"))
+                .ok_or_else(|| SlackError::because("invalid_cursor", "use `next_cursor` of the previous page"))
         });
         let (after, limit) = (after.transpose()?, self.parameters.limit()? as usize);
         let mut all = Vec::new();

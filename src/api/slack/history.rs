@@ -63,7 +63,7 @@ impl SlackRequest<'_> {
     /// The last message of the previous page.
     pub fn cursor(&self) -> Result<Option<Timestamp>, SlackError> {
         let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
-        let wrong = |_| SlackError::because("invalid_cursor", "take `next_cursor` of the page before");
+        let wrong = |_| SlackError::because("invalid_cursor", "use `next_cursor` of the previous page");
         Timestamp::parse(cursor).map(Some).map_err(wrong)
     }
 

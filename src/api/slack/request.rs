@@ -37,7 +37,7 @@ pub struct SlackRequest<'a> {
 
 /// The error for an answer of an unexpected type.
 pub fn unexpected_answer() -> SlackError {
-    ApiError::Internal("another request was answered").into()
+    ApiError::Internal("unexpected answer type for a request").into()
 }
 
 /// The key for the retry of an aborted write, because the old key stays aborted. A repeated request derives the same
