@@ -16,7 +16,7 @@ use super::{
 use actix::{Actor, Addr, Context, Handler, Message, ResponseFuture};
 use actix_rt::time::{Instant, sleep, sleep_until, timeout};
 use futures_util::FutureExt;
-use futures_util::future::{BoxFuture, LocalBoxFuture, join_all};
+use futures_util::future::{BoxFuture, LocalBoxFuture, OptionFuture, join_all};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
@@ -57,31 +57,23 @@ pub struct GatewayConfig {
     pub requests_max: usize,
 }
 
+type NodeFuture<T> = LocalBoxFuture<'static, Result<T, CallFailed>>;
+
 /// Sends requests to the nodes. Lives on the actor's thread.
 pub trait NodePort: 'static {
     /// Sends a call, and waits as long as the node takes.
-    fn call(
-        &self,
-        to: &Address,
-        known: ViewNumber,
-        call: ClientCall,
-    ) -> LocalBoxFuture<'static, Result<CallReply, CallFailed>>;
+    fn call(&self, to: &Address, known: ViewNumber, call: ClientCall) -> NodeFuture<CallReply>;
 
     /// Asks whether the node leads.
-    fn leading(&self, of: &Address, known: ViewNumber) -> LocalBoxFuture<'static, Result<Leading, CallFailed>>;
+    fn leading(&self, of: &Address, known: ViewNumber) -> NodeFuture<Leading>;
 
-    fn report(&self, of: &Address) -> LocalBoxFuture<'static, Result<NodeReport, CallFailed>>;
+    fn report(&self, of: &Address) -> NodeFuture<NodeReport>;
 
     /// Asks for the events after a position. The node waits up to `wait` for new ones.
-    fn feed(
-        &self,
-        of: &Address,
-        after: Option<Position>,
-        wait: Duration,
-    ) -> LocalBoxFuture<'static, Result<Feed, CallFailed>>;
+    fn feed(&self, of: &Address, after: Option<Position>, wait: Duration) -> NodeFuture<Feed>;
 
     /// Asks for the records of the last view changes.
-    fn view_changes(&self, of: &Address, limit: usize) -> LocalBoxFuture<'static, Result<Vec<Change>, CallFailed>>;
+    fn view_changes(&self, of: &Address, limit: usize) -> NodeFuture<Vec<Change>>;
 
     /// The certificates of this process.
     fn certificates(&self) -> Vec<CertificateSeen> {
@@ -89,27 +81,14 @@ pub trait NodePort: 'static {
     }
 }
 
-#[derive(Message)]
-#[rtype(result = "Answer")]
-struct Call(ClientCall);
+/// The actor's only message: runs an async function on the actor's state, and answers with its result.
+struct Run<F>(F);
 
-#[derive(Message)]
-#[rtype(result = "ClusterReport")]
-struct AskCluster;
+impl<F: FnOnce(Rc<Shared>) -> R, R: Future + 'static> Message for Run<F> {
+    type Result = R::Output;
+}
 
-#[derive(Message)]
-#[rtype(result = "Option<Vec<Change>>")]
-struct AskViewChanges(usize);
-
-#[derive(Message)]
-#[rtype(result = "Option<Feed>")]
-struct AskFeed(Option<Position>, Duration);
-
-#[derive(Message)]
-#[rtype(result = "bool")]
-struct AskReady;
-
-/// The handlers are async and share their state. They never borrow it across an `await`.
+/// Requests run concurrently and share the state. They never borrow it across an `await`.
 pub struct GatewayActor {
     shared: Rc<Shared>,
 }
@@ -152,44 +131,11 @@ impl Actor for GatewayActor {
     }
 }
 
-impl Handler<Call> for GatewayActor {
-    type Result = ResponseFuture<Answer>;
+impl<F: FnOnce(Rc<Shared>) -> R, R: Future + 'static> Handler<Run<F>> for GatewayActor {
+    type Result = ResponseFuture<R::Output>;
 
-    fn handle(&mut self, Call(call): Call, _: &mut Self::Context) -> Self::Result {
-        let shared = self.shared.clone();
-        shared.answer(call).boxed_local()
-    }
-}
-
-impl Handler<AskCluster> for GatewayActor {
-    type Result = ResponseFuture<ClusterReport>;
-
-    fn handle(&mut self, AskCluster: AskCluster, _: &mut Self::Context) -> Self::Result {
-        self.shared.clone().cluster().boxed_local()
-    }
-}
-
-impl Handler<AskViewChanges> for GatewayActor {
-    type Result = ResponseFuture<Option<Vec<Change>>>;
-
-    fn handle(&mut self, AskViewChanges(limit): AskViewChanges, _: &mut Self::Context) -> Self::Result {
-        self.shared.clone().view_changes(limit).boxed_local()
-    }
-}
-
-impl Handler<AskFeed> for GatewayActor {
-    type Result = ResponseFuture<Option<Feed>>;
-
-    fn handle(&mut self, AskFeed(after, wait): AskFeed, _: &mut Self::Context) -> Self::Result {
-        self.shared.clone().feed(after, wait).boxed_local()
-    }
-}
-
-impl Handler<AskReady> for GatewayActor {
-    type Result = bool;
-
-    fn handle(&mut self, AskReady: AskReady, _: &mut Self::Context) -> bool {
-        self.shared.target.borrow().is_some()
+    fn handle(&mut self, Run(run): Run<F>, _: &mut Self::Context) -> Self::Result {
+        run(self.shared.clone()).boxed_local()
     }
 }
 
@@ -198,13 +144,7 @@ impl Shared {
     fn heard(self: &Rc<Self>, hear: impl FnOnce(&mut Follow)) {
         hear(&mut self.follow.borrow_mut());
         let target = self.follow.borrow().target().cloned();
-        self.target.send_if_modified(|current| {
-            let is_news = *current != target;
-            if is_news {
-                *current = target;
-            }
-            is_news
-        });
+        self.target.send_if_modified(|current| std::mem::replace(current, target) != *current);
         self.probe_all();
     }
 
@@ -228,14 +168,13 @@ impl Shared {
                 Ok(Err(_)) => self.heard(|follow| follow.on_leading(&node, &Leading::default())),
                 Err(_) => {} // A slow node may be alive. Another probe will find a new primary.
             }
-            let is_led = target.borrow_and_update().is_some();
-            rounds = if is_led { 0 } else { rounds + 1 };
-            let pause = if is_led { self.config.refresh } else { self.jitter(seek_pause(rounds)) };
-            let lost = target.wait_for(Option::is_none);
-            if is_led {
-                let _ = timeout(pause, lost).await; // Probes again after the pause, or when the primary is lost.
+            if target.borrow_and_update().is_some() {
+                rounds = 0;
+                // Probes again after the pause, or when the primary is lost.
+                let _ = timeout(self.config.refresh, target.wait_for(Option::is_none)).await;
             } else {
-                sleep(pause).await;
+                rounds += 1;
+                sleep(self.jitter(seek_pause(rounds))).await;
             }
         }
     }
@@ -342,16 +281,10 @@ impl Shared {
     }
 
     async fn reports(self: &Rc<Self>, of: Vec<(Address, Option<Voter>)>) -> Vec<NodeAnswer> {
-        let ask = |(address, voter)| {
-            let report = self.port.report(&address);
-            async move {
-                let report = match timeout(REPORT_PATIENCE, report).await {
-                    Ok(report) => report.map_err(|failed| failed.to_string()),
-                    Err(_) => Err("no answer".to_owned()),
-                };
-                let voter = report.as_ref().ok().map(|report: &NodeReport| report.me.voter.clone()).or(voter);
-                NodeAnswer { address, voter, report }
-            }
+        let ask = |(address, voter)| async move {
+            let report = timeout(REPORT_PATIENCE, self.port.report(&address)).await.unwrap_or(Err(CallFailed::Lost));
+            let voter = report.as_ref().ok().map(|report| report.me.voter.clone()).or(voter);
+            NodeAnswer { address, voter, report: report.map_err(|failed| failed.to_string()) }
         };
         let nodes = join_all(of.into_iter().map(ask)).await;
         for view in nodes.iter().filter_map(|node| node.report.as_ref().ok()?.status.view.clone()) {
@@ -359,22 +292,16 @@ impl Shared {
         }
         nodes
     }
-}
 
-impl Shared {
     async fn feed(self: Rc<Self>, after: Option<Position>, wait: Duration) -> Option<Feed> {
         let node = self.feed_source.borrow_mut().node(&self.follow.borrow())?;
         let answered = timeout(wait + FEED_PATIENCE, self.port.feed(&node, after, wait)).await;
-        match answered {
-            Ok(Ok(feed)) if feed != Feed::Behind => {
-                self.feed_source.borrow_mut().stay();
-                Some(feed)
-            }
-            Ok(Ok(_) | Err(_)) | Err(_) => {
-                self.feed_source.borrow_mut().leave(&node);
-                None
-            }
+        let feed = answered.ok().and_then(Result::ok).filter(|feed| *feed != Feed::Behind);
+        match feed {
+            Some(_) => self.feed_source.borrow_mut().stay(),
+            None => self.feed_source.borrow_mut().leave(&node),
         }
+        feed
     }
 
     /// Asks the primary. If no primary answers, uses the node with the latest view and the fullest record of it.
@@ -417,36 +344,38 @@ impl Gateway {
     }
 
     /// Returns `None` if the actor is not running.
-    fn ask<M>(&self, message: M) -> impl Future<Output = Option<M::Result>> + Send + use<M>
+    fn ask<F, R>(&self, run: F) -> impl Future<Output = Option<R::Output>> + Send + use<F, R>
     where
-        M: Message<Result: Send> + Send + 'static,
-        GatewayActor: Handler<M>,
+        F: FnOnce(Rc<Shared>) -> R + Send + 'static,
+        R: Future<Output: Send> + 'static,
     {
-        let asked = self.0.get().map(|actor| actor.send(message));
-        async move { asked?.await.ok() }
+        let asked = self.0.get().map(|actor| actor.send(Run(run)));
+        OptionFuture::from(asked).map(|answer| answer?.ok())
     }
 }
 
 impl GatewayHandle for Gateway {
     fn call(&self, call: ClientCall) -> BoxFuture<'static, Answer> {
         let unknown = Answer::Failed(OperationError::OutcomeUnknown);
-        self.ask(Call(call)).map(|answer| answer.unwrap_or(unknown)).boxed()
+        self.ask(|shared| shared.answer(call)).map(|answer| answer.unwrap_or(unknown)).boxed()
     }
 
     fn cluster(&self) -> BoxFuture<'static, ClusterReport> {
-        self.ask(AskCluster).map(Option::unwrap_or_default).boxed()
+        self.ask(Shared::cluster).map(Option::unwrap_or_default).boxed()
     }
 
     fn view_changes(&self, limit: usize) -> BoxFuture<'static, Option<Vec<Change>>> {
-        self.ask(AskViewChanges(limit)).map(Option::flatten).boxed()
+        self.ask(move |shared| shared.view_changes(limit)).map(Option::flatten).boxed()
     }
 
     fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
-        self.ask(AskFeed(after, wait)).map(Option::flatten).boxed()
+        self.ask(move |shared| shared.feed(after, wait)).map(Option::flatten).boxed()
     }
 
     fn ready(&self) -> BoxFuture<'static, bool> {
-        self.ask(AskReady).map(|is_ready| is_ready == Some(true)).boxed()
+        self.ask(|shared| std::future::ready(shared.target.borrow().is_some()))
+            .map(|is_ready| is_ready == Some(true))
+            .boxed()
     }
 }
 
@@ -502,12 +431,7 @@ mod tests {
     }
 
     impl NodePort for Fake {
-        fn call(
-            &self,
-            to: &Address,
-            _: ViewNumber,
-            _: ClientCall,
-        ) -> LocalBoxFuture<'static, Result<CallReply, CallFailed>> {
+        fn call(&self, to: &Address, _: ViewNumber, _: ClientCall) -> NodeFuture<CallReply> {
             self.calls.lock().expect("no panic").push(to.clone());
             let failed = |view| OperationError::NotPrimary { view, primary: None };
             match self.at(to) {
@@ -528,7 +452,7 @@ mod tests {
             }
         }
 
-        fn leading(&self, of: &Address, _: ViewNumber) -> LocalBoxFuture<'static, Result<Leading, CallFailed>> {
+        fn leading(&self, of: &Address, _: ViewNumber) -> NodeFuture<Leading> {
             let cluster = Some(ClusterId(9));
             let id = of.as_str().rsplit(':').next().and_then(|id| id.parse().ok()).unwrap_or(0);
             let leading = match self.at(of) {
@@ -542,7 +466,7 @@ mod tests {
             std::future::ready(leading).boxed_local()
         }
 
-        fn report(&self, of: &Address) -> LocalBoxFuture<'static, Result<NodeReport, CallFailed>> {
+        fn report(&self, of: &Address) -> NodeFuture<NodeReport> {
             let (Node::Replica, number) = self.at(of) else {
                 return std::future::ready(Err(CallFailed::Refused("fake".to_owned()))).boxed_local();
             };
@@ -564,12 +488,7 @@ mod tests {
         }
 
         /// The node's view number doubles as the index of its last entry.
-        fn feed(
-            &self,
-            of: &Address,
-            after: Option<Position>,
-            _: Duration,
-        ) -> LocalBoxFuture<'static, Result<Feed, CallFailed>> {
+        fn feed(&self, of: &Address, after: Option<Position>, _: Duration) -> NodeFuture<Feed> {
             self.calls.lock().expect("no panic").push(of.clone());
             match self.at(of) {
                 (Node::Dead | Node::Resets, _) => std::future::ready(Err(CallFailed::Lost)).boxed_local(),
@@ -584,7 +503,7 @@ mod tests {
             }
         }
 
-        fn view_changes(&self, of: &Address, _: usize) -> LocalBoxFuture<'static, Result<Vec<Change>, CallFailed>> {
+        fn view_changes(&self, of: &Address, _: usize) -> NodeFuture<Vec<Change>> {
             let id = of.as_str().rsplit(':').next().and_then(|id| id.parse().ok()).unwrap_or(0);
             std::future::ready(match self.at(of) {
                 (Node::Dead | Node::Resets, _) => Err(CallFailed::Unreached),

@@ -83,7 +83,7 @@ impl Follow {
         let since = self.target.as_ref().map_or(ViewNumber(0), |target| target.view).max(self.view_number());
         match leading.serving.filter(|serving| *serving >= since) {
             Some(view) => self.target = Some(Target { address: address.clone(), view }),
-            None => self.on_trouble_at(address),
+            None => self.target = self.target.take().filter(|target| target.address != *address),
         }
     }
 
@@ -99,11 +99,7 @@ impl Follow {
 
     /// Drops a target that did not answer as a primary.
     pub fn on_trouble(&mut self, target: &Target) {
-        self.target = self.target.take().filter(|current| current != target);
-    }
-
-    fn on_trouble_at(&mut self, address: &Address) {
-        self.target = self.target.take().filter(|current| current.address != *address);
+        self.target.take_if(|current| current == target);
     }
 }
 
