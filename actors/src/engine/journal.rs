@@ -21,7 +21,7 @@
 use super::{at, sync_directory};
 use lockstep_protocol::storage::kv::TableError;
 use std::fs::{self, File};
-use std::io::{self, BufReader, Read, Write};
+use std::io::{self, BufReader, Read, Seek, Take, Write};
 use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::Xxh3;
 
@@ -35,7 +35,6 @@ const MAGIC: [u8; 4] = [b'F', b'J', b'L', 3];
 const COPY_BYTES: u64 = 1 << 20;
 
 /// The intact part of a journal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Walked {
     /// The byte offset after the last intact batch.
     end: u64,
@@ -94,16 +93,17 @@ fn journals(place: &Path) -> Result<Vec<PathBuf>, TableError> {
 fn walk(journal: &Path, after: Option<u64>) -> io::Result<Walked> {
     let file = File::open(journal)?;
     let length = file.metadata()?.len();
-    let mut reader = Reader { source: BufReader::with_capacity(1 << 16, file), read: 0, length, hasher: Xxh3::new() };
+    let mut reader = Reader { source: BufReader::with_capacity(1 << 16, file).take(length), hasher: Xxh3::new() };
     let mut walked = Walked { end: 0, last: after, has_rest: false };
-    while let Some(Batch { number, has_items }) = reader.batch()? {
+    let torn = |error: io::Error| if error.kind() == io::ErrorKind::UnexpectedEof { Ok(None) } else { Err(error) };
+    while let Some(Batch { number, has_items }) = reader.batch().or_else(torn)? {
         if has_items {
             if walked.last.is_some_and(|last| number <= last) {
                 break;
             }
             walked.last = Some(number);
         }
-        walked.end = reader.read;
+        walked.end = length - reader.source.limit();
     }
     walked.has_rest = has_rest(journal, walked.end)?;
     Ok(walked)
@@ -111,7 +111,6 @@ fn walk(journal: &Path, after: Option<u64>) -> io::Result<Walked> {
 
 /// Whether non-zero bytes follow `end`.
 fn has_rest(journal: &Path, end: u64) -> io::Result<bool> {
-    use std::io::Seek;
     let mut file = File::open(journal)?;
     file.seek(io::SeekFrom::Start(end))?;
     // Compares whole buffers for speed: most of 64 MiB may be zeros.
@@ -145,84 +144,54 @@ struct Batch {
     has_items: bool,
 }
 
-/// Reads records. The methods return `None` for an invalid record and at the end of the file.
+/// Reads records. The methods fail with `UnexpectedEof` at the end of the file.
 struct Reader {
-    source: BufReader<File>,
-    read: u64,
-    length: u64,
+    source: Take<BufReader<File>>,
+    /// Hashes every byte that is read.
     hasher: Xxh3,
 }
 
 impl Reader {
-    fn take<const N: usize>(&mut self) -> io::Result<Option<[u8; N]>> {
-        if self.read + N as u64 > self.length {
-            return Ok(None);
-        }
+    fn take<const N: usize>(&mut self) -> io::Result<[u8; N]> {
         let mut bytes = [0; N];
         self.source.read_exact(&mut bytes)?;
-        self.read += N as u64;
-        Ok(Some(bytes))
-    }
-
-    /// Like `take`, and adds the bytes to the batch's checksum.
-    fn take_item<const N: usize>(&mut self) -> io::Result<Option<[u8; N]>> {
-        let bytes = self.take::<N>()?;
-        bytes.iter().for_each(|bytes| self.hasher.update(bytes));
+        self.hasher.update(&bytes);
         Ok(bytes)
     }
 
-    fn skip_item(&mut self, count: u64) -> io::Result<Option<()>> {
-        if count > self.length - self.read {
-            return Ok(None);
-        }
-        let mut left = count;
+    fn skip(&mut self, mut bytes: u64) -> io::Result<()> {
         let mut buffer = [0; 4_096];
-        while left > 0 {
-            let part = &mut buffer[..left.min(4_096) as usize];
+        while bytes > 0 {
+            let part = &mut buffer[..bytes.min(4_096) as usize];
             self.source.read_exact(part)?;
             self.hasher.update(part);
-            left -= part.len() as u64;
+            bytes -= part.len() as u64;
         }
-        self.read += count;
-        Ok(Some(()))
+        Ok(())
     }
 
-    /// Reads the next batch, if it is intact.
+    /// Reads the next batch. Returns `None` if the batch is invalid.
     fn batch(&mut self) -> io::Result<Option<Batch>> {
-        let Some([START]) = self.take()? else { return Ok(None) };
-        let (Some(items), Some(number)) = (self.take()?, self.take()?) else { return Ok(None) };
+        let [START] = self.take()? else { return Ok(None) };
+        let items = u32::from_le_bytes(self.take()?);
+        let mut batch = Batch { number: u64::from_le_bytes(self.take()?), has_items: false };
         self.hasher.reset();
-        let mut has_items = false;
-        for _ in 0..u32::from_le_bytes(items) {
-            match self.item()? {
-                Some(kind) => has_items |= kind == ITEM,
-                None => return Ok(None),
-            }
-        }
-        let Some([END]) = self.take()? else { return Ok(None) };
-        let (sum, magic) = (self.take()?, self.take()?);
-        let is_whole = sum.map(u64::from_le_bytes) == Some(self.hasher.digest()) && magic == Some(MAGIC);
-        Ok(is_whole.then(|| Batch { number: u64::from_le_bytes(number), has_items }))
-    }
-
-    /// Reads the next record, and returns its kind if it is complete.
-    fn item(&mut self) -> io::Result<Option<u8>> {
-        match self.take_item()? {
-            Some([CLEAR]) => Ok(self.skip_item(8)?.map(|()| CLEAR)),
-            Some([ITEM]) => {
-                // Kind, compression and keyspace.
-                if self.skip_item(10)?.is_none() {
-                    return Ok(None);
+        for _ in 0..items {
+            match self.take()? {
+                [CLEAR] => self.skip(8)?,
+                [ITEM] => {
+                    self.take::<10>()?; // Kind, compression and keyspace.
+                    let key_bytes = u16::from_le_bytes(self.take()?);
+                    self.take::<4>()?; // The value's length before compression.
+                    let value_bytes = u32::from_le_bytes(self.take()?);
+                    self.skip(u64::from(key_bytes) + u64::from(value_bytes))?;
+                    batch.has_items = true;
                 }
-                let (Some(key), Some(_), Some(value)) =
-                    (self.take_item::<2>()?, self.take_item::<4>()?, self.take_item::<4>()?)
-                else {
-                    return Ok(None);
-                };
-                let bytes = u64::from(u16::from_le_bytes(key)) + u64::from(u32::from_le_bytes(value));
-                Ok(self.skip_item(bytes)?.map(|()| ITEM))
+                _ => return Ok(None),
             }
-            Some(_) | None => Ok(None),
         }
+        let checksum = self.hasher.digest().to_le_bytes();
+        let is_intact = self.take()? == [END] && self.take()? == checksum && self.take()? == MAGIC;
+        Ok(is_intact.then_some(batch))
     }
 }
