@@ -24,8 +24,7 @@ mod watch;
 
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
-use lockstep_protocol::storage::kv::TableError;
-use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, Visit, WriteBatch};
+use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use mark::Mark;
 use std::fmt;
 use std::fs::{self, File};
@@ -226,14 +225,13 @@ impl Engine {
 
     /// For tests: writes out all memtables, even if they are not full. Fails if that takes more than a minute.
     pub fn write_out(&self) -> Result<(), TableError> {
-        let keyspaces: Vec<_> = TABLES.into_iter().flat_map(|table| self.tables.all_of(table)).collect();
-        for keyspace in &keyspaces {
+        for keyspace in self.tables.all() {
             keyspace.rotate_memtable().map_err(engine_error)?;
         }
         // A memtable that is sealed while an older one still waits could be written out before the journal has its
         // data.
         let begun = Instant::now();
-        while keyspaces.iter().any(|keyspace| keyspace.sealed_memtable_count() > 0) {
+        while self.tables.all().any(|keyspace| keyspace.sealed_memtable_count() > 0) {
             if begun.elapsed() > WRITE_OUT_LASTS_MAX {
                 return Err(TableError::Engine("buffers are not written out".into()));
             }
@@ -351,11 +349,7 @@ impl Kv for Engine {
     fn write(&mut self, batch: WriteBatch) -> Result<(), TableError> {
         self.is_dirty = true;
         for (table, key, value) in &batch.writes {
-            if *table == Table::Store
-                && value.is_some()
-                && let Some(kind) = self.tables.lack(key)
-            {
-                self.tables.add(&self.database, kind)?;
+            if *table == Table::Store && value.is_some() && self.tables.create_for(&self.database, key)? {
                 sync_folders(&self.directory.join("engine"))?;
             }
         }

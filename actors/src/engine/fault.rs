@@ -11,7 +11,6 @@
 
 use super::tables::Tables;
 use fjall::{AbstractTree, Keyspace};
-use lockstep_protocol::storage::kv::TABLES;
 use lockstep_protocol::storage::kv::TableError;
 use lsm_tree::Table;
 use lsm_tree::compaction::Choice;
@@ -55,7 +54,7 @@ pub(super) fn cause(failure: TableError, tables: &Tables) -> TableError {
     let (tell, told) = channel();
     let tables = tables.clone();
     let search = move || {
-        let damage = TABLES.into_iter().flat_map(|table| tables.all_of(table)).find_map(unreadable);
+        let damage = tables.all().find_map(unreadable);
         drop(tables); // The tables keep the directory open.
         let _ = tell.send(damage); // The search may have taken too long.
     };

@@ -13,8 +13,7 @@ use super::fault::engine_error;
 use fjall::compaction::Leveled;
 use fjall::config::{CompressionPolicy, FilterPolicy};
 use fjall::{AbstractTree, CompressionType, Database, Keyspace, KeyspaceCreateOptions};
-use lockstep_protocol::storage::kv::TableError;
-use lockstep_protocol::storage::kv::{Direction, KeyRange, TABLES, Table};
+use lockstep_protocol::storage::kv::{Direction, KeyRange, TABLES, Table, TableError};
 use std::ops::RangeBounds;
 use std::sync::{Arc, OnceLock};
 
@@ -34,7 +33,9 @@ const LOG_BUFFER_BYTES: u64 = 16 << 20;
 const REST_BUFFER_BYTES: u64 = 4 << 20;
 /// The frequent kinds of keys, sorted: first byte, keyspace, memtable size in bytes. Up to four full memtables of each
 /// may wait.
-const KINDS: [(u8, &str, u64); 5] = [
+const KINDS: [(u8, &str, u64); 7] = [
+    (b'P', "store-files", 8 << 20),
+    (b'e', "store-e", 4 << 20),
     (b'i', "store-i", 3 << 20),
     (b'k', "store-k", 8 << 20),
     (b'm', "store-m", 8 << 20),
@@ -42,9 +43,9 @@ const KINDS: [(u8, &str, u64); 5] = [
     (b'x', "store-x", 4 << 20),
 ];
 
-/// Like `KINDS`, for the kinds of cluster version 9: parts of files, and events. Each keyspace is created with its
-/// first key. Until then, the first release can still open the directory.
-const LATER: [(u8, &str, u64); 2] = [(b'P', "store-files", 8 << 20), (b'e', "store-e", 4 << 20)];
+/// The kinds of cluster version 9: parts of files, and events. Each keyspace is created with its first key. Until then,
+/// the first release can still open the directory.
+const LATER: &[u8] = b"Pe";
 
 /// An unused key. A journal is deleted only when every keyspace has a table as recent as its data in that journal. A
 /// tombstone for this key gives an empty keyspace such a table.
@@ -67,9 +68,8 @@ pub(super) struct Tables {
     pub meta: Keyspace,
     log: Keyspace,
     rest: Keyspace,
-    kinds: [(u8, Keyspace); KINDS.len()],
-    /// Shared, so that earlier clones also see keyspaces that are created later.
-    later: Arc<[OnceLock<Keyspace>; LATER.len()]>,
+    /// In the order of `KINDS`. Shared, so that earlier clones also see keyspaces that are created later.
+    kinds: Arc<[OnceLock<Keyspace>; KINDS.len()]>,
 }
 
 impl Tables {
@@ -79,44 +79,33 @@ impl Tables {
         let log = usual()
             .data_block_compression_policy(CompressionPolicy::all(CompressionType::None))
             .filter_policy(FilterPolicy::disabled());
-        let [i, k, m, t, x] = KINDS.map(|(kind, name, _)| Ok((kind, open(name, usual())?)));
-        let tables = Self {
-            meta: open("meta", usual())?,
-            log: open("log", log)?,
-            rest: open("store", usual())?,
-            kinds: [i?, k?, m?, t?, x?],
-            later: Arc::default(),
-        };
-        for (kind, name, _) in LATER {
-            if database.keyspace_exists(name) {
-                tables.add(database, kind)?;
+        let mut kinds = KINDS.map(|_| OnceLock::new());
+        for ((kind, name, _), keyspace) in KINDS.iter().zip(&mut kinds) {
+            if !LATER.contains(kind) || database.keyspace_exists(name) {
+                *keyspace = open(name, usual())?.into();
             }
         }
-        Ok(tables)
+        let kinds = Arc::new(kinds);
+        Ok(Self { meta: open("meta", usual())?, log: open("log", log)?, rest: open("store", usual())?, kinds })
     }
 
-    /// The kind of a key that cannot be written before [`Tables::add`].
-    pub fn lack(&self, key: &[u8]) -> Option<u8> {
-        let kinds = LATER.iter().zip(&*self.later);
-        let mut missing = kinds.filter(|(_, keyspace)| keyspace.get().is_none()).map(|((kind, ..), _)| *kind);
-        missing.find(|kind| key.first() == Some(kind))
-    }
-
-    /// Opens or creates the keyspace of a kind in `LATER`.
-    pub fn add(&self, database: &Database, kind: u8) -> Result<(), TableError> {
-        for ((_, name, _), keyspace) in LATER.iter().zip(&*self.later).filter(|((known, ..), _)| *known == kind) {
-            // If the cell is set already, it holds the same keyspace.
-            let _ = keyspace.set(open(database, name, KeyspaceCreateOptions::default())?);
+    /// Creates the keyspace for a key of the store, if it is missing. Returns whether it was missing.
+    pub fn create_for(&self, database: &Database, key: &[u8]) -> Result<bool, TableError> {
+        for ((kind, name, _), keyspace) in KINDS.iter().zip(&*self.kinds) {
+            if key.first() == Some(kind) && keyspace.get().is_none() {
+                return Ok(keyspace.set(open(database, name, KeyspaceCreateOptions::default())?).is_ok());
+            }
         }
-        Ok(())
+        Ok(false)
     }
 
     /// The kinds that have their own keyspace, sorted, with their memtable sizes.
-    fn kinds(&self) -> impl DoubleEndedIterator<Item = (u8, &Keyspace, u64)> {
-        let later = LATER.iter().zip(&*self.later);
-        let later = later.filter_map(|((kind, _, bytes), keyspace)| Some((*kind, keyspace.get()?, *bytes)));
-        let kinds = self.kinds.iter().zip(KINDS).map(|((kind, keyspace), (_, _, bytes))| (*kind, keyspace, bytes));
-        later.chain(kinds)
+    fn kinds(&self) -> impl Iterator<Item = (u8, &Keyspace, u64)> {
+        KINDS.iter().zip(&*self.kinds).filter_map(|((kind, _, bytes), keyspace)| Some((*kind, keyspace.get()?, *bytes)))
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &Keyspace> {
+        TABLES.into_iter().flat_map(|table| self.all_of(table))
     }
 
     /// Starts to write out the full memtables. Their data must be durable in the journal, and no write may run
@@ -142,8 +131,7 @@ impl Tables {
     /// Writes a tombstone into each empty memtable, because a merge may have removed the newest data of its keyspace.
     /// See `NO_KEY`.
     pub fn mark_idle(&self) -> Result<(), TableError> {
-        let idle = TABLES.into_iter().flat_map(|table| self.all_of(table));
-        let mut idle = idle.filter(|keyspace| keyspace.tree.active_memtable().is_empty());
+        let mut idle = self.all().filter(|keyspace| keyspace.tree.active_memtable().is_empty());
         idle.try_for_each(|keyspace| keyspace.remove(NO_KEY).map_err(engine_error))
     }
 
@@ -174,14 +162,10 @@ impl Tables {
     /// Splits a range by keyspace, in the order of the scan.
     pub fn parts(&self, table: Table, range: &KeyRange, direction: Direction) -> Vec<(&Keyspace, KeyRange)> {
         let mut parts = Vec::new();
-        if table != Table::Store {
-            parts.push((self.of(table, &range.from), range.clone()));
-            parts.retain(|(_, part)| !part.is_empty());
-            return parts;
-        }
+        let rest = self.of(table, NO_KEY);
         let mut from = range.from.clone();
-        for (kind, keyspace, _) in self.kinds() {
-            for (end, keyspace) in [(kind, &self.rest), (kind + 1, keyspace)] {
+        for (kind, keyspace, _) in self.kinds().take_while(|_| table == Table::Store) {
+            for (end, keyspace) in [(kind, rest), (kind + 1, keyspace)] {
                 let end = vec![end];
                 if from < end {
                     let to = range.to.clone().filter(|to| *to < end).unwrap_or_else(|| end.clone());
@@ -189,7 +173,7 @@ impl Tables {
                 }
             }
         }
-        parts.push((&self.rest, KeyRange { from, to: range.to.clone() }));
+        parts.push((rest, KeyRange { from, to: range.to.clone() }));
         parts.retain(|(_, part)| !part.is_empty());
         if direction == Direction::Reverse {
             parts.reverse();
