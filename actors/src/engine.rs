@@ -6,7 +6,7 @@
 //! - A flush is one `fdatasync` of the journal. Unflushed data may be lost when the process ends.
 //! - Journals are checked before the engine reads them (`journal.rs`), and flushes are counted (`mark.rs`). A torn,
 //!   unflushed end is dropped. A directory that lost flushed data is refused.
-//! - `fault.rs` distinguishes damage from disk failures. `watch.rs` notices a failure even if the engine hangs.
+//! - `fault.rs` distinguishes damage from disk failures. [`Engine::watch`] notices a failure even if the engine hangs.
 //! - A directory of an unknown engine version is refused before anything in it is changed (`version.rs`).
 //! - A directory is locked while it is open. A half-created directory is created again.
 //! - The cache, the memtables and the journal that a start replays all have size limits.
@@ -19,8 +19,8 @@ mod fault;
 mod journal;
 mod mark;
 mod tables;
+pub(crate) mod threads;
 mod version;
-mod watch;
 
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
@@ -31,9 +31,10 @@ use std::fs::{self, File};
 use std::io;
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::RecvTimeoutError;
 use std::time::{Duration, Instant};
 use tables::Tables;
-use watch::Watch;
+use threads::Background;
 
 const CACHE_BYTES: u64 = 48 << 20;
 /// Above this journal size, lagging keyspaces are written out. This limits the replay at a start.
@@ -50,6 +51,7 @@ const WORKERS: usize = 1;
 const LOG_DROPPED_BYTES_MIN: u64 = 32 << 20;
 /// The timeout of `write_out`.
 const WRITE_OUT_LASTS_MAX: Duration = Duration::from_secs(60);
+const WATCH_INTERVAL: Duration = Duration::from_millis(500);
 const OPEN_FILES_MAX: usize = 200;
 /// The key in the meta table that counts flushes, including a flush in progress.
 const FLUSHES: &[u8] = b"flushes";
@@ -64,7 +66,7 @@ pub struct FaultPlan {
 /// An open data directory.
 pub struct Engine {
     // Fields are dropped in order, and the directory lock must be released last.
-    watch: Option<Watch>,
+    watch: Option<Background<()>>,
     pinned: Option<Frozen>,
     tables: Tables,
     database: Database,
@@ -176,11 +178,20 @@ impl Engine {
         })
     }
 
-    /// Calls `on_failure` when a write or the engine's worker fails, even while a call is blocked on the worker. Such a
-    /// call never returns, so the process must end.
+    /// Calls `on_failure` once, on another thread, when a write or the engine's worker fails.
+    ///
+    /// A write blocks while four full memtables, or 30 unmerged tables, wait for the worker. If the worker fails, for
+    /// example on a full disk, the write never returns. A graceful stop would hang too, so the process must end.
     pub fn watch(&mut self, on_failure: impl FnOnce(TableError) + Send + 'static) -> Result<(), TableError> {
-        let watch = Watch::start(self.database.clone(), self.tables.clone(), on_failure);
-        self.watch = Some(watch.map_err(|error| TableError::Engine(format!("cannot start a thread: {error}")))?);
+        let Freezer { database, tables } = self.freezer();
+        self.watch = Some(Background::start("storage-watch", move |stop| {
+            while stop.recv_timeout(WATCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                // The engine refuses this after any failure. Otherwise it costs a small write at most, and no flush.
+                if let Err(error) = database.persist(PersistMode::Buffer) {
+                    return on_failure(fault::cause(engine_error(error), &tables));
+                }
+            }
+        })?);
         Ok(())
     }
 

@@ -13,7 +13,7 @@
 
 mod walks;
 
-use crate::engine::{Engine, FaultPlan, Freezer, Frozen};
+use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
 use crate::figures::StorageFigures;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{self, Feed, Position};
@@ -60,23 +60,8 @@ enum Call {
     Stop,
 }
 
-/// A read for operators, in contrast to a request of a machine.
-enum Look {
-    ViewChanges {
-        limit: usize,
-        reply: oneshot::Sender<Vec<Change>>,
-    },
-    /// The hash of the entry at an index.
-    Chain {
-        at: Index,
-        reply: oneshot::Sender<Option<Hash>>,
-    },
-    /// A snapshot at an index, or of the current state.
-    Freeze {
-        at: Option<Index>,
-        reply: oneshot::Sender<Freeze>,
-    },
-}
+/// A read for operators, in contrast to a request of a machine. Runs after the requests of its group.
+type Look = Box<dyn FnOnce(&mut Server) -> Result<(), TableError> + Send>;
 
 #[derive(Debug)]
 pub enum Freeze {
@@ -135,23 +120,22 @@ impl StorageHandle {
 
     /// The last applied view changes, oldest first. Empty after the storage has ended.
     pub async fn view_changes(&self, limit: usize) -> Vec<Change> {
-        let (reply, read) = oneshot::channel();
-        self.look(Look::ViewChanges { limit, reply });
-        read.await.unwrap_or_default()
+        self.read(move |storage| storage.view_changes(limit)).await.unwrap_or_default()
     }
 
     /// The hash of the entry at an index. `None` if the log lacks it, or the storage has ended.
     pub async fn chain_at(&self, at: Index) -> Option<Hash> {
-        let (reply, read) = oneshot::channel();
-        self.look(Look::Chain { at, reply });
-        read.await.unwrap_or_default()
+        self.read(move |storage| storage.chain_at(at)).await.flatten()
     }
 
     /// Takes a snapshot when entry `at` is applied, or now if `at` is `None`. Returns `None` after the storage has
     /// ended.
     pub async fn freeze(&self, at: Option<Index>) -> Option<Freeze> {
         let (reply, done) = oneshot::channel();
-        self.look(Look::Freeze { at, reply });
+        self.look(Box::new(move |server| {
+            server.freezes.wants(at, reply, &mut server.storage);
+            Ok(())
+        }));
         done.await.ok()
     }
 
@@ -175,6 +159,21 @@ impl StorageHandle {
             }
             Ok(None) | Err(_) => Feed::Behind,
         }
+    }
+
+    /// Runs `read` on the storage thread. Skips it if the caller has gone, because it would only delay other requests.
+    async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&Storage<Engine>) -> Result<T, TableError> + Send + 'static,
+    ) -> Option<T> {
+        let (reply, done) = oneshot::channel();
+        self.look(Box::new(move |server| {
+            if !reply.is_closed() {
+                let _ = reply.send(read(&server.storage)?);
+            }
+            Ok(())
+        }));
+        done.await.ok()
     }
 
     fn look(&self, look: Look) {
@@ -209,8 +208,7 @@ pub fn start(
     on_events: OnEvents,
     on_failure: OnFailure,
 ) -> Result<(StorageHandle, Recovered), StorageError> {
-    let faults = FaultPlan::default();
-    start_with_faults(directory, voter, new_incarnation, limits, on_events, on_failure, faults)
+    start_with_faults(directory, voter, new_incarnation, limits, on_events, on_failure, FaultPlan::default())
 }
 
 /// Like [`start`], with injected faults for tests.
@@ -230,86 +228,71 @@ pub fn start_with_faults(
     let (mut storage, recovered) = Storage::open(engine, voter, new_incarnation, limits)?;
     let (calls, waiting) = channel();
     let figures = Arc::<StorageFigures>::default();
-    let counts = figures.clone();
     let freezer = Arc::new(Mutex::new(Some(storage.kv_mut().freezer())));
     let (tell, applied) = watch::channel(storage.applied().0);
     let kept = freezer.clone();
-    let no_thread = |error| StorageError::from(TableError::Engine(format!("cannot start its thread: {error}")));
     let on_events = Arc::new(on_events);
-    let walks = Walks::start(on_events.clone(), failure.clone()).map_err(no_thread)?;
-    let served = move || {
-        serve(&mut storage, &waiting, &counts, (&on_events, walks), &tell, &failure);
+    let walks = Walks::start(on_events.clone(), failure.clone())?;
+    let freezes = Freezes::default();
+    let mut server = Server { walks, storage, freezes, figures: figures.clone(), on_events, applied: tell };
+    let thread = threads::spawn("storage", move || {
+        if let Err(error) = server.serve_all(&waiting) {
+            failure.tell(server.storage.kv_mut().cause(error));
+        }
         // The freezer would keep the directory open.
         *kept.lock().unwrap_or_else(PoisonError::into_inner) = None;
-    };
-    let thread = std::thread::Builder::new().name("storage".into()).spawn(served).map_err(no_thread)?;
+    })?;
     let thread = Arc::new(Mutex::new(Some(thread)));
     Ok((StorageHandle { calls, thread, figures, applied, freezer }, recovered))
 }
 
-fn serve(
-    storage: &mut Storage<Engine>,
-    waiting: &Receiver<Call>,
-    figures: &StorageFigures,
-    (on_events, walks): (&OnEvents, Walks),
-    applied: &watch::Sender<Index>,
-    failure: &TellOnce,
-) {
-    let outcome = serve_all(storage, waiting, figures, (on_events, &walks), applied);
-    if let Err(error) = outcome {
-        failure.tell(storage.kv_mut().cause(error));
-    }
+/// The state of the storage thread.
+struct Server {
+    // Fields are dropped in order, and the snapshots in `walks` must go before the directory is released.
+    walks: Walks,
+    storage: Storage<Engine>,
+    freezes: Freezes,
+    figures: Arc<StorageFigures>,
+    on_events: Arc<OnEvents>,
+    applied: watch::Sender<Index>,
 }
 
-fn serve_all(
-    storage: &mut Storage<Engine>,
-    waiting: &Receiver<Call>,
-    figures: &StorageFigures,
-    (on_events, walks): (&OnEvents, &Walks),
-    applied: &watch::Sender<Index>,
-) -> Result<(), TableError> {
-    let mut freezes = Freezes::default();
-    loop {
-        let (mut requests, looks, is_last) = next_group(waiting);
-        let walked = Walks::take_from(&mut requests);
-        let behind = requests.iter().rposition(StorageRequest::needs_flush).map_or(0, |last| last + 1);
-        let rest = requests.split_off(behind);
-        let first = requests.iter().position(StorageRequest::needs_flush).unwrap_or_default();
-        let flushed = requests.split_off(first);
-        for requests in [requests, flushed, rest].into_iter().filter(|requests| !requests.is_empty()) {
-            let count = requests.len();
-            let events = storage.perform_watched(requests, &mut |engine, applied| freezes.reached(engine, applied))?;
-            figures.served(count, storage.kv_mut().take_flush_time());
-            if !events.is_empty() {
-                on_events(events);
+impl Server {
+    fn serve_all(&mut self, waiting: &Receiver<Call>) -> Result<(), TableError> {
+        loop {
+            let (mut requests, looks, is_last) = next_group(waiting);
+            let is_walk = |request: &mut StorageRequest| matches!(request, StorageRequest::Query { query, .. } if query.is_walk());
+            let walked: Vec<_> = requests.extract_if(.., is_walk).collect();
+            let behind = requests.iter().rposition(StorageRequest::needs_flush).map_or(0, |last| last + 1);
+            let rest = requests.split_off(behind);
+            let first = requests.iter().position(StorageRequest::needs_flush).unwrap_or_default();
+            let flushed = requests.split_off(first);
+            for requests in [requests, flushed, rest].into_iter().filter(|requests| !requests.is_empty()) {
+                self.serve(requests)?;
             }
-            let (last, _) = storage.applied();
-            applied.send_if_modified(|known| std::mem::replace(known, last) != last);
-            storage.kv_mut().tidy()?;
-        }
-        if storage.is_whole() {
-            walks.answer(walked, storage);
-        } else if !walked.is_empty() {
-            on_events(storage.perform(walked)?); // Cheap, because there is no store to read.
-        }
-        for look in looks {
-            show(storage, look, &mut freezes)?;
-        }
-        if is_last {
-            return storage.kv_mut().flush();
+            if self.storage.is_whole() {
+                self.walks.answer(walked, &mut self.storage);
+            } else if !walked.is_empty() {
+                (self.on_events)(self.storage.perform(walked)?); // Cheap, because there is no store to read.
+            }
+            looks.into_iter().try_for_each(|look| look(self))?;
+            if is_last {
+                return self.storage.kv_mut().flush();
+            }
         }
     }
-}
 
-fn show(storage: &mut Storage<Engine>, look: Look, freezes: &mut Freezes) -> Result<(), TableError> {
-    // A failed reply only means that the caller has gone.
-    match look {
-        Look::ViewChanges { reply, .. } if reply.is_closed() => {} // Would only delay other requests.
-        Look::ViewChanges { limit, reply } => drop(reply.send(storage.view_changes(limit)?)),
-        Look::Chain { at, reply } => drop(reply.send(storage.chain_at(at)?)),
-        Look::Freeze { at, reply } => freezes.wants(at, reply, storage),
+    fn serve(&mut self, requests: Vec<StorageRequest>) -> Result<(), TableError> {
+        let count = requests.len();
+        let events = self.storage.perform_watched(requests, &mut |engine, at| self.freezes.reached(engine, at))?;
+        self.figures.served(count, self.storage.kv_mut().take_flush_time());
+        if !events.is_empty() {
+            (self.on_events)(events);
+        }
+        let (last, _) = self.storage.applied();
+        self.applied.send_if_modified(|known| std::mem::replace(known, last) != last);
+        self.storage.kv_mut().tidy()
     }
-    Ok(())
 }
 
 /// Waits for a request, and takes those queued after it. The flag is true if the thread must stop afterwards.

@@ -16,7 +16,6 @@ use lsm_tree::Table;
 use lsm_tree::compaction::Choice;
 use std::io::{self, ErrorKind};
 use std::sync::mpsc::channel;
-use std::thread;
 use std::time::Duration;
 
 /// The timeout of the search for damage. The process must end even if the disk hangs.
@@ -59,7 +58,7 @@ pub(super) fn cause(failure: TableError, tables: &Tables) -> TableError {
         let _ = tell.send(damage); // The search may have taken too long.
     };
     // If the thread cannot start, `tell` is dropped, and the original failure is returned.
-    let _ = thread::Builder::new().name("storage-search".into()).spawn(search);
+    let _ = super::threads::spawn("storage-search", search);
     told.recv_timeout(SEARCH_LASTS_MAX).ok().flatten().unwrap_or(failure)
 }
 
