@@ -11,7 +11,7 @@
 use crate::ids::{Hash, Incarnation, Index, Voter};
 use crate::log::{LogRecord, seal, unseal};
 use crate::machine::Limits;
-use crate::storage::slots::{self, Slots};
+use crate::storage::slots::{Slots, checked_tail};
 use crate::storage::{Identity, LAYOUTS, Recovered, Storage, StorageError, VoteRecord};
 use crate::store::{self, Hints};
 use crate::version::FIRST;
@@ -34,6 +34,11 @@ fn read_meta<K: Kv, T: for<'a> Deserialize<'a>>(kv: &K, key: &[u8]) -> Result<Op
         reason: error.to_string(),
     };
     kv.get(Table::Meta, key)?.map(|bytes| unseal(&bytes).map_err(damaged)).transpose()
+}
+
+/// Writes one key in a batch of its own. `None` deletes the key.
+pub(super) fn write_meta<K: Kv>(kv: &mut K, key: &[u8], value: Option<Vec<u8>>) -> Result<(), TableError> {
+    kv.write(WriteBatch { writes: vec![(Table::Meta, key.to_vec(), value)] })
 }
 
 /// Reads and checks the identity of the directory. A new directory gets `new_incarnation`.
@@ -82,9 +87,7 @@ fn drop_half_installed<K: Kv>(kv: &mut K) -> Result<(), TableError> {
     kv.clear(Table::Log)?;
     kv.clear(Table::Store)?;
     kv.flush()?;
-    let mut batch = WriteBatch::default();
-    batch.delete(Table::Meta, INSTALLING.to_vec());
-    kv.write(batch)
+    write_meta(kv, INSTALLING, None)
 }
 
 /// Section 9: flushes the vote and the tail as if they were new.
@@ -93,7 +96,7 @@ fn rewrite<K: Kv>(kv: &mut K, vote: Option<&VoteRecord>, tail: &[LogRecord]) -> 
     if let Some(vote) = vote {
         batch.put(Table::Meta, VOTE.to_vec(), seal(vote));
     }
-    slots::rewrite(&mut batch, tail);
+    tail.iter().for_each(|record| Slots::restamp(&mut batch, record));
     kv.write(batch)?;
     kv.flush()
 }
@@ -130,9 +133,13 @@ impl<K: Kv> Storage<K> {
         };
         let tail = storage.apply_committed(tail)?;
         storage.has_new_members = false; // `Recovered` reports the members.
-        storage.told_version = store::version(&storage.kv)?;
-        let recovered = storage.describe(identity, vote, tail)?;
-        Ok((storage, recovered))
+        let (version, members) = (store::version(&storage.kv)?, store::members(&storage.kv)?);
+        storage.told_version = version;
+        let (committed, recent) = (storage.applied(), storage.recent()?);
+        assert!(tail.first().is_none_or(|record| record.entry.prev_hash == committed.1), "the tail follows the store");
+        let timestamps = tail.iter().filter_map(|record| record.entry.last_timestamp());
+        let last_timestamp = timestamps.fold(storage.state.last_timestamp, Ord::max);
+        Ok((storage, Recovered { identity, vote, committed, recent, tail, last_timestamp, members, version }))
     }
 
     /// Applies and flushes the committed part of the tail. Returns the records in doubt.
@@ -147,47 +154,12 @@ impl<K: Kv> Storage<K> {
         Ok(in_doubt)
     }
 
-    fn describe(
-        &self,
-        identity: Identity,
-        vote: Option<VoteRecord>,
-        tail: Vec<LogRecord>,
-    ) -> Result<Recovered, TableError> {
-        let committed = (self.state.index, self.state.hash);
-        let recent = self.recent()?;
-        let instants = tail.iter().filter_map(|record| record.entry.last_timestamp());
-        let last_timestamp = instants.max().unwrap_or_default().max(self.state.last_timestamp);
-        assert!(tail.first().is_none_or(|record| record.entry.prev_hash == committed.1), "the tail follows");
-        let (members, version) = (store::members(&self.kv)?, store::version(&self.kv)?);
-        Ok(Recovered { identity, vote, committed, recent, tail, last_timestamp, members, version })
-    }
-
     fn recent(&self) -> Result<Vec<(Index, Hash)>, TableError> {
         let oldest = Index(self.state.index.0.saturating_sub(RECENT_ENTRIES_MAX)).next().max(self.slots.first());
         let mut recent = Vec::new();
         for index in (oldest.0..=self.state.index.0).map(Index) {
-            if let Some(record) = self.slots.read(&self.kv, index)? {
-                recent.push((index, record.entry.hash));
-            }
+            recent.extend(self.log_record(index)?.map(|record| (index, record.entry.hash)));
         }
         Ok(recent)
     }
-}
-
-/// Checks that the log and the store have the same history. Returns the records above the last applied entry.
-fn checked_tail<K: Kv>(kv: &K, slots: &Slots, state: &store::State) -> Result<Vec<LogRecord>, TableError> {
-    if slots.end() < state.index {
-        return Err(TableError::Damaged {
-            place: format!("log record {}", state.index),
-            reason: format!("it is gone; the log ends at {}", slots.end()),
-        });
-    }
-    let differs = |record: &LogRecord| record.entry.hash != state.hash;
-    if slots.read(kv, state.index)?.as_ref().is_some_and(differs) {
-        return Err(TableError::Damaged {
-            place: format!("log record {}", state.index),
-            reason: format!("the store was applied from another one ({})", state.hash),
-        });
-    }
-    slots.tail(kv, state.index, state.hash)
 }

@@ -3,9 +3,8 @@
 //! Not here: freezing (the engine), and comparing replicas (`verify.rs`).
 
 use crate::backup::{Copied, CopyFrom, Pairs};
-use crate::ids::{Hash, Index};
+use crate::ids::Hash;
 use crate::log::Entry;
-use crate::storage::Storage;
 use crate::storage::slots;
 use crate::store::{self, State};
 use crate::verify::Scan;
@@ -79,21 +78,5 @@ pub fn copy<R: ReadKv>(frozen: &R, from: &CopyFrom, bytes_max: usize) -> Result<
             let is_last = entries.last().is_some_and(|last| last.index == end.index);
             Ok(if entries.first().is_some_and(follows) { Copied::Entries(entries, is_last) } else { Copied::Gone })
         }
-    }
-}
-
-impl<K: lockstep_chat::kv::Kv> Storage<K> {
-    /// The chain at an index that the log still knows, up to the last applied entry.
-    pub fn chain_at(&self, index: Index) -> Result<Option<Hash>, TableError> {
-        match index {
-            _ if self.installing || index > self.state.index => Ok(None),
-            _ if index == self.state.index => Ok(Some(self.state.hash)),
-            _ => self.slots.hash_at(&self.kv, index),
-        }
-    }
-
-    /// Whether its store is whole: not while a snapshot is being installed.
-    pub fn is_whole(&self) -> bool {
-        !self.installing
     }
 }

@@ -12,12 +12,15 @@ use crate::ids::{Hash, Index, SessionId, WriteId};
 use crate::log::{Batch, Entry, LogRecord, seal};
 use crate::machine::Limits;
 use crate::operation::Outcome;
-use crate::storage::recover::VOTE;
-use crate::storage::slots::{self, Retention, Slots};
-use crate::storage::{StorageEvent, StorageRequest, VoteRecord, Writer};
+use crate::storage::recover::{VOTE, write_meta};
+use crate::storage::slots::{self, Slots};
+use crate::storage::{StorageEvent, StorageRequest, Writer};
 use crate::store::{self, Hints, State};
-use lockstep_chat::kv::{Kv, Table, TableError, WriteBatch};
+use lockstep_chat::kv::{Kv, TableError, WriteBatch};
 use std::sync::Arc;
+
+/// The answer to a request. A stale request has none.
+pub(super) type Served = Result<Option<StorageEvent>, TableError>;
 
 /// The vote, the log and the store of one node, on top of the engine `K`.
 #[derive(Clone, Debug)]
@@ -114,13 +117,26 @@ impl<K: Kv> Storage<K> {
         self.slots.read(&self.kv, index)
     }
 
+    /// The hash of an applied entry, if the log still knows it.
+    pub fn chain_at(&self, index: Index) -> Result<Option<Hash>, TableError> {
+        if self.installing || index > self.state.index { Ok(None) } else { self.hash_at(index) }
+    }
+
+    /// False while a snapshot is being installed.
+    pub fn is_whole(&self) -> bool {
+        !self.installing
+    }
+
     pub fn kv_mut(&mut self) -> &mut K {
         &mut self.kv
     }
 
-    fn serve(&mut self, request: StorageRequest) -> Result<Option<StorageEvent>, TableError> {
+    fn serve(&mut self, request: StorageRequest) -> Served {
         match request {
-            StorageRequest::WriteVote { write, vote } => self.write_vote(write, &vote).map(Some),
+            StorageRequest::WriteVote { write, vote } => {
+                write_meta(&mut self.kv, VOTE, Some(seal(&vote)))?;
+                Ok(Some(self.durable(write, Writer::Replica)))
+            }
             StorageRequest::WriteLog { write, record } => self.write_log(write, &record),
             StorageRequest::Apply { entry } => self.apply(&entry),
             StorageRequest::Locate { request, id } => {
@@ -136,9 +152,7 @@ impl<K: Kv> Storage<K> {
                 Ok(Some(StorageEvent::Queried { request, found, index: self.state.index }))
             }
             StorageRequest::Pin { session } => self.pin(session),
-            StorageRequest::ReadChunk { session, cursor, bytes_max } => {
-                self.read_chunk(session, cursor, bytes_max).map(Some)
-            }
+            StorageRequest::ReadChunk { session, cursor, bytes_max } => self.read_chunk(session, cursor, bytes_max),
             StorageRequest::Unpin { session } => {
                 self.unpin(session);
                 Ok(None)
@@ -158,23 +172,14 @@ impl<K: Kv> Storage<K> {
         StorageEvent::Durable { write, by }
     }
 
-    fn write_vote(&mut self, write: WriteId, vote: &VoteRecord) -> Result<StorageEvent, TableError> {
-        let mut batch = WriteBatch::default();
-        batch.put(Table::Meta, VOTE.to_vec(), seal(vote));
-        self.kv.write(batch)?;
-        Ok(self.durable(write, Writer::Replica))
-    }
-
-    fn write_log(&mut self, write: WriteId, record: &LogRecord) -> Result<Option<StorageEvent>, TableError> {
+    fn write_log(&mut self, write: WriteId, record: &LogRecord) -> Served {
         let entry = &record.entry;
         let fits = !self.installing && entry.index > self.state.index && self.slots.may_hold(entry.index);
-        if !fits || self.chain_before(entry.index)? != Some(entry.prev_hash) {
+        if !fits || self.hash_at(entry.index.before())? != Some(entry.prev_hash) {
             return Ok(None);
         }
         let mut batch = WriteBatch::default();
-        let is_there = entry.index <= self.slots.end()
-            && self.slots.read(&self.kv, entry.index)?.is_some_and(|known| known.entry.hash == entry.hash);
-        if is_there {
+        if self.log_record(entry.index)?.is_some_and(|known| known.entry.hash == entry.hash) {
             Slots::restamp(&mut batch, record);
         } else {
             self.slots.put(&mut batch, record);
@@ -183,15 +188,12 @@ impl<K: Kv> Storage<K> {
         Ok(Some(self.durable(write, Writer::Replica)))
     }
 
-    /// The hash of the entry before `index`. `index` must be above the last applied entry.
-    fn chain_before(&self, index: Index) -> Result<Option<Hash>, TableError> {
-        match index.before() {
-            before if before == self.state.index => Ok(Some(self.state.hash)),
-            before => self.slots.hash_at(&self.kv, before),
-        }
+    /// The hash of the last applied entry, or of an entry that the log knows.
+    fn hash_at(&self, index: Index) -> Result<Option<Hash>, TableError> {
+        if index == self.state.index { Ok(Some(self.state.hash)) } else { self.slots.hash_at(&self.kv, index) }
     }
 
-    fn apply(&mut self, entry: &Arc<Entry>) -> Result<Option<StorageEvent>, TableError> {
+    fn apply(&mut self, entry: &Arc<Entry>) -> Served {
         if self.installing || entry.index > self.state.index.next() {
             return Ok(None);
         }
@@ -211,11 +213,7 @@ impl<K: Kv> Storage<K> {
     }
 
     /// Applies the entry after the last one, and writes it together with `batch`.
-    pub(super) fn apply_entry(
-        &mut self,
-        entry: &Arc<Entry>,
-        mut batch: WriteBatch,
-    ) -> Result<Vec<Outcome>, TableError> {
+    pub(super) fn apply_entry(&mut self, entry: &Entry, mut batch: WriteBatch) -> Result<Vec<Outcome>, TableError> {
         if entry.prev_hash != self.state.hash || entry.index != self.state.index.next() {
             return Err(TableError::Damaged {
                 place: format!("entry {}", entry.index),
@@ -225,18 +223,10 @@ impl<K: Kv> Storage<K> {
         let applied = store::apply(&self.kv, &self.state, entry, &mut self.hints)?;
         batch.writes.extend(applied.changes.writes);
         self.kv.write(batch)?;
-        let kept = self.retention(entry.index);
-        self.slots.retire(&mut self.kv, kept);
+        self.slots.retire(&mut self.kv, entry.index, self.pinned.map(|pinned| pinned.index), &self.limits);
         self.state = applied.state;
         self.has_new_members |= matches!(entry.batch, Batch::View(_) | Batch::Remove(_) | Batch::Upgrade(_));
         Ok(applied.outcomes)
-    }
-
-    /// The retention limits of the log (section 4). All entries after a pinned snapshot are kept.
-    fn retention(&self, applied: Index) -> Retention {
-        let unneeded = self.pinned.map_or(applied, |pinned| applied.min(pinned.index.next()));
-        let entries = self.limits.log_retain_entries.saturating_sub(applied.0 - unneeded.0);
-        Retention { unneeded, entries, bytes: self.limits.log_retain_bytes }
     }
 
     fn read_log(&mut self, session: SessionId, after: Index, bytes_max: usize) -> Result<StorageEvent, TableError> {
@@ -245,11 +235,7 @@ impl<K: Kv> Storage<K> {
             self.kv.unpin();
         }
         let applied = self.state.index;
-        let hash = match after {
-            _ if self.installing || after > applied => None,
-            _ if after == applied => Some(self.state.hash),
-            _ => self.slots.hash_at(&self.kv, after)?,
-        };
+        let hash = self.chain_at(after)?;
         let entries = match hash {
             Some(_) => slots::entries(&self.kv, after, applied, bytes_max)?,
             None => Vec::new(),
@@ -265,7 +251,7 @@ impl<K: Kv> Storage<K> {
         Ok(())
     }
 
-    fn write_committed(&mut self, write: WriteId, entries: &[Arc<Entry>]) -> Result<Option<StorageEvent>, TableError> {
+    fn write_committed(&mut self, write: WriteId, entries: &[Arc<Entry>]) -> Served {
         if self.installing {
             return Ok(None);
         }

@@ -11,7 +11,9 @@
 
 use crate::ids::{Attempt, Hash, Index, ViewNumber};
 use crate::log::{Batch, Entry, LogRecord, seal, seal_record, unseal};
+use crate::machine::Limits;
 use crate::storage::recover::FORMAT;
+use crate::store::State;
 use crate::version::layout;
 use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, WriteBatch};
 use std::collections::VecDeque;
@@ -28,21 +30,6 @@ pub(super) struct Slots {
     /// The size of each record in bytes, oldest first. `bytes` is their sum.
     sizes: VecDeque<u32>,
     bytes: u64,
-}
-
-/// How much of the log is kept.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Retention {
-    /// Only records below this index may be retired. They are applied, and no joiner needs them.
-    pub unneeded: Index,
-    /// How many records up to `unneeded` are kept.
-    pub entries: u64,
-    /// The size limit of the whole log.
-    pub bytes: u64,
-}
-
-fn size_of(record: &[u8]) -> u32 {
-    u32::try_from(record.len()).unwrap_or(u32::MAX)
 }
 
 fn key(index: Index) -> Vec<u8> {
@@ -95,13 +82,14 @@ impl Slots {
                 return Err(damaged(found.end.next(), "it is missing, and later ones are there"));
             }
             found.end = index;
-            found.grow(size_of(value));
+            found.grow(value);
             Ok(ControlFlow::Continue(()))
         })?;
         Ok(found)
     }
 
-    fn grow(&mut self, size: u32) {
+    fn grow(&mut self, record: &[u8]) {
+        let size = u32::try_from(record.len()).unwrap_or(u32::MAX);
         self.sizes.push_back(size);
         self.bytes += u64::from(size);
     }
@@ -128,13 +116,13 @@ impl Slots {
         if let Batch::Upgrade(version) = record.entry.batch {
             batch.put(Table::Meta, FORMAT.to_vec(), seal(&layout(version)));
         }
-        self.grow(size_of(&bytes));
+        self.grow(&bytes);
         batch.put(Table::Log, key(index), bytes);
         (self.end, self.end_hash) = (index, Some(record.entry.hash));
     }
 
-    /// Rewrites the same entry under another attempt. Later records stay in doubt, because they may be the last copy of
-    /// a confirmed write.
+    /// Rewrites the same entry, under another attempt or after a restart (section 9). Later records stay in doubt,
+    /// because they may be the last copy of a confirmed write.
     pub(super) fn restamp(batch: &mut WriteBatch, record: &LogRecord) {
         batch.put(Table::Log, key(record.entry.index), seal_record(record));
     }
@@ -150,13 +138,14 @@ impl Slots {
         }
     }
 
-    /// Retires the oldest records that exceed the limits.
-    pub(super) fn retire<K: Kv>(&mut self, kv: &mut K, kept: Retention) {
+    /// Retires the oldest records that exceed the limits (section 4). Keeps `applied`, and all records after `pinned`.
+    pub(super) fn retire<K: Kv>(&mut self, kv: &mut K, applied: Index, pinned: Option<Index>, limits: &Limits) {
+        let needed = pinned.map_or(applied, |pinned| applied.min(pinned.next()));
         let (first, bytes) = (self.first, self.bytes);
-        while self.first < kept.unneeded {
-            let is_old = kept.unneeded.0 - self.first.0 >= kept.entries;
-            let Some(size) = self.sizes.front().copied().filter(|_| is_old || self.bytes > kept.bytes) else { break };
-            self.sizes.pop_front();
+        while self.first < needed
+            && (applied.0 - self.first.0 >= limits.log_retain_entries || self.bytes > limits.log_retain_bytes)
+            && let Some(size) = self.sizes.pop_front()
+        {
             self.first = self.first.next();
             self.bytes -= u64::from(size);
         }
@@ -183,22 +172,29 @@ impl Slots {
             None => Ok(None),
         }
     }
+}
 
-    /// Reads all records after `after`, and checks that they form a chain that starts at `hash`.
-    pub(super) fn tail<K: Kv>(&self, kv: &K, after: Index, hash: Hash) -> Result<Vec<LogRecord>, TableError> {
-        let mut end = (after, hash);
-        let mut records = Vec::new();
-        scan(kv, after, &mut |record, _| {
-            let entry = &record.entry;
-            if !entry.is_intact() || (entry.index.before(), entry.prev_hash) != end {
-                return Err(damaged(entry.index, format!("it does not follow {} ({})", end.0, end.1)));
-            }
-            end = (entry.index, entry.hash);
-            records.push(record);
-            Ok(ControlFlow::Continue(()))
-        })?;
-        Ok(records)
+/// Checks that the log continues the history of the store. Returns the records above the last applied entry.
+pub(super) fn checked_tail<K: Kv>(kv: &K, slots: &Slots, state: &State) -> Result<Vec<LogRecord>, TableError> {
+    let State { index: applied, hash, .. } = *state;
+    if slots.end < applied {
+        return Err(damaged(applied, format!("it is gone; the log ends at {}", slots.end)));
     }
+    if slots.read(kv, applied)?.is_some_and(|record| record.entry.hash != hash) {
+        return Err(damaged(applied, format!("the store was applied from another one ({hash})")));
+    }
+    let mut end = (applied, hash);
+    let mut records = Vec::new();
+    scan(kv, applied, &mut |record, _| {
+        let entry = &record.entry;
+        if !entry.is_intact() || (entry.index.before(), entry.prev_hash) != end {
+            return Err(damaged(entry.index, format!("it does not follow {} ({})", end.0, end.1)));
+        }
+        end = (entry.index, entry.hash);
+        records.push(record);
+        Ok(ControlFlow::Continue(()))
+    })?;
+    Ok(records)
 }
 
 /// The entries after `after` up to `last`, limited to `bytes_max` in total. A single entry may be larger.
@@ -224,12 +220,7 @@ pub(super) fn entries<K: ReadKv>(
 /// The record for an entry that arrived already committed. It has no view or attempt, because this node did not vote on
 /// it.
 pub(super) fn committed(entry: &Arc<Entry>) -> LogRecord {
-    LogRecord {
-        entry: Arc::clone(entry),
-        view: ViewNumber::default(),
-        attempt: Attempt::default(),
-        commit_index: entry.index,
-    }
+    LogRecord { entry: Arc::clone(entry), view: ViewNumber(0), attempt: Attempt(0), commit_index: entry.index }
 }
 
 /// Checks the hash chain of the whole log, and that it matches the last applied entry. Returns the first and the last
@@ -259,9 +250,4 @@ pub(super) fn check_chain<K: ReadKv>(kv: &K, applied: Index, hash: Hash) -> Resu
         return Err(damaged(applied, format!("it is gone; the log ends at {end}")));
     }
     Ok((first, end))
-}
-
-/// Writes records again as they are (section 9).
-pub(super) fn rewrite(batch: &mut WriteBatch, records: &[LogRecord]) {
-    records.iter().for_each(|record| batch.put(Table::Log, key(record.entry.index), seal_record(record)));
 }

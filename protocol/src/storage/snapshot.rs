@@ -9,19 +9,19 @@
 use crate::ids::{Hash, Index, SessionId, WriteId};
 use crate::log::seal;
 use crate::message::Pair;
-use crate::storage::recover::{FORMAT, INSTALLING};
-use crate::storage::serve::Pinned;
+use crate::storage::recover::{FORMAT, INSTALLING, write_meta};
+use crate::storage::serve::{Pinned, Served};
 use crate::storage::slots::Slots;
 use crate::storage::{Storage, StorageEvent, Writer};
 use crate::store::keys::VERSION;
 use crate::store::{self, Hints, State};
 use crate::version::layout;
 use lockstep_chat::changes::decode;
-use lockstep_chat::kv::{KeyRange, Kv, Table, TableError, Visit, WriteBatch};
+use lockstep_chat::kv::{KeyRange, Kv, Table, TableError, WriteBatch};
 use std::ops::ControlFlow;
 
 impl<K: Kv> Storage<K> {
-    pub(super) fn pin(&mut self, session: SessionId) -> Result<Option<StorageEvent>, TableError> {
+    pub(super) fn pin(&mut self, session: SessionId) -> Served {
         if self.installing {
             return Ok(None);
         }
@@ -32,35 +32,33 @@ impl<K: Kv> Storage<K> {
     }
 
     pub(super) fn unpin(&mut self, session: SessionId) {
-        if self.pinned.is_some_and(|pinned| pinned.session == session) {
-            self.pinned = None;
+        if self.pinned.take_if(|pinned| pinned.session == session).is_some() {
             self.kv.unpin();
         }
     }
 
-    pub(super) fn read_chunk(
-        &self,
-        session: SessionId,
-        cursor: Option<Vec<u8>>,
-        bytes_max: usize,
-    ) -> Result<StorageEvent, TableError> {
-        let is_pinned = self.pinned.is_some_and(|pinned| pinned.has_store && pinned.session == session);
-        let chunk = if is_pinned { Some(self.chunk(cursor.as_deref(), bytes_max)?) } else { None };
-        Ok(StorageEvent::ChunkRead { session, cursor, chunk })
-    }
-
-    /// The pairs after a key, and whether they are the last.
-    fn chunk(&self, cursor: Option<&[u8]>, bytes_max: usize) -> Result<(Vec<Pair>, bool), TableError> {
-        let range = cursor.map_or_else(KeyRange::all, KeyRange::after);
-        gather(bytes_max, |visit| self.kv.scan_pinned(&range, visit))
+    pub(super) fn read_chunk(&self, session: SessionId, cursor: Option<Vec<u8>>, bytes_max: usize) -> Served {
+        if !self.pinned.is_some_and(|pinned| pinned.has_store && pinned.session == session) {
+            return Ok(Some(StorageEvent::ChunkRead { session, cursor, chunk: None }));
+        }
+        let range = cursor.as_deref().map_or_else(KeyRange::all, KeyRange::after);
+        let (mut pairs, mut bytes, mut is_last) = (Vec::new(), 0_usize, true);
+        self.kv.scan_pinned(&range, &mut |key, value| {
+            bytes = bytes.saturating_add(key.len() + value.len());
+            if bytes > bytes_max && !pairs.is_empty() {
+                is_last = false;
+                return Ok(ControlFlow::Break(()));
+            }
+            pairs.push((key.to_vec(), value.to_vec()));
+            Ok(ControlFlow::Continue(()))
+        })?;
+        Ok(Some(StorageEvent::ChunkRead { session, cursor, chunk: Some((pairs, is_last)) }))
     }
 
     pub(super) fn install_begin(&mut self) -> Result<(), TableError> {
         self.pinned = None;
         self.kv.unpin();
-        let mut batch = WriteBatch::default();
-        batch.put(Table::Meta, INSTALLING.to_vec(), Vec::new());
-        self.kv.write(batch)?;
+        write_meta(&mut self.kv, INSTALLING, Some(Vec::new()))?;
         self.kv.flush()?;
         self.kv.clear(Table::Log)?;
         self.kv.clear(Table::Store)?;
@@ -72,11 +70,7 @@ impl<K: Kv> Storage<K> {
         Ok(())
     }
 
-    pub(super) fn install_chunk(
-        &mut self,
-        write: WriteId,
-        pairs: Vec<Pair>,
-    ) -> Result<Option<StorageEvent>, TableError> {
+    pub(super) fn install_chunk(&mut self, write: WriteId, pairs: Vec<Pair>) -> Served {
         if !self.installing {
             return Ok(None);
         }
@@ -93,12 +87,7 @@ impl<K: Kv> Storage<K> {
         Ok(Some(self.durable(write, Writer::Sync)))
     }
 
-    pub(super) fn install_end(
-        &mut self,
-        write: WriteId,
-        index: Index,
-        hash: Hash,
-    ) -> Result<Option<StorageEvent>, TableError> {
+    pub(super) fn install_end(&mut self, write: WriteId, index: Index, hash: Hash) -> Served {
         if !self.installing {
             return Ok(None);
         }
@@ -107,31 +96,11 @@ impl<K: Kv> Storage<K> {
         if (state.index, state.hash) != (index, hash) {
             return Ok(Some(StorageEvent::Mismatch { write }));
         }
-        let mut batch = WriteBatch::default();
-        batch.delete(Table::Meta, INSTALLING.to_vec());
-        self.kv.write(batch)?;
+        write_meta(&mut self.kv, INSTALLING, None)?;
         self.installing = false;
         self.state = state;
         self.slots = Slots::after(index);
         self.has_new_members = true;
         Ok(Some(self.durable(write, Writer::Sync)))
     }
-}
-
-/// Collects the pairs of a scan up to `bytes_max`, but at least one. Also returns whether the scan reached its end.
-fn gather(
-    bytes_max: usize,
-    scan: impl FnOnce(Visit<'_>) -> Result<(), TableError>,
-) -> Result<(Vec<Pair>, bool), TableError> {
-    let (mut pairs, mut bytes, mut is_last) = (Vec::new(), 0_usize, true);
-    scan(&mut |key, value| {
-        bytes = bytes.saturating_add(key.len() + value.len());
-        if bytes > bytes_max && !pairs.is_empty() {
-            is_last = false;
-            return Ok(ControlFlow::Break(()));
-        }
-        pairs.push((key.to_vec(), value.to_vec()));
-        Ok(ControlFlow::Continue(()))
-    })?;
-    Ok((pairs, is_last))
 }
