@@ -65,20 +65,15 @@ impl FromStr for Position {
     type Err = NoPosition;
 
     fn from_str(text: &str) -> Result<Self, NoPosition> {
-        let is_number = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
-        let parts: Vec<&str> = text.split('-').collect();
-        if !parts.iter().all(|part| is_number(part)) {
+        // The standard parser would also accept a sign.
+        if !text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-') {
             return Err(NoPosition);
         }
-        let number = |part: &str| part.parse().map_err(|_| NoPosition);
-        match parts[..] {
-            [view, index] => Ok(Self::after_entry(ViewNumber(number(view)?), Index(number(index)?))),
-            [view, index, event] => {
-                let event = event.parse().map_err(|_| NoPosition)?;
-                Ok(Self { view: ViewNumber(number(view)?), index: Index(number(index)?), event: Some(event) })
-            }
-            _ => Err(NoPosition),
-        }
+        let mut parts = text.splitn(3, '-');
+        let mut number = || parts.next().and_then(|part| part.parse().ok()).ok_or(NoPosition);
+        let (view, index) = (ViewNumber(number()?), Index(number()?));
+        let event = parts.next().map(str::parse).transpose().map_err(|_| NoPosition)?;
+        Ok(Self { view, index, event })
     }
 }
 

@@ -7,8 +7,18 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
 
-macro_rules! number {
-    ($(#[$doc:meta])* $name:ident) => {
+macro_rules! display_as_inner {
+    ($name:ident) => {
+        impl fmt::Display for $name {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                self.0.fmt(f)
+            }
+        }
+    };
+}
+
+macro_rules! numbers {
+    ($($(#[$doc:meta])* $name:ident,)*) => {$(
         $(#[$doc])*
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         #[serde(transparent)]
@@ -22,45 +32,27 @@ macro_rules! number {
             }
         }
 
-        impl fmt::Display for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                self.0.fmt(f)
-            }
-        }
-    };
+        display_as_inner!($name);
+    )*};
 }
 
-number! {
+numbers! {
     /// The number of a view; the first decided one is 1, and 0 stands for "knows none".
-    ViewNumber
-}
-number! {
+    ViewNumber,
     /// The place of an entry in the log; the first is 1, and 0 is the place before it.
-    Index
-}
-number! {
+    Index,
     /// Counts the entries that the primary sends for votes, from 1 in each view (section 4).
-    Attempt
-}
-number! {
+    Attempt,
     /// Drawn at random when a data directory is created: a node that lost its disk is another voter (section 1).
-    Incarnation
-}
-number! {
+    Incarnation,
     /// One transfer to a joining node (section 8), drawn at random by the primary.
-    SessionId
-}
-number! {
+    SessionId,
     /// A client's request at one node; chosen by the shell, and unique while the process lives.
-    RequestId
-}
-number! {
+    RequestId,
     /// A pending write to the disk; unique within the machine that asked.
-    WriteId
-}
-number! {
+    WriteId,
     /// Milliseconds since the process started: monotonic, and never compared between processes.
-    Millis
+    Millis,
 }
 
 impl Millis {
@@ -88,11 +80,7 @@ impl Index {
 #[serde(transparent)]
 pub struct NodeId(pub u32);
 
-impl fmt::Display for NodeId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
+display_as_inner!(NodeId);
 
 /// Identifies a cluster for ever; drawn at random by its founder (section 9).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -127,11 +115,7 @@ impl Address {
     }
 }
 
-impl fmt::Display for Address {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
+display_as_inner!(Address);
 
 /// The name of the gateway in which the witness runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -145,11 +129,7 @@ impl WitnessName {
     }
 }
 
-impl fmt::Display for WitnessName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
+display_as_inner!(WitnessName);
 
 /// A voter on views. Replicas sort first, by id.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -226,10 +206,7 @@ pub struct Hash(pub [u8; 32]);
 
 impl fmt::Display for Hash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for byte in &self.0[..4] {
-            write!(f, "{byte:02x}")?;
-        }
-        Ok(())
+        self.0[..4].iter().try_for_each(|byte| write!(f, "{byte:02x}"))
     }
 }
 

@@ -71,7 +71,7 @@ impl Outlook {
             let ways: Vec<String> = self.waits_for.iter().map(|way| join(way.iter().map(called), " and ")).collect();
             return match ways.is_empty() {
                 true => "cannot form a quorum, whoever comes back".to_owned(),
-                false => format!("cannot form a quorum: waiting for {}", join(ways.into_iter(), ", or for ")),
+                false => format!("cannot form a quorum: waiting for {}", ways.join(", or for ")),
             };
         }
         let data = self.needed.iter().filter(|voter| voter.node().is_some());
@@ -87,7 +87,7 @@ impl Outlook {
         let gateways: Vec<_> = self.needed.iter().filter(|voter| voter.node().is_none()).map(called).collect();
         match gateways.is_empty() {
             true => may_fail,
-            false => format!("{may_fail}; without {} there is no quorum", join(gateways.into_iter(), " or ")),
+            false => format!("{may_fail}; without {} there is no quorum", gateways.join(" or ")),
         }
     }
 }
@@ -151,10 +151,7 @@ fn subsets(of: &[Voter], count: usize) -> Vec<Vec<Voter>> {
         (0, _) => vec![Vec::new()],
         (_, []) => Vec::new(),
         (_, [first, rest @ ..]) => {
-            let with = subsets(rest, count - 1).into_iter().map(|mut set| {
-                set.insert(0, first.clone());
-                set
-            });
+            let with = subsets(rest, count - 1).into_iter().map(|set| [vec![first.clone()], set].concat());
             with.chain(subsets(rest, count)).collect()
         }
     }

@@ -84,10 +84,10 @@ pub struct NodeStatus {
 
 mod as_pairs {
     use super::{BTreeMap, PeerStatus, Voter};
-    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+    use serde::{Deserialize, Deserializer, Serializer};
 
     pub fn serialize<S: Serializer>(peers: &BTreeMap<Voter, PeerStatus>, to: S) -> Result<S::Ok, S::Error> {
-        peers.iter().collect::<Vec<_>>().serialize(to)
+        to.collect_seq(peers)
     }
 
     pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<BTreeMap<Voter, PeerStatus>, D::Error> {

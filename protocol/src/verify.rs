@@ -64,10 +64,7 @@ impl ScanAnswer {
     #[must_use]
     pub fn with_content(self) -> Self {
         match self {
-            Self::Whole(scan) => match scan.content {
-                Some(content) => Self::WithContent(scan, content),
-                None => Self::Whole(scan),
-            },
+            Self::Whole(scan @ Scan { content: Some(content), .. }) => Self::WithContent(scan, content),
             answer => answer,
         }
     }

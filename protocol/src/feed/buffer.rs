@@ -171,14 +171,12 @@ impl<T> Buffer<T> {
         self.first + self.kept.len() as u64
     }
 
-    /// Returns `None` if the event has not arrived yet.
-    pub(super) fn get(&self, place: u64) -> Result<Option<(Position, &T)>, Gone> {
-        let number = place.checked_sub(self.first).ok_or(Gone)?;
-        let kept = usize::try_from(number).ok().and_then(|number| self.kept.get(number));
-        Ok(kept.map(|kept| (kept.id, &kept.item)))
+    pub(super) fn has_evicted(&self, place: u64) -> bool {
+        place < self.first
+    }
+
+    pub(super) fn get(&self, place: u64) -> Option<(Position, &T)> {
+        let kept = self.kept.get(usize::try_from(place.checked_sub(self.first)?).ok()?)?;
+        Some((kept.id, &kept.item))
     }
 }
-
-/// The event was evicted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Gone;

@@ -41,25 +41,21 @@ impl Follower {
     /// Skips to the end of the buffer if the client wants none of the remaining events. `newest` is the latest event
     /// ever buffered that the client wants.
     pub fn skip<T>(&mut self, buffer: &Buffer<T>, newest: Option<Position>) {
-        let is_in_buffer = self.place.is_some_and(|place| buffer.get(place).is_ok());
+        let is_in_buffer = self.place.is_some_and(|place| !buffer.has_evicted(place));
         if is_in_buffer && newest.is_none_or(|newest| newest.place() <= self.position.place()) {
             self.place = Some(buffer.end());
         }
     }
 
     pub fn step<'b, T>(&mut self, now: Millis, buffer: &'b Buffer<T>) -> Step<'b, T> {
+        self.place.take_if(|place| buffer.has_evicted(*place));
         if let Some(place) = self.place {
-            match buffer.get(place) {
-                Ok(Some((id, item))) => {
-                    (self.position, self.place) = (id, Some(place + 1));
-                    return Step::Event(id, item);
-                }
-                Ok(None) => {
-                    self.position = buffer.through().unwrap_or(self.position);
-                    return Step::Wait;
-                }
-                Err(_) => self.place = None,
-            }
+            let Some((id, item)) = buffer.get(place) else {
+                self.position = buffer.through().unwrap_or(self.position);
+                return Step::Wait;
+            };
+            (self.position, self.place) = (id, Some(place + 1));
+            return Step::Event(id, item);
         }
         match buffer.find(self.position) {
             Found::At(place) => {
@@ -85,13 +81,9 @@ impl Follower {
     /// Handles the answer after `Step::Read`. The caller sends the page's events. Returns true if the client must be
     /// reset instead.
     pub fn on_read(&mut self, feed: &Feed) -> bool {
-        match feed {
-            Feed::Page(page) => {
-                *self = Self::after(page.through);
-                false
-            }
-            Feed::Reset => true,
-            Feed::Behind | Feed::NoEvents => false,
+        if let Feed::Page(page) = feed {
+            *self = Self::after(page.through);
         }
+        *feed == Feed::Reset
     }
 }
