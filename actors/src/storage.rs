@@ -261,12 +261,14 @@ impl Server {
     fn serve_all(&mut self, waiting: &Receiver<Call>) -> Result<(), TableError> {
         loop {
             let (mut requests, looks, is_last) = next_group(waiting);
+            assert!(requests.len() + looks.len() <= GROUP_REQUESTS_MAX, "a group is within its size limit");
             let is_walk = |request: &mut StorageRequest| matches!(request, StorageRequest::Query { query, .. } if query.is_walk());
             let walked: Vec<_> = requests.extract_if(.., is_walk).collect();
             let behind = requests.iter().rposition(StorageRequest::needs_flush).map_or(0, |last| last + 1);
             let rest = requests.split_off(behind);
             let first = requests.iter().position(StorageRequest::needs_flush).unwrap_or_default();
             let flushed = requests.split_off(first);
+            assert!(flushed.last().is_none_or(StorageRequest::needs_flush), "a flush waits for no later request");
             for requests in [requests, flushed, rest].into_iter().filter(|requests| !requests.is_empty()) {
                 self.serve(requests)?;
             }

@@ -74,6 +74,7 @@ pub(super) struct Tables {
 
 impl Tables {
     pub fn open(database: &Database) -> Result<Self, TableError> {
+        assert!(KINDS.is_sorted(), "the kinds of keys are sorted, because scans follow their order");
         let open = |name: &str, options| open(database, name, options);
         let usual = KeyspaceCreateOptions::default;
         let log = usual()

@@ -156,6 +156,7 @@ impl Shared {
                 actix_rt::spawn(self.clone().probe(node.clone()));
             }
         }
+        assert!(self.probed.borrow().len() == follow.nodes().len(), "each known data node has one probe task");
     }
 
     async fn probe(self: Rc<Self>, node: Address) {
@@ -182,6 +183,7 @@ impl Shared {
     /// A random 50 to 100 % of `pause`, so that retries do not coincide. A xorshift is random enough.
     fn jitter(&self, pause: Duration) -> Duration {
         let mut dice = self.dice.borrow_mut();
+        assert!(*dice != 0, "the state of a xorshift is never zero");
         *dice ^= *dice << 13;
         *dice ^= *dice >> 7;
         *dice ^= *dice << 17;
@@ -207,12 +209,14 @@ impl Shared {
     /// Retries the call until its deadline, and holds it while there is no primary.
     async fn hold(self: &Rc<Self>, call: ClientCall) -> Answer {
         let _under_way = self.figures.under_way.enter();
+        assert!(self.figures.under_way.get() <= self.config.requests_max as u64, "at most `requests_max` calls run");
         let mut was_held = false;
         let deadline = Instant::now() + self.config.request_timeout;
         let mut tries = Tries::new(!matches!(call, ClientCall::Read(_)));
         let mut target = self.target.subscribe();
         loop {
             let on_hold = target.borrow().is_none().then(|| self.figures.on_hold.enter());
+            assert!(self.figures.on_hold.get() <= self.figures.under_way.get(), "a held call counts as under way");
             if on_hold.is_some() && !std::mem::replace(&mut was_held, true) {
                 self.figures.held.add(1);
             }
@@ -263,6 +267,7 @@ impl Shared {
 
     fn nobody_leads(&self) -> OperationError {
         let follow = self.follow.borrow();
+        assert!(self.target.borrow().as_ref() == follow.target(), "held calls see the latest known primary");
         OperationError::NotPrimary { view: follow.view_number(), primary: follow.view().map(|view| view.primary) }
     }
 
@@ -295,6 +300,7 @@ impl Shared {
 
     async fn feed(self: Rc<Self>, after: Option<Position>, wait: Duration) -> Option<Feed> {
         let node = self.feed_source.borrow_mut().node(&self.follow.borrow())?;
+        assert!(self.follow.borrow().nodes().contains(&node), "events come only from a known data node");
         let answered = timeout(wait + FEED_PATIENCE, self.port.feed(&node, after, wait)).await;
         let feed = answered.ok().and_then(Result::ok).filter(|feed| *feed != Feed::Behind);
         match feed {

@@ -67,6 +67,7 @@ impl Follow {
         self.nodes.extend(view.replica_peers().map(|peer| peer.address));
         self.view = Some(view.clone());
         let primary = view.primary_peer().map(|peer| peer.address);
+        assert!(primary.is_some(), "a well-formed view lists its primary");
         self.target = self.target.take().filter(|target| Some(&target.address) == primary.as_ref());
     }
 

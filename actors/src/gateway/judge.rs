@@ -46,6 +46,7 @@ impl Tries {
     }
 
     pub fn judge(&mut self, outcome: Outcome) -> Next {
+        assert!(self.is_write || !self.in_doubt, "only a write can be in doubt");
         match outcome {
             Outcome::Answered(Answer::Failed(error)) => self.on_error(error),
             Outcome::Answered(answer @ (Answer::Written(..) | Answer::Read(..) | Answer::Operator(_))) => {

@@ -45,6 +45,7 @@ impl Walks {
 
     /// Queues the queries, each with a snapshot of the current store.
     pub fn answer(&self, requests: Vec<StorageRequest>, storage: &mut Storage<Engine>) {
+        assert!(storage.is_whole(), "queries read only a complete store");
         for request in requests {
             let StorageRequest::Query { request, query } = request else { continue };
             let (index, _) = storage.applied();

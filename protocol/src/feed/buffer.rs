@@ -118,6 +118,7 @@ impl<T> Buffer<T> {
 
     /// Restarts at a position. This invalidates all places, so clients notice the gap.
     fn begin(&mut self, at: Position) {
+        assert!(self.is_lost || self.kept.is_empty(), "a restart drops events only after a reset");
         self.first += self.kept.len() as u64 + 1;
         self.kept.clear();
         self.views = VecDeque::from([(at.index, at.view)]);
@@ -128,6 +129,7 @@ impl<T> Buffer<T> {
     pub fn revise(&mut self, mut revise: impl FnMut(&T) -> Option<(T, usize)>) {
         for kept in &mut self.kept {
             if let Some((item, bytes)) = revise(&kept.item) {
+                assert!(kept.bytes <= self.bytes, "the size of the buffer includes each event");
                 self.bytes = self.bytes - kept.bytes + bytes;
                 (kept.item, kept.bytes) = (item, bytes);
             }
@@ -148,6 +150,9 @@ impl<T> Buffer<T> {
         while self.views.get(1).is_some_and(|(entry, _)| *entry <= begin.index) {
             self.views.pop_front();
         }
+        assert!(!self.kept.is_empty() || bytes == 0, "an empty buffer has no bytes");
+        assert!(bytes <= limits.bytes_max, "a trimmed buffer is within its size limit");
+        assert!(!self.views.is_empty(), "the buffer keeps the view at its beginning");
         (self.span, self.bytes) = (Some((begin, through)), bytes);
     }
 

@@ -50,6 +50,7 @@ impl Follower {
     pub fn step<'b, T>(&mut self, now: Millis, buffer: &'b Buffer<T>) -> Step<'b, T> {
         self.place.take_if(|place| buffer.has_evicted(*place));
         if let Some(place) = self.place {
+            assert!(self.ahead_since.is_none(), "a client with a place is not ahead of the buffer");
             let Some((id, item)) = buffer.get(place) else {
                 self.position = buffer.through().unwrap_or(self.position);
                 return Step::Wait;
@@ -59,6 +60,7 @@ impl Follower {
         }
         match buffer.find(self.position) {
             Found::At(place) => {
+                assert!(!buffer.has_evicted(place) && place <= buffer.end(), "the buffer finds only its own places");
                 (self.place, self.ahead_since) = (Some(place), None);
                 self.step(now, buffer)
             }

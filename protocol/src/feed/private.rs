@@ -26,6 +26,7 @@ impl Private {
 
     /// Whether the client may see this event. Events must be passed in log order.
     pub fn admits(&mut self, entry: Index, change: &Change) -> bool {
+        assert!(self.user.is_some() || self.channels.is_empty(), "only a proven user has private conversations");
         if let Change::ConversationRead { reader, .. } = change
             && self.user.as_ref() != Some(reader)
         {

@@ -40,6 +40,7 @@ pub fn read<K: ReadKv>(kv: &K, after: Option<Position>, bytes_max: usize) -> Res
     }
     let (told, last) = told(kv, after, &views, bytes_max)?;
     let through = last.unwrap_or(end);
+    assert!(through.place() >= after.place(), "a page never ends before the requested position");
     let began = views.into_iter().filter(|(entry, _)| (after.index.next()..=through.index).contains(entry));
     Ok(Feed::Page(Page { told, views: began.collect(), through }))
 }

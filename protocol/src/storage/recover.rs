@@ -132,6 +132,7 @@ impl<K: Kv> Storage<K> {
             told_version: FIRST,
         };
         let tail = storage.apply_committed(tail)?;
+        storage.assert_invariants();
         storage.has_new_members = false; // `Recovered` reports the members.
         let (version, members) = (store::version(&storage.kv)?, store::members(&storage.kv)?);
         storage.told_version = version;

@@ -68,7 +68,10 @@ impl<K: Kv> Storage<K> {
     ) -> Result<Vec<StorageEvent>, TableError> {
         let mut events = Vec::new();
         for request in requests {
+            let may_flush = self.is_dirty || request.needs_flush();
             let event = self.serve(request)?;
+            assert!(may_flush || !self.is_dirty, "only a request that needs a flush causes one");
+            self.assert_invariants();
             if !self.installing {
                 watch(&self.kv, self.state.index);
             }
@@ -129,6 +132,24 @@ impl<K: Kv> Storage<K> {
 
     pub fn kv_mut(&mut self) -> &mut K {
         &mut self.kv
+    }
+
+    pub(super) fn assert_invariants(&self) {
+        let (applied, (first, end)) = (self.state.index, self.log_span());
+        assert!(applied <= end, "the log reaches the last applied entry");
+        assert!(first <= applied.next(), "there is no gap between the store and the log");
+        assert!(
+            self.pinned.is_none_or(|pinned| pinned.index <= applied),
+            "a pinned snapshot holds only applied entries"
+        );
+        assert!(
+            self.pinned.is_none_or(|pinned| first <= pinned.index.next()),
+            "the log after a pinned snapshot is kept"
+        );
+        if self.installing {
+            assert!(end == Index(0), "the log is empty while a snapshot is being installed");
+            assert!(self.pinned.is_none(), "a partly installed store is never pinned");
+        }
     }
 
     fn serve(&mut self, request: StorageRequest) -> Served {
@@ -220,11 +241,14 @@ impl<K: Kv> Storage<K> {
                 reason: format!("it is said to be committed, and does not follow {}", self.state.hash),
             });
         }
+        assert!(!self.installing, "entries are applied only to a complete store");
+        assert!(entry.index <= self.slots.end(), "an entry is logged before it is applied");
         let applied = store::apply(&self.kv, &self.state, entry, &mut self.hints)?;
         batch.writes.extend(applied.changes.writes);
         self.kv.write(batch)?;
         self.slots.retire(&mut self.kv, entry.index, self.pinned.map(|pinned| pinned.index), &self.limits);
         self.state = applied.state;
+        assert!(self.applied() == (entry.index, entry.hash), "the store ends at the entry that it applied last");
         self.has_new_members |= matches!(entry.batch, Batch::View(_) | Batch::Remove(_) | Batch::Upgrade(_));
         Ok(applied.outcomes)
     }

@@ -119,6 +119,7 @@ impl Slots {
         self.grow(&bytes);
         batch.put(Table::Log, key(index), bytes);
         (self.end, self.end_hash) = (index, Some(record.entry.hash));
+        assert!(self.end.0 - self.first.0 == self.sizes.len() as u64 - 1, "each log record has one size");
     }
 
     /// Rewrites the same entry, under another attempt or after a restart (section 9). Later records stay in doubt,
@@ -136,6 +137,7 @@ impl Slots {
             self.end = self.end.before();
             self.bytes -= u64::from(self.sizes.pop_back().unwrap_or_default());
         }
+        assert!(!self.sizes.is_empty() || self.bytes == 0, "an empty log has no bytes");
     }
 
     /// Retires the oldest records that exceed the limits (section 4). Keeps `applied`, and all records after `pinned`.
@@ -150,6 +152,7 @@ impl Slots {
             self.bytes -= u64::from(size);
         }
         if self.first > first {
+            assert!(self.first <= self.end, "the newest log record is never retired");
             kv.retire_log(key(self.first), bytes - self.bytes);
         }
     }

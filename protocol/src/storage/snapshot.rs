@@ -52,6 +52,7 @@ impl<K: Kv> Storage<K> {
             pairs.push((key.to_vec(), value.to_vec()));
             Ok(ControlFlow::Continue(()))
         })?;
+        assert!(is_last || !pairs.is_empty(), "only the last chunk may be empty");
         Ok(Some(StorageEvent::ChunkRead { session, cursor, chunk: Some((pairs, is_last)) }))
     }
 
