@@ -107,10 +107,10 @@ impl Clock {
         self.is_suspect.store(is_wrong, Ordering::Relaxed);
         if self.is_told.swap(is_wrong, Ordering::Relaxed) != is_wrong {
             match is_wrong {
-                true => log::error!(
-                    "the clock of this machine is far ahead of all others: set it. Until then messages are dated by theirs"
-                ),
-                false => log::info!("the clock of this machine was changed, and agrees with the others"),
+                true => {
+                    log::error!("the system clock is far ahead. Set it. Until then, messages get an estimated time")
+                }
+                false => log::info!("the system clock is plausible again, and messages get its time"),
             }
         }
         self.then.store(sane - elapsed, Ordering::Relaxed);

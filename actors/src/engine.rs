@@ -244,7 +244,7 @@ impl Engine {
         let begun = Instant::now();
         while self.tables.all().any(|keyspace| keyspace.sealed_memtable_count() > 0) {
             if begun.elapsed() > WRITE_OUT_LASTS_MAX {
-                return Err(TableError::Engine("buffers are not written out".into()));
+                return Err(TableError::Engine("the memtables were not written out within 60 s".into()));
             }
             std::thread::sleep(Duration::from_millis(1));
             // Fails if the worker has failed.
@@ -261,7 +261,7 @@ fn lock(directory: &Path) -> Result<File, TableError> {
     match file.try_lock() {
         Ok(()) => Ok(file),
         Err(fs::TryLockError::WouldBlock) => Err(TableError::Engine(format!(
-            "the data directory {} is in use by another process; a data directory must never run twice",
+            "the data directory {} is in use by another process. Stop that process, or use another directory",
             directory.display()
         ))),
         Err(fs::TryLockError::Error(error)) => Err(at(&path)(error)),
@@ -292,7 +292,7 @@ fn sync_directory(path: &Path) -> Result<(), TableError> {
 
 fn flushes(meta: &Keyspace) -> Result<u64, TableError> {
     let Some(bytes) = meta.get(FLUSHES).map_err(engine_error)? else { return Ok(0) };
-    let damaged = || TableError::Damaged { place: "flushes".into(), reason: "it is no number".into() };
+    let damaged = || TableError::Damaged { place: "flushes".into(), reason: "the count is not 8 bytes".into() };
     Ok(u64::from_be_bytes(bytes.as_ref().try_into().map_err(|_| damaged())?))
 }
 
@@ -391,7 +391,7 @@ impl Kv for Engine {
 
     fn flush(&mut self) -> Result<(), TableError> {
         if self.faults.fail_flush_file.as_ref().is_some_and(|file| file.exists()) {
-            return Err(TableError::Engine("a flush failed, as this test wants it".into()));
+            return Err(TableError::Engine("a flush failed because of an injected fault".into()));
         }
         let begun = Instant::now();
         let flushes = self.flushes + 1;

@@ -154,7 +154,7 @@ impl StorageHandle {
         match tokio::task::spawn_blocking(read).await {
             Ok(Some(Ok(feed))) => feed,
             Ok(Some(Err(error))) => {
-                log::error!("events cannot be read here: {error}");
+                log::error!("this node cannot read its events: {error}");
                 Feed::Behind
             }
             Ok(None) | Err(_) => Feed::Behind,

@@ -64,13 +64,13 @@ impl Outlook {
         if let Some((copies, copies_min)) = self.too_few_copies {
             let are = if copies == 1 { "one data node is" } else { &format!("{copies} data nodes are") };
             return format!(
-                "writes are refused: {are} there of `replication.min_replicas`, {copies_min}: start another"
+                "writes are refused: {are} up, but `replication.min_replicas` is {copies_min}. Start another"
             );
         }
         if !self.can_serve {
             let ways: Vec<String> = self.waits_for.iter().map(|way| join(way.iter().map(called), " and ")).collect();
             return match ways.is_empty() {
-                true => "cannot form a quorum, whoever comes back".to_owned(),
+                true => "cannot form a quorum, even if all voters return".to_owned(),
                 false => format!("cannot form a quorum: waiting for {}", ways.join(", or for ")),
             };
         }
@@ -202,7 +202,7 @@ mod tests {
                 2,
                 &[3],
                 &[],
-                "writes are refused: one data node is there of `replication.min_replicas`, 2: start another",
+                "writes are refused: one data node is up, but `replication.min_replicas` is 2. Start another",
             ),
             (&[1, 2, 3], 0, 1, &[1], &[], "cannot form a quorum: waiting for node 2, or for node 3"),
             (

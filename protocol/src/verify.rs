@@ -137,7 +137,7 @@ fn standing(held: &Held, against: Option<&Scan>) -> Standing {
         Held::Unreadable(why) => return Standing::Unreadable(why.clone()),
         Held::NotAsked(why) => return Standing::NotCompared(why.clone()),
     };
-    let Some(against) = against else { return Standing::NotCompared("there is nothing to compare it with".into()) };
+    let Some(against) = against else { return Standing::NotCompared("there is no reference replica".into()) };
     match (scan.index == against.index, scan.hash == against.hash, scan.digest == against.digest) {
         (false, _, _) => Standing::NotCompared(format!("it was read at entry {}, not {}", scan.index, against.index)),
         (true, false, _) => Standing::OtherHistory,

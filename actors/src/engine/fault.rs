@@ -27,10 +27,9 @@ pub(super) fn engine_error(error: fjall::Error) -> TableError {
         fjall::Error::Io(error) | fjall::Error::Storage(fjall::LsmError::Io(error)) if !is_damage(&error) => {
             TableError::Engine(reason)
         }
-        fjall::Error::Poisoned => TableError::Engine(
-            "an earlier write, or the writing of a table, failed; the log line of the engine before this one has the cause"
-                .to_owned(),
-        ),
+        fjall::Error::Poisoned => {
+            TableError::Engine("an earlier write failed. The engine's previous log line has the cause".to_owned())
+        }
         fjall::Error::KeyspaceDeleted | fjall::Error::Locked => TableError::Engine(reason),
         // Both enumerations may grow.
         _ => TableError::Damaged { place: "a file of the storage engine".into(), reason },

@@ -55,7 +55,7 @@ pub(super) fn renew(place: &Path) -> Result<Option<PathBuf>, TableError> {
         if walked.has_rest {
             return Err(TableError::Damaged {
                 place: journal.display().to_string(),
-                reason: format!("what was flushed is not whole after byte {}", walked.end),
+                reason: format!("flushed data is corrupt after byte {}", walked.end),
             });
         }
         last = walked.last.or(last);

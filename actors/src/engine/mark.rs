@@ -43,12 +43,10 @@ impl Mark {
         let damaged = |reason| Err(TableError::Damaged { place: self.path.display().to_string(), reason });
         match PLACES.into_iter().filter_map(|place| self.read(place)).max() {
             Some(known) if known > flushes => {
-                return damaged(format!(
-                    "{known} flushes had succeeded, and {flushes} of them are there: what was flushed is lost"
-                ));
+                return damaged(format!("the engine has only {flushes} of {known} flushes: flushed data is lost"));
             }
             // If the very first write of the mark was torn, the engine was never flushed. That is not damage.
-            None if !is_new && flushes > 0 => return damaged("neither of its two numbers can be read".to_owned()),
+            None if !is_new && flushes > 0 => return damaged("both flush counts are unreadable".to_owned()),
             Some(_) | None => {}
         }
         self.set(flushes)?;

@@ -26,7 +26,7 @@ pub(super) fn check(place: &Path) -> Result<(), TableError> {
              Start the program that wrote this directory",
             path.display()
         ))),
-        Some(_) | None => Err(damaged("it holds no version")),
+        Some(_) | None => Err(damaged("the file holds no version")),
     }
 }
 

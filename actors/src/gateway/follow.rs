@@ -92,8 +92,8 @@ impl Follow {
     fn on_stranger(&mut self, address: &Address, ours: ClusterId, other: ClusterId) {
         if self.strangers.insert(address.clone()) {
             log::error!(
-                "{address} belongs to cluster {other}, and this gateway serves {ours}: take that address out of the settings, or, if \
-                 {other} is meant, start this gateway anew, its witness with an empty directory"
+                "{address} belongs to cluster {other}, but this gateway serves {ours}. Remove the address from the \
+                 settings. To serve {other} instead, restart the gateway with an empty witness directory"
             );
         }
     }

@@ -119,7 +119,7 @@ fn section_9_an_older_journal_that_is_not_whole_is_refused_by_name() {
     fs::write(hole.path().join("engine/1.jnl"), []).expect("a newer one, just begun");
     let refused = Engine::open(hole.path(), FaultPlan::default());
     let Err(TableError::Damaged { place, reason }) = refused else { panic!("{refused:?}") };
-    assert!(place.ends_with("0.jnl") && reason.contains("is not whole after byte"), "{place}: {reason}");
+    assert!(place.ends_with("0.jnl") && reason.contains("is corrupt after byte"), "{place}: {reason}");
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn section_9_a_journal_that_lost_what_was_flushed_is_refused_again_and_again() {
         for _ in 0..2 {
             let refused = Engine::open(left.path(), FaultPlan::default());
             let Err(TableError::Damaged { reason, .. }) = refused else { panic!("{refused:?}") };
-            assert!(reason.ends_with("what was flushed is lost"), "{reason}");
+            assert!(reason.ends_with("flushed data is lost"), "{reason}");
         }
     }
 }

@@ -71,7 +71,7 @@ fn refuse_without_identity<K: Kv>(kv: &K) -> Result<(), TableError> {
     let is_empty = Slots::find(kv, Index(0))? == Slots::after(Index(0))
         && kv.get(Table::Meta, VOTE)?.is_none()
         && store::state(kv)? == store::State::default();
-    let lost = || TableError::Damaged { place: "identity".into(), reason: "there is data, and no owner".into() };
+    let lost = || TableError::Damaged { place: "identity".into(), reason: "the data has no owner".into() };
     is_empty.then_some(()).ok_or_else(lost)
 }
 

@@ -238,7 +238,7 @@ impl<K: Kv> Storage<K> {
         if entry.prev_hash != self.state.hash || entry.index != self.state.index.next() {
             return Err(TableError::Damaged {
                 place: format!("entry {}", entry.index),
-                reason: format!("it is said to be committed, and does not follow {}", self.state.hash),
+                reason: format!("the committed entry does not follow the last applied entry ({})", self.state.hash),
             });
         }
         assert!(!self.installing, "entries are applied only to a complete store");

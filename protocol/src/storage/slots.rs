@@ -41,14 +41,14 @@ fn damaged(index: Index, reason: impl Into<String>) -> TableError {
 }
 
 fn index_of(key: &[u8]) -> Result<Index, TableError> {
-    let bytes = key.try_into().map_err(|_| damaged(Index(0), "its key is no index"))?;
+    let bytes = key.try_into().map_err(|_| damaged(Index(0), "the key is not an index"))?;
     Ok(Index(u64::from_be_bytes(bytes)))
 }
 
 fn decode(index: Index, bytes: &[u8]) -> Result<LogRecord, TableError> {
     let record: LogRecord = unseal(bytes).map_err(|error| damaged(index, error.to_string()))?;
     if record.entry.index != index {
-        return Err(damaged(index, format!("it is that of {}", record.entry.index)));
+        return Err(damaged(index, format!("the record holds entry {}", record.entry.index)));
     }
     Ok(record)
 }
@@ -79,7 +79,7 @@ impl Slots {
             if found.sizes.is_empty() {
                 found.first = index;
             } else if index != found.end.next() {
-                return Err(damaged(found.end.next(), "it is missing, and later ones are there"));
+                return Err(damaged(found.end.next(), "the record is missing, but later records exist"));
             }
             found.end = index;
             found.grow(value);
@@ -181,17 +181,17 @@ impl Slots {
 pub(super) fn checked_tail<K: Kv>(kv: &K, slots: &Slots, state: &State) -> Result<Vec<LogRecord>, TableError> {
     let State { index: applied, hash, .. } = *state;
     if slots.end < applied {
-        return Err(damaged(applied, format!("it is gone; the log ends at {}", slots.end)));
+        return Err(damaged(applied, format!("the record is missing; the log ends at {}", slots.end)));
     }
     if slots.read(kv, applied)?.is_some_and(|record| record.entry.hash != hash) {
-        return Err(damaged(applied, format!("the store was applied from another one ({hash})")));
+        return Err(damaged(applied, format!("the store has applied a different entry ({hash})")));
     }
     let mut end = (applied, hash);
     let mut records = Vec::new();
     scan(kv, applied, &mut |record, _| {
         let entry = &record.entry;
         if !entry.is_intact() || (entry.index.before(), entry.prev_hash) != end {
-            return Err(damaged(entry.index, format!("it does not follow {} ({})", end.0, end.1)));
+            return Err(damaged(entry.index, format!("the record does not follow entry {} ({})", end.0, end.1)));
         }
         end = (entry.index, entry.hash);
         records.push(record);
@@ -235,22 +235,22 @@ pub(super) fn check_chain<K: ReadKv>(kv: &K, applied: Index, hash: Hash) -> Resu
         let entry = &record.entry;
         let (first, end) = span.unwrap_or((entry.index, entry.index.before()));
         if entry.index != end.next() {
-            return Err(damaged(end.next(), "it is missing, and later ones are there"));
+            return Err(damaged(end.next(), "the record is missing, but later records exist"));
         }
         if !entry.is_intact() || before.is_some_and(|before| entry.prev_hash != before) {
-            return Err(damaged(entry.index, format!("it does not follow {end}")));
+            return Err(damaged(entry.index, format!("the record does not follow entry {end}")));
         }
         let differs =
             entry.index == applied && entry.hash != hash || entry.index.before() == applied && entry.prev_hash != hash;
         if differs {
-            return Err(damaged(entry.index, format!("the store was applied from another one ({hash})")));
+            return Err(damaged(entry.index, format!("the store has applied a different entry ({hash})")));
         }
         (span, before) = (Some((first, entry.index)), Some(entry.hash));
         Ok(ControlFlow::Continue(()))
     })?;
     let (first, end) = span.unwrap_or((applied.next(), applied));
     if end < applied {
-        return Err(damaged(applied, format!("it is gone; the log ends at {end}")));
+        return Err(damaged(applied, format!("the record is missing; the log ends at {end}")));
     }
     Ok((first, end))
 }
