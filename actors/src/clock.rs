@@ -21,21 +21,21 @@ const FAR_ALONE_US: i64 = 365 * FAR_US;
 const LATEST_US: i64 = 7_258_118_400 * 1_000_000;
 
 /// How long a time that another process reported stays valid.
-const WORD_LASTS: Duration = Duration::from_secs(60);
+const REPORT_LIFETIME: Duration = Duration::from_secs(60);
 
 const CLOCKS_MAX: usize = 1_000;
 
 #[derive(Debug)]
 pub struct Clock {
-    born: Instant,
-    /// The wall time at `born`, derived from the last good reading. Microseconds since 1970.
-    then: AtomicI64,
-    /// For each other process: the wall time at `born` by its clock, and the moment of its report.
+    started: Instant,
+    /// The wall time at `started`, derived from the last good reading. Microseconds since 1970.
+    origin: AtomicI64,
+    /// For each other process: the wall time at `started` by its clock, and the moment of its report.
     others: Mutex<BTreeMap<String, (i64, Instant)>>,
     /// If set, every reading is compared with the other clocks.
     is_suspect: AtomicBool,
     /// Whether the wrong clock was logged already.
-    is_told: AtomicBool,
+    is_logged: AtomicBool,
 }
 
 /// The unchecked system time, in microseconds since 1970.
@@ -53,7 +53,7 @@ fn signed(wall_us: u64) -> i64 {
 }
 
 /// Returns `wall` unless it is far ahead. The fallback is the median of `others`, or `expected` if there are none.
-fn believed(wall: i64, mut others: Vec<i64>, expected: i64) -> i64 {
+fn plausible(wall: i64, mut others: Vec<i64>, expected: i64) -> i64 {
     others.sort_unstable();
     let (expected, far) = match others.get(others.len() / 2) {
         Some(median) => (*median, FAR_US),
@@ -65,47 +65,53 @@ fn believed(wall: i64, mut others: Vec<i64>, expected: i64) -> i64 {
 
 impl Default for Clock {
     fn default() -> Self {
-        Self::showing(signed(wall_us()))
+        Self::starting_at(signed(wall_us()))
     }
 }
 
 impl Clock {
-    fn showing(wall: i64) -> Self {
-        let (then, is_suspect) = (AtomicI64::new(wall), AtomicBool::new(wall > LATEST_US));
-        Self { born: Instant::now(), then, others: Mutex::default(), is_suspect, is_told: AtomicBool::new(false) }
+    fn starting_at(wall: i64) -> Self {
+        let (origin, is_suspect) = (AtomicI64::new(wall), AtomicBool::new(wall > LATEST_US));
+        Self {
+            started: Instant::now(),
+            origin,
+            others: Mutex::default(),
+            is_suspect,
+            is_logged: AtomicBool::new(false),
+        }
     }
 
     /// Records the wall time that another process reported.
     pub fn hear(&self, name: &str, wall_us: u64) {
         let now = Instant::now();
-        let then = signed(wall_us).saturating_sub(micros(now - self.born));
+        let origin = signed(wall_us).saturating_sub(micros(now - self.started));
         let mut others = self.others.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = others.get_mut(name) {
-            *known = (then, now);
+            *known = (origin, now);
         } else if others.len() < CLOCKS_MAX {
-            others.insert(name.to_owned(), (then, now));
+            others.insert(name.to_owned(), (origin, now));
         }
-        if self.then.load(Ordering::Relaxed).saturating_sub(then) > FAR_US {
+        if self.origin.load(Ordering::Relaxed).saturating_sub(origin) > FAR_US {
             self.is_suspect.store(true, Ordering::Relaxed);
         }
     }
 
     pub fn now(&self) -> Now {
-        let (elapsed, wall) = (self.born.elapsed(), signed(wall_us()));
-        let expected = self.then.load(Ordering::Relaxed).saturating_add(micros(elapsed));
+        let (elapsed, wall) = (self.started.elapsed(), signed(wall_us()));
+        let expected = self.origin.load(Ordering::Relaxed).saturating_add(micros(elapsed));
         let is_usual = wall.saturating_sub(expected).abs() < FAR_US / 2 && !self.is_suspect.load(Ordering::Relaxed);
-        let wall = if is_usual { wall } else { self.look_closer(wall, expected, micros(elapsed)) };
+        let wall = if is_usual { wall } else { self.cross_check(wall, expected, micros(elapsed)) };
         let elapsed = u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX);
         Now { elapsed: Millis(elapsed), wall: Timestamp(u64::try_from(wall).unwrap_or_default()) }
     }
 
-    fn look_closer(&self, wall: i64, expected: i64, elapsed: i64) -> i64 {
+    fn cross_check(&self, wall: i64, expected: i64, elapsed: i64) -> i64 {
         let others = self.others.lock().unwrap_or_else(PoisonError::into_inner);
-        let heard = others.values().filter(|(_, at)| at.elapsed() < WORD_LASTS);
-        let sane = believed(wall, heard.map(|(then, _)| then.saturating_add(elapsed)).collect(), expected);
+        let heard = others.values().filter(|(_, at)| at.elapsed() < REPORT_LIFETIME);
+        let sane = plausible(wall, heard.map(|(origin, _)| origin.saturating_add(elapsed)).collect(), expected);
         let is_wrong = sane != wall;
         self.is_suspect.store(is_wrong, Ordering::Relaxed);
-        if self.is_told.swap(is_wrong, Ordering::Relaxed) != is_wrong {
+        if self.is_logged.swap(is_wrong, Ordering::Relaxed) != is_wrong {
             match is_wrong {
                 true => {
                     log::error!("the system clock is far ahead. Set it. Until then, messages get an estimated time")
@@ -113,7 +119,7 @@ impl Clock {
                 false => log::info!("the system clock is plausible again, and messages get its time"),
             }
         }
-        self.then.store(sane - elapsed, Ordering::Relaxed);
+        self.origin.store(sane - elapsed, Ordering::Relaxed);
         sane
     }
 }
@@ -127,21 +133,21 @@ mod tests {
     #[test]
     fn r3_a_clock_far_ahead_of_the_others_is_not_believed() {
         let now = 20_000 * DAY;
-        let believed = |wall: i64, others: &[i64]| believed(wall, others.to_vec(), now);
-        assert_eq!(believed(now + DAY / 24, &[now, now]), now + DAY / 24, "ids can live with an hour");
-        assert_eq!(believed(now + 2 * DAY, &[now, now]), now);
-        assert_eq!(believed(now, &[now, now + 900 * DAY, now]), now, "one other that is wrong misleads nobody");
-        assert_eq!(believed(now - 900 * DAY, &[now]), now - 900 * DAY, "ids grow all the same");
-        assert_eq!(believed(now + 60 * DAY, &[]), now + 60 * DAY, "a machine may sleep");
-        assert_eq!(believed(now + 400 * DAY, &[]), now);
-        assert_eq!(believed(200_000 * DAY, &[200_000 * DAY]), LATEST_US, "all of them are wrong");
+        let plausible = |wall: i64, others: &[i64]| plausible(wall, others.to_vec(), now);
+        assert_eq!(plausible(now + DAY / 24, &[now, now]), now + DAY / 24, "ids can live with an hour");
+        assert_eq!(plausible(now + 2 * DAY, &[now, now]), now);
+        assert_eq!(plausible(now, &[now, now + 900 * DAY, now]), now, "one other that is wrong misleads nobody");
+        assert_eq!(plausible(now - 900 * DAY, &[now]), now - 900 * DAY, "ids grow all the same");
+        assert_eq!(plausible(now + 60 * DAY, &[]), now + 60 * DAY, "a machine may sleep");
+        assert_eq!(plausible(now + 400 * DAY, &[]), now);
+        assert_eq!(plausible(200_000 * DAY, &[200_000 * DAY]), LATEST_US, "all of them are wrong");
     }
 
     #[test]
     fn r3_others_are_asked_when_the_clock_jumps_and_when_they_disagree() {
         let real = signed(wall_us());
         let wall = |clock: &Clock| signed(clock.now().wall.0);
-        let jumped = Clock::showing(real - 400 * DAY);
+        let jumped = Clock::starting_at(real - 400 * DAY);
         assert!(wall(&jumped) < real - 399 * DAY, "nobody confirms the jump");
         jumped.hear("node-2", wall_us());
         assert!(wall(&jumped) >= real, "now somebody does");

@@ -50,7 +50,7 @@ const WORKERS: usize = 1;
 /// Retired log records are dropped only when they add up to this size.
 const LOG_DROPPED_BYTES_MIN: u64 = 32 << 20;
 /// The timeout of `write_out`.
-const WRITE_OUT_LASTS_MAX: Duration = Duration::from_secs(60);
+const WRITE_OUT_TIMEOUT: Duration = Duration::from_secs(60);
 const WATCH_INTERVAL: Duration = Duration::from_millis(500);
 const OPEN_FILES_MAX: usize = 200;
 /// The key in the meta table that counts flushes, including a flush in progress.
@@ -243,7 +243,7 @@ impl Engine {
         // data.
         let begun = Instant::now();
         while self.tables.all().any(|keyspace| keyspace.sealed_memtable_count() > 0) {
-            if begun.elapsed() > WRITE_OUT_LASTS_MAX {
+            if begun.elapsed() > WRITE_OUT_TIMEOUT {
                 return Err(TableError::Engine("the memtables were not written out within 60 s".into()));
             }
             std::thread::sleep(Duration::from_millis(1));

@@ -1,7 +1,7 @@
 //! Tracks the processes that contacted this node recently, and the highest cluster version that each knows.
 //!
-//! Nodes and witnesses send peer messages all the time, so they count as missing after `LETTERS_LATELY`. Gateways
-//! without a witness only probe for the primary. They count for `CALLS_LATELY`, so that a restarting gateway is not
+//! Nodes and witnesses send peer messages all the time, so they count as missing after `VOTER_TIMEOUT`. Gateways
+//! without a witness only probe for the primary. They count for `GATEWAY_TIMEOUT`, so that a restarting gateway is not
 //! forgotten. `lockstep_protocol::coordinator` uses the result.
 
 use crate::gateway::GatewaySeen;
@@ -12,9 +12,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 /// How long a node or witness counts as present after its last peer message.
-const LETTERS_LATELY: Duration = Duration::from_secs(10);
+const VOTER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a gateway counts after its last call.
-const CALLS_LATELY: Duration = Duration::from_secs(3_600);
+const GATEWAY_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// The most names that are remembered. A caller with the secret could make up any number.
 const NAMES_MAX: usize = 1_000;
 
@@ -22,7 +22,7 @@ const NAMES_MAX: usize = 1_000;
 const COMMANDS: [&str; 2] = ["operator", "health"];
 
 #[derive(Debug)]
-struct Last {
+struct Contact {
     version: u16,
     at: Instant,
     address: Option<Address>,
@@ -34,8 +34,8 @@ struct Last {
 pub struct Heard {
     /// A new cluster starts with the newest version only if all these nodes know it.
     seeds: Vec<Address>,
-    voters: Mutex<BTreeMap<Voter, Last>>,
-    callers: Mutex<BTreeMap<String, Last>>,
+    voters: Mutex<BTreeMap<Voter, Contact>>,
+    callers: Mutex<BTreeMap<String, Contact>>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -54,7 +54,7 @@ impl Heard {
         if let Some(last) = voters.get_mut(&from.voter).filter(|last| last.address.as_ref() == Some(&from.address)) {
             (last.version, last.at) = (version, Instant::now());
         } else if voters.len() < NAMES_MAX {
-            let last = Last { version, at: Instant::now(), address: Some(from.address.clone()), url: None };
+            let last = Contact { version, at: Instant::now(), address: Some(from.address.clone()), url: None };
             voters.insert(from.voter.clone(), last);
         }
     }
@@ -72,18 +72,18 @@ impl Heard {
             }
         } else if callers.len() < NAMES_MAX {
             let url = url.map(str::to_owned);
-            callers.insert(from.to_owned(), Last { version, at: Instant::now(), address: None, url });
+            callers.insert(from.to_owned(), Contact { version, at: Instant::now(), address: None, url });
         }
     }
 
     /// The versions of all recently seen processes, by name.
     pub fn lately(&self) -> Speakers {
         let callers = lock(&self.callers);
-        let callers = callers.iter().filter(|(_, last)| last.at.elapsed() < CALLS_LATELY);
+        let callers = callers.iter().filter(|(_, last)| last.at.elapsed() < GATEWAY_TIMEOUT);
         let mut speakers: Speakers = callers.map(|(name, last)| (name.clone(), last.version)).collect();
         for (voter, last) in lock(&self.voters).iter() {
             let name = voter.process_name();
-            if last.at.elapsed() < LETTERS_LATELY {
+            if last.at.elapsed() < VOTER_TIMEOUT {
                 speakers.insert(name, last.version);
             } else {
                 speakers.remove(&name);
@@ -95,7 +95,7 @@ impl Heard {
     /// The recently seen gateways that have a URL, sorted by name.
     pub fn gateways(&self) -> Vec<GatewaySeen> {
         let callers = lock(&self.callers);
-        let lately = callers.iter().filter(|(_, last)| last.at.elapsed() < CALLS_LATELY);
+        let lately = callers.iter().filter(|(_, last)| last.at.elapsed() < GATEWAY_TIMEOUT);
         lately.filter_map(|(name, last)| Some(GatewaySeen { name: name.clone(), url: last.url.clone()? })).collect()
     }
 

@@ -36,10 +36,10 @@ pub type OnFailure = Box<dyn Fn(TableError) + Send>;
 
 /// Reports only the first failure.
 #[derive(Clone)]
-struct TellOnce(Arc<Mutex<Option<OnFailure>>>);
+struct FailureReporter(Arc<Mutex<Option<OnFailure>>>);
 
-impl TellOnce {
-    fn tell(&self, failure: TableError) {
+impl FailureReporter {
+    fn report(&self, failure: TableError) {
         let on_failure = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
         if let Some(on_failure) = on_failure {
             on_failure(failure);
@@ -56,12 +56,12 @@ const GROUP_PAGES_MAX: usize = 32;
 #[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 enum Call {
     Serve(StorageRequest),
-    Look(Look),
+    Inspection(Inspection),
     Stop,
 }
 
 /// A read for operators, in contrast to a request of a machine. Runs after the requests of its group.
-type Look = Box<dyn FnOnce(&mut Server) -> Result<(), TableError> + Send>;
+type Inspection = Box<dyn FnOnce(&mut Server) -> Result<(), TableError> + Send>;
 
 #[derive(Debug)]
 pub enum Freeze {
@@ -78,15 +78,15 @@ pub enum Freeze {
 struct Freezes(Vec<(Index, oneshot::Sender<Freeze>)>);
 
 impl Freezes {
-    fn wants(&mut self, at: Option<Index>, reply: oneshot::Sender<Freeze>, storage: &mut Storage<Engine>) {
+    fn request(&mut self, at: Option<Index>, reply: oneshot::Sender<Freeze>, storage: &mut Storage<Engine>) {
         let (applied, _) = storage.applied();
-        let told = match at {
+        let answer = match at {
             _ if !storage.is_whole() => Freeze::NoStore,
             Some(at) if at > applied => return self.0.push((at, reply)),
             Some(at) if at < applied => Freeze::Passed(applied),
             Some(_) | None => Freeze::Done(storage.kv_mut().freeze(), applied),
         };
-        let _ = reply.send(told); // The caller may have gone.
+        let _ = reply.send(answer); // The caller may have gone.
     }
 
     /// Answers the requests that are due, now that `applied` is the last applied entry.
@@ -94,8 +94,8 @@ impl Freezes {
         let is_due = |(at, reply): &mut (Index, oneshot::Sender<Freeze>)| *at <= applied || reply.is_closed();
         for (at, reply) in self.0.extract_if(.., is_due) {
             // A join applies several entries at once, and may skip the index.
-            let told = if at == applied { Freeze::Done(engine.freeze(), applied) } else { Freeze::Passed(applied) };
-            let _ = reply.send(told); // The caller may have gone.
+            let answer = if at == applied { Freeze::Done(engine.freeze(), applied) } else { Freeze::Passed(applied) };
+            let _ = reply.send(answer); // The caller may have gone.
         }
     }
 }
@@ -132,8 +132,8 @@ impl StorageHandle {
     /// ended.
     pub async fn freeze(&self, at: Option<Index>) -> Option<Freeze> {
         let (reply, done) = oneshot::channel();
-        self.look(Box::new(move |server| {
-            server.freezes.wants(at, reply, &mut server.storage);
+        self.inspect(Box::new(move |server| {
+            server.freezes.request(at, reply, &mut server.storage);
             Ok(())
         }));
         done.await.ok()
@@ -167,7 +167,7 @@ impl StorageHandle {
         read: impl FnOnce(&Storage<Engine>) -> Result<T, TableError> + Send + 'static,
     ) -> Option<T> {
         let (reply, done) = oneshot::channel();
-        self.look(Box::new(move |server| {
+        self.inspect(Box::new(move |server| {
             if !reply.is_closed() {
                 let _ = reply.send(read(&server.storage)?);
             }
@@ -176,8 +176,8 @@ impl StorageHandle {
         done.await.ok()
     }
 
-    fn look(&self, look: Look) {
-        let _ = self.calls.send(Call::Look(look)); // If the thread has ended, the reply channel closes.
+    fn inspect(&self, inspect: Inspection) {
+        let _ = self.calls.send(Call::Inspection(inspect)); // If the thread has ended, the reply channel closes.
     }
 
     pub fn figures(&self) -> &StorageFigures {
@@ -222,22 +222,22 @@ pub fn start_with_faults(
     faults: FaultPlan,
 ) -> Result<(StorageHandle, Recovered), StorageError> {
     let mut engine = Engine::open(directory, faults)?;
-    let failure = TellOnce(Arc::new(Mutex::new(Some(on_failure))));
+    let failure = FailureReporter(Arc::new(Mutex::new(Some(on_failure))));
     let watched = failure.clone();
-    engine.watch(move |error| watched.tell(error))?;
+    engine.watch(move |error| watched.report(error))?;
     let (mut storage, recovered) = Storage::open(engine, voter, new_incarnation, limits)?;
     let (calls, waiting) = channel();
     let figures = Arc::<StorageFigures>::default();
     let freezer = Arc::new(Mutex::new(Some(storage.kv_mut().freezer())));
-    let (tell, applied) = watch::channel(storage.applied().0);
+    let (report, applied) = watch::channel(storage.applied().0);
     let kept = freezer.clone();
     let on_events = Arc::new(on_events);
     let walks = Walks::start(on_events.clone(), failure.clone())?;
     let freezes = Freezes::default();
-    let mut server = Server { walks, storage, freezes, figures: figures.clone(), on_events, applied: tell };
+    let mut server = Server { walks, storage, freezes, figures: figures.clone(), on_events, applied: report };
     let thread = threads::spawn("storage", move || {
         if let Err(error) = server.serve_all(&waiting) {
-            failure.tell(server.storage.kv_mut().cause(error));
+            failure.report(server.storage.kv_mut().cause(error));
         }
         // The freezer would keep the directory open.
         *kept.lock().unwrap_or_else(PoisonError::into_inner) = None;
@@ -260,9 +260,9 @@ struct Server {
 impl Server {
     fn serve_all(&mut self, waiting: &Receiver<Call>) -> Result<(), TableError> {
         loop {
-            let (mut requests, looks, is_last) = next_group(waiting);
-            assert!(requests.len() + looks.len() <= GROUP_REQUESTS_MAX, "a group is within its size limit");
-            let is_walk = |request: &mut StorageRequest| matches!(request, StorageRequest::Query { query, .. } if query.is_walk());
+            let (mut requests, inspections, is_last) = next_group(waiting);
+            assert!(requests.len() + inspections.len() <= GROUP_REQUESTS_MAX, "a group is within its size limit");
+            let is_walk = |request: &mut _| matches!(request, StorageRequest::Query { query, .. } if query.is_walk());
             let walked: Vec<_> = requests.extract_if(.., is_walk).collect();
             let behind = requests.iter().rposition(StorageRequest::needs_flush).map_or(0, |last| last + 1);
             let rest = requests.split_off(behind);
@@ -277,7 +277,7 @@ impl Server {
             } else if !walked.is_empty() {
                 (self.on_events)(self.storage.perform(walked)?); // Cheap, because there is no store to read.
             }
-            looks.into_iter().try_for_each(|look| look(self))?;
+            inspections.into_iter().try_for_each(|inspect| inspect(self))?;
             if is_last {
                 return self.storage.kv_mut().flush();
             }
@@ -298,8 +298,8 @@ impl Server {
 }
 
 /// Waits for a request, and takes those queued after it. The flag is true if the thread must stop afterwards.
-fn next_group(waiting: &Receiver<Call>) -> (Vec<StorageRequest>, Vec<Look>, bool) {
-    let (mut requests, mut looks, mut pages) = (Vec::new(), Vec::new(), 0);
+fn next_group(waiting: &Receiver<Call>) -> (Vec<StorageRequest>, Vec<Inspection>, bool) {
+    let (mut requests, mut inspections, mut pages) = (Vec::new(), Vec::new(), 0);
     let first = waiting.recv().unwrap_or(Call::Stop); // All handles were dropped.
     for call in std::iter::once(first).chain(waiting.try_iter()) {
         match call {
@@ -307,14 +307,14 @@ fn next_group(waiting: &Receiver<Call>) -> (Vec<StorageRequest>, Vec<Look>, bool
                 pages += usize::from(matches!(&request, StorageRequest::Query { query, .. } if query.is_page()));
                 requests.push(request);
             }
-            Call::Look(look) => looks.push(look),
-            Call::Stop => return (requests, looks, true),
+            Call::Inspection(inspect) => inspections.push(inspect),
+            Call::Stop => return (requests, inspections, true),
         }
-        if requests.len() + looks.len() >= GROUP_REQUESTS_MAX || pages >= GROUP_PAGES_MAX {
+        if requests.len() + inspections.len() >= GROUP_REQUESTS_MAX || pages >= GROUP_PAGES_MAX {
             break;
         }
     }
-    (requests, looks, false)
+    (requests, inspections, false)
 }
 
 #[cfg(test)]

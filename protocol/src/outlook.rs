@@ -43,7 +43,7 @@ impl Outlook {
         let can_serve = serves(view, &alive, copies_min);
         if !can_serve {
             let dead: Vec<Voter> = all.difference(&alive).cloned().collect();
-            let waits_for = ways_out(view, &alive, &dead, copies_min);
+            let waits_for = recovery_sets(view, &alive, &dead, copies_min);
             let too_few_copies = view.is_quorum(&alive).then_some((copies(&alive), copies_min));
             let needed = BTreeSet::new();
             return Self { can_serve, at_once: 0, one_by_one: 0, needed, too_few_copies, waits_for };
@@ -68,7 +68,7 @@ impl Outlook {
             );
         }
         if !self.can_serve {
-            let ways: Vec<String> = self.waits_for.iter().map(|way| join(way.iter().map(called), " and ")).collect();
+            let ways: Vec<String> = self.waits_for.iter().map(|way| join(way.iter().map(name_of), " and ")).collect();
             return match ways.is_empty() {
                 true => "cannot form a quorum, even if all voters return".to_owned(),
                 false => format!("cannot form a quorum: waiting for {}", ways.join(", or for ")),
@@ -76,7 +76,7 @@ impl Outlook {
         }
         let data = self.needed.iter().filter(|voter| voter.node().is_some());
         let may_fail = match (self.at_once, self.one_by_one) {
-            (0, _) => format!("no more data node may fail: {} is needed", join(data.map(called), " or ")),
+            (0, _) => format!("no more data node may fail: {} is needed", join(data.map(name_of), " or ")),
             (1, 1) => "any one data node may fail".to_owned(),
             (1, more) => format!("any one data node may fail; {}, one after the other", number(more)),
             (count, _) if count >= FAILURES_MAX => {
@@ -84,7 +84,7 @@ impl Outlook {
             }
             (count, _) => format!("any {} data nodes may fail at once", number(count)),
         };
-        let gateways: Vec<_> = self.needed.iter().filter(|voter| voter.node().is_none()).map(called).collect();
+        let gateways: Vec<_> = self.needed.iter().filter(|voter| voter.node().is_none()).map(name_of).collect();
         match gateways.is_empty() {
             true => may_fail,
             false => format!("{may_fail}; without {} there is no quorum", gateways.join(" or ")),
@@ -103,7 +103,7 @@ fn copies(alive: &BTreeSet<Voter>) -> usize {
 
 /// The smallest sets of dead voters whose return would restore service. Only one set if more than `VOTERS_MAX` are
 /// dead.
-fn ways_out(view: &View, alive: &BTreeSet<Voter>, dead: &[Voter], copies_min: usize) -> Vec<BTreeSet<Voter>> {
+fn recovery_sets(view: &View, alive: &BTreeSet<Voter>, dead: &[Voter], copies_min: usize) -> Vec<BTreeSet<Voter>> {
     let enough = |back: &[Voter]| serves(view, &alive.iter().chain(back).cloned().collect(), copies_min);
     // Sort the most useful voters first: the primary breaks a tie, and only data nodes are copies.
     let mut best = dead.to_vec();
@@ -157,7 +157,7 @@ fn subsets(of: &[Voter], count: usize) -> Vec<Vec<Voter>> {
     }
 }
 
-fn called(voter: &Voter) -> String {
+fn name_of(voter: &Voter) -> String {
     match voter {
         Voter::Replica(id) => format!("node {id}"),
         Voter::Witness(name) => name.to_string(),

@@ -19,7 +19,7 @@ use std::sync::mpsc::channel;
 use std::time::Duration;
 
 /// The timeout of the search for damage. The process must end even if the disk hangs.
-const SEARCH_LASTS_MAX: Duration = Duration::from_secs(5);
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) fn engine_error(error: fjall::Error) -> TableError {
     let reason = error.to_string();
@@ -49,16 +49,16 @@ pub(super) fn cause(failure: TableError, tables: &Tables) -> TableError {
     if !matches!(failure, TableError::Engine(_)) {
         return failure;
     }
-    let (tell, told) = channel();
+    let (sender, receiver) = channel();
     let tables = tables.clone();
     let search = move || {
         let damage = tables.all().find_map(unreadable);
         drop(tables); // The tables keep the directory open.
-        let _ = tell.send(damage); // The search may have taken too long.
+        let _ = sender.send(damage); // The search may have taken too long.
     };
-    // If the thread cannot start, `tell` is dropped, and the original failure is returned.
+    // If the thread cannot start, `sender` is dropped, and the original failure is returned.
     let _ = super::threads::spawn("storage-search", search);
-    told.recv_timeout(SEARCH_LASTS_MAX).ok().flatten().unwrap_or(failure)
+    receiver.recv_timeout(SEARCH_TIMEOUT).ok().flatten().unwrap_or(failure)
 }
 
 /// The error of the first unreadable table of the next merge. After a failed merge, the next one has the same tables.

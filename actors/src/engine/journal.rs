@@ -35,7 +35,7 @@ const MAGIC: [u8; 4] = [b'F', b'J', b'L', 3];
 const COPY_BYTES: u64 = 1 << 20;
 
 /// The intact part of a journal.
-struct Walked {
+struct Intact {
     /// The byte offset after the last intact batch.
     end: u64,
     /// The sequence number of the last intact batch with items.
@@ -51,19 +51,19 @@ pub(super) fn renew(place: &Path) -> Result<Option<PathBuf>, TableError> {
     let Some(newest) = journals.pop() else { return Ok(None) };
     let mut last = None;
     for journal in &journals {
-        let walked = walk(journal, last).map_err(at(journal))?;
-        if walked.has_rest {
+        let intact = intact_part(journal, last).map_err(at(journal))?;
+        if intact.has_rest {
             return Err(TableError::Damaged {
                 place: journal.display().to_string(),
-                reason: format!("flushed data is corrupt after byte {}", walked.end),
+                reason: format!("flushed data is corrupt after byte {}", intact.end),
             });
         }
-        last = walked.last.or(last);
+        last = intact.last.or(last);
     }
-    let walked = walk(&newest, last).map_err(at(&newest))?;
+    let intact = intact_part(&newest, last).map_err(at(&newest))?;
     let draft = newest.with_extension("copy");
-    copy(&newest, &draft, walked.end).map_err(at(&newest))?;
-    let torn = walked.has_rest.then(|| newest.with_extension("torn"));
+    copy(&newest, &draft, intact.end).map_err(at(&newest))?;
+    let torn = intact.has_rest.then(|| newest.with_extension("torn"));
     if let Some(torn) = &torn {
         match fs::remove_file(torn) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(at(torn)(error)),
@@ -90,23 +90,23 @@ fn journals(place: &Path) -> Result<Vec<PathBuf>, TableError> {
 }
 
 /// Finds the intact part of a journal. A torn journal is not an error.
-fn walk(journal: &Path, after: Option<u64>) -> io::Result<Walked> {
+fn intact_part(journal: &Path, after: Option<u64>) -> io::Result<Intact> {
     let file = File::open(journal)?;
     let length = file.metadata()?.len();
     let mut reader = Reader { source: BufReader::with_capacity(1 << 16, file).take(length), hasher: Xxh3::new() };
-    let mut walked = Walked { end: 0, last: after, has_rest: false };
+    let mut intact = Intact { end: 0, last: after, has_rest: false };
     let torn = |error: io::Error| if error.kind() == io::ErrorKind::UnexpectedEof { Ok(None) } else { Err(error) };
     while let Some(Batch { number, has_items }) = reader.batch().or_else(torn)? {
         if has_items {
-            if walked.last.is_some_and(|last| number <= last) {
+            if intact.last.is_some_and(|last| number <= last) {
                 break;
             }
-            walked.last = Some(number);
+            intact.last = Some(number);
         }
-        walked.end = length - reader.source.limit();
+        intact.end = length - reader.source.limit();
     }
-    walked.has_rest = has_rest(journal, walked.end)?;
-    Ok(walked)
+    intact.has_rest = has_rest(journal, intact.end)?;
+    Ok(intact)
 }
 
 /// Whether non-zero bytes follow `end`.

@@ -15,7 +15,7 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 /// The byte offsets of the two counts, in different sectors.
-const PLACES: [u64; 2] = [0, 4_096];
+const OFFSETS: [u64; 2] = [0, 4_096];
 
 #[derive(Debug)]
 pub(super) struct Mark {
@@ -41,7 +41,7 @@ impl Mark {
     pub(super) fn check(&self, flushes: u64) -> Result<(), TableError> {
         let is_new = self.file.metadata().map_err(at(&self.path))?.len() == 0;
         let damaged = |reason| Err(TableError::Damaged { place: self.path.display().to_string(), reason });
-        match PLACES.into_iter().filter_map(|place| self.read(place)).max() {
+        match OFFSETS.into_iter().filter_map(|place| self.read(place)).max() {
             Some(known) if known > flushes => {
                 return damaged(format!("the engine has only {flushes} of {known} flushes: flushed data is lost"));
             }
@@ -62,7 +62,7 @@ impl Mark {
     }
 
     pub(super) fn set(&self, flushes: u64) -> Result<(), TableError> {
-        let place = PLACES[usize::from(flushes % 2 == 1)];
+        let place = OFFSETS[usize::from(flushes % 2 == 1)];
         self.file.write_all_at(&sealed(flushes), place).map_err(at(&self.path))
     }
 }

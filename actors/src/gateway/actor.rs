@@ -29,19 +29,19 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 /// After this timeout, a probe is repeated.
-const PROBE_PATIENCE: Duration = Duration::from_millis(500);
+const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 
-const REPORT_PATIENCE: Duration = Duration::from_millis(1_000);
+const REPORT_TIMEOUT: Duration = Duration::from_millis(1_000);
 
 /// A request for events times out after its own `wait` plus this time.
-const FEED_PATIENCE: Duration = Duration::from_secs(2);
+const FEED_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The first pause between probes while no primary is known. Later it doubles up to `SEEK_LONGEST`.
-const SEEK_SHORTEST: Duration = Duration::from_millis(5);
-const SEEK_LONGEST: Duration = Duration::from_millis(100);
+/// The first pause between probes while no primary is known. Later it doubles up to `BACKOFF_MAX`.
+const BACKOFF_MIN: Duration = Duration::from_millis(5);
+const BACKOFF_MAX: Duration = Duration::from_millis(100);
 
 /// The number of rounds before the pause grows: about one second.
-const SEEK_ROUNDS_SHORTEST: u32 = 200;
+const BACKOFF_AFTER_ROUNDS: u32 = 200;
 
 #[derive(Clone, Debug)]
 pub struct GatewayConfig {
@@ -101,7 +101,7 @@ struct Shared {
     probed: RefCell<BTreeSet<Address>>,
     feed_source: RefCell<FeedSource>,
     figures: Arc<GatewayFigures>,
-    dice: RefCell<u64>,
+    random: RefCell<u64>,
 }
 
 impl GatewayActor {
@@ -116,7 +116,7 @@ impl GatewayActor {
             probed: RefCell::default(),
             feed_source: RefCell::new(FeedSource::new(seed)),
             figures,
-            dice: RefCell::new(seed | 1),
+            random: RefCell::new(seed | 1),
         };
         Self { shared: Rc::new(shared) }
     }
@@ -141,8 +141,8 @@ impl<F: FnOnce(Rc<Shared>) -> R, R: Future + 'static> Handler<Run<F>> for Gatewa
 
 impl Shared {
     /// Updates `follow`, wakes the calls that wait for a primary, and starts to probe new nodes.
-    fn heard(self: &Rc<Self>, hear: impl FnOnce(&mut Follow)) {
-        hear(&mut self.follow.borrow_mut());
+    fn update(self: &Rc<Self>, change: impl FnOnce(&mut Follow)) {
+        change(&mut self.follow.borrow_mut());
         let target = self.follow.borrow().target().cloned();
         self.target.send_if_modified(|current| std::mem::replace(current, target) != *current);
         self.probe_all();
@@ -164,9 +164,9 @@ impl Shared {
         let mut rounds = 0;
         loop {
             let known = self.follow.borrow().view_number();
-            match timeout(PROBE_PATIENCE, self.port.leading(&node, known)).await {
-                Ok(Ok(leading)) => self.heard(|follow| follow.on_leading(&node, &leading)),
-                Ok(Err(_)) => self.heard(|follow| follow.on_leading(&node, &Leading::default())),
+            match timeout(PROBE_TIMEOUT, self.port.leading(&node, known)).await {
+                Ok(Ok(leading)) => self.update(|follow| follow.on_leading(&node, &leading)),
+                Ok(Err(_)) => self.update(|follow| follow.on_leading(&node, &Leading::default())),
                 Err(_) => {} // A slow node may be alive. Another probe will find a new primary.
             }
             if target.borrow_and_update().is_some() {
@@ -175,19 +175,19 @@ impl Shared {
                 let _ = timeout(self.config.refresh, target.wait_for(Option::is_none)).await;
             } else {
                 rounds += 1;
-                sleep(self.jitter(seek_pause(rounds))).await;
+                sleep(self.jitter(backoff(rounds))).await;
             }
         }
     }
 
     /// A random 50 to 100 % of `pause`, so that retries do not coincide. A xorshift is random enough.
     fn jitter(&self, pause: Duration) -> Duration {
-        let mut dice = self.dice.borrow_mut();
-        assert!(*dice != 0, "the state of a xorshift is never zero");
-        *dice ^= *dice << 13;
-        *dice ^= *dice >> 7;
-        *dice ^= *dice << 17;
-        pause / 2 + pause.mul_f64((*dice % 1_000) as f64 / 2_000.0)
+        let mut random = self.random.borrow_mut();
+        assert!(*random != 0, "the state of a xorshift is never zero");
+        *random ^= *random << 13;
+        *random ^= *random >> 7;
+        *random ^= *random << 17;
+        pause / 2 + pause.mul_f64((*random % 1_000) as f64 / 2_000.0)
     }
 
     /// Runs the call, unless `requests_max` is reached.
@@ -226,26 +226,26 @@ impl Shared {
                 () = sleep_until(deadline) => None,
             };
             drop(on_hold);
-            let Some(primary) = led else { return tries.give_up(false, self.nobody_leads()) };
+            let Some(primary) = led else { return tries.give_up(false, self.no_primary()) };
             let outcome = tokio::select! {
                 biased;
                 outcome = self.try_once(&primary, call.clone()) => outcome,
                 () = deposed(&mut target, &primary) => Outcome::Deposed,
-                () = sleep_until(deadline) => return tries.give_up(true, self.nobody_leads()),
+                () = sleep_until(deadline) => return tries.give_up(true, self.no_primary()),
             };
             match tries.judge(outcome) {
-                Next::Tell(answer) => return answer,
-                Next::Again { is_trouble, pause_ms } => {
+                Next::Reply(answer) => return answer,
+                Next::Retry { rediscover, pause_ms } => {
                     self.figures.retries.add(1);
-                    if is_trouble {
-                        self.heard(|follow| follow.on_trouble(&primary));
+                    if rediscover {
+                        self.update(|follow| follow.forget_target(&primary));
                     }
                     if pause_ms > 0 {
                         sleep(self.jitter(Duration::from_millis(2 * pause_ms))).await;
                     }
                     // Another try would time out at once, and turn a refused write into an unknown outcome.
                     if Instant::now() >= deadline {
-                        return tries.give_up(false, self.nobody_leads());
+                        return tries.give_up(false, self.no_primary());
                     }
                 }
             }
@@ -257,7 +257,7 @@ impl Shared {
         match self.port.call(&primary.address, known, call).await {
             Ok(CallReply { answer, view }) => {
                 if let Some(view) = view {
-                    self.heard(|follow| follow.on_view(&view));
+                    self.update(|follow| follow.on_view(&view));
                 }
                 Outcome::Answered(answer)
             }
@@ -265,7 +265,7 @@ impl Shared {
         }
     }
 
-    fn nobody_leads(&self) -> OperationError {
+    fn no_primary(&self) -> OperationError {
         let follow = self.follow.borrow();
         assert!(self.target.borrow().as_ref() == follow.target(), "held calls see the latest known primary");
         OperationError::NotPrimary { view: follow.view_number(), primary: follow.view().map(|view| view.primary) }
@@ -275,7 +275,7 @@ impl Shared {
     async fn cluster(self: Rc<Self>) -> ClusterReport {
         let mut nodes: Vec<NodeAnswer> = Vec::new();
         loop {
-            let mut new = self.follow.borrow().everybody();
+            let mut new = self.follow.borrow().all_peers();
             new.retain(|(address, _)| nodes.iter().all(|node| node.address != *address));
             if new.is_empty() {
                 let (view, certificates) = (self.follow.borrow().view().cloned(), self.port.certificates());
@@ -287,13 +287,13 @@ impl Shared {
 
     async fn reports(self: &Rc<Self>, of: Vec<(Address, Option<Voter>)>) -> Vec<NodeAnswer> {
         let ask = |(address, voter)| async move {
-            let report = timeout(REPORT_PATIENCE, self.port.report(&address)).await.unwrap_or(Err(CallFailed::Lost));
+            let report = timeout(REPORT_TIMEOUT, self.port.report(&address)).await.unwrap_or(Err(CallFailed::Lost));
             let voter = report.as_ref().ok().map(|report| report.me.voter.clone()).or(voter);
             NodeAnswer { address, voter, report: report.map_err(|failed| failed.to_string()) }
         };
         let nodes = join_all(of.into_iter().map(ask)).await;
         for view in nodes.iter().filter_map(|node| node.report.as_ref().ok()?.status.view.clone()) {
-            self.heard(|follow| follow.on_view(&view));
+            self.update(|follow| follow.on_view(&view));
         }
         nodes
     }
@@ -301,11 +301,11 @@ impl Shared {
     async fn feed(self: Rc<Self>, after: Option<Position>, wait: Duration) -> Option<Feed> {
         let node = self.feed_source.borrow_mut().node(&self.follow.borrow())?;
         assert!(self.follow.borrow().nodes().contains(&node), "events come only from a known data node");
-        let answered = timeout(wait + FEED_PATIENCE, self.port.feed(&node, after, wait)).await;
+        let answered = timeout(wait + FEED_TIMEOUT, self.port.feed(&node, after, wait)).await;
         let feed = answered.ok().and_then(Result::ok).filter(|feed| *feed != Feed::Behind);
         match feed {
-            Some(_) => self.feed_source.borrow_mut().stay(),
-            None => self.feed_source.borrow_mut().leave(&node),
+            Some(_) => self.feed_source.borrow_mut().on_success(),
+            None => self.feed_source.borrow_mut().on_failure(&node),
         }
         feed
     }
@@ -314,20 +314,20 @@ impl Shared {
     async fn view_changes(self: Rc<Self>, limit: usize) -> Option<Vec<Change>> {
         let primary = self.target.borrow().as_ref().map(|target| target.address.clone());
         if let Some(primary) = primary
-            && let Ok(Ok(changes)) = timeout(PROBE_PATIENCE, self.port.view_changes(&primary, limit)).await
+            && let Ok(Ok(changes)) = timeout(PROBE_TIMEOUT, self.port.view_changes(&primary, limit)).await
         {
             return Some(changes);
         }
         let nodes: Vec<Address> = self.follow.borrow().nodes().iter().cloned().collect();
-        let asked = nodes.iter().map(|node| timeout(PROBE_PATIENCE, self.port.view_changes(node, limit)));
-        let told = join_all(asked).await.into_iter().filter_map(|told| told.ok()?.ok());
-        told.max_by_key(|changes| changes.last().map(|last| (last.view, last.course.is_some())))
+        let asked = nodes.iter().map(|node| timeout(PROBE_TIMEOUT, self.port.view_changes(node, limit)));
+        let answered = join_all(asked).await.into_iter().filter_map(|answered| answered.ok()?.ok());
+        answered.max_by_key(|changes| changes.last().map(|last| (last.view, last.course.is_some())))
     }
 }
 
-fn seek_pause(rounds: u32) -> Duration {
-    let doublings = rounds.saturating_sub(SEEK_ROUNDS_SHORTEST).min(8);
-    (SEEK_SHORTEST * 2_u32.pow(doublings)).min(SEEK_LONGEST)
+fn backoff(rounds: u32) -> Duration {
+    let doublings = rounds.saturating_sub(BACKOFF_AFTER_ROUNDS).min(8);
+    (BACKOFF_MIN * 2_u32.pow(doublings)).min(BACKOFF_MAX)
 }
 
 /// Completes when another primary is known. While no primary is known, the old one may still answer.
@@ -626,8 +626,9 @@ mod tests {
             fake.set(id, Node::Replica, 4);
         }
         let report = knowing(&fake, vec![address(1)], 100, 10).0.cluster().await;
-        let told: Vec<_> = report.nodes.iter().filter(|node| node.report.is_ok()).map(|node| &node.address).collect();
-        assert_eq!(told, [&address(1), &address(2), &address(3)]);
+        let answered: Vec<_> =
+            report.nodes.iter().filter(|node| node.report.is_ok()).map(|node| &node.address).collect();
+        assert_eq!(answered, [&address(1), &address(2), &address(3)]);
     }
 
     #[actix_rt::test]
@@ -680,7 +681,7 @@ mod tests {
         assert_eq!(gateway.view_changes(5).await, None, "nobody answers");
         fake.set(1, Node::Replica, 4);
         fake.set(2, Node::Replica, 7);
-        let told = gateway.view_changes(5).await.expect("told");
-        assert_eq!(told.iter().map(|change| change.view).collect::<Vec<_>>(), [ViewNumber(7)]);
+        let answered = gateway.view_changes(5).await.expect("told");
+        assert_eq!(answered.iter().map(|change| change.view).collect::<Vec<_>>(), [ViewNumber(7)]);
     }
 }

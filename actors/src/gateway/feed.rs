@@ -11,14 +11,14 @@ use std::collections::BTreeSet;
 pub struct FeedSource {
     node: Option<Address>,
     /// Nodes that failed since the last successful answer.
-    left: BTreeSet<Address>,
+    failed: BTreeSet<Address>,
     /// Spreads several gateways over the replicas.
-    dice: u64,
+    random: u64,
 }
 
 impl FeedSource {
-    pub fn new(dice: u64) -> Self {
-        Self { node: None, left: BTreeSet::new(), dice }
+    pub fn new(random: u64) -> Self {
+        Self { node: None, failed: BTreeSet::new(), random }
     }
 
     /// The node to ask now. None while no node is known.
@@ -29,30 +29,30 @@ impl FeedSource {
         };
         if !self.node.as_ref().is_some_and(|node| replicas.contains(node)) {
             let primary = follow.view().and_then(|view| view.primary_peer()).map(|peer| peer.address);
-            let is_spared = |node: &&Address| primary.as_ref() != Some(*node) && !self.left.contains(*node);
-            let spared: Vec<&Address> = replicas.iter().filter(is_spared).collect();
-            let others: Vec<&Address> = replicas.iter().filter(|node| !self.left.contains(*node)).collect();
-            let of = [spared, others, replicas.iter().collect()].into_iter().find(|nodes| !nodes.is_empty())?;
-            let place = usize::try_from(self.dice % of.len() as u64).unwrap_or_default();
+            let is_preferred = |node: &&Address| primary.as_ref() != Some(*node) && !self.failed.contains(*node);
+            let preferred: Vec<&Address> = replicas.iter().filter(is_preferred).collect();
+            let others: Vec<&Address> = replicas.iter().filter(|node| !self.failed.contains(*node)).collect();
+            let of = [preferred, others, replicas.iter().collect()].into_iter().find(|nodes| !nodes.is_empty())?;
+            let place = usize::try_from(self.random % of.len() as u64).unwrap_or_default();
             self.node = of.get(place).copied().cloned();
-            self.dice = self.dice.rotate_right(7);
-            if self.left.len() >= replicas.len() {
-                self.left.clear();
+            self.random = self.random.rotate_right(7);
+            if self.failed.len() >= replicas.len() {
+                self.failed.clear();
             }
         }
         self.node.clone()
     }
 
     /// Records a success. Nodes that failed earlier may be chosen again.
-    pub fn stay(&mut self) {
-        self.left.clear();
+    pub fn on_success(&mut self) {
+        self.failed.clear();
     }
 
     /// Records a failure, so that another node is asked next.
-    pub fn leave(&mut self, node: &Address) {
+    pub fn on_failure(&mut self, node: &Address) {
         if self.node.as_ref() == Some(node) {
             self.node = None;
-            self.left.insert(node.clone());
+            self.failed.insert(node.clone());
         }
     }
 }

@@ -20,7 +20,7 @@ pub struct Target {
 pub struct Follow {
     nodes: BTreeSet<Address>,
     /// Nodes that were logged as members of another cluster.
-    strangers: BTreeSet<Address>,
+    foreign: BTreeSet<Address>,
     cluster: Option<ClusterId>,
     view: Option<Arc<View>>,
     target: Option<Target>,
@@ -28,8 +28,8 @@ pub struct Follow {
 
 impl Follow {
     pub fn new(nodes: impl IntoIterator<Item = Address>, cluster: Option<ClusterId>) -> Self {
-        let (nodes, strangers) = (nodes.into_iter().collect(), BTreeSet::new());
-        Self { nodes, strangers, cluster, view: None, target: None }
+        let (nodes, foreign) = (nodes.into_iter().collect(), BTreeSet::new());
+        Self { nodes, foreign, cluster, view: None, target: None }
     }
 
     /// All known data nodes, in the view or not.
@@ -51,7 +51,7 @@ impl Follow {
     }
 
     /// All data nodes and the view's witnesses, each with its identity in the view.
-    pub fn everybody(&self) -> Vec<(Address, Option<Voter>)> {
+    pub fn all_peers(&self) -> Vec<(Address, Option<Voter>)> {
         let witnesses = self.view.iter().flat_map(|view| view.voters()).filter(|peer| peer.voter.node().is_none());
         let all: BTreeSet<Address> = self.nodes.iter().cloned().chain(witnesses.map(|peer| peer.address)).collect();
         let voter_at = |address: &Address| self.view.as_ref().and_then(|view| view.voter_at(address));
@@ -76,7 +76,7 @@ impl Follow {
         if let (Some(ours), Some(other)) = (self.cluster, leading.cluster)
             && ours != other
         {
-            return self.on_stranger(address, ours, other);
+            return self.on_foreign_node(address, ours, other);
         }
         if let Some(view) = &leading.view {
             self.on_view(view);
@@ -89,8 +89,8 @@ impl Follow {
     }
 
     /// Logs the conflict once. Only an operator knows which cluster is meant.
-    fn on_stranger(&mut self, address: &Address, ours: ClusterId, other: ClusterId) {
-        if self.strangers.insert(address.clone()) {
+    fn on_foreign_node(&mut self, address: &Address, ours: ClusterId, other: ClusterId) {
+        if self.foreign.insert(address.clone()) {
             log::error!(
                 "{address} belongs to cluster {other}, but this gateway serves {ours}. Remove the address from the \
                  settings. To serve {other} instead, restart the gateway with an empty witness directory"
@@ -99,7 +99,7 @@ impl Follow {
     }
 
     /// Drops a target that did not answer as a primary.
-    pub fn on_trouble(&mut self, target: &Target) {
+    pub fn forget_target(&mut self, target: &Target) {
         self.target.take_if(|current| current == target);
     }
 }
@@ -150,7 +150,7 @@ mod tests {
         follow.on_leading(&address(2), &serves(5, 2));
         let old = follow.target().cloned().expect("leads");
         follow.on_leading(&address(3), &serves(6, 3));
-        follow.on_trouble(&old);
+        follow.forget_target(&old);
         assert_eq!(follow.target().map(|target| target.view), Some(ViewNumber(6)));
     }
 
@@ -163,7 +163,7 @@ mod tests {
         follow.on_leading(&address(1), &Leading { cluster: Some(ClusterId(8)), ..serves(9, 1) });
         follow.on_view(&Arc::new(other));
         assert_eq!(follow.view_number(), ViewNumber(5));
-        assert_eq!(follow.strangers.len(), 1, "and people hear of it");
+        assert_eq!(follow.foreign.len(), 1, "and people hear of it");
     }
 
     /// If the seeds name two clusters, the gateway must not simply follow the first one that answers.

@@ -17,10 +17,10 @@ pub enum Outcome {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
-    Tell(Answer),
-    /// Retry after at least `pause_ms`. With `is_trouble`, first check again which node is the primary.
-    Again {
-        is_trouble: bool,
+    Reply(Answer),
+    /// Retry after at least `pause_ms`. With `rediscover`, first check again which node is the primary.
+    Retry {
+        rediscover: bool,
         pause_ms: u64,
     },
 }
@@ -50,16 +50,16 @@ impl Tries {
         match outcome {
             Outcome::Answered(Answer::Failed(error)) => self.on_error(error),
             Outcome::Answered(answer @ (Answer::Written(..) | Answer::Read(..) | Answer::Operator(_))) => {
-                Next::Tell(answer)
+                Next::Reply(answer)
             }
             // Never sent: certainly without effect. Another node may lead by now, so no pause.
-            Outcome::Failed(CallFailed::Unreached) => Next::Again { is_trouble: true, pause_ms: 0 },
+            Outcome::Failed(CallFailed::Unreached) => Next::Retry { rediscover: true, pause_ms: 0 },
             Outcome::Failed(CallFailed::Refused(_)) => {
-                Next::Again { is_trouble: true, pause_ms: FEW_REPLICAS_PAUSE_MS }
+                Next::Retry { rediscover: true, pause_ms: FEW_REPLICAS_PAUSE_MS }
             }
             Outcome::Failed(CallFailed::Lost) | Outcome::Deposed => {
                 self.in_doubt = self.is_write;
-                Next::Again { is_trouble: true, pause_ms: 0 }
+                Next::Retry { rediscover: true, pause_ms: 0 }
             }
         }
     }
@@ -68,24 +68,24 @@ impl Tries {
         match error {
             OperationError::NotPrimary { .. } => {
                 self.last_refusal = Some(error);
-                Next::Again { is_trouble: true, pause_ms: PAUSE_MS }
+                Next::Retry { rediscover: true, pause_ms: PAUSE_MS }
             }
             OperationError::OutcomeUnknown => {
                 self.in_doubt = self.is_write;
-                Next::Again { is_trouble: true, pause_ms: PAUSE_MS }
+                Next::Retry { rediscover: true, pause_ms: PAUSE_MS }
             }
             OperationError::TooFewReplicas { .. } => {
                 self.last_refusal = Some(error);
-                Next::Again { is_trouble: false, pause_ms: FEW_REPLICAS_PAUSE_MS }
+                Next::Retry { rediscover: false, pause_ms: FEW_REPLICAS_PAUSE_MS }
             }
             OperationError::Overloaded if self.in_doubt => {
-                Next::Again { is_trouble: false, pause_ms: FEW_REPLICAS_PAUSE_MS }
+                Next::Retry { rediscover: false, pause_ms: FEW_REPLICAS_PAUSE_MS }
             }
             // The store did not check whether an earlier try took effect.
             OperationError::Refused(Refusal::Unauthenticated | Refusal::TokenTooWeak | Refusal::AdminNeeded)
                 if self.in_doubt =>
             {
-                Next::Tell(Answer::Failed(OperationError::OutcomeUnknown))
+                Next::Reply(Answer::Failed(OperationError::OutcomeUnknown))
             }
             OperationError::Overloaded
             | OperationError::Aborted
@@ -94,16 +94,16 @@ impl Tries {
             | OperationError::MessageNotFound { .. }
             | OperationError::TooManyStars { .. }
             | OperationError::UpgradeUnfinished
-            | OperationError::Refused(_) => Next::Tell(Answer::Failed(error)),
+            | OperationError::Refused(_) => Next::Reply(Answer::Failed(error)),
         }
     }
 
     /// The answer after a timeout. `is_under_way` means that a try was in flight.
-    pub fn give_up(self, is_under_way: bool, nobody_leads: OperationError) -> Answer {
+    pub fn give_up(self, is_under_way: bool, no_primary: OperationError) -> Answer {
         if self.is_write && (self.in_doubt || is_under_way) {
             return Answer::Failed(OperationError::OutcomeUnknown);
         }
-        Answer::Failed(self.last_refusal.unwrap_or(nobody_leads))
+        Answer::Failed(self.last_refusal.unwrap_or(no_primary))
     }
 }
 
@@ -123,10 +123,10 @@ mod tests {
     #[test]
     fn section_10_a_refused_write_is_tried_again_and_was_never_in_doubt() {
         let mut tries = Tries::new(true);
-        assert!(matches!(tries.judge(failed(not_primary())), Next::Again { is_trouble: true, .. }));
-        assert!(matches!(tries.judge(Outcome::Failed(CallFailed::Unreached)), Next::Again { pause_ms: 0, .. }));
+        assert!(matches!(tries.judge(failed(not_primary())), Next::Retry { rediscover: true, .. }));
+        assert!(matches!(tries.judge(Outcome::Failed(CallFailed::Unreached)), Next::Retry { pause_ms: 0, .. }));
         let few = OperationError::TooFewReplicas { replicas: 1, needed: 2 };
-        assert!(matches!(tries.judge(failed(few.clone())), Next::Again { is_trouble: false, .. }));
+        assert!(matches!(tries.judge(failed(few.clone())), Next::Retry { rediscover: false, .. }));
         assert_eq!(tries.give_up(false, not_primary()), Answer::Failed(few));
     }
 
@@ -134,9 +134,9 @@ mod tests {
     fn section_10_a_write_that_may_have_taken_effect_is_never_called_undone() {
         for doubtful in [Outcome::Failed(CallFailed::Lost), Outcome::Deposed, failed(OperationError::OutcomeUnknown)] {
             let mut tries = Tries::new(true);
-            assert!(matches!(tries.judge(doubtful), Next::Again { .. }));
-            assert!(matches!(tries.judge(failed(OperationError::Overloaded)), Next::Again { .. }));
-            assert!(matches!(tries.judge(failed(not_primary())), Next::Again { .. }));
+            assert!(matches!(tries.judge(doubtful), Next::Retry { .. }));
+            assert!(matches!(tries.judge(failed(OperationError::Overloaded)), Next::Retry { .. }));
+            assert!(matches!(tries.judge(failed(not_primary())), Next::Retry { .. }));
             assert_eq!(tries.give_up(false, not_primary()), Answer::Failed(OperationError::OutcomeUnknown));
         }
         assert_eq!(Tries::new(true).give_up(true, not_primary()), Answer::Failed(OperationError::OutcomeUnknown));
@@ -145,14 +145,14 @@ mod tests {
     #[test]
     fn a_read_is_never_in_doubt() {
         let mut tries = Tries::new(false);
-        assert!(matches!(tries.judge(Outcome::Failed(CallFailed::Lost)), Next::Again { .. }));
+        assert!(matches!(tries.judge(Outcome::Failed(CallFailed::Lost)), Next::Retry { .. }));
         assert_eq!(tries.give_up(true, not_primary()), Answer::Failed(not_primary()));
     }
 
     #[test]
     fn overload_and_final_errors_are_told_at_once() {
         for error in [OperationError::Overloaded, OperationError::Aborted, OperationError::KeyReused] {
-            assert_eq!(Tries::new(true).judge(failed(error.clone())), Next::Tell(Answer::Failed(error)));
+            assert_eq!(Tries::new(true).judge(failed(error.clone())), Next::Reply(Answer::Failed(error)));
         }
     }
 }

@@ -3,7 +3,7 @@
 //! With thousands of channels, these queries would delay votes on the storage thread. Each query reads a snapshot that
 //! was taken at its turn in the storage's queue.
 
-use super::{OnEvents, TellOnce};
+use super::{FailureReporter, OnEvents};
 use crate::engine::threads::Background;
 use crate::engine::{Engine, Frozen};
 use lockstep_protocol::ids::{Index, RequestId};
@@ -25,22 +25,22 @@ struct Walk {
 /// Dropping this stops the thread.
 pub struct Walks {
     thread: Background<Walk>,
-    is_over: Arc<AtomicBool>,
+    is_stopped: Arc<AtomicBool>,
 }
 
 impl Walks {
-    pub fn start(on_events: Arc<OnEvents>, failure: TellOnce) -> Result<Self, TableError> {
-        let is_over = Arc::new(AtomicBool::new(false));
-        let stop = is_over.clone();
+    pub fn start(on_events: Arc<OnEvents>, failure: FailureReporter) -> Result<Self, TableError> {
+        let is_stopped = Arc::new(AtomicBool::new(false));
+        let stop = is_stopped.clone();
         let thread = Background::start("walks", move |waiting| {
             for Walk { request, query, frozen, index } in waiting.iter().take_while(|_| !stop.load(Ordering::Relaxed)) {
                 match store::query(&frozen, &query) {
                     Ok(found) => on_events(vec![StorageEvent::Queried { request, found, index }]),
-                    Err(error) => return failure.tell(error),
+                    Err(error) => return failure.report(error),
                 }
             }
         })?;
-        Ok(Self { thread, is_over })
+        Ok(Self { thread, is_stopped })
     }
 
     /// Queues the queries, each with a snapshot of the current store.
@@ -56,6 +56,6 @@ impl Walks {
 
 impl Drop for Walks {
     fn drop(&mut self) {
-        self.is_over.store(true, Ordering::Relaxed);
+        self.is_stopped.store(true, Ordering::Relaxed);
     }
 }

@@ -129,13 +129,13 @@ impl<K: Kv> Storage<K> {
             hints: Hints::default(),
             is_dirty: false,
             has_new_members: false,
-            told_version: FIRST,
+            reported_version: FIRST,
         };
         let tail = storage.apply_committed(tail)?;
         storage.assert_invariants();
         storage.has_new_members = false; // `Recovered` reports the members.
         let (version, members) = (store::version(&storage.kv)?, store::members(&storage.kv)?);
-        storage.told_version = version;
+        storage.reported_version = version;
         let (committed, recent) = (storage.applied(), storage.recent()?);
         assert!(tail.first().is_none_or(|record| record.entry.prev_hash == committed.1), "the tail follows the store");
         let timestamps = tail.iter().filter_map(|record| record.entry.last_timestamp());

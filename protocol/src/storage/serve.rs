@@ -38,7 +38,7 @@ pub struct Storage<K> {
     /// A change of the members or of the cluster version may still have to be reported.
     pub(super) has_new_members: bool,
     /// The cluster version that the machines know.
-    pub(super) told_version: u16,
+    pub(super) reported_version: u16,
 }
 
 /// The data that is kept for one join session.
@@ -78,7 +78,7 @@ impl<K: Kv> Storage<K> {
             if std::mem::take(&mut self.has_new_members) {
                 events.push(StorageEvent::Members { members: store::members(&self.kv)? });
                 let version = store::version(&self.kv)?;
-                if std::mem::replace(&mut self.told_version, version) != version {
+                if std::mem::replace(&mut self.reported_version, version) != version {
                     events.push(StorageEvent::Version { version });
                 }
             }
