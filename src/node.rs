@@ -146,10 +146,10 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let (vital, bulk) = (Arbiter::new(), Arbiter::new());
     let arbiters = Arbiters { work, vital: vital.handle(), bulk: bulk.handle() };
     let outbox = PeerClient::new(&key, &own_name, node.clone(), arbiters.clone());
-    let letters = outbox.letters();
+    let envelopes = outbox.envelopes();
     let started = opened.start(&arbiters, outbox).map_err(|error| error.to_string())?;
     let _ = node.set(started.clone()); // This is the only call of `set`.
-    let source = NodeSource { node: started.clone(), data_dir, letters, peers };
+    let source = NodeSource { node: started.clone(), data_dir, envelopes, peers };
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
 }
 
@@ -317,14 +317,14 @@ mod tests {
     async fn section_11_another_cluster_is_refused_and_says_which() {
         let dir = tempfile::tempdir().expect("a directory");
         let (running, address) = alone(dir.path(), port()).await;
-        let letter = Envelope {
+        let envelope = Envelope {
             version: PROTOCOL_VERSION,
             cluster: Some(ClusterId(1)),
             from: running.node.me().clone(),
             view: ViewNumber(1),
             message: PeerMessage::AskView,
         };
-        let body = Bytes::from(postcard::to_stdvec(&vec![letter]).expect("encodes"));
+        let body = Bytes::from(postcard::to_stdvec(&vec![envelope]).expect("encodes"));
         let post = |secret: &'static str| {
             let (url, body) = (peer_http::url(&address, "letters"), body.clone());
             async move {

@@ -14,7 +14,7 @@ use lockstep_actors::gateway::ClientCall;
 use lockstep_protocol::ids::{Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
     Action, Answer, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, Note, Notes, Operation, OperationError,
-    Outcome, Post, Query, React, Star, Term, Text, Unstar, With,
+    Outcome, Post, PostPart, Query, React, Star, Term, Text, Unstar,
 };
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -137,7 +137,7 @@ async fn a_message_is_edited_and_deleted_by_its_author() {
 #[actix_rt::test]
 async fn a_reply_names_the_message_that_it_answers() {
     let server = Server::start();
-    let reply = |is_shown| vec![With::Reply { to: ID, is_shown }];
+    let reply = |is_shown| vec![PostPart::Reply { to: ID, is_shown }];
     let id = "1700000000.000123";
     let (json, form) = ("application/json", "application/x-www-form-urlencoded");
     let send = async |kind: &str, body: &str| {
@@ -175,7 +175,7 @@ async fn extras_are_one_object_that_is_kept_as_it_came() {
         assert_eq!(post(sent).await.status, 201, "{sent}");
         let calls = server.calls();
         let Action::RichPost(rich) = &operation(calls.last().expect("one")).action else { panic!("{calls:?}") };
-        assert_eq!(rich.with, [With::Extras(Extras::new(kept).expect("an object"))]);
+        assert_eq!(rich.with, [PostPart::Extras(Extras::new(kept).expect("an object"))]);
     }
     let deep = format!(r#"{{"a": {}{}}}"#, "[".repeat(124), "]".repeat(124));
     let long = format!(r#"{{"a": "{}"}}"#, "x".repeat(EXTRAS_BYTES_MAX));

@@ -69,7 +69,7 @@ fn run_some(seeds: &Seeds) {
 
 fn keeps_every_promise(report: &Report, shape: Shape) {
     if let Some(violation) = &report.violation {
-        let story = sim::shortest_story(report.seed, shape);
+        let story = sim::shrunk_trace(report.seed, shape);
         panic!("seed {}: {violation}\n{}", report.seed, story.join("\n"));
     }
 }

@@ -164,7 +164,7 @@ fn no_machine_knows_another() {
 }
 
 #[test]
-fn letters_import_no_machine() {
+fn peer_messages_import_no_machine() {
     let message = Source::new("protocol/src/message.rs", &read("protocol/src/message.rs"));
     let machines: Vec<_> =
         message.crate_paths().into_iter().filter(|path| MACHINES.iter().any(|m| path.starts_with(m))).collect();

@@ -13,7 +13,7 @@ use lockstep_protocol::ids::{Address, Now, Peer, RequestId, ViewNumber};
 use lockstep_protocol::machine::{Effect, Effects, Note};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use lockstep_protocol::operation::Answer;
-use lockstep_protocol::route::{self, Delivery, Known, LetterRefused};
+use lockstep_protocol::route::{self, Delivery, EnvelopeRefused, Known};
 use lockstep_protocol::storage::StorageRequest;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -23,7 +23,7 @@ use tokio::sync::oneshot;
 /// Sends peer messages. The calls never block, and a message may be lost.
 pub trait Outbox: Send + Sync {
     /// Messages of one lane to one address stay in order.
-    fn send(&self, to: &Address, letter: Envelope);
+    fn send(&self, to: &Address, envelope: Envelope);
 
     /// Keeps one request open at this address, replacing the previous one. `None` closes it.
     fn watch(&self, address: Option<Address>);
@@ -126,8 +126,8 @@ impl Executor {
     }
 
     /// Turns a peer message into inputs for the machines, or refuses it unread.
-    pub fn open(&self, letter: Envelope) -> Result<Vec<Delivery>, LetterRefused> {
-        route::letter(&self.known(), letter)
+    pub fn open(&self, envelope: Envelope) -> Result<Vec<Delivery>, EnvelopeRefused> {
+        route::peer_message(&self.known(), envelope)
     }
 
     /// Carries out effects, in order.
@@ -184,14 +184,14 @@ impl Executor {
 
     fn send(&self, to: &Address, message: PeerMessage) {
         let Known { cluster, view } = *self.known();
-        let letter = Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message };
+        let envelope = Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message };
         if *to != self.me.address {
             if !self.is_silent.load(Ordering::Relaxed) {
-                self.outbox.send(to, letter);
+                self.outbox.send(to, envelope);
             }
             return;
         }
-        match self.open(letter) {
+        match self.open(envelope) {
             Ok(deliveries) => self.deliver_surely(deliveries),
             Err(refused) => log::error!("this node refused its own peer message: {refused}"),
         }
@@ -244,7 +244,7 @@ pub(crate) mod tests {
     #[derive(Clone, Default)]
     pub(crate) struct Probe {
         pub(crate) done: Arc<Mutex<Vec<String>>>,
-        pub(crate) letters: Arc<Mutex<Vec<Envelope>>>,
+        pub(crate) envelopes: Arc<Mutex<Vec<Envelope>>>,
     }
 
     impl Probe {
@@ -254,9 +254,9 @@ pub(crate) mod tests {
     }
 
     impl Outbox for Probe {
-        fn send(&self, to: &Address, letter: Envelope) {
+        fn send(&self, to: &Address, envelope: Envelope) {
             self.note(format!("send {to}"));
-            self.letters.lock().expect("no panic").push(letter);
+            self.envelopes.lock().expect("no panic").push(envelope);
         }
 
         fn watch(&self, address: Option<Address>) {
@@ -295,8 +295,8 @@ pub(crate) mod tests {
         effects.send(&Address::new("127.0.0.1:2"), PeerMessage::AskView);
         effects.tell(Note::ViewChanged { view });
         executor.perform(effects);
-        let letters = probe.letters.lock().expect("no panic");
-        assert_eq!((letters[0].view, letters[0].cluster), (ViewNumber(5), Some(ClusterId(9))));
+        let envelopes = probe.envelopes.lock().expect("no panic");
+        assert_eq!((envelopes[0].view, envelopes[0].cluster), (ViewNumber(5), Some(ClusterId(9))));
     }
 
     #[test]
@@ -318,7 +318,7 @@ pub(crate) mod tests {
         let mut effects = Effects::none();
         effects.send(&executor.me().address, PeerMessage::AskView);
         executor.perform(effects);
-        assert!(probe.letters.lock().expect("no panic").is_empty());
+        assert!(probe.envelopes.lock().expect("no panic").is_empty());
     }
 
     #[test]

@@ -6,7 +6,7 @@
 
 use crate::gateway::GatewaySeen;
 use lockstep_protocol::ids::{Address, Peer, Voter};
-use lockstep_protocol::version::{NEWEST, Speakers};
+use lockstep_protocol::version::{KnownVersions, NEWEST};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -49,7 +49,7 @@ impl Heard {
     }
 
     /// Records a peer message.
-    pub fn letter(&self, from: &Peer, version: u16) {
+    pub fn peer_message(&self, from: &Peer, version: u16) {
         let mut voters = lock(&self.voters);
         if let Some(last) = voters.get_mut(&from.voter).filter(|last| last.address.as_ref() == Some(&from.address)) {
             (last.version, last.at) = (version, Instant::now());
@@ -77,10 +77,10 @@ impl Heard {
     }
 
     /// The versions of all recently seen processes, by name.
-    pub fn lately(&self) -> Speakers {
+    pub fn lately(&self) -> KnownVersions {
         let callers = lock(&self.callers);
         let callers = callers.iter().filter(|(_, last)| last.at.elapsed() < GATEWAY_TIMEOUT);
-        let mut speakers: Speakers = callers.map(|(name, last)| (name.clone(), last.version)).collect();
+        let mut speakers: KnownVersions = callers.map(|(name, last)| (name.clone(), last.version)).collect();
         for (voter, last) in lock(&self.voters).iter() {
             let name = voter.process_name();
             if last.at.elapsed() < VOTER_TIMEOUT {
@@ -118,13 +118,13 @@ mod tests {
     fn r27_the_last_reported_version_of_each_process_counts() {
         let heard = Heard::new(vec![peer(2).address]);
         assert!(!heard.do_seeds_know());
-        heard.letter(&peer(2), FIRST);
+        heard.peer_message(&peer(2), FIRST);
         heard.call("gateway-1", FIRST, None);
         heard.call("operator", FIRST, None);
         assert!(!heard.do_seeds_know());
-        let names = |speakers: Speakers| speakers.into_iter().collect::<Vec<_>>();
+        let names = |speakers: KnownVersions| speakers.into_iter().collect::<Vec<_>>();
         assert_eq!(names(heard.lately()), [("gateway-1".to_owned(), FIRST), ("node-2".to_owned(), FIRST)]);
-        heard.letter(&peer(2), NEWEST);
+        heard.peer_message(&peer(2), NEWEST);
         heard.call("gateway-1", NEWEST, None);
         assert!(heard.do_seeds_know());
         assert_eq!(names(heard.lately()), [("gateway-1".to_owned(), NEWEST), ("node-2".to_owned(), NEWEST)]);

@@ -30,7 +30,7 @@ use lockstep_protocol::message::Envelope;
 use lockstep_protocol::node::Machines;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::operator::OperatorCall;
-use lockstep_protocol::route::{self, Delivery, Known, LetterRefused};
+use lockstep_protocol::route::{self, Delivery, EnvelopeRefused, Known};
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::scan::{copy, scan};
@@ -341,14 +341,14 @@ impl Node {
     ///
     /// # Errors
     /// The first refusal. A refused message has no effect, and the other messages are still delivered.
-    pub fn deliver_letters(&self, letters: Vec<Envelope>, version: u16) -> Result<(), LetterRefused> {
-        if let Some(letter) = letters.first() {
-            self.executor.heard.letter(&letter.from, version);
+    pub fn deliver_envelopes(&self, envelopes: Vec<Envelope>, version: u16) -> Result<(), EnvelopeRefused> {
+        if let Some(envelope) = envelopes.first() {
+            self.executor.heard.peer_message(&envelope.from, version);
         }
         let mut result = Ok(());
-        let mut deliveries = Vec::with_capacity(letters.len());
-        for letter in letters {
-            match self.executor.open(letter) {
+        let mut deliveries = Vec::with_capacity(envelopes.len());
+        for envelope in envelopes {
+            match self.executor.open(envelope) {
                 Ok(more) => deliveries.extend(more),
                 Err(refused) => result = result.and(Err(refused)),
             }

@@ -38,7 +38,7 @@ pub struct Details {
     pub topic: Option<Topic>,
     pub is_archived: bool,
     /// The retention period. `None` keeps messages forever.
-    pub kept_us: Option<u64>,
+    pub retention_us: Option<u64>,
 }
 
 impl Details {
@@ -53,7 +53,7 @@ impl Details {
             ChannelChange::Title(title) => self.title.clone_from(title),
             ChannelChange::Topic(topic) => self.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => self.is_archived = *is_archived,
-            ChannelChange::Kept(kept_us) => self.kept_us = *kept_us,
+            ChannelChange::Kept(retention_us) => self.retention_us = *retention_us,
         }
     }
 }

@@ -3,7 +3,7 @@
 //! These records are never removed. So a second import adds only new messages, and brings no deleted one back.
 
 use crate::changes::encode;
-use crate::ops::{Imported, ImportedWith};
+use crate::ops::{Imported, ImportedDetail};
 use crate::{Changes, ChannelName, Context, Note, ReadKv, Result, Timestamp, keys, notes, reactions, stars, threads};
 
 /// The message here that was posted elsewhere at this instant.
@@ -41,7 +41,7 @@ pub(crate) fn add<'e>(
     let (mut own, mut thread) = (vec![Note::PostedAt(message.posted_at)], None);
     for with in &message.with {
         match with {
-            ImportedWith::Reply { first, is_shown } => {
+            ImportedDetail::Reply { first, is_shown } => {
                 if let Some(first) = id_if_kept(context.store, channel, *first)? {
                     own.push(Note::Thread { first, is_shown: *is_shown });
                     // Read before the message is the last one itself.
@@ -49,13 +49,13 @@ pub(crate) fn add<'e>(
                     thread = Some((first, hidden_after));
                 }
             }
-            ImportedWith::EditedAt(at) => own.push(Note::EditedAt(*at)),
-            ImportedWith::DeletedAt(at) => own.push(Note::DeletedAt(*at)),
-            ImportedWith::Extras(extras) => {
+            ImportedDetail::EditedAt(at) => own.push(Note::EditedAt(*at)),
+            ImportedDetail::DeletedAt(at) => own.push(Note::DeletedAt(*at)),
+            ImportedDetail::Extras(extras) => {
                 own.push(Note::HasExtras);
                 context.store.put(keys::extras(channel, id), extras.as_str().as_bytes().to_vec());
             }
-            ImportedWith::Reaction(name, users) => {
+            ImportedDetail::Reaction(name, users) => {
                 for user in users {
                     let given = reactions::set(context.store, (channel, id), (user, name, true))?;
                     if given.is_some() && !own.contains(&Note::HasReactions) {
@@ -63,7 +63,7 @@ pub(crate) fn add<'e>(
                     }
                 }
             }
-            ImportedWith::Stars(users) => {
+            ImportedDetail::Stars(users) => {
                 users.iter().try_for_each(|user| stars::set(context.store, (channel, id), user, true).map(drop))?;
             }
         }

@@ -314,7 +314,7 @@ impl Query {
     }
 
     /// Whether the query scans all channels, so that its cost grows with their number.
-    pub fn is_walk(&self) -> bool {
+    pub fn scans_all_channels(&self) -> bool {
         matches!(self.split().1, Self::StarsOf { .. } | Self::Search { .. })
     }
 

@@ -14,8 +14,8 @@ const REMOVED_MAX: usize = 1_000;
 
 /// Removes the oldest expired messages of a channel.
 pub(crate) fn remove_old(store: &mut Changes<'_>, channel: &ChannelName, now: Timestamp) -> Result<()> {
-    let Some(kept_us) = conversations::details(store, channel)?.kept_us else { return Ok(()) };
-    let newest = Timestamp(now.0.saturating_sub(kept_us));
+    let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
+    let newest = Timestamp(now.0.saturating_sub(retention_us));
     for block in messages::old_blocks(store.kv(), channel, newest, REMOVED_MAX)? {
         for id in messages::remove_block(store, &block)? {
             remove(store, (channel, id))?;
@@ -48,11 +48,11 @@ fn remove(store: &mut Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> 
 pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp) -> Result<Found> {
     let mut names = Vec::from_iter(files::abandoned_in(&Changes::new(kv), now)?);
     let read = |key: &[u8], value: &[u8]| {
-        Ok((keys::name_of(key, 1, ChannelName::new)?, decode::<Details>(key, value)?.kept_us))
+        Ok((keys::name_of(key, 1, ChannelName::new)?, decode::<Details>(key, value)?.retention_us))
     };
-    for (channel, kept_us) in scan::all(kv, &keys::all_details(), read)? {
-        let Some(kept_us) = kept_us else { continue };
-        if !messages::old_blocks(kv, &channel, Timestamp(now.0.saturating_sub(kept_us)), 1)?.is_empty() {
+    for (channel, retention_us) in scan::all(kv, &keys::all_details(), read)? {
+        let Some(retention_us) = retention_us else { continue };
+        if !messages::old_blocks(kv, &channel, Timestamp(now.0.saturating_sub(retention_us)), 1)?.is_empty() {
             names.push(channel);
         }
     }

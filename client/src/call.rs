@@ -29,7 +29,7 @@ pub(crate) enum Body {
 
 /// The parts of a message beside its text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Beside {
+pub struct PostOptions {
     /// For a reply, the id of the message that it answers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub thread: Option<String>,
@@ -111,18 +111,18 @@ impl<T> Call<T> {
 
 /// Posts a text.
 pub fn post(channel: &str, text: &str) -> Call<OneMessage> {
-    post_with(channel, text, &Beside::default())
+    post_with(channel, text, &PostOptions::default())
 }
 
 /// Posts a reply, or a message with files.
-pub fn post_with(channel: &str, text: &str, beside: &Beside) -> Call<OneMessage> {
+pub fn post_with(channel: &str, text: &str, options: &PostOptions) -> Call<OneMessage> {
     #[derive(Serialize)]
     struct Body<'a> {
         text: &'a str,
         #[serde(flatten)]
-        beside: &'a Beside,
+        options: &'a PostOptions,
     }
-    Call::new("POST", format!("/v1/channels/{}/messages", escaped(channel))).with_body(&Body { text, beside })
+    Call::new("POST", format!("/v1/channels/{}/messages", escaped(channel))).with_body(&Body { text, options })
 }
 
 /// Uploads a file for a later message in this channel. The answer has its id at `file.id`. To resume after a failure,

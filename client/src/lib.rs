@@ -32,7 +32,7 @@ mod response;
 pub mod stream;
 mod tries;
 
-pub use call::{Beside, Call, Page};
+pub use call::{Call, Page, PostOptions};
 pub use client::Client;
 pub use error::{Error, Problem};
 pub use events::{Event, Events};

@@ -1,6 +1,6 @@
 //! The calls as methods of the client.
 
-use crate::call::{self, Beside, Page};
+use crate::call::{self, Page, PostOptions};
 use crate::message::{Changes, Channel, ChannelChange, Cluster, Message, Messages};
 use crate::{Client, Error};
 
@@ -17,8 +17,8 @@ impl Client {
 
     /// Answers a message. `is_shown`: the channel shows the reply, too, and not only the thread.
     pub async fn reply(&self, channel: &str, thread: &str, text: &str, is_shown: bool) -> Result<Message, Error> {
-        let beside = Beside { thread: Some(thread.to_owned()), broadcast: is_shown, files: Vec::new() };
-        self.ask(&call::post_with(channel, text, &beside)).await.map(|answer| answer.message)
+        let options = PostOptions { thread: Some(thread.to_owned()), broadcast: is_shown, files: Vec::new() };
+        self.ask(&call::post_with(channel, text, &options)).await.map(|answer| answer.message)
     }
 
     /// The replies to a message.

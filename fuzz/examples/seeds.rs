@@ -40,7 +40,7 @@ impl Play {
         let end = self.stage.now() + us;
         loop {
             loop {
-                let letters = self.stage.take_letters();
+                let letters = self.stage.take_packets();
                 if letters.is_empty() {
                     break;
                 }

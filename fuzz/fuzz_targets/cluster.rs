@@ -15,7 +15,7 @@ use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::operation::{Answer, ChannelName, Page, Query};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route::MachineName;
-use lockstep_protocol::sim::stage::{Happening, Letter, Stage};
+use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
 
 const NODES: usize = 5;
 const EVENTS_MAX: usize = 200;
@@ -24,7 +24,7 @@ const CALM_US: u64 = 60_000_000;
 
 struct Run {
     stage: Stage,
-    letters: Vec<Letter>,
+    packets: Vec<Packet>,
     writes: u64,
     /// A node was removed, drained or stopped, so liveness is not checked.
     is_reduced: bool,
@@ -38,7 +38,7 @@ impl Run {
         let limits = Limits { log_retain_entries: 2, chunk_bytes: 200, ..Limits::default() };
         let mut stage = Stage::new(peers, 3, Timing::default(), limits);
         stage.found(4);
-        let mut run = Self { stage, letters: Vec::new(), writes: 0, is_reduced: false };
+        let mut run = Self { stage, packets: Vec::new(), writes: 0, is_reduced: false };
         (0..4).for_each(|place| must(run.stage.start(place)));
         run.calm(4_000_000);
         run
@@ -46,18 +46,18 @@ impl Run {
 
     /// Collects the sent messages. No fault of this target may make a node halt.
     fn gather(&mut self) {
-        self.letters.extend(self.stage.take_letters());
+        self.packets.extend(self.stage.take_packets());
         for (place, happening) in self.stage.take_happened() {
-            if let Happening::Halted(why) = happening {
+            if let Observation::Halted(why) = happening {
                 panic!("node {place} halts: {why}");
             }
         }
     }
 
-    fn deliver(&mut self, letter: Letter) {
-        let (from, to) = (letter.from, letter.to);
+    fn deliver(&mut self, packet: Packet) {
+        let (from, to) = (packet.from, packet.to);
         let lives = self.stage.nodes()[to].process.is_some();
-        must(if lives { self.stage.deliver(letter) } else { self.stage.refuse(from, to) });
+        must(if lives { self.stage.deliver(packet) } else { self.stage.refuse(from, to) });
         self.gather();
     }
 
@@ -66,9 +66,9 @@ impl Run {
         let end = self.stage.now() + us;
         loop {
             self.gather();
-            while !self.letters.is_empty() {
-                let letter = self.letters.remove(0);
-                self.deliver(letter);
+            while !self.packets.is_empty() {
+                let packet = self.packets.remove(0);
+                self.deliver(packet);
             }
             let Some((at, place)) = self.stage.next_deadline().filter(|(at, _)| *at <= end) else { return };
             self.stage.advance(at);
@@ -79,18 +79,18 @@ impl Run {
     fn event(&mut self, bytes: &mut Unstructured<'_>) -> arbitrary::Result<()> {
         let place = bytes.int_in_range(0..=NODES - 1)?;
         match bytes.int_in_range(0..=31)? {
-            0..=11 if !self.letters.is_empty() => {
-                let at = bytes.choose_index(self.letters.len().min(8))?;
-                let letter = self.letters.remove(at);
-                self.deliver(letter);
+            0..=11 if !self.packets.is_empty() => {
+                let at = bytes.choose_index(self.packets.len().min(8))?;
+                let packet = self.packets.remove(at);
+                self.deliver(packet);
             }
-            12 if !self.letters.is_empty() => {
-                let at = bytes.choose_index(self.letters.len())?;
-                self.letters.remove(at);
+            12 if !self.packets.is_empty() => {
+                let at = bytes.choose_index(self.packets.len())?;
+                self.packets.remove(at);
             }
-            13 if !self.letters.is_empty() => {
-                let at = bytes.choose_index(self.letters.len())?;
-                self.letters.push(self.letters[at].clone());
+            13 if !self.packets.is_empty() => {
+                let at = bytes.choose_index(self.packets.len())?;
+                self.packets.push(self.packets[at].clone());
             }
             14..=17 => {
                 if let Some((at, place)) = self.stage.next_deadline() {
@@ -163,10 +163,10 @@ impl Run {
             let mut is_done = false;
             for _ in 0..8 {
                 for (_, happening) in self.stage.take_happened() {
-                    is_done |= matches!(happening, Happening::Answered(id, Answer::Written(..)) if id == request);
+                    is_done |= matches!(happening, Observation::Answered(id, Answer::Written(..)) if id == request);
                 }
-                let letters: Vec<_> = self.letters.drain(..).chain(self.stage.take_letters()).collect();
-                letters.into_iter().for_each(|letter| must(self.stage.deliver(letter)));
+                let packets: Vec<_> = self.packets.drain(..).chain(self.stage.take_packets()).collect();
+                packets.into_iter().for_each(|packet| must(self.stage.deliver(packet)));
             }
             is_done
         });

@@ -21,7 +21,7 @@ fn carried(message: &PeerMessage) -> Option<&View> {
 }
 
 fn check(letter: &Envelope, known: &Known) {
-    let Ok(deliveries) = route::letter(known, letter.clone()) else { return };
+    let Ok(deliveries) = route::peer_message(known, letter.clone()) else { return };
     assert!(!deliveries.is_empty(), "a letter that is let through is heard by somebody");
     assert_eq!(letter.version, PROTOCOL_VERSION);
     if let (Some(theirs), Some(ours)) = (letter.cluster, known.cluster) {

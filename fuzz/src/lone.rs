@@ -106,7 +106,7 @@ impl Lone {
     /// Delivers a peer message.
     pub fn open(&mut self, letter: Envelope) {
         let Some(process) = &mut self.process else { return };
-        if let Ok(deliveries) = route::letter(&process.known, letter) {
+        if let Ok(deliveries) = route::peer_message(&process.known, letter) {
             process.queue.extend(deliveries);
         }
         self.settle();
@@ -189,7 +189,7 @@ impl Lone {
         if *to == self.me.address {
             let Known { cluster, view } = process.known;
             let letter = Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message };
-            if let Ok(deliveries) = route::letter(&process.known, letter) {
+            if let Ok(deliveries) = route::peer_message(&process.known, letter) {
                 process.queue.extend(deliveries);
             }
         } else {

@@ -72,7 +72,7 @@ fn post(key: usize) -> Operation {
 struct Cluster {
     nodes: Vec<(Peer, Process)>,
     now: Now,
-    letters: VecDeque<(usize, Envelope)>,
+    packets: VecDeque<(usize, Envelope)>,
     requests: u64,
     answered: usize,
     /// Counts only the machines, without storage and network.
@@ -92,9 +92,9 @@ impl Cluster {
         (0..NODES).for_each(|node| stage.start(node).expect("starts"));
         let mut on_their_way = VecDeque::new();
         while stage.nodes().iter().all(|node| node.serving().is_none()) || !on_their_way.is_empty() {
-            on_their_way.extend(stage.take_letters());
+            on_their_way.extend(stage.take_packets());
             match on_their_way.pop_front() {
-                Some(letter) => stage.deliver(letter).expect("keeps its promises"),
+                Some(packet) => stage.deliver(packet).expect("keeps its promises"),
                 None => {
                     let (at, node) = stage.next_deadline().expect("somebody waits");
                     stage.advance(at);
@@ -105,8 +105,8 @@ impl Cluster {
         let now = Now { elapsed: Millis(stage.now() / 1_000), wall: Timestamp(stage.now()) };
         let living =
             stage.nodes().iter().map(|node| (node.me.clone(), Process::clone(node.process.as_ref().expect("lives"))));
-        let (letters, cost) = (VecDeque::new(), Cost::default());
-        Self { nodes: living.collect(), now, letters, requests: 0, answered: 0, cost, prepares: Vec::new() }
+        let (packets, cost) = (VecDeque::new(), Cost::default());
+        Self { nodes: living.collect(), now, packets, requests: 0, answered: 0, cost, prepares: Vec::new() }
     }
 
     /// Sends all requests to the primary at once, and measures the machines of all nodes until the last answer.
@@ -139,9 +139,9 @@ impl Cluster {
     fn settle(&mut self) {
         loop {
             (0..NODES).for_each(|node| self.run(node));
-            let Some((to, envelope)) = self.letters.pop_front() else { return };
+            let Some((to, envelope)) = self.packets.pop_front() else { return };
             let process = &mut self.nodes[to].1;
-            for delivery in route::letter(&process.known, envelope).expect("of this cluster") {
+            for delivery in route::peer_message(&process.known, envelope).expect("of this cluster") {
                 process.queue(delivery);
             }
         }
@@ -175,7 +175,7 @@ impl Cluster {
                     self.prepares.push(envelope.message.clone());
                 }
                 let to = self.nodes.iter().position(|(peer, _)| peer.address == to).expect("one of them");
-                self.letters.push_back((to, envelope));
+                self.packets.push_back((to, envelope));
             }
             Effect::Tell(note) => route::note(note).into_iter().for_each(|delivery| process.queue(delivery)),
             Effect::Storage(request) => process.asks.push_back(request),
@@ -215,13 +215,13 @@ fn found() -> Vec<(&'static str, Cost)> {
 
 /// An entry of 100 posts, as a `Prepare` and as a log record.
 fn entry(prepares: &[PeerMessage]) -> [(&'static str, Cost); 4] {
-    let size = |letter: &&PeerMessage| postcard::to_stdvec(letter).map_or(0, |bytes| bytes.len());
-    let letter = prepares.iter().max_by_key(size).expect("entries were sent");
-    let PeerMessage::Prepare { view, attempt, entry, .. } = letter else { panic!("only such are kept") };
+    let size = |packet: &&PeerMessage| postcard::to_stdvec(packet).map_or(0, |bytes| bytes.len());
+    let packet = prepares.iter().max_by_key(size).expect("entries were sent");
+    let PeerMessage::Prepare { view, attempt, entry, .. } = packet else { panic!("only such are kept") };
     let record = LogRecord { entry: entry.clone(), view: *view, attempt: *attempt, commit_index: entry.index.before() };
-    let (bytes, sealed) = (postcard::to_stdvec(letter).expect("encodes"), seal(&record));
+    let (bytes, sealed) = (postcard::to_stdvec(packet).expect("encodes"), seal(&record));
     [
-        ("a Prepare of 100 posts: encoded", Cost::of(|| drop(black_box(postcard::to_stdvec(letter))))),
+        ("a Prepare of 100 posts: encoded", Cost::of(|| drop(black_box(postcard::to_stdvec(packet))))),
         ("a Prepare of 100 posts: decoded", Cost::of(|| drop(black_box(postcard::from_bytes::<PeerMessage>(&bytes))))),
         ("its record in the log: encoded", Cost::of(|| drop(black_box(seal(&record))))),
         ("its record in the log: decoded", Cost::of(|| drop(black_box(unseal::<LogRecord>(&sealed))))),

@@ -168,7 +168,7 @@ impl Campaign {
                 continue;
             }
             let (view, ballot) = (view.number, run.ballot);
-            let letter = match (run.stage, &run.proposal) {
+            let peer_message = match (run.stage, &run.proposal) {
                 (Stage::Trial, _) => PeerMessage::Trial { view, campaign: run.campaign },
                 (Stage::PromiseSelf | Stage::Promise, _) => PeerMessage::Promise { view, ballot },
                 (Stage::AcceptSelf | Stage::Accept, Some(proposal)) => {
@@ -176,7 +176,7 @@ impl Campaign {
                 }
                 (Stage::AcceptSelf | Stage::Accept, None) => return, // Cannot happen.
             };
-            out.send(&peer.address, letter);
+            out.send(&peer.address, peer_message);
         }
     }
 

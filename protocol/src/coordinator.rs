@@ -39,7 +39,7 @@ use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage as P;
 use crate::operation::{
-    Action, Answer, KeyOwner, LoggedOperation, Operation, OperationError, Outcome, Proof, Receipt, RichPost, With,
+    Action, Answer, KeyOwner, LoggedOperation, Operation, OperationError, Outcome, PostPart, Proof, Receipt, RichPost,
 };
 use crate::status::{NodeStatus, Role};
 use crate::storage::{StorageEvent, StorageRequest, Verdict};
@@ -292,8 +292,9 @@ impl Coordinator {
         }
         let is_ahead = !is_dated && at.0 > wall.0.saturating_add(AHEAD_US_MAX);
         let users = mentioned(text.as_str());
-        let time = is_ahead.then_some(With::PostedAt(wall));
-        let added: Vec<With> = time.into_iter().chain((!users.is_empty()).then_some(With::Mentions(users))).collect();
+        let time = is_ahead.then_some(PostPart::PostedAt(wall));
+        let added: Vec<PostPart> =
+            time.into_iter().chain((!users.is_empty()).then_some(PostPart::Mentions(users))).collect();
         match action {
             Action::RichPost(rich) => rich.with.extend(added),
             Action::Post(post) if !added.is_empty() => {

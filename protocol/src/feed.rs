@@ -79,14 +79,14 @@ impl FromStr for Position {
 
 /// An event with its position and its subject.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Told {
+pub struct FeedEvent {
     /// The same on all data nodes.
     pub id: Position,
     pub event: Event,
     pub subject: Subject,
 }
 
-impl Told {
+impl FeedEvent {
     /// Approximate memory use.
     pub fn bytes(&self) -> usize {
         const BESIDE_THE_TEXT: usize = 256;
@@ -106,7 +106,7 @@ impl Told {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Page {
     /// The events, in order.
-    pub told: Vec<Told>,
+    pub told: Vec<FeedEvent>,
     /// The views that began in this part, each with its first entry.
     pub views: Vec<(Index, ViewNumber)>,
     /// The end of this page. The next page starts after it.

@@ -15,7 +15,7 @@ mod tests;
 use crate::change::{Sign, Suspicion};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, Timing, misrouted};
-use crate::member::{Members, Turns};
+use crate::member::{Members, RoundRobin};
 use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, PeerStatus};
 use crate::view::View;
@@ -51,10 +51,10 @@ pub struct Heartbeats {
     /// On the primary: the last heartbeat of each other voter.
     heard: BTreeMap<Voter, PeerStatus>,
     /// Rotates the requests for the view while the primary is silent.
-    asked: Turns,
+    asked: RoundRobin,
     members: Members,
     /// Rotates the announcements of the view among the unlisted members.
-    told: Turns,
+    told: RoundRobin,
     /// The view in which this node serves as primary.
     serving: Option<ViewNumber>,
     /// This node is drained.
@@ -79,9 +79,9 @@ impl Heartbeats {
             grace_until: Millis(0),
             lost_at: None,
             heard: BTreeMap::new(),
-            asked: Turns::default(),
+            asked: RoundRobin::default(),
             members: Members::default(),
-            told: Turns::default(),
+            told: RoundRobin::default(),
             serving: None,
             draining: false,
         }

@@ -15,7 +15,7 @@ use crate::operation::{Answer, Operation, Query};
 use crate::operator::OperatorCall;
 use crate::status::NodeStatus;
 use crate::storage::{StorageEvent, StorageRequest};
-use crate::version::Speakers;
+use crate::version::KnownVersions;
 use crate::view::View;
 use std::sync::Arc;
 
@@ -69,7 +69,7 @@ pub enum Input {
     Operator { request: RequestId, call: OperatorCall },
     /// raise the cluster version. `speakers` are the processes that this node heard from recently. The founder of
     /// a new cluster has no `request`.
-    Upgrade { request: Option<RequestId>, speakers: Speakers },
+    Upgrade { request: Option<RequestId>, speakers: KnownVersions },
     /// Section 11: the sender of a peer message knows another view than this node.
     Heard { from: Peer, view: ViewNumber },
     /// A connection to this address was refused or reset. A message that only timed out counts as lost instead.

@@ -23,9 +23,9 @@ pub struct Member {
 
 /// Round-robin over a changing set of addresses. An address that stays in the set is never skipped.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Turns(Option<Address>);
+pub(crate) struct RoundRobin(Option<Address>);
 
-impl Turns {
+impl RoundRobin {
     /// The next address in sort order, wrapping around. `None` for an empty set.
     pub fn next(&mut self, among: &BTreeSet<Address>) -> Option<Address> {
         let after = self.0.take().map_or(Bound::Unbounded, Bound::Excluded);
@@ -93,7 +93,7 @@ mod tests {
     fn r25_every_address_gets_its_turn_although_the_set_changes() {
         let all = |names: &[&str]| names.iter().map(|name| Address::new(name)).collect::<BTreeSet<_>>();
         let (three, two) = (all(&["node-1", "node-3", "node-4"]), all(&["node-1", "node-4"]));
-        let mut turns = Turns::default();
+        let mut turns = RoundRobin::default();
         let asked: Vec<_> = [&three, &two, &three, &two].into_iter().filter_map(|some| turns.next(some)).collect();
         assert_eq!(asked, ["node-1", "node-4", "node-1", "node-4"].map(Address::new));
         let asked: Vec<_> = [&three, &three, &three].into_iter().filter_map(|some| turns.next(some)).collect();

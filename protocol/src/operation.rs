@@ -24,8 +24,8 @@ pub use lockstep_chat::notes::{Note, Notes};
 pub use lockstep_chat::ops::{
     Action, AddMember, AddPart, AddUser, AdmitMember, BeginFile, BeginImport, ChangeChannel, ChangeStar, ChangeUser,
     CloseCluster, CreateChannel, CreateToken, DeleteMessage, DisableUser, EditMessage, Expire, Import, ImportFile,
-    Imported, ImportedPart, ImportedWith, LinkUser, MarkRead, NoteUse, OpenConversation, Opening, Origin, Post, React,
-    RemoveChannel, RemoveMember, RevokeToken, RichPost, SetPassword, Star, Unstar, With,
+    Imported, ImportedDetail, ImportedPart, LinkUser, MarkRead, NoteUse, OpenConversation, Opening, Origin, Post,
+    PostPart, React, RemoveChannel, RemoveMember, RevokeToken, RichPost, SetPassword, Star, Unstar,
 };
 pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, Reaction, USERS_BYTES_MAX};
 pub use lockstep_chat::search::{Term, fold};

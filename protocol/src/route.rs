@@ -12,7 +12,7 @@ use crate::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage as P}
 use crate::operation::{Operation, Query};
 use crate::operator::OperatorCall;
 use crate::storage::{StorageEvent, Writer};
-use crate::version::Speakers;
+use crate::version::KnownVersions;
 use crate::view::View;
 use MachineName::{Bootstrap, Campaign, Coordinator, Election, Heartbeat, Locks, Reads, Replica, Sync};
 
@@ -91,7 +91,7 @@ pub fn by_actor(deliveries: Vec<Delivery>) -> Vec<(ActorName, Vec<Delivery>)> {
 
 /// Why a peer message is refused before any machine sees it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LetterRefused {
+pub enum EnvelopeRefused {
     #[error("protocol version {theirs}, and this node speaks {PROTOCOL_VERSION}")]
     Version { theirs: u16 },
     #[error("cluster {theirs}, and this node belongs to {ours}")]
@@ -120,20 +120,20 @@ impl Known {
     }
 }
 
-fn refusal(known: &Known, envelope: &Envelope) -> Option<LetterRefused> {
+fn refusal(known: &Known, envelope: &Envelope) -> Option<EnvelopeRefused> {
     if envelope.version != PROTOCOL_VERSION {
-        return Some(LetterRefused::Version { theirs: envelope.version });
+        return Some(EnvelopeRefused::Version { theirs: envelope.version });
     }
     let is_hello = matches!(envelope.message, P::Hello { .. } | P::HelloAnswer { .. });
     match (known.cluster, envelope.cluster) {
-        (Some(ours), Some(theirs)) if ours != theirs => return Some(LetterRefused::Cluster { theirs, ours }),
-        (None, _) | (_, None) if !is_hello => return Some(LetterRefused::NoCluster),
+        (Some(ours), Some(theirs)) if ours != theirs => return Some(EnvelopeRefused::Cluster { theirs, ours }),
+        (None, _) | (_, None) if !is_hello => return Some(EnvelopeRefused::NoCluster),
         (Some(_) | None, Some(_) | None) => {}
     }
     if let P::Victory { decision: Some(decision), .. } = &envelope.message
         && !decision.is_well_formed()
     {
-        return Some(LetterRefused::Malformed);
+        return Some(EnvelopeRefused::Malformed);
     }
     let view = match &envelope.message {
         P::Accept { proposal, .. } => Some(proposal),
@@ -141,14 +141,16 @@ fn refusal(known: &Known, envelope: &Envelope) -> Option<LetterRefused> {
         message => decided_view(message),
     };
     match (view, known.cluster) {
-        (Some(view), _) if !view.is_well_formed() => Some(LetterRefused::Malformed),
-        (Some(view), Some(ours)) if view.cluster != ours => Some(LetterRefused::Cluster { theirs: view.cluster, ours }),
+        (Some(view), _) if !view.is_well_formed() => Some(EnvelopeRefused::Malformed),
+        (Some(view), Some(ours)) if view.cluster != ours => {
+            Some(EnvelopeRefused::Cluster { theirs: view.cluster, ours })
+        }
         (Some(_) | None, Some(_) | None) => None,
     }
 }
 
 /// Routes a peer message. A refused message changes nothing.
-pub fn letter(known: &Known, envelope: Envelope) -> Result<Vec<Delivery>, LetterRefused> {
+pub fn peer_message(known: &Known, envelope: Envelope) -> Result<Vec<Delivery>, EnvelopeRefused> {
     if let Some(refusal) = refusal(known, &envelope) {
         return Err(refusal);
     }
@@ -260,7 +262,7 @@ pub fn operator(request: RequestId, call: OperatorCall) -> Delivery {
     Coordinator.gets(Input::Operator { request, call })
 }
 
-pub fn upgrade(request: Option<RequestId>, speakers: Speakers) -> Delivery {
+pub fn upgrade(request: Option<RequestId>, speakers: KnownVersions) -> Delivery {
     Coordinator.gets(Input::Upgrade { request, speakers })
 }
 
@@ -324,18 +326,18 @@ mod tests {
         let theirs = ClusterId(8);
         let hello = || P::Hello { round: 1, seeds: Vec::new() };
         let refusal = |known: &Known, cluster: Option<ClusterId>, message| {
-            letter(known, Envelope { cluster, ..envelope(1, message) }).err()
+            peer_message(known, Envelope { cluster, ..envelope(1, message) }).err()
         };
         let newer = Envelope { version: PROTOCOL_VERSION + 1, ..envelope(1, hello()) };
-        let version = LetterRefused::Version { theirs: PROTOCOL_VERSION + 1 };
-        assert_eq!(letter(&known(1), newer).err(), Some(version));
+        let version = EnvelopeRefused::Version { theirs: PROTOCOL_VERSION + 1 };
+        assert_eq!(peer_message(&known(1), newer).err(), Some(version));
         for message in [hello(), P::AskView] {
-            let other = LetterRefused::Cluster { theirs, ours: OURS };
+            let other = EnvelopeRefused::Cluster { theirs, ours: OURS };
             assert_eq!(refusal(&known(1), Some(theirs), message), Some(other));
         }
         let newborn = Known { cluster: None, view: ViewNumber(0) };
         for (known, cluster) in [(&newborn, Some(OURS)), (&known(1), None), (&newborn, None)] {
-            assert_eq!(refusal(known, cluster, P::AskView), Some(LetterRefused::NoCluster));
+            assert_eq!(refusal(known, cluster, P::AskView), Some(EnvelopeRefused::NoCluster));
             assert_eq!(refusal(known, cluster, hello()), None, "so that it learns of one");
         }
         assert_eq!(refusal(&known(1), Some(OURS), P::AskView), None);
@@ -346,8 +348,8 @@ mod tests {
         let good = view(2, 3, &[1, 2, 3], 1);
         let headless = View { primary: NodeId(9), ..good.clone() };
         let foreign = View { cluster: ClusterId(8), ..good.clone() };
-        let other = LetterRefused::Cluster { theirs: ClusterId(8), ours: OURS };
-        for (view, refused) in [(&good, None), (&headless, Some(LetterRefused::Malformed)), (&foreign, Some(other))] {
+        let other = EnvelopeRefused::Cluster { theirs: ClusterId(8), ours: OURS };
+        for (view, refused) in [(&good, None), (&headless, Some(EnvelopeRefused::Malformed)), (&foreign, Some(other))] {
             let carriers = [
                 P::Election { view: view.clone() },
                 P::Victory { view: view.clone(), decision: None },
@@ -361,7 +363,7 @@ mod tests {
                 },
             ];
             for message in carriers {
-                assert_eq!(letter(&known(1), envelope(1, message.clone())).err(), refused, "{message:?}");
+                assert_eq!(peer_message(&known(1), envelope(1, message.clone())).err(), refused, "{message:?}");
             }
         }
     }
@@ -372,13 +374,13 @@ mod tests {
             let promised = (1..).take(voters).map(|n| node(n).voter).collect();
             let decision = decision(promised, [node(1).voter].into());
             let victory = P::Victory { view: view(2, 3, &[1, 2, 3], 1), decision: Some(decision) };
-            letter(&known(1), envelope(1, victory))
+            peer_message(&known(1), envelope(1, victory))
         };
         let is_told = |delivery: &Delivery| {
             matches!(delivery, Delivery { to: Coordinator, input: Input::Note(Note::Decided { .. }) })
         };
         assert!(told(3).is_ok_and(|deliveries| deliveries.iter().any(is_told)));
-        assert_eq!(told(LIST_MAX + 1), Err(LetterRefused::Malformed));
+        assert_eq!(told(LIST_MAX + 1), Err(EnvelopeRefused::Malformed));
     }
 
     #[test]
@@ -400,7 +402,7 @@ mod tests {
             (3, 1, tells(2), true, "the sender is behind, and tells old news"),
         ];
         for (ours, theirs, message, is_heard, why) in table {
-            let deliveries = letter(&known(ours), envelope(theirs, message)).expect("taken");
+            let deliveries = peer_message(&known(ours), envelope(theirs, message)).expect("taken");
             let heard = Replica.gets(Input::Heard { from: node(1), view: ViewNumber(theirs) });
             assert_eq!(deliveries.contains(&heard), is_heard, "{why}");
             assert!(deliveries.len() > usize::from(is_heard), "and is opened: {why}");

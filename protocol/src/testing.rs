@@ -85,21 +85,21 @@ pub fn entry(index: u64, prev_hash: Hash, text: &str) -> Arc<Entry> {
 }
 
 /// The peer messages to one address, in order.
-pub fn letters(effects: &Effects, to: &Peer) -> Vec<PeerMessage> {
-    let letter = |effect: &Effect| match effect {
+pub fn sent_to(effects: &Effects, to: &Peer) -> Vec<PeerMessage> {
+    let peer_message = |effect: &Effect| match effect {
         Effect::Send { to: address, message } if *address == to.address => Some(message.clone()),
         _ => None,
     };
-    effects.as_slice().iter().filter_map(letter).collect()
+    effects.as_slice().iter().filter_map(peer_message).collect()
 }
 
 /// All peer messages, with their addresses.
-pub fn all_letters(effects: &Effects) -> Vec<(String, PeerMessage)> {
-    let letter = |effect: &Effect| match effect {
+pub fn all_sent(effects: &Effects) -> Vec<(String, PeerMessage)> {
+    let peer_message = |effect: &Effect| match effect {
         Effect::Send { to, message } => Some((to.to_string(), message.clone())),
         _ => None,
     };
-    effects.as_slice().iter().filter_map(letter).collect()
+    effects.as_slice().iter().filter_map(peer_message).collect()
 }
 
 pub fn notes(effects: &Effects) -> Vec<Note> {

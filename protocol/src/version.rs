@@ -26,4 +26,4 @@ pub fn layout(version: u16) -> u16 {
 }
 
 /// The recently seen processes by name, each with the highest cluster version that it knows.
-pub type Speakers = BTreeMap<String, u16>;
+pub type KnownVersions = BTreeMap<String, u16>;

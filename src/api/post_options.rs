@@ -6,7 +6,7 @@ use crate::api::error::ApiError;
 use crate::api::instants;
 use crate::api::routes::Call;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Extras, FILES_MAX, Invalid, With};
+use lockstep_protocol::operation::{Extras, FILES_MAX, Invalid, PostPart};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,12 +60,12 @@ impl PostOptions {
     }
 
     /// The thread, files and extras of a post.
-    pub fn with(&self) -> Result<Vec<With>, ApiError> {
-        let extras = self.extras()?.flatten().map(With::Extras);
+    pub fn with(&self) -> Result<Vec<PostPart>, ApiError> {
+        let extras = self.extras()?.flatten().map(PostPart::Extras);
         Ok([self.reply()?, self.files()?, extras].into_iter().flatten().collect())
     }
 
-    fn files(&self) -> Result<Option<With>, ApiError> {
+    fn files(&self) -> Result<Option<PostPart>, ApiError> {
         let ids: Vec<&str> = match self.0.get(FILES) {
             None | Some(Value::Null) => Vec::new(),
             Some(Value::String(ids)) => ids.split(',').map(str::trim).collect(),
@@ -76,7 +76,7 @@ impl PostOptions {
         let ids = ids.ok().filter(|ids| ids.len() <= FILES_MAX);
         let reason = format!("must be a list of at most {FILES_MAX} ids of uploaded files");
         let ids = ids.ok_or_else(|| Invalid::new(FILES, reason))?;
-        Ok((!ids.is_empty()).then(|| With::Files(ids.into_iter().collect())))
+        Ok((!ids.is_empty()).then(|| PostPart::Files(ids.into_iter().collect())))
     }
 
     /// Returns `Some(None)` for null, which removes the old extras.
@@ -88,7 +88,7 @@ impl PostOptions {
         }
     }
 
-    fn reply(&self) -> Result<Option<With>, ApiError> {
+    fn reply(&self) -> Result<Option<PostPart>, ApiError> {
         let is_shown = match self.0.get(BROADCAST) {
             None | Some(Value::Null) => false,
             Some(Value::Bool(is_shown)) => *is_shown,
@@ -102,7 +102,7 @@ impl PostOptions {
             None | Some(Value::Null) => Ok(None),
             Some(Value::String(id)) => {
                 let to = Timestamp::parse(id).map_err(|reason| Invalid::new(THREAD, reason))?;
-                Ok(Some(With::Reply { to, is_shown }))
+                Ok(Some(PostPart::Reply { to, is_shown }))
             }
             Some(_) => Err(Invalid::new(THREAD, "must be a string: the id of the message that you answer").into()),
         }

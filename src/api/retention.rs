@@ -19,7 +19,7 @@ const ROUNDS_MAX: u32 = 100;
 
 /// How many days a channel keeps its messages. None means forever.
 pub fn days(details: &Details) -> Option<u64> {
-    details.kept_us.map(|us| us / DAY_US)
+    details.retention_us.map(|us| us / DAY_US)
 }
 
 /// Looks for old messages, for as long as the gateway runs.

@@ -63,7 +63,7 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
         title: label(text(&channel[OURS], "title")),
         topic: topic(walk, channel, place),
         is_archived: channel["is_archived"] == true,
-        kept_us: None,
+        retention_us: None,
     };
     let created_by = walk.ids.users.get(text(channel, "creator")).cloned().or(UserName::new("operator").ok())?;
     walk.report.lose_many("pin of a channel", place, channel["pins"].as_array().map_or(0, Vec::len) as u64);

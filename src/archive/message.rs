@@ -8,7 +8,7 @@ use crate::api::slack::content::Content;
 use crate::api::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, Imported, ImportedWith, TEXT_CHARS_MAX, Text, UserName,
+    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, Imported, ImportedDetail, TEXT_CHARS_MAX, Text, UserName,
 };
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -135,7 +135,7 @@ impl<'a> Reader<'a> {
     /// A thread must have a first message. If the archive has none, a deleted one takes its place.
     fn missing_start(&mut self, message: &Imported, path: &str) -> Option<Imported> {
         let first = message.with.iter().find_map(|with| match with {
-            ImportedWith::Reply { first, .. } => Some(*first),
+            ImportedDetail::Reply { first, .. } => Some(*first),
             _ => None,
         })?;
         if !self.seen.insert(first.0) {
@@ -149,7 +149,7 @@ impl<'a> Reader<'a> {
 
     fn deleted(&mut self, at: Timestamp) -> Option<Imported> {
         let user = self.walk.nobody()?;
-        Some(Imported { posted_at: at, user, text: Text::deleted(), with: vec![ImportedWith::DeletedAt(at)] })
+        Some(Imported { posted_at: at, user, text: Text::deleted(), with: vec![ImportedDetail::DeletedAt(at)] })
     }
 
     fn message(&mut self, record: &Value, place: &str) -> Option<Imported> {
@@ -187,7 +187,7 @@ impl<'a> Reader<'a> {
             return None;
         };
         let mut with = self.beside(record, (at, kind), place);
-        with.extend(content.1.map(ImportedWith::Extras));
+        with.extend(content.1.map(ImportedDetail::Extras));
         Some(Imported { posted_at: at, user, text: content.0, with })
     }
 
@@ -281,12 +281,12 @@ impl<'a> Reader<'a> {
     }
 
     /// Thread, edit, reactions and stars.
-    fn beside(&mut self, record: &Value, (at, kind): (Timestamp, &str), place: &str) -> Vec<ImportedWith> {
+    fn beside(&mut self, record: &Value, (at, kind): (Timestamp, &str), place: &str) -> Vec<ImportedDetail> {
         let mut with = Vec::new();
         if let Some(first) = instant(&record["thread_ts"]).filter(|first| *first != at) {
-            with.push(ImportedWith::Reply { first, is_shown: kind == "thread_broadcast" });
+            with.push(ImportedDetail::Reply { first, is_shown: kind == "thread_broadcast" });
         }
-        with.extend(instant(&record["edited"]["ts"]).map(ImportedWith::EditedAt));
+        with.extend(instant(&record["edited"]["ts"]).map(ImportedDetail::EditedAt));
         for reaction in record["reactions"].as_array().into_iter().flatten() {
             let users: Vec<_> =
                 strings(&reaction["users"]).filter_map(|id| self.walk.ids.users.get(id).cloned()).collect();
@@ -294,12 +294,12 @@ impl<'a> Reader<'a> {
             let unknown = count.saturating_sub(users.len() as u64);
             self.walk.report.lose_many("reaction whose user is unknown", place, unknown);
             match Emoji::new(&text(reaction, "name").to_lowercase()) {
-                Ok(name) if !users.is_empty() => with.push(ImportedWith::Reaction(name, users)),
+                Ok(name) if !users.is_empty() => with.push(ImportedDetail::Reaction(name, users)),
                 Ok(_) => {}
                 Err(_) => self.walk.report.lose("reaction with a name that is not allowed", place),
             }
         }
-        with.extend(instant(&record[OURS]["deleted_at"]).map(ImportedWith::DeletedAt));
+        with.extend(instant(&record[OURS]["deleted_at"]).map(ImportedDetail::DeletedAt));
         let mut stars: Vec<_> =
             strings(&record[OURS]["starred_by"]).filter_map(|user| UserName::new(user).ok()).collect();
         if record["is_starred"] == true && record[OURS].is_null() {
@@ -311,7 +311,7 @@ impl<'a> Reader<'a> {
             }
         }
         if !stars.is_empty() {
-            with.push(ImportedWith::Stars(stars));
+            with.push(ImportedDetail::Stars(stars));
         }
         if record["pinned_to"].as_array().is_some_and(|pins| !pins.is_empty()) {
             self.walk.report.lose("pinned message that came without its pin", place);

@@ -2,7 +2,7 @@
 
 use crate::api::json::instant;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Imported, ImportedWith};
+use lockstep_protocol::operation::{Imported, ImportedDetail};
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
@@ -83,11 +83,11 @@ impl Report {
         self.newest = self.newest.max(Some(*posted_at));
         for with in with {
             match with {
-                ImportedWith::Reply { .. } => self.replies += 1,
-                ImportedWith::EditedAt(_) => self.edits += 1,
-                ImportedWith::Reaction(_, users) => self.reactions += users.len() as u64,
-                ImportedWith::Stars(users) => self.stars += users.len() as u64,
-                ImportedWith::DeletedAt(_) | ImportedWith::Extras(_) => {}
+                ImportedDetail::Reply { .. } => self.replies += 1,
+                ImportedDetail::EditedAt(_) => self.edits += 1,
+                ImportedDetail::Reaction(_, users) => self.reactions += users.len() as u64,
+                ImportedDetail::Stars(users) => self.stars += users.len() as u64,
+                ImportedDetail::DeletedAt(_) | ImportedDetail::Extras(_) => {}
             }
         }
     }

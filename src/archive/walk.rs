@@ -157,12 +157,12 @@ impl Batch {
 mod tests {
     use super::*;
     use lockstep_protocol::ids::Timestamp;
-    use lockstep_protocol::operation::{Extras, ImportedWith, Text};
+    use lockstep_protocol::operation::{Extras, ImportedDetail, Text};
 
     #[test]
     fn extras_count_in_the_size_of_a_write() {
         let extras = Extras::new(&format!(r#"{{"a":"{}"}}"#, "x".repeat(30_000))).expect("an object");
-        let (text, with) = (Text::new("hi").expect("a text"), vec![ImportedWith::Extras(extras)]);
+        let (text, with) = (Text::new("hi").expect("a text"), vec![ImportedDetail::Extras(extras)]);
         let message = Imported { posted_at: Timestamp(1), user: UserName::anonymous(), text, with };
         let mut batch = Batch::default();
         let sizes: Vec<_> = (0..20).filter_map(|_| batch.add(message.clone())).map(|full| full.len()).collect();

@@ -267,10 +267,10 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
 pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
     let Retain { channel, days, target } = arguments;
     let channel = ChannelName::new(channel)?;
-    let kept_us = (*days > 0).then(|| days * DAY_US);
-    let change = ChannelChange::Kept(kept_us).into();
+    let retention_us = (*days > 0).then(|| days * DAY_US);
+    let change = ChannelChange::Kept(retention_us).into();
     target.write(ChangeChannel { channel: channel.clone(), change })?;
-    let answer = json!({ "channel": channel.as_str(), "retention_days": kept_us.map(|_| days) });
+    let answer = json!({ "channel": channel.as_str(), "retention_days": retention_us.map(|_| days) });
     let said = match days {
         0 => format!("{channel} keeps its messages for ever"),
         days => format!(

@@ -4,7 +4,7 @@ use super::api::Target;
 use super::{Command, CommandLine, Failure, people};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
-use lockstep_client::{Beside, call, fresh_key};
+use lockstep_client::{PostOptions, call, fresh_key};
 use lockstep_lab::output::complain;
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
@@ -76,7 +76,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let (text, client) = (text_of(text)?, target.writer()?);
     // A retry must find the same files, so their keys are derived from the message's key.
     let key = key.or_else(|| (!files.is_empty()).then(fresh_key));
-    let mut beside = Beside { thread, broadcast, files: Vec::new() };
+    let mut beside = PostOptions { thread, broadcast, files: Vec::new() };
     for (number, path) in files.iter().enumerate() {
         let name = path.file_name().map(OsStr::to_string_lossy).unwrap_or_default();
         let content =

@@ -93,7 +93,7 @@ fn name_the_seed_of_a_panic(is_lasting: bool) {
 fn run_traced(seed: u64, shape: Shape, trace: u8) -> ExitCode {
     let most = match trace {
         0 | 1 => Weight::Call,
-        2 => Weight::Letter,
+        2 => Weight::Packet,
         _ => Weight::Full,
     };
     RUNNING.set(Some(seed));
@@ -109,7 +109,7 @@ fn describe(report: &Report) -> String {
     format!(
         "seed {seed}: {outcome} ({seconds:.1} s simulated, {} turns, {} letters, {acknowledged} writes acknowledged, \
          {decided} slots, {views} views)",
-        counts.turns, counts.letters
+        counts.turns, counts.packets
     )
 }
 
@@ -159,7 +159,7 @@ fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
     failed.sort_by_key(|report| report.seed);
     failed.iter().for_each(|report| say(describe(report)));
     if let Some(first) = failed.first().filter(|_| !args.no_story) {
-        sim::shortest_story(first.seed, shape).iter().for_each(say);
+        sim::shrunk_trace(first.seed, shape).iter().for_each(say);
     }
     exit_code(failed.is_empty())
 }

@@ -28,12 +28,12 @@ const LANES: [&str; 3] = ["vital", "work", "bulk"];
 
 /// Counts outgoing peer messages, by lane.
 #[derive(Debug, Default)]
-pub struct LetterFigures {
+pub struct LaneFigures {
     sent: [Counter; LANES.len()],
     failed: [Counter; LANES.len()],
 }
 
-impl LetterFigures {
+impl LaneFigures {
     /// `is_sent` says whether the receiver accepted the messages.
     pub fn add(&self, lane: Lane, is_sent: bool, count: u64) {
         let counters = if is_sent { &self.sent } else { &self.failed };
@@ -71,7 +71,7 @@ impl Connections {
 pub struct NodeSource {
     pub node: Node,
     pub data_dir: PathBuf,
-    pub letters: Arc<LetterFigures>,
+    pub envelopes: Arc<LaneFigures>,
     /// Connections at its peer port.
     pub peers: Connections,
 }
@@ -118,7 +118,7 @@ impl Sources {
             }
             add_view_changes(&mut page, &source.node);
             add_storage(&mut page, source.node.storage_figures(), disk);
-            add_letters(&mut page, &source.letters);
+            add_letters(&mut page, &source.envelopes);
         }
         if let Some(source) = &self.gateway {
             add_gateway(&mut page, source, source.handle.ready().await);
@@ -226,10 +226,10 @@ fn add_storage(page: &mut Page, figures: &StorageFigures, disk: Option<DiskFigur
     page.one(names::DISK_FREE, disk.map(|disk| disk.free_bytes as f64));
 }
 
-fn add_letters(page: &mut Page, letters: &LetterFigures) {
+fn add_letters(page: &mut Page, envelopes: &LaneFigures) {
     let by_lane =
         |outcome, counters| LANES.into_iter().zip(counters).map(move |(lane, counter)| (lane, outcome, counter));
-    let all = by_lane("sent", &letters.sent).chain(by_lane("failed", &letters.failed));
+    let all = by_lane("sent", &envelopes.sent).chain(by_lane("failed", &envelopes.failed));
     let sample =
         |(lane, outcome, counter): (_, _, &Counter)| (vec![("lane", lane), ("outcome", outcome)], counter.get() as f64);
     page.each(names::LETTERS, all.map(sample));

@@ -13,7 +13,7 @@
 //!
 //! Not here: recovery from losses. The machines resend the messages that matter.
 
-use crate::metrics::sources::LetterFigures;
+use crate::metrics::sources::LaneFigures;
 use crate::peer::http::{self as peer_http, PostFailed, Refusals};
 use crate::peer::key::PeerKey;
 use crate::peer::server::STREAM_BEAT;
@@ -38,7 +38,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::MissedTickBehavior;
 
 /// The queue length of a lane. Further messages are dropped.
-const LANE_LETTERS_MAX: usize = 4_096;
+const LANE_MESSAGES_MAX: usize = 4_096;
 
 /// A bundle takes no more messages once it has this size.
 const REQUEST_BYTES: usize = 4 << 20;
@@ -96,7 +96,7 @@ struct LaneContext {
     own_name: String,
     observer: Arc<dyn NetworkObserver>,
     refusals: Refusals,
-    letters: Arc<LetterFigures>,
+    envelopes: Arc<LaneFigures>,
 }
 
 impl PeerClient {
@@ -109,7 +109,7 @@ impl PeerClient {
     ) -> Arc<Self> {
         let (key, own_name) = (key.into(), own_name.to_owned());
         let context =
-            Arc::new(LaneContext { key, own_name, observer, refusals: Refusals::default(), letters: Arc::default() });
+            Arc::new(LaneContext { key, own_name, observer, refusals: Refusals::default(), envelopes: Arc::default() });
         let (watched, watching) = watch::channel(None);
         let keeper = context.clone();
         arbiters.vital.spawn_fn(move || {
@@ -119,8 +119,8 @@ impl PeerClient {
     }
 
     /// The counters of sent and failed messages.
-    pub fn letters(&self) -> Arc<LetterFigures> {
-        self.context.letters.clone()
+    pub fn envelopes(&self) -> Arc<LaneFigures> {
+        self.context.envelopes.clone()
     }
 
     /// A lane's task shares a thread with the actor that sends most of its messages.
@@ -137,21 +137,21 @@ impl PeerClient {
         if let Some(sender) = lanes.get(&(to.clone(), lane)) {
             return sender.clone();
         }
-        let (sender, letters) = mpsc::channel(LANE_LETTERS_MAX);
+        let (sender, envelopes) = mpsc::channel(LANE_MESSAGES_MAX);
         lanes.insert((to.clone(), lane), sender.clone());
         let (context, to) = (self.context.clone(), to.clone());
         self.arbiter(lane).spawn_fn(move || {
-            actix_rt::spawn(run_lane(context, to, lane, letters));
+            actix_rt::spawn(run_lane(context, to, lane, envelopes));
         });
         sender
     }
 }
 
 impl Outbox for PeerClient {
-    fn send(&self, to: &Address, letter: Envelope) {
-        let lane = letter.message.lane();
-        if self.lane(to, lane).try_send(letter).is_err() {
-            self.context.letters.add(lane, false, 1);
+    fn send(&self, to: &Address, envelope: Envelope) {
+        let lane = envelope.message.lane();
+        if self.lane(to, lane).try_send(envelope).is_err() {
+            self.context.envelopes.add(lane, false, 1);
             let count = self.losses.fetch_add(1, Ordering::Relaxed);
             if count.is_multiple_of(LOSSES_PER_LINE) {
                 log::warn!("the queue of peer messages to {to} is full ({lane:?}): {} lost", count + 1);
@@ -168,20 +168,20 @@ impl Outbox for PeerClient {
 /// The encoded messages for one request or frame.
 #[derive(Debug, Default)]
 struct Bundle {
-    letters_count: usize,
+    count: usize,
     encoded: Vec<u8>,
 }
 
 impl Bundle {
     /// Appends a message. A message that is too large for any request is logged and dropped.
-    fn push(&mut self, letter: &Envelope) {
+    fn push(&mut self, envelope: &Envelope) {
         let start = self.encoded.len();
-        self.encoded.reserve(letter.room());
-        let encoded = postcard::to_extend(letter, std::mem::take(&mut self.encoded));
+        self.encoded.reserve(envelope.room());
+        let encoded = postcard::to_extend(envelope, std::mem::take(&mut self.encoded));
         match encoded {
             Ok(encoded) if encoded.len() - start < crate::peer::server::BODY_BYTES_MAX => {
                 self.encoded = encoded;
-                self.letters_count += 1;
+                self.count += 1;
             }
             Ok(mut encoded) => {
                 log::error!("dropped a peer message of {} bytes: too large", encoded.len() - start);
@@ -195,7 +195,7 @@ impl Bundle {
     fn body(self) -> Bytes {
         // Postcard writes a list as its length and then its elements.
         let length = Vec::with_capacity(self.encoded.len() + size_of::<u64>() + 2);
-        let mut body = postcard::to_extend(&self.letters_count, length).unwrap_or_default();
+        let mut body = postcard::to_extend(&self.count, length).unwrap_or_default();
         body.extend_from_slice(&self.encoded);
         body.into()
     }
@@ -208,16 +208,16 @@ struct LaneTask {
     lane: Lane,
     client: awc::Client,
     again: awc::Client,
-    letters: mpsc::Receiver<Envelope>,
+    envelopes: mpsc::Receiver<Envelope>,
 }
 
 type Stream = Framed<BoxedSocket, Codec>;
 
-async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, letters: mpsc::Receiver<Envelope>) {
+async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes: mpsc::Receiver<Envelope>) {
     let client = peer_http::client(&context.key, &context.own_name, 1);
     let again = peer_http::reconnecting_client(&context.key, &context.own_name);
-    let mut task = LaneTask { context, to, lane, client, again, letters };
-    while let Some(first) = task.letters.recv().await {
+    let mut task = LaneTask { context, to, lane, client, again, envelopes };
+    while let Some(first) = task.envelopes.recv().await {
         let bundle = task.bundle(&first);
         if !task.request(bundle).await {
             continue;
@@ -236,7 +236,7 @@ impl LaneTask {
         let mut bundle = Bundle::default();
         bundle.push(first);
         while bundle.encoded.len() < REQUEST_BYTES
-            && let Ok(next) = self.letters.try_recv()
+            && let Ok(next) = self.envelopes.try_recv()
         {
             bundle.push(&next);
         }
@@ -249,9 +249,9 @@ impl LaneTask {
 
     /// Posts a bundle. Returns whether the peer accepted it.
     async fn request(&self, bundle: Bundle) -> bool {
-        let (url, count) = (peer_http::url(&self.to, "letters"), bundle.letters_count as u64);
+        let (url, count) = (peer_http::url(&self.to, "letters"), bundle.count as u64);
         let posted = post_twice([&self.client, &self.again], &url, bundle.body(), self.patience()).await;
-        self.context.letters.add(self.lane, posted.is_ok(), count);
+        self.context.envelopes.add(self.lane, posted.is_ok(), count);
         match posted {
             Ok(_) => return true,
             Err(PostFailed::Refused | PostFailed::Broken) => {
@@ -305,17 +305,17 @@ impl LaneTask {
                     }
                     continue;
                 }
-                next = self.letters.recv() => next,
+                next = self.envelopes.recv() => next,
             };
             let Some(first) = next else { return false };
             // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
             queue_again().await;
             let bundle = self.bundle(&first);
-            let count = bundle.letters_count as u64;
+            let count = bundle.count as u64;
             sent_at = Some(Instant::now());
             let sent = timeout(self.patience(), stream.send(ws::Message::Binary(bundle.body()))).await;
             let is_sent = matches!(sent, Ok(Ok(())));
-            self.context.letters.add(self.lane, is_sent, count);
+            self.context.envelopes.add(self.lane, is_sent, count);
             if !is_sent {
                 return true;
             }
@@ -445,18 +445,18 @@ mod tests {
     /// The bundles that the fake peer received. The peer delays its answer to the first one.
     #[derive(Default)]
     struct Bundles {
-        letters: Vec<Vec<Envelope>>,
+        envelopes: Vec<Vec<Envelope>>,
         requests: usize,
     }
     type Got = Arc<Mutex<Bundles>>;
 
     async fn take(got: web::Data<Got>, body: Bytes) -> HttpResponse {
-        let letters = postcard::from_bytes(&body).expect("letters");
+        let envelopes = postcard::from_bytes(&body).expect("letters");
         let is_first = {
             let mut got = got.lock().expect("no panic");
-            got.letters.push(letters);
+            got.envelopes.push(envelopes);
             got.requests += 1;
-            got.letters.len() == 1
+            got.envelopes.len() == 1
         };
         if is_first {
             sleep(Duration::from_millis(30)).await;
@@ -470,7 +470,7 @@ mod tests {
             let _open = session;
             while let Some(Ok(frame)) = frames.next().await {
                 if let actix_ws::Message::Binary(body) = frame {
-                    got.lock().expect("no panic").letters.push(postcard::from_bytes(&body).expect("letters"));
+                    got.lock().expect("no panic").envelopes.push(postcard::from_bytes(&body).expect("letters"));
                 }
             }
         });
@@ -513,13 +513,13 @@ mod tests {
         let (to, got, server) = peer();
         let heard = Arc::<Heard>::default();
         let outbox = outbox(&heard);
-        let letters: Vec<Envelope> = (0..500).map(letter).collect();
-        outbox.send(&to, letters[0].clone());
-        until(|| !got.lock().expect("no panic").letters.is_empty()).await;
-        letters[1..].iter().for_each(|letter| outbox.send(&to, letter.clone()));
-        until(|| got.lock().expect("no panic").letters.concat().len() == letters.len()).await;
-        let got = got.lock().expect("no panic").letters.clone();
-        assert_eq!(got.concat(), letters);
+        let envelopes: Vec<Envelope> = (0..500).map(peer_message).collect();
+        outbox.send(&to, envelopes[0].clone());
+        until(|| !got.lock().expect("no panic").envelopes.is_empty()).await;
+        envelopes[1..].iter().for_each(|envelope| outbox.send(&to, envelope.clone()));
+        until(|| got.lock().expect("no panic").envelopes.concat().len() == envelopes.len()).await;
+        let got = got.lock().expect("no panic").envelopes.clone();
+        assert_eq!(got.concat(), envelopes);
         assert_eq!(got.len(), 2, "what waited went with one request");
         assert_eq!(heard.all(), Vec::<String>::new());
         server.stop(false).await;
@@ -530,7 +530,7 @@ mod tests {
         let (to, _, server) = peer();
         server.stop(false).await;
         let heard = Arc::<Heard>::default();
-        outbox(&heard).send(&to, letter(1));
+        outbox(&heard).send(&to, peer_message(1));
         until(|| !heard.all().is_empty()).await;
         assert_eq!(heard.all(), [format!("unreachable {to}")]);
     }
@@ -541,8 +541,8 @@ mod tests {
         let heard = Arc::<Heard>::default();
         let outbox = outbox(&heard);
         for count in 1..=2 {
-            outbox.send(&to, letter(count as u64));
-            until(|| got.lock().expect("no panic").letters.concat().len() == count).await;
+            outbox.send(&to, peer_message(count as u64));
+            until(|| got.lock().expect("no panic").envelopes.concat().len() == count).await;
         }
         assert_eq!(heard.all(), Vec::<String>::new());
         // The second message was an unacknowledged frame of the stream, so it may have been lost.
@@ -559,7 +559,7 @@ mod tests {
         let outbox = outbox(&heard);
         let requests = || got.lock().expect("no panic").requests;
         for count in 1..=500 {
-            outbox.send(&to, letter(count));
+            outbox.send(&to, peer_message(count));
             sleep(Duration::from_millis(20)).await;
             if requests() > 1 {
                 break;
@@ -575,8 +575,8 @@ mod tests {
         let (to, got, server) = peer();
         let heard = Arc::<Heard>::default();
         let outbox = outbox(&heard);
-        outbox.send(&to, letter(1));
-        until(|| got.lock().expect("no panic").letters.len() == 1).await;
+        outbox.send(&to, peer_message(1));
+        until(|| got.lock().expect("no panic").envelopes.len() == 1).await;
         sleep(Duration::from_millis(50)).await; // Wait until the connection is idle.
         server.stop(false).await;
         let listener = TcpListener::bind(to.as_str()).expect("the port again");
@@ -587,9 +587,9 @@ mod tests {
         let server = server.workers(1).disable_signals().listen(listener).expect("listens").run();
         let handle = server.handle();
         actix_rt::spawn(server);
-        outbox.send(&to, letter(2));
+        outbox.send(&to, peer_message(2));
         // The first message is resent if the old process ended before it answered.
-        until(|| got.lock().expect("no panic").letters.len() >= 2).await;
+        until(|| got.lock().expect("no panic").envelopes.len() >= 2).await;
         assert_eq!(heard.all(), Vec::<String>::new());
         handle.stop(false).await;
     }
@@ -613,7 +613,7 @@ mod tests {
         assert_eq!(heard.all().len(), 2);
     }
 
-    fn letter(round: u64) -> Envelope {
+    fn peer_message(round: u64) -> Envelope {
         let address = Address::new("127.0.0.1:1");
         let from = Peer { voter: Voter::Replica(NodeId(1)), incarnation: Incarnation(1), address };
         let message = PeerMessage::Confirm { view: ViewNumber(1), round };
@@ -622,10 +622,10 @@ mod tests {
 
     #[test]
     fn a_bundle_is_a_list_of_letters_in_order() {
-        let letters: Vec<Envelope> = (0..200).map(letter).collect();
+        let envelopes: Vec<Envelope> = (0..200).map(peer_message).collect();
         let mut bundle = Bundle::default();
-        letters.iter().for_each(|letter| bundle.push(letter));
+        envelopes.iter().for_each(|envelope| bundle.push(envelope));
         let read: Vec<Envelope> = postcard::from_bytes(&bundle.body()).expect("a list");
-        assert_eq!(read, letters);
+        assert_eq!(read, envelopes);
     }
 }

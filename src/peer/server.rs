@@ -2,8 +2,8 @@
 //!
 //! | call | body | answer |
 //! | --- | --- | --- |
-//! | `POST /peer/v1/letters` | postcard, `Vec<Envelope>` | 204; replies are separate peer messages |
-//! | `GET /peer/v1/stream` | a web socket; each binary frame is a body of `letters` | none; a refusal closes it |
+//! | `POST /peer/v1/envelopes` | postcard, `Vec<Envelope>` | 204; replies are separate peer messages |
+//! | `GET /peer/v1/stream` | a web socket; each binary frame is a body of `envelopes` | none; a refusal closes it |
 //! | `POST /peer/v1/calls` | postcard, `CallRequest` | postcard, `CallReplies` |
 //! | `GET /peer/v1/leading?known=` | | postcard, `Leading` |
 //! | `GET /peer/v1/status` | | JSON, `NodeReport` |
@@ -45,7 +45,7 @@ use lockstep_actors::gateway::{CallRequest, DiskReport};
 use lockstep_protocol::feed::NoPosition;
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
-use lockstep_protocol::route::LetterRefused;
+use lockstep_protocol::route::EnvelopeRefused;
 use serde::{Deserialize, Serialize};
 use std::net::TcpListener;
 use std::path::Path;
@@ -104,7 +104,7 @@ pub enum PeerRefused {
     Position(#[from] NoPosition),
     /// The peer message was for another cluster, or from another version.
     #[error("{0}")]
-    Letter(#[from] LetterRefused),
+    Envelope(#[from] EnvelopeRefused),
     #[error("the body took longer than {BODY_TIMEOUT:?}")]
     BodyTimeout,
     /// The process is starting or stopping.
@@ -119,10 +119,10 @@ impl ResponseError for PeerRefused {
             Self::Version { .. } | Self::Older { .. } | Self::Malformed(_) | Self::Position(_) => {
                 StatusCode::BAD_REQUEST
             }
-            Self::Letter(LetterRefused::Version { .. } | LetterRefused::Malformed) => StatusCode::BAD_REQUEST,
+            Self::Envelope(EnvelopeRefused::Version { .. } | EnvelopeRefused::Malformed) => StatusCode::BAD_REQUEST,
             Self::BodyTimeout => StatusCode::REQUEST_TIMEOUT,
-            Self::Letter(LetterRefused::Cluster { .. }) => StatusCode::CONFLICT,
-            Self::Letter(LetterRefused::NoCluster) | Self::NotRunning => StatusCode::SERVICE_UNAVAILABLE,
+            Self::Envelope(EnvelopeRefused::Cluster { .. }) => StatusCode::CONFLICT,
+            Self::Envelope(EnvelopeRefused::NoCluster) | Self::NotRunning => StatusCode::SERVICE_UNAVAILABLE,
         }
     }
 }
@@ -207,7 +207,11 @@ async fn read(request: &HttpRequest, body: web::Payload) -> actix_web::Result<By
     timeout(BODY_TIMEOUT, body).await.unwrap_or_else(|_| Err(PeerRefused::BodyTimeout.into()))
 }
 
-async fn letters(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
+async fn envelopes(
+    api: web::Data<PeerApi>,
+    request: HttpRequest,
+    body: web::Payload,
+) -> actix_web::Result<HttpResponse> {
     if let Some(node) = api.node.get() {
         versions::hear_clock(node, request.headers());
     }
@@ -246,8 +250,8 @@ async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session
 }
 
 fn take_letters(api: &PeerApi, body: &[u8], version: u16) -> Result<(), PeerRefused> {
-    let letters: Vec<Envelope> = parse(body)?;
-    Ok(api.node()?.deliver_letters(letters, version)?)
+    let envelopes: Vec<Envelope> = parse(body)?;
+    Ok(api.node()?.deliver_envelopes(envelopes, version)?)
 }
 
 async fn calls(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
@@ -383,7 +387,7 @@ pub fn configure(config: &mut web::ServiceConfig) {
     config.app_data(web::PayloadConfig::new(BODY_BYTES_MAX)).service(
         web::scope("/peer/v1")
             .wrap(from_fn(authorised))
-            .route("/letters", web::post().to(letters))
+            .route("/letters", web::post().to(envelopes))
             .route("/stream", web::get().to(stream))
             .route("/calls", web::post().to(calls))
             .route("/leading", web::get().to(leading))

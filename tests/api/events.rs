@@ -6,7 +6,7 @@ use awc::BoxedSocket;
 use awc::ws::{Codec, Frame, Message};
 use futures_util::{SinkExt, StreamExt};
 use lockstep::api::web;
-use lockstep_protocol::feed::{Change, Event, Feed, Page, Position, Subject, Told};
+use lockstep_protocol::feed::{Change, Event, Feed, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{Answer, Found, UserName};
 use serde_json::{Value, json};
@@ -27,7 +27,7 @@ fn posted_after(index: u64, text: &str) -> Feed {
     let message = stored(Timestamp(ID.0 + index), text);
     let change = Change::MessagePosted { channel: channel_name(), is_first: false };
     let event = Event { at: message.id, user: UserName::new("ada").expect("a name"), change };
-    let told = vec![Told { id, event, subject: Subject::Message(message, Vec::new()) }];
+    let told = vec![FeedEvent { id, event, subject: Subject::Message(message, Vec::new()) }];
     Feed::Page(Page { told, views: Vec::new(), through: end(index + 1) })
 }
 

@@ -18,7 +18,7 @@ pub struct ChangeChannel {
 
 impl ChangeChannel {
     /// Whether the change needs an operator. An operator need not be a member.
-    fn is_of_operator(&self) -> bool {
+    fn needs_operator(&self) -> bool {
         matches!(*self.change, ChannelChange::Kept(_))
     }
 }
@@ -32,7 +32,7 @@ impl Operation for ChangeChannel {
     }
 
     fn right(&self) -> Right<'_> {
-        if self.is_of_operator() { Right::Secret } else { Right::Write }
+        if self.needs_operator() { Right::Secret } else { Right::Write }
     }
 
     fn channel(&self) -> Option<&ChannelName> {
@@ -40,7 +40,7 @@ impl Operation for ChangeChannel {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        if self.is_of_operator() {
+        if self.needs_operator() {
             channels::require_known(store, &self.channel)?;
         } else {
             conversations::require_visible(store, &self.channel, user)?;

@@ -3,7 +3,7 @@
 use super::Operation as _;
 use super::{
     AddPart, BeginFile, ChangeChannel, ChangeStar, CreateChannel, DeleteMessage, EditMessage, Expire, MarkRead, Post,
-    React, RemoveChannel, RichPost, Star, Unstar, With,
+    PostPart, React, RemoveChannel, RichPost, Star, Unstar,
 };
 use crate::files::FileInfo;
 use crate::names::{FileKind, FileName};
@@ -19,11 +19,11 @@ pub struct Scene<'a> {
     pub message: &'a dyn Fn(&mut Rng) -> Timestamp,
     /// The channel of an existing message.
     pub channel_of: &'a dyn Fn(Timestamp) -> Option<ChannelName>,
-    pub file: &'a dyn Fn(&mut Rng) -> Option<SomeFile>,
+    pub file: &'a dyn Fn(&mut Rng) -> Option<DrawnFile>,
 }
 
 /// An upload.
-pub struct SomeFile {
+pub struct DrawnFile {
     pub id: Timestamp,
     pub channel: ChannelName,
     /// Bytes stored so far.
@@ -69,17 +69,17 @@ impl Action {
 fn rich_post(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
     let mut post = Box::new(post(rng, scene)?);
     let with = match rng.u8(0..6) {
-        0 => With::Extras(Extras::new(&format!(r#"{{"n":{}}}"#, rng.u32(..))).ok()?),
+        0 => PostPart::Extras(Extras::new(&format!(r#"{{"n":{}}}"#, rng.u32(..))).ok()?),
         1 => {
             let file = (scene.file)(rng)?;
             post.channel = file.channel;
-            With::Files(vec![file.id])
+            PostPart::Files(vec![file.id])
         }
-        _ if rng.u8(0..3) == 0 => With::PostedAt(Timestamp(rng.u64(..1 << 50))),
+        _ if rng.u8(0..3) == 0 => PostPart::PostedAt(Timestamp(rng.u64(..1 << 50))),
         _ => {
             let to = (scene.message)(rng);
             post.channel = (scene.channel_of)(to).unwrap_or(post.channel);
-            With::Reply { to, is_shown: rng.u8(0..4) == 0 }
+            PostPart::Reply { to, is_shown: rng.u8(0..4) == 0 }
         }
     };
     Some(RichPost { post, with: vec![with] }.into())
@@ -92,8 +92,8 @@ fn post(rng: &mut Rng, scene: &Scene<'_>) -> Option<Post> {
 }
 
 fn change_channel(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
-    let kept_us = (rng.u8(0..4) > 0).then(|| rng.u64(0..2_000_000));
-    Some(ChangeChannel { channel: scene.channel.clone(), change: ChannelChange::Kept(kept_us).into() }.into())
+    let retention_us = (rng.u8(0..4) > 0).then(|| rng.u64(0..2_000_000));
+    Some(ChangeChannel { channel: scene.channel.clone(), change: ChannelChange::Kept(retention_us).into() }.into())
 }
 
 fn edit_message(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
@@ -120,7 +120,7 @@ fn begin_file(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
 }
 
 fn add_part(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
-    let SomeFile { id, received, rest, .. } = (scene.file)(rng)?;
+    let DrawnFile { id, received, rest, .. } = (scene.file)(rng)?;
     let bytes = if rng.bool() { rest } else { rng.u32(1..=rest.max(1)) };
     let part = (0..bytes).map(|_| rng.u8(..)).collect();
     let offset = if rng.u8(0..8) == 0 { 0 } else { received };

@@ -17,16 +17,16 @@ pub struct Imported {
     pub user: UserName,
     /// Its text. That of a deleted message is empty.
     pub text: Text,
-    pub with: Vec<ImportedWith>,
+    pub with: Vec<ImportedDetail>,
 }
 
 impl Imported {
     /// Roughly the size in the log.
     pub fn bytes(&self) -> usize {
-        let bytes = |with: &ImportedWith| match with {
-            ImportedWith::Extras(extras) => extras.as_str().len(),
-            ImportedWith::Reaction(_, users) | ImportedWith::Stars(users) => users.len() * USER_BYTES_MAX,
-            ImportedWith::Reply { .. } | ImportedWith::EditedAt(_) | ImportedWith::DeletedAt(_) => 0,
+        let bytes = |with: &ImportedDetail| match with {
+            ImportedDetail::Extras(extras) => extras.as_str().len(),
+            ImportedDetail::Reaction(_, users) | ImportedDetail::Stars(users) => users.len() * USER_BYTES_MAX,
+            ImportedDetail::Reply { .. } | ImportedDetail::EditedAt(_) | ImportedDetail::DeletedAt(_) => 0,
         };
         self.text.as_str().len() + self.with.iter().map(bytes).sum::<usize>()
     }
@@ -34,7 +34,7 @@ impl Imported {
 
 /// A part of an imported message beside its text. It is logged: new variants come at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum ImportedWith {
+pub enum ImportedDetail {
     /// It is a reply.
     Reply {
         /// When the first message of its thread was posted.

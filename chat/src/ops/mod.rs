@@ -53,7 +53,7 @@ pub use delete_message::DeleteMessage;
 pub use disable_user::DisableUser;
 pub use edit_message::EditMessage;
 pub use expire::Expire;
-pub use import::{Import, Imported, ImportedWith};
+pub use import::{Import, Imported, ImportedDetail};
 pub use import_file::{ImportFile, ImportedPart};
 pub use link_user::LinkUser;
 pub use mark_read::MarkRead;
@@ -64,7 +64,7 @@ pub use react::React;
 pub use remove_channel::RemoveChannel;
 pub use remove_member::RemoveMember;
 pub use revoke_token::RevokeToken;
-pub use rich_post::{RichPost, With};
+pub use rich_post::{PostPart, RichPost};
 pub use set_password::SetPassword;
 pub use star::Star;
 pub use unstar::Unstar;
@@ -264,7 +264,7 @@ impl Action {
 
     /// Whether the operation needs the cluster's secret.
     #[cfg(feature = "sim")]
-    pub fn is_of_operator(&self) -> bool {
+    pub fn needs_operator(&self) -> bool {
         self.right() == Right::Secret
     }
 

@@ -14,12 +14,12 @@ use serde::{Deserialize, Serialize};
 pub struct RichPost {
     /// Boxed to keep `Action` small.
     pub post: Box<Post>,
-    pub with: Vec<With>,
+    pub with: Vec<PostPart>,
 }
 
 /// An additional part of a message. Stored in the log: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum With {
+pub enum PostPart {
     /// The real time of posting, added by the primary. Ids only grow, so they stay ahead for a while after a clock was
     /// fast.
     PostedAt(Timestamp),
@@ -35,7 +35,7 @@ pub enum With {
     Files(Vec<Timestamp>),
 }
 
-impl With {
+impl PostPart {
     /// Whether the client sent it.
     fn is_sent(&self) -> bool {
         match self {
@@ -57,21 +57,23 @@ impl RichPost {
         let (place, mut resolved) = ((&self.post.channel, user), Resolved { thread: None, files: Vec::new() });
         for with in &self.with {
             match with {
-                With::Reply { to, is_shown } => resolved.thread = Some((threads::first(store, place, *to)?, *is_shown)),
-                With::Files(ids) => resolved.files = files::attachable(store, place, ids)?,
-                With::PostedAt(_) | With::Mentions(_) | With::Extras(_) => {}
+                PostPart::Reply { to, is_shown } => {
+                    resolved.thread = Some((threads::first(store, place, *to)?, *is_shown))
+                }
+                PostPart::Files(ids) => resolved.files = files::attachable(store, place, ids)?,
+                PostPart::PostedAt(_) | PostPart::Mentions(_) | PostPart::Extras(_) => {}
             }
         }
         Ok(resolved)
     }
 
     fn extras(&self) -> Option<&Extras> {
-        self.with.iter().find_map(|with| if let With::Extras(extras) = with { Some(extras) } else { None })
+        self.with.iter().find_map(|with| if let PostPart::Extras(extras) = with { Some(extras) } else { None })
     }
 
     /// The time of posting, if it differs from the id.
     pub fn posted_at(&self) -> Option<Timestamp> {
-        self.with.iter().find_map(|with| if let With::PostedAt(at) = with { Some(*at) } else { None })
+        self.with.iter().find_map(|with| if let PostPart::PostedAt(at) = with { Some(*at) } else { None })
     }
 }
 
@@ -132,7 +134,7 @@ impl Operation for RichPost {
             files::attach(context.store, context.at, &files)?;
             own.push(Note::Files(files));
         }
-        if let Some(With::Mentions(users)) = self.with.iter().find(|with| matches!(with, With::Mentions(_))) {
+        if let Some(PostPart::Mentions(users)) = self.with.iter().find(|with| matches!(with, PostPart::Mentions(_))) {
             unread::mention(context.store, (channel, context.at), context.user, users)?;
         }
         notes::put(context.store, channel, context.at, own);

@@ -66,7 +66,7 @@ impl Shared {
 
 /// An operation to send.
 #[derive(Clone, Copy, Debug)]
-enum Wish {
+enum Task {
     Post(PostName),
     History { channel: usize, known: Known },
     Message(Place),
@@ -74,7 +74,7 @@ enum Wish {
 }
 
 /// The outcome of an operation.
-enum Told {
+enum Judged {
     Done,
     /// The operation never took effect.
     Refused {
@@ -123,17 +123,17 @@ impl Client {
 
     /// Runs one operation. After an error, returns how long to pause.
     async fn once(&mut self, kind: Kind, due: Instant) -> Option<Duration> {
-        let Some(wish) = self.wish(kind) else {
+        let Some(task) = self.task(kind) else {
             self.shared.tally.borrow_mut().failed(due, Instant::now(), "nothing to read yet".to_owned());
             return Some(PAUSE);
         };
         let Self { shared, number, connection, socket, encoder, text, .. } = self;
         let key = fresh_key();
         let gateway = &shared.gateways[connection.place()];
-        let request = encode(shared, encoder, text, gateway, &wish, &key);
+        let request = encode(shared, encoder, text, gateway, &task, &key);
         let sent = Instant::now();
         shared.tally.borrow_mut().sent(due, sent);
-        if let Wish::Post(post) = wish {
+        if let Task::Post(post) = task {
             shared.followers.sent(post, due);
         }
         let body;
@@ -149,19 +149,19 @@ impl Client {
             },
         };
         let done = Instant::now();
-        let told = judge(shared, *number, &wish, answered);
-        note(shared, *number, &wish, &told);
+        let told = judge(shared, *number, &task, answered);
+        note(shared, *number, &task, &told);
         let mut tally = shared.tally.borrow_mut();
         match told {
-            Told::Done => {
+            Judged::Done => {
                 tally.done(kind, due, done);
                 None
             }
-            Told::Refused { why, pause } | Told::Doubtful { why, pause } => {
+            Judged::Refused { why, pause } | Judged::Doubtful { why, pause } => {
                 tally.failed(due, done, why);
                 Some(pause)
             }
-            Told::Violation(violation) => {
+            Judged::Violation(violation) => {
                 tally.failed(due, done, "wrong answer".to_owned());
                 tally.violations.add(gateway.name(), &violation);
                 Some(PAUSE)
@@ -169,18 +169,18 @@ impl Client {
         }
     }
 
-    fn wish(&mut self, kind: Kind) -> Option<Wish> {
+    fn task(&mut self, kind: Kind) -> Option<Task> {
         let mut ledger = self.shared.ledger.borrow_mut();
-        let star = |picked: Option<Place>| picked.map(|place| Wish::Star { place, star: true });
+        let star = |picked: Option<Place>| picked.map(|place| Task::Star { place, star: true });
         match kind {
-            Kind::Post => Some(Wish::Post(ledger.begin_post(self.number))),
+            Kind::Post => Some(Task::Post(ledger.begin_post(self.number))),
             Kind::History => {
                 let channel = self.random.usize(..ledger.channels());
-                Some(Wish::History { channel, known: ledger.known(channel) })
+                Some(Task::History { channel, known: ledger.known(channel) })
             }
-            Kind::Message => ledger.pick(&mut self.random).map(Wish::Message),
+            Kind::Message => ledger.pick(&mut self.random).map(Task::Message),
             Kind::Star => match ledger.starred(self.number) {
-                Some(place) => Some(Wish::Star { place, star: false }),
+                Some(place) => Some(Task::Star { place, star: false }),
                 // Two clients that share a user must not star the same message.
                 None if self.shared.expected.callers.are_shared() => {
                     star(ledger.pick_of(self.number, &mut self.random))
@@ -196,93 +196,93 @@ fn encode<'a>(
     encoder: &'a mut Encoder,
     text: &mut Vec<u8>,
     gateway: &Gateway,
-    wish: &Wish,
+    task: &Task,
     key: &str,
 ) -> &'a [u8] {
     let expected = &shared.expected;
-    match wish {
-        Wish::Post(post) => {
+    match task {
+        Task::Post(post) => {
             let channel = &expected.channels[shared.ledger.borrow().channel_of(*post)];
             text.clear();
             expected.texts.write(*post, text);
             encoder.post(gateway, format_args!("/v1/channels/{channel}/messages"), key, text)
         }
-        Wish::History { channel, .. } => {
+        Task::History { channel, .. } => {
             let (channel, limit) = (&expected.channels[*channel], answer::HISTORY_LIMIT);
             encoder.get(gateway, format_args!("/v1/channels/{channel}/messages?limit={limit}"))
         }
-        Wish::Message(place) => encoder.get(gateway, format_args!("/v1/messages/{}", place.id)),
-        Wish::Star { place, star } => {
+        Task::Message(place) => encoder.get(gateway, format_args!("/v1/messages/{}", place.id)),
+        Task::Star { place, star } => {
             let method = if *star { "PUT" } else { "DELETE" };
             encoder.write(method, gateway, format_args!("/v1/messages/{}/star", place.id), key)
         }
     }
 }
 
-fn judge(shared: &Shared, client: u32, wish: &Wish, answered: Result<Answer<'_>, Trouble>) -> Told {
+fn judge(shared: &Shared, client: u32, task: &Task, answered: Result<Answer<'_>, Trouble>) -> Judged {
     let answer = match answered {
         Ok(answer) => answer,
-        Err(trouble @ Trouble::NotSent) => return Told::Refused { why: trouble.to_string(), pause: PAUSE },
+        Err(trouble @ Trouble::NotSent) => return Judged::Refused { why: trouble.to_string(), pause: PAUSE },
         Err(trouble @ (Trouble::Lost | Trouble::Late | Trouble::Malformed(_))) => {
-            return Told::Doubtful { why: trouble.to_string(), pause: PAUSE };
+            return Judged::Doubtful { why: trouble.to_string(), pause: PAUSE };
         }
     };
-    if answer.status == expected_status(wish) {
-        return read(shared, client, wish, answer.body).map_or_else(Told::Violation, |()| Told::Done);
+    if answer.status == expected_status(task) {
+        return read(shared, client, task, answer.body).map_or_else(Judged::Violation, |()| Judged::Done);
     }
-    refused(wish, &answer)
+    refused(task, &answer)
 }
 
-fn expected_status(wish: &Wish) -> u16 {
-    match wish {
-        Wish::Post(_) => 201,
-        Wish::History { .. } | Wish::Message(_) | Wish::Star { .. } => 200,
+fn expected_status(task: &Task) -> u16 {
+    match task {
+        Task::Post(_) => 201,
+        Task::History { .. } | Task::Message(_) | Task::Star { .. } => 200,
     }
 }
 
-fn refused(wish: &Wish, answer: &Answer<'_>) -> Told {
+fn refused(task: &Task, answer: &Answer<'_>) -> Judged {
     let code = answer::code(answer.body);
     let why = format!("{} {code}", answer.status).trim_end().to_owned();
     let pause = answer.retry_after_s.map_or(PAUSE, |seconds| Duration::from_secs(seconds.min(PAUSE_S_MAX)));
-    match (answer.status, wish) {
+    match (answer.status, task) {
         // Clients only ask for messages and channels that were acknowledged.
-        (404, Wish::Message(place) | Wish::Star { place, .. }) => {
-            Told::Violation(Violation::NotFound { id: place.id, code: code.to_owned() })
+        (404, Task::Message(place) | Task::Star { place, .. }) => {
+            Judged::Violation(Violation::NotFound { id: place.id, code: code.to_owned() })
         }
-        (404, Wish::History { known, .. }) => {
-            Told::Violation(Violation::NotFound { id: known.newest, code: code.to_owned() })
+        (404, Task::History { known, .. }) => {
+            Judged::Violation(Violation::NotFound { id: known.newest, code: code.to_owned() })
         }
-        (400..=499 | 503, _) => Told::Refused { why, pause },
-        _ => Told::Doubtful { why, pause },
+        (400..=499 | 503, _) => Judged::Refused { why, pause },
+        _ => Judged::Doubtful { why, pause },
     }
 }
 
 /// Checks a successful answer. Records a post as acknowledged.
-fn read(shared: &Shared, client: u32, wish: &Wish, body: &[u8]) -> Result<(), Violation> {
+fn read(shared: &Shared, client: u32, task: &Task, body: &[u8]) -> Result<(), Violation> {
     let mut ledger = shared.ledger.borrow_mut();
     let expected = &shared.expected;
-    match wish {
-        Wish::Post(post) => {
+    match task {
+        Task::Post(post) => {
             let id = expected.posted(&ledger, *post, body)?;
             ledger.acknowledge(*post, id)
         }
-        Wish::History { channel, known } => expected.history(&ledger, *channel, *known, body),
-        Wish::Message(place) => expected.message(&ledger, *place, body),
-        Wish::Star { place, star } => expected.starred(&ledger, *place, client, *star, body),
+        Task::History { channel, known } => expected.history(&ledger, *channel, *known, body),
+        Task::Message(place) => expected.message(&ledger, *place, body),
+        Task::Star { place, star } => expected.starred(&ledger, *place, client, *star, body),
     }
 }
 
 /// Records the outcome in the ledger.
-fn note(shared: &Shared, client: u32, wish: &Wish, told: &Told) {
+fn note(shared: &Shared, client: u32, task: &Task, told: &Judged) {
     let mut ledger = shared.ledger.borrow_mut();
-    match (wish, told) {
-        (Wish::Post(post), Told::Refused { .. }) => ledger.refuse(*post),
-        (Wish::Star { place, star }, Told::Done) => ledger.star(client, *place, *star),
-        (Wish::Star { place, .. }, Told::Doubtful { .. } | Told::Violation(_)) => ledger.doubt_star(client, *place),
+    match (task, told) {
+        (Task::Post(post), Judged::Refused { .. }) => ledger.refuse(*post),
+        (Task::Star { place, star }, Judged::Done) => ledger.star(client, *place, *star),
+        (Task::Star { place, .. }, Judged::Doubtful { .. } | Judged::Violation(_)) => ledger.doubt_star(client, *place),
         // A post is in doubt from the start, and `read` has already recorded a success.
-        (Wish::Post(_), Told::Done | Told::Doubtful { .. } | Told::Violation(_))
-        | (Wish::Star { .. }, Told::Refused { .. })
-        | (Wish::History { .. } | Wish::Message(_), _) => {}
+        (Task::Post(_), Judged::Done | Judged::Doubtful { .. } | Judged::Violation(_))
+        | (Task::Star { .. }, Judged::Refused { .. })
+        | (Task::History { .. } | Task::Message(_), _) => {}
     }
 }
 
@@ -312,13 +312,13 @@ mod tests {
 
     const PLACE: Place = Place { post: PostName { writer: 0, number: 0 }, id: Timestamp(5) };
 
-    fn wishes(shared: &Shared) -> [Wish; 4] {
+    fn wishes(shared: &Shared) -> [Task; 4] {
         let mut ledger = shared.ledger.borrow_mut();
         [
-            Wish::Post(ledger.begin_post(0)),
-            Wish::History { channel: 0, known: ledger.known(0) },
-            Wish::Message(PLACE),
-            Wish::Star { place: PLACE, star: true },
+            Task::Post(ledger.begin_post(0)),
+            Task::History { channel: 0, known: ledger.known(0) },
+            Task::Message(PLACE),
+            Task::Star { place: PLACE, star: true },
         ]
     }
 
@@ -329,15 +329,15 @@ mod tests {
     #[test]
     fn an_error_is_never_taken_for_something_done() {
         let shared = shared();
-        for wish in wishes(&shared) {
+        for task in wishes(&shared) {
             for status in [200, 201, 204, 301, 400, 404, 408, 409, 422, 429, 500, 503, 504] {
                 let (status, body) = answer(status, "x");
                 let answered = Answer { status, retry_after_s: None, receipt: (None, None), body: body.as_bytes() };
-                let told = judge(&shared, 0, &wish, Ok(answered));
-                assert!(!matches!(told, Told::Done), "{wish:?} and {status}");
+                let told = judge(&shared, 0, &task, Ok(answered));
+                assert!(!matches!(told, Judged::Done), "{task:?} and {status}");
             }
             for trouble in [Trouble::NotSent, Trouble::Lost, Trouble::Late] {
-                assert!(!matches!(judge(&shared, 0, &wish, Err(trouble)), Told::Done), "{wish:?} and {trouble}");
+                assert!(!matches!(judge(&shared, 0, &task, Err(trouble)), Judged::Done), "{task:?} and {trouble}");
             }
         }
     }
@@ -345,15 +345,15 @@ mod tests {
     /// The state of a post in the ledger after this answer.
     fn fate_after(answered: Result<(u16, String), Trouble>) -> Option<Fate> {
         let shared = shared();
-        let [wish, ..] = wishes(&shared);
+        let [task, ..] = wishes(&shared);
         let answered = match &answered {
             Ok((status, body)) => {
                 Ok(Answer { status: *status, retry_after_s: None, receipt: (None, None), body: body.as_bytes() })
             }
             Err(trouble) => Err(*trouble),
         };
-        let told = judge(&shared, 0, &wish, answered);
-        note(&shared, 0, &wish, &told);
+        let told = judge(&shared, 0, &task, answered);
+        note(&shared, 0, &task, &told);
         shared.ledger.borrow().fate(PostName { writer: 0, number: 1 })
     }
 
@@ -376,10 +376,10 @@ mod tests {
     fn a_404_for_an_acknowledged_message_is_a_violation() {
         let shared = shared();
         let [_, history, message, star] = wishes(&shared);
-        for wish in [history, message, star] {
+        for task in [history, message, star] {
             let (status, body) = answer(404, "message_not_found");
             let answered = Answer { status, retry_after_s: None, receipt: (None, None), body: body.as_bytes() };
-            let Told::Violation(violation) = judge(&shared, 0, &wish, Ok(answered)) else { panic!("{wish:?}") };
+            let Judged::Violation(violation) = judge(&shared, 0, &task, Ok(answered)) else { panic!("{task:?}") };
             assert_eq!(violation, Violation::NotFound { id: Timestamp(5), code: "message_not_found".into() });
         }
     }
@@ -391,7 +391,7 @@ mod tests {
         let (_, body) = answer(503, "no_primary");
         for (retry_after_s, expected) in [(Some(3), Duration::from_secs(3)), (None, PAUSE)] {
             let answered = Answer { status: 503, retry_after_s, receipt: (None, None), body: body.as_bytes() };
-            let Told::Refused { why, pause } = judge(&shared, 0, &post, Ok(answered)) else { panic!("refused") };
+            let Judged::Refused { why, pause } = judge(&shared, 0, &post, Ok(answered)) else { panic!("refused") };
             assert_eq!((why.as_str(), pause), ("503 no_primary", expected));
         }
     }

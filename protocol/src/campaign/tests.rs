@@ -4,7 +4,7 @@ use super::*;
 use crate::change::{Fault, Leave, Reason, Sign, Suspicion};
 use crate::ids::NodeId;
 use crate::message::BallotAnswer;
-use crate::testing::{all_letters, at, node, notes, observed, setup, suspicion, view, witness};
+use crate::testing::{all_sent, at, node, notes, observed, setup, suspicion, view, witness};
 
 /// Node 3 in view 1 of {1, 2, 3} and w1, w2.
 fn machine() -> Campaign {
@@ -54,15 +54,15 @@ fn accepted(campaign: &mut Campaign, from: &Peer) -> Effects {
 }
 
 fn addressed(effects: &Effects) -> Vec<String> {
-    all_letters(effects).into_iter().map(|(to, _)| to).collect()
+    all_sent(effects).into_iter().map(|(to, _)| to).collect()
 }
 
 fn proposal(effects: &Effects) -> View {
-    let letter = |(_, message)| match message {
+    let peer_message = |(_, message)| match message {
         PeerMessage::Accept { proposal, .. } => Some(proposal),
         _ => None,
     };
-    all_letters(effects).into_iter().find_map(letter).expect("a proposal")
+    all_sent(effects).into_iter().find_map(peer_message).expect("a proposal")
 }
 
 /// Runs a primary's campaign until it asks the other voters for promises.
@@ -78,7 +78,7 @@ fn r13_a_trial_that_nobody_supports_changes_nothing() {
     let mut campaign = machine();
     assert_eq!(addressed(&stand(&mut campaign)), ["1", "2", "3", "w1", "w2"]);
     for from in [node(1), node(2), witness(1), witness(2)] {
-        assert!(all_letters(&trial_answer(&mut campaign, &from, false)).is_empty());
+        assert!(all_sent(&trial_answer(&mut campaign, &from, false)).is_empty());
     }
     let effects = trial_answer(&mut campaign, &node(3), true);
     let [Note::CampaignFailed { no_quorum, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
@@ -119,7 +119,7 @@ fn r13_the_own_answer_to_the_trial_is_awaited_so_that_no_ballot_is_used_twice() 
         Input::Peer(node(3), PeerMessage::TrialAnswer { view: V1, campaign: 1, willing: true, promised, sign: None });
     let effects = campaign.step(at(1), answer);
     let ballot = Ballot { round: 9, node: NodeId(3) };
-    assert_eq!(all_letters(&effects), [("3".to_owned(), PeerMessage::Promise { view: V1, ballot })]);
+    assert_eq!(all_sent(&effects), [("3".to_owned(), PeerMessage::Promise { view: V1, ballot })]);
 }
 
 #[test]
@@ -210,7 +210,7 @@ fn r14_d10_it_accepts_itself_durably_before_it_asks_the_others() {
     let effects = accepted(&mut campaign, &witness(2));
     assert!(matches!(&notes(&effects)[..], [Note::Learnt { view }] if view.number == ViewNumber(2)));
     let victory = |(_, message): &(String, PeerMessage)| matches!(message, PeerMessage::Victory { .. });
-    assert!(all_letters(&effects).iter().all(victory));
+    assert!(all_sent(&effects).iter().all(victory));
     assert_eq!(addressed(&effects), ["1", "2", "w1", "w2"], "who is left out hears it too");
 }
 

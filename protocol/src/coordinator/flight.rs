@@ -91,7 +91,7 @@ impl Flight {
     }
 
     /// The peer message of this stage. `None` while the entry waits for locks.
-    pub fn letter(&self, view: ViewNumber, commit_index: Index) -> Option<PeerMessage> {
+    pub fn peer_message(&self, view: ViewNumber, commit_index: Index) -> Option<PeerMessage> {
         let (attempt, index) = (self.attempt, self.entry.index);
         match self.stage {
             Stage::Locking => None,

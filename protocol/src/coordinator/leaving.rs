@@ -19,7 +19,7 @@ use crate::member::Members;
 use crate::message::PeerMessage;
 use crate::operation::{Answer, OperationError};
 use crate::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};
-use crate::version::Speakers;
+use crate::version::KnownVersions;
 use crate::view::View;
 use std::collections::BTreeSet;
 
@@ -114,7 +114,7 @@ impl Coordinator {
         match call {
             OperatorCall::Remove { voter } => self.on_remove(now, request, voter, out),
             OperatorCall::Drain { on } => self.on_drain(now, request, on, out),
-            OperatorCall::Upgrade => self.on_upgrade(now, Some(request), &Speakers::new(), out),
+            OperatorCall::Upgrade => self.on_upgrade(now, Some(request), &KnownVersions::new(), out),
         }
     }
 

@@ -50,9 +50,9 @@ impl Coordinator {
     /// Sends the stage's message to every replica that has not answered, including this node.
     fn send_stage(&self, flight: &Flight, out: &mut Effects) {
         let Some(view) = &self.view else { return };
-        let Some(letter) = flight.letter(view.number, self.end.0) else { return };
+        let Some(peer_message) = flight.peer_message(view.number, self.end.0) else { return };
         for (_, seat) in view.replicas.iter().filter(|(id, _)| !flight.heard.contains(id)) {
-            out.send(&seat.address, letter.clone());
+            out.send(&seat.address, peer_message.clone());
         }
     }
 
@@ -141,11 +141,12 @@ impl Coordinator {
         }
         for (attempt, entry) in missing {
             let commit_index = entry.index.before();
-            let letter = PeerMessage::Prepare { view: view.number, attempt, entry, commit_index };
-            out.send(&seat.address, letter);
+            let peer_message = PeerMessage::Prepare { view: view.number, attempt, entry, commit_index };
+            out.send(&seat.address, peer_message);
         }
-        if let Some(letter) = self.flight.as_ref().and_then(|flight| flight.letter(view.number, self.end.0)) {
-            out.send(&seat.address, letter);
+        if let Some(peer_message) = self.flight.as_ref().and_then(|flight| flight.peer_message(view.number, self.end.0))
+        {
+            out.send(&seat.address, peer_message);
         }
     }
 

@@ -14,7 +14,7 @@ use crate::machine::Effect;
 use crate::message::{PeerMessage, Refusal};
 use crate::operation::{Action, ChannelName, CreateChannel, KeyOwner, Message, Post, Star};
 use crate::status::{NodeStatus, Role};
-use crate::testing::{all_letters, at, entry, letters, node, notes, observed, post, requests, setup, view};
+use crate::testing::{all_sent, at, entry, node, notes, observed, post, requests, sent_to, setup, view};
 
 /// Node 3 as the primary of `view`.
 struct Primary {
@@ -31,15 +31,15 @@ fn answers(effects: &Effects) -> Vec<(RequestId, Answer)> {
 }
 
 fn prepares(effects: &Effects) -> Vec<(String, Attempt, Arc<Entry>)> {
-    let letter = |(to, message)| match message {
+    let peer_message = |(to, message)| match message {
         PeerMessage::Prepare { attempt, entry, .. } => Some((to, attempt, entry)),
         _ => None,
     };
-    all_letters(effects).into_iter().filter_map(letter).collect()
+    all_sent(effects).into_iter().filter_map(peer_message).collect()
 }
 
 fn commits(effects: &Effects) -> usize {
-    all_letters(effects).iter().filter(|(_, message)| matches!(message, PeerMessage::Commit { .. })).count()
+    all_sent(effects).iter().filter(|(_, message)| matches!(message, PeerMessage::Commit { .. })).count()
 }
 
 impl Primary {
@@ -685,7 +685,7 @@ fn a_lost_prepare_is_sent_again_to_replicas_that_have_not_voted() {
     let _ = primary.submit(1, post("a"));
     let _ = primary.vote(1, None);
     let effects = primary.machine.tick(at(10 + setup(&node(3)).timing.resend_ms));
-    assert!(letters(&effects, &node(1)).is_empty());
+    assert!(sent_to(&effects, &node(1)).is_empty());
     assert_eq!(prepares(&effects).len(), 2);
 }
 
@@ -697,7 +697,7 @@ fn r4_a_prepare_that_may_be_on_its_way_is_not_sent_again_and_again() {
     let _ = primary.submit(1, post("a"));
     let timing = setup(&node(3)).timing;
     let ticks = (1..timing.vote_timeout_ms / 10).map(|n| primary.machine.tick(at(10 + n * 10)));
-    let again: Vec<usize> = ticks.map(|effects| letters(&effects, &node(1)).len()).collect();
+    let again: Vec<usize> = ticks.map(|effects| sent_to(&effects, &node(1)).len()).collect();
     assert_eq!(again.iter().sum::<usize>(), 5, "{again:?}");
 }
 

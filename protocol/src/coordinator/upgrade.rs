@@ -11,7 +11,7 @@ use crate::log::Batch;
 use crate::machine::{Effects, Note};
 use crate::operation::{Answer, OperationError};
 use crate::operator::{OperatorAnswer, OperatorRefusal};
-use crate::version::{FIRST, NEWEST, Speakers};
+use crate::version::{FIRST, KnownVersions, NEWEST};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug)]
@@ -55,7 +55,7 @@ impl Upgrade {
 impl Coordinator {
     /// The processes that do not know the next version, each with its own version. `None` means not heard from
     /// recently.
-    fn behind(&self, speakers: &Speakers) -> BTreeMap<String, Option<u16>> {
+    fn behind(&self, speakers: &KnownVersions) -> BTreeMap<String, Option<u16>> {
         let members =
             self.leaving.members.iter().filter(|member| !member.removed).map(|member| member.peer.voter.clone());
         let listed = self.view.iter().flat_map(|view| view.voters()).map(|peer| peer.voter);
@@ -66,7 +66,13 @@ impl Coordinator {
     }
 
     /// Raises the version, or says why not. Without a request, this node is about to found a cluster.
-    pub(super) fn on_upgrade(&mut self, now: Now, request: Option<RequestId>, speakers: &Speakers, out: &mut Effects) {
+    pub(super) fn on_upgrade(
+        &mut self,
+        now: Now,
+        request: Option<RequestId>,
+        speakers: &KnownVersions,
+        out: &mut Effects,
+    ) {
         let Some(request) = request else {
             self.upgrade.founding = self.view.is_none() && self.behind(speakers).is_empty();
             return;

@@ -1,7 +1,7 @@
 //! R-12, its five rules.
 
 use super::*;
-use crate::testing::{all_letters, at, letters, node, notes, observed, setup, view, witness};
+use crate::testing::{all_sent, at, node, notes, observed, sent_to, setup, view, witness};
 
 const V1: ViewNumber = ViewNumber(1);
 
@@ -27,7 +27,7 @@ fn alive(from: u32, can_lead: bool) -> Input {
 #[test]
 fn r12_1_every_higher_replica_is_asked() {
     let mut election = machine(2);
-    let asked: Vec<String> = all_letters(&suspect(&mut election)).into_iter().map(|(to, _)| to).collect();
+    let asked: Vec<String> = all_sent(&suspect(&mut election)).into_iter().map(|(to, _)| to).collect();
     assert_eq!(asked, ["3", "4"]);
 }
 
@@ -63,7 +63,7 @@ fn r12_3_an_alive_is_given_time_for_its_victory() {
     let until = 2 + setup(&node(2)).timing.election_victory_timeout_ms;
     assert_eq!(election.deadline(), Some(Millis(until)));
     let again = election.tick(at(until));
-    assert_eq!(letters(&again, &node(3)).len(), 1, "then it begins again");
+    assert_eq!(sent_to(&again, &node(3)).len(), 1, "then it begins again");
 }
 
 #[test]
@@ -71,14 +71,14 @@ fn r12_4_a_lower_one_gets_alive_and_an_election_begins() {
     let mut election = machine(3);
     let from_lower = Input::Peer(node(1), PeerMessage::Election { view: view(1, 4, &[1, 2, 3, 4], 0) });
     let effects = election.step(at(1), from_lower.clone());
-    assert_eq!(letters(&effects, &node(1)), [PeerMessage::Alive { view: V1, can_lead: true }]);
-    assert_eq!(letters(&effects, &node(4)).len(), 1);
+    assert_eq!(sent_to(&effects, &node(1)), [PeerMessage::Alive { view: V1, can_lead: true }]);
+    assert_eq!(sent_to(&effects, &node(4)).len(), 1);
     let _ = election.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 3, &[1, 2, 3], 0)) }));
     let _ = election.step(at(1), Input::Note(Note::Serving { view: ViewNumber(2) }));
     let known = view(2, 3, &[1, 2, 3], 0);
     let effects = election.step(at(2), Input::Peer(node(1), PeerMessage::Election { view: known.clone() }));
     assert_eq!(
-        all_letters(&effects),
+        all_sent(&effects),
         [("1".to_owned(), PeerMessage::Victory { view: known, decision: None })],
         "it serves"
     );
@@ -98,7 +98,7 @@ fn r12_4_d12_a_node_that_reached_no_quorum_cannot_lead_for_a_while() {
     let can_lead = |election: &mut Election, ms| {
         let effects =
             election.step(at(ms), Input::Peer(node(1), PeerMessage::Election { view: view(1, 4, &[1, 2, 3, 4], 0) }));
-        matches!(letters(&effects, &node(1))[..], [PeerMessage::Alive { can_lead: true, .. }])
+        matches!(sent_to(&effects, &node(1))[..], [PeerMessage::Alive { can_lead: true, .. }])
     };
     assert!(!can_lead(&mut election, 11));
     assert!(!can_lead(&mut election, 9 + stands_back_ms()));
@@ -119,13 +119,13 @@ fn r12_5_d13_a_higher_one_takes_over_only_when_it_reaches_everyone_and_once_per_
     let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 2, &[1, 2, 3], 1)) }));
     let timing = setup(&node(3)).timing;
     let due = timing.election_victory_timeout_ms;
-    let asked: Vec<String> = all_letters(&election.tick(at(due))).into_iter().map(|(to, _)| to).collect();
+    let asked: Vec<String> = all_sent(&election.tick(at(due))).into_iter().map(|(to, _)| to).collect();
     assert_eq!(asked, ["1", "2", "w1"]);
     let reached = |from| Input::Peer(from, PeerMessage::ViewIs { view: view(1, 1, &[1], 0) });
     assert!(election.step(at(due), reached(node(2))).as_slice().is_empty(), "1 is not reached");
     assert!(election.step(at(due), reached(node(1))).as_slice().is_empty(), "nor is w1, whom it would set offline");
     let effects = election.step(at(due), reached(witness(1)));
-    assert_eq!(letters(&effects, &node(2)), [PeerMessage::TakeOver { view: V1 }]);
+    assert_eq!(sent_to(&effects, &node(2)), [PeerMessage::TakeOver { view: V1 }]);
     assert!(election.step(at(due), reached(node(1))).as_slice().is_empty());
     assert_eq!(election.deadline(), Some(Millis(due + timing.takeover_backoff_ms)));
 }
@@ -168,7 +168,7 @@ fn r12_4_a_primary_that_still_finishes_its_log_does_not_campaign_against_itself(
     let known = view(1, 3, &[1, 2, 3], 0);
     let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(known.clone()) }));
     let effects = election.step(at(1), Input::Peer(node(1), PeerMessage::Election { view: known.clone() }));
-    assert_eq!(all_letters(&effects), [("1".to_owned(), PeerMessage::Victory { view: known, decision: None })]);
+    assert_eq!(all_sent(&effects), [("1".to_owned(), PeerMessage::Victory { view: known, decision: None })]);
     assert!(notes(&effects).is_empty());
 }
 

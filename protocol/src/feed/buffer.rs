@@ -5,7 +5,7 @@
 //! - The buffer appends only events that follow its end.
 
 use super::read::view_at;
-use super::{Feed, Page, Position, Told};
+use super::{Feed, FeedEvent, Page, Position};
 use crate::ids::{Index, Millis, ViewNumber};
 use std::collections::VecDeque;
 
@@ -86,7 +86,7 @@ impl<T> Buffer<T> {
     }
 
     /// Handles the answer of a data node. `form` converts an event to its buffered form, and returns its size in bytes.
-    pub fn hear(&mut self, now: Millis, feed: Feed, mut form: impl FnMut(Told) -> (T, usize)) -> Heard {
+    pub fn hear(&mut self, now: Millis, feed: Feed, mut form: impl FnMut(FeedEvent) -> (T, usize)) -> Heard {
         match feed {
             Feed::Page(page) if self.wants().is_none() => {
                 self.begin(page.through);

@@ -1,6 +1,6 @@
 //! Reads the events after a position from the store of a data node.
 
-use super::{Feed, Page, Position, Told};
+use super::{Feed, FeedEvent, Page, Position};
 use crate::ids::{Index, ViewNumber};
 use crate::storage::is_half_installed;
 use crate::store::{self, events};
@@ -59,7 +59,7 @@ fn told<K: ReadKv>(
     after: Position,
     views: &[(Index, ViewNumber)],
     bytes_max: usize,
-) -> Result<(Vec<Told>, Option<Position>), TableError> {
+) -> Result<(Vec<FeedEvent>, Option<Position>), TableError> {
     let (mut found, mut is_all): (Vec<(Position, Event)>, bool) = (Vec::new(), true);
     events::walk(kv, after.index, &mut |index, events| {
         if found.len() >= EVENTS_MAX {
@@ -79,7 +79,7 @@ fn told<K: ReadKv>(
         }
         last = Some(id);
         let Some(subject) = subjects.read(&event)? else { continue };
-        let next = Told { id, event, subject };
+        let next = FeedEvent { id, event, subject };
         bytes += next.bytes();
         told.push(next);
     }

@@ -1,7 +1,7 @@
 //! Tests of event positions at data nodes, gateways and clients.
 
 use super::buffer::{Buffer, BufferLimits, Heard};
-use super::{Change, Feed, Follower, NoPosition, Page, Position, Step, Subject, Told, read};
+use super::{Change, Feed, FeedEvent, Follower, NoPosition, Page, Position, Step, Subject, read};
 use crate::ids::{Index, Millis, Timestamp, ViewNumber};
 use crate::log::Batch;
 use crate::operation::{Action, CreateChannel, Operation, Star, Unstar};
@@ -170,7 +170,7 @@ fn filled(bench: &Bench, limits: BufferLimits) -> Buffer<String> {
 }
 
 fn hear(buffer: &mut Buffer<String>, now: u64, feed: Feed) -> Heard {
-    buffer.hear(Millis(now), feed, |told: Told| (told.id.to_string(), 100))
+    buffer.hear(Millis(now), feed, |told: FeedEvent| (told.id.to_string(), 100))
 }
 
 /// Returns the events that the follower gets, and the step after them.

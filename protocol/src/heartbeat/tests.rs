@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::ids::ViewNumber;
-use crate::testing::{all_letters, at, letters, node, notes, observed, setup, view, witness};
+use crate::testing::{all_sent, at, node, notes, observed, sent_to, setup, view, witness};
 
 const V1: ViewNumber = ViewNumber(1);
 
@@ -25,16 +25,16 @@ fn suspicion(effects: &Effects) -> bool {
 fn r11_replicas_and_witnesses_beat_and_watch_from_the_view_on() {
     for me in [node(1), witness(1)] {
         let (mut heartbeats, effects) = machine(&me);
-        assert!(matches!(letters(&effects, &node(3))[..], [PeerMessage::Heartbeat { beat: 1, .. }]));
+        assert!(matches!(sent_to(&effects, &node(3))[..], [PeerMessage::Heartbeat { beat: 1, .. }]));
         assert!(effects.as_slice().contains(&Effect::Watch(Some(node(3).address))));
         let interval = setup(&me).timing.heartbeat_interval_ms;
         let next = heartbeats.tick(at(interval));
-        assert!(matches!(letters(&next, &node(3))[..], [PeerMessage::Heartbeat { beat: 2, .. }]));
-        assert!(all_letters(&heartbeats.tick(at(interval + 1))).is_empty(), "once an interval");
+        assert!(matches!(sent_to(&next, &node(3))[..], [PeerMessage::Heartbeat { beat: 2, .. }]));
+        assert!(all_sent(&heartbeats.tick(at(interval + 1))).is_empty(), "once an interval");
     }
     let (mut primary, effects) = machine(&node(3));
-    assert!(all_letters(&effects).is_empty() && effects.as_slice().contains(&Effect::Watch(None)));
-    assert!(all_letters(&primary.tick(at(setup(&node(3)).timing.heartbeat_interval_ms))).is_empty());
+    assert!(all_sent(&effects).is_empty() && effects.as_slice().contains(&Effect::Watch(None)));
+    assert!(all_sent(&primary.tick(at(setup(&node(3)).timing.heartbeat_interval_ms))).is_empty());
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn r10_a_former_primary_answers_not_primary_and_suspects_itself() {
         )
     };
     let leads = |effects: &Effects| {
-        matches!(letters(effects, &node(1))[..], [PeerMessage::HeartbeatAnswer { beat: 7, serving: Some(_), .. }])
+        matches!(sent_to(effects, &node(1))[..], [PeerMessage::HeartbeatAnswer { beat: 7, serving: Some(_), .. }])
     };
     assert!(leads(&heartbeats.step(at(1), beat())), "from the view's beginning on");
     assert!(suspicion(&heartbeats.step(at(2), Input::Note(Note::NotServing { view: V1, can_lead: false }))));
@@ -153,8 +153,8 @@ fn r11_a_voter_that_gets_no_answers_is_set_offline_despite_its_heartbeats() {
     let Timing { heartbeat_interval_ms: interval, heartbeat_timeout_ms: timeout, .. } = setup(&node(3)).timing;
     let mut silent = Vec::new();
     for now in (interval..=3 * timeout).step_by(usize::try_from(interval).expect("small")) {
-        for letter in letters(&deaf.tick(at(now)), &node(3)) {
-            let PeerMessage::Heartbeat { view, beat, log_end, commit_index, hash, is_answered } = letter else {
+        for peer_message in sent_to(&deaf.tick(at(now)), &node(3)) {
+            let PeerMessage::Heartbeat { view, beat, log_end, commit_index, hash, is_answered } = peer_message else {
                 continue;
             };
             let from = witness(1);
@@ -171,12 +171,12 @@ fn r11_a_voter_that_gets_no_answers_is_set_offline_despite_its_heartbeats() {
 #[test]
 fn r24_a_witness_that_is_not_listed_asks_to_be_and_the_primary_passes_it_on() {
     let (mut heartbeats, effects) = machine(&witness(2));
-    let [PeerMessage::Heartbeat { view, beat, .. }] = letters(&effects, &node(3))[..] else { panic!("{effects:?}") };
+    let [PeerMessage::Heartbeat { view, beat, .. }] = sent_to(&effects, &node(3))[..] else { panic!("{effects:?}") };
     let (mut primary, _) = machine(&node(3));
     let serving = Some((Index(0), Hash::default()));
     let answer = Input::Peer(node(3), PeerMessage::HeartbeatAnswer { view, beat, serving });
     let effects = heartbeats.step(at(1), answer);
-    assert_eq!(letters(&effects, &node(3)), [PeerMessage::ListMe { view: V1 }]);
+    assert_eq!(sent_to(&effects, &node(3)), [PeerMessage::ListMe { view: V1 }]);
     assert!(!suspicion(&heartbeats.tick(at(100_000))), "who does not vote suspects nobody");
     let effects = primary.step(at(1), Input::Peer(witness(2), PeerMessage::ListMe { view: V1 }));
     assert_eq!(notes(&effects), [Note::AddWitness { view: V1, peer: witness(2) }]);
@@ -199,9 +199,12 @@ fn r24_a_witness_that_the_primary_never_answers_does_not_ask_to_be_listed() {
         let known = Input::Note(Note::ViewChanged { view: Arc::new(view(number, 3, &[1, 2, 3], 1)) });
         let mut effects = heartbeats.step(now, known);
         effects.append(heartbeats.tick(now));
-        let letters = letters(&effects, &node(3));
-        assert!(matches!(letters[0], PeerMessage::Heartbeat { .. }));
-        assert!(!letters.iter().any(|letter| matches!(letter, PeerMessage::ListMe { .. })), "{letters:?}");
+        let peer_messages = sent_to(&effects, &node(3));
+        assert!(matches!(peer_messages[0], PeerMessage::Heartbeat { .. }));
+        assert!(
+            !peer_messages.iter().any(|peer_message| matches!(peer_message, PeerMessage::ListMe { .. })),
+            "{peer_messages:?}"
+        );
     }
 }
 
@@ -209,7 +212,7 @@ fn r24_a_witness_that_the_primary_never_answers_does_not_ask_to_be_listed() {
 fn a_node_that_lost_its_primary_asks_others_for_the_view() {
     let (mut heartbeats, _) = machine(&node(1));
     let effects = heartbeats.step(at(5), Input::WatchEnded { address: node(3).address });
-    assert!(all_letters(&effects).iter().any(|(_, message)| *message == PeerMessage::AskView), "{effects:?}");
+    assert!(all_sent(&effects).iter().any(|(_, message)| *message == PeerMessage::AskView), "{effects:?}");
 }
 
 #[test]
@@ -246,11 +249,11 @@ fn r25_a_removed_witness_is_told_by_a_primary_that_serves_and_never_listed() {
     let _ = primary.step(at(1), removed(&witness(2)));
     let asks = || Input::Peer(witness(2), PeerMessage::ListMe { view: V1 });
     let effects = primary.step(at(1), asks());
-    assert!(notes(&effects).is_empty() && all_letters(&effects).is_empty(), "it does not serve yet");
+    assert!(notes(&effects).is_empty() && all_sent(&effects).is_empty(), "it does not serve yet");
     let _ = primary.step(at(2), Input::Note(Note::Serving { view: V1 }));
     let effects = primary.step(at(2), asks());
     let told = PeerMessage::Removed { incarnation: witness(2).incarnation };
-    assert_eq!(letters(&effects, &witness(2)), [told]);
+    assert_eq!(sent_to(&effects, &witness(2)), [told]);
     assert!(notes(&effects).is_empty());
     let emptied = Peer { incarnation: witness(2).incarnation.next(), ..witness(2) };
     let effects = primary.step(at(3), Input::Peer(emptied.clone(), PeerMessage::ListMe { view: V1 }));
@@ -284,7 +287,7 @@ fn r25_removed_ends_the_process_unless_it_is_listed_or_another_incarnation() {
 fn r26_a_drained_replica_asks_to_be_let_go_with_each_beat_and_outside_asks_on() {
     let (mut heartbeats, _) = machine(&node(1));
     let effects = heartbeats.step(at(1), Input::Note(Note::Draining { on: true }));
-    let asks = |effects: &Effects, view| letters(effects, &node(3)).contains(&PeerMessage::LetMeGo { view });
+    let asks = |effects: &Effects, view| sent_to(effects, &node(3)).contains(&PeerMessage::LetMeGo { view });
     assert!(asks(&effects, V1), "at once");
     let interval = setup(&node(1)).timing.heartbeat_interval_ms;
     assert!(asks(&heartbeats.tick(at(1 + interval)), V1));
@@ -297,7 +300,7 @@ fn r26_a_drained_replica_asks_to_be_let_go_with_each_beat_and_outside_asks_on() 
     assert!(!asks(&heartbeats.tick(at(10_000)), ViewNumber(2)));
     let (mut primary, _) = machine(&node(3));
     assert!(
-        all_letters(&primary.step(at(1), Input::Note(Note::Draining { on: true }))).is_empty(),
+        all_sent(&primary.step(at(1), Input::Note(Note::Draining { on: true }))).is_empty(),
         "a primary hands over"
     );
 }
@@ -334,10 +337,10 @@ fn r11_an_answer_to_a_beat_of_another_life_says_nothing() {
 fn r26_the_end_of_a_drain_waits_for_the_next_beat() {
     let (mut heartbeats, _) = machine(&node(1));
     let _ = heartbeats.step(at(1), Input::Note(Note::Draining { on: true }));
-    assert!(all_letters(&heartbeats.step(at(2), Input::Note(Note::Draining { on: false }))).is_empty());
+    assert!(all_sent(&heartbeats.step(at(2), Input::Note(Note::Draining { on: false }))).is_empty());
     let interval = setup(&node(1)).timing.heartbeat_interval_ms;
     let next = heartbeats.tick(at(1 + interval));
-    assert!(matches!(letters(&next, &node(3))[..], [PeerMessage::Heartbeat { .. }]), "and asks for nothing: {next:?}");
+    assert!(matches!(sent_to(&next, &node(3))[..], [PeerMessage::Heartbeat { .. }]), "and asks for nothing: {next:?}");
 }
 
 /// While a node is away, all nodes that it knows may be replaced (`lockstep sim --seed 819375`).
@@ -350,8 +353,8 @@ fn r18_a_primary_sends_its_view_to_unlisted_members() {
     let view = Arc::new(view(5, 3, &[3], 1));
     let told = |machine: &mut Heartbeats, beat: u64| {
         let effects = machine.tick(at(beat * interval));
-        let told = all_letters(&effects).into_iter().map(|(to, letter)| {
-            assert_eq!(letter, PeerMessage::ViewIs { view: view.as_ref().clone() });
+        let told = all_sent(&effects).into_iter().map(|(to, peer_message)| {
+            assert_eq!(peer_message, PeerMessage::ViewIs { view: view.as_ref().clone() });
             to
         });
         told.collect::<Vec<_>>()
@@ -371,5 +374,5 @@ fn r18_a_primary_sends_its_view_to_unlisted_members() {
     assert_eq!(primary.deadline(), Some(Millis(6 * interval)));
     let _ = primary.step(at(5 * interval), Input::Note(Note::NotServing { view: view.number, can_lead: false }));
     let effects = primary.tick(at(6 * interval));
-    assert!(!all_letters(&effects).iter().any(|(_, letter)| matches!(letter, PeerMessage::ViewIs { .. })));
+    assert!(!all_sent(&effects).iter().any(|(_, peer_message)| matches!(peer_message, PeerMessage::ViewIs { .. })));
 }

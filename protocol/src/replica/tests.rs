@@ -6,9 +6,7 @@ use crate::lock::LockOwner;
 use crate::machine::Effect;
 use crate::message::{BallotAnswer, Refusal, SyncFrom};
 use crate::storage::Writer;
-use crate::testing::{
-    all_letters, at, entry, letters, node, notes, observed, recovered, requests, setup, view, witness,
-};
+use crate::testing::{all_sent, at, entry, node, notes, observed, recovered, requests, sent_to, setup, view, witness};
 
 /// Replica 1 of view 1 {1, 2, 3}, primary 3.
 fn replica() -> Replica {
@@ -28,7 +26,7 @@ fn run(replica: &mut Replica, input: Input) -> Vec<(String, PeerMessage)> {
     let mut sent = Vec::new();
     while let Some(input) = inputs.pop() {
         let effects = replica.step(at(1), input);
-        sent.extend(all_letters(&effects));
+        sent.extend(all_sent(&effects));
         for effect in effects {
             match effect {
                 Effect::Storage(StorageRequest::WriteLog { write, .. } | StorageRequest::WriteVote { write, .. }) => {
@@ -58,15 +56,15 @@ fn r5_a_vote_waits_for_locks_and_then_for_the_disk() {
     let mut replica = replica();
     let e = entry(1, Hash::default(), "a");
     let effects = replica.step(at(1), prepare(1, 1, &e));
-    assert!(all_letters(&effects).is_empty() && requests(&effects).is_empty(), "{effects:?}");
+    assert!(all_sent(&effects).is_empty() && requests(&effects).is_empty(), "{effects:?}");
     let [Note::Acquire { owner, locks }] = &notes(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(*locks, e.locks());
     let effects = replica.step(at(2), Input::Note(Note::Granted { owner: *owner }));
-    assert!(all_letters(&effects).is_empty(), "a vote before the flush could be taken back by a crash");
+    assert!(all_sent(&effects).is_empty(), "a vote before the flush could be taken back by a crash");
     let [StorageRequest::WriteLog { write, record }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!((record.view, record.attempt), (ViewNumber(1), Attempt(1)));
     let effects = replica.step(at(3), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica }));
-    assert_eq!(letters(&effects, &node(3)), [vote(1, 1, 1, None)]);
+    assert_eq!(sent_to(&effects, &node(3)), [vote(1, 1, 1, None)]);
 }
 
 #[test]
@@ -93,11 +91,11 @@ fn r5_d3_a_repeated_yes_takes_over_the_new_attempt_durably() {
     let e = entry(1, Hash::default(), "e");
     let _ = run(&mut replica, prepare(1, 1, &e));
     let effects = replica.step(at(2), prepare(1, 2, &e));
-    assert!(all_letters(&effects).is_empty(), "the new attempt is not durable yet");
+    assert!(all_sent(&effects).is_empty(), "the new attempt is not durable yet");
     let [StorageRequest::WriteLog { record, write }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(record.attempt, Attempt(2));
     let effects = replica.step(at(3), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica }));
-    assert_eq!(letters(&effects, &node(3)), [vote(1, 2, 1, None)]);
+    assert_eq!(sent_to(&effects, &node(3)), [vote(1, 2, 1, None)]);
 }
 
 #[test]
@@ -141,7 +139,7 @@ fn r9_a_wait_for_locks_that_is_too_long_fails_and_leaves_the_log_alone() {
     let until = replica.deadline().expect("it waits");
     assert!(replica.tick(at(until.0 - 1)).as_slice().is_empty());
     let effects = replica.tick(at(until.0));
-    assert_eq!(letters(&effects, &node(3)), [vote(1, 1, 1, Some(Refusal::LockTimeout))]);
+    assert_eq!(sent_to(&effects, &node(3)), [vote(1, 1, 1, Some(Refusal::LockTimeout))]);
     assert!(matches!(notes(&effects)[..], [Note::Release { .. }]));
     assert_eq!(replica.slots.end().0, Index(0));
 }
@@ -171,8 +169,8 @@ fn r6_d4_a_commit_needs_the_hash_and_is_acknowledged_at_once() {
     let effects = replica.step(at(2), commit(e.hash));
     assert!(notes(&effects).iter().any(|note| matches!(note, Note::Release { .. })));
     let acknowledged = PeerMessage::Committed { view: ViewNumber(1), attempt: Attempt(1), index: Index(1) };
-    assert_eq!(letters(&effects, &node(3)), std::slice::from_ref(&acknowledged));
-    assert_eq!(letters(&replica.step(at(4), commit(e.hash)), &node(3)), [acknowledged], "the first may have been lost");
+    assert_eq!(sent_to(&effects, &node(3)), std::slice::from_ref(&acknowledged));
+    assert_eq!(sent_to(&replica.step(at(4), commit(e.hash)), &node(3)), [acknowledged], "the first may have been lost");
 }
 
 /// Node 1 after it has committed `e`, which its store was not asked to apply.
@@ -245,7 +243,7 @@ fn r14_a_voter_that_accepted_a_next_view_neither_votes_nor_confirms() {
     let accepted = Some(Refusal::Accepted(ballot(1, 2)));
     // This holds for an entry that was already being written, and before the acceptance is durable.
     assert_eq!(
-        letters(
+        sent_to(
             &replica.step(at(3), Input::Storage(StorageEvent::Durable { write: logged, by: Writer::Replica })),
             &node(3)
         ),
@@ -254,7 +252,7 @@ fn r14_a_voter_that_accepted_a_next_view_neither_votes_nor_confirms() {
     assert_eq!(run(&mut replica, prepare(1, 1, &e))[0].1, vote(1, 1, 1, accepted.clone()));
     let confirm = Input::Peer(node(3), PeerMessage::Confirm { view: ViewNumber(1), round: 4 });
     let refused = PeerMessage::Confirmed { view: ViewNumber(1), round: 4, refusal: accepted };
-    assert_eq!(letters(&replica.step(at(4), confirm), &node(3)), [refused]);
+    assert_eq!(sent_to(&replica.step(at(4), confirm), &node(3)), [refused]);
 }
 
 #[test]
@@ -263,10 +261,10 @@ fn r13_a_promise_is_durable_before_it_is_said_and_outbids_lower_ballots() {
     let promise =
         |round, id| Input::Peer(node(id), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(round, id) });
     let effects = replica.step(at(1), promise(2, 2));
-    assert!(all_letters(&effects).is_empty());
+    assert!(all_sent(&effects).is_empty());
     let [StorageRequest::WriteVote { write, vote }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(vote.promised, Some(ballot(2, 2)));
-    let sent = letters(
+    let sent = sent_to(
         &replica.step(at(2), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica })),
         &node(2),
     );
@@ -284,10 +282,10 @@ fn r14_a_promise_that_a_hung_disk_does_not_keep_outbids_nobody() {
     let lower = Input::Peer(node(3), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(1, 3) });
     let _ =
         replica.step(at(1), Input::Peer(node(2), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(2, 2) }));
-    assert!(all_letters(&replica.step(at(2), lower)).is_empty());
+    assert!(all_sent(&replica.step(at(2), lower)).is_empty());
     let proposal = view(2, 3, &[1, 3], 1);
     let accept = Input::Peer(node(3), PeerMessage::Accept { view: ViewNumber(1), ballot: ballot(1, 3), proposal });
-    assert!(all_letters(&replica.step(at(3), accept)).is_empty());
+    assert!(all_sent(&replica.step(at(3), accept)).is_empty());
 }
 
 #[test]
@@ -331,11 +329,11 @@ fn r13_d14_a_voter_that_trusts_the_primary_refuses_trials_of_other_nodes() {
     let mut replica = replica();
     let trial = |from: u32| Input::Peer(node(from), PeerMessage::Trial { view: ViewNumber(1), campaign: 1 });
     let willing = |sent: Vec<PeerMessage>| matches!(sent[..], [PeerMessage::TrialAnswer { willing: true, .. }]);
-    assert!(!willing(letters(&replica.step(at(1), trial(2)), &node(2))));
-    assert!(willing(letters(&replica.step(at(1), trial(3)), &node(3))));
+    assert!(!willing(sent_to(&replica.step(at(1), trial(2)), &node(2))));
+    assert!(willing(sent_to(&replica.step(at(1), trial(3)), &node(3))));
     let _ = replica
         .step(at(1), Input::Note(Note::Suspected { view: ViewNumber(1), suspicion: crate::testing::suspicion() }));
-    assert!(willing(letters(&replica.step(at(1), trial(2)), &node(2))));
+    assert!(willing(sent_to(&replica.step(at(1), trial(2)), &node(2))));
 }
 
 #[test]
@@ -366,8 +364,7 @@ fn section_2_a_pending_vote_is_dropped_once_a_later_view_is_known() {
     let [StorageRequest::WriteLog { write, .. }] = logging[..] else { panic!("{logging:?}") };
     let _ = replica.step(at(3), Input::Note(Note::Learnt { view: view(2, 2, &[1, 2], 1) }));
     assert!(
-        all_letters(&replica.step(at(4), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica })))
-            .is_empty()
+        all_sent(&replica.step(at(4), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica }))).is_empty()
     );
 }
 
@@ -409,9 +406,9 @@ fn section_11_a_node_that_is_behind_gets_the_view_or_asks_for_it() {
     let mut replica = replica();
     let known = view(1, 3, &[1, 2, 3], 2);
     let effects = replica.step(at(1), Input::Heard { from: node(4), view: ViewNumber(0) });
-    assert_eq!(letters(&effects, &node(4)), [PeerMessage::ViewIs { view: known }]);
+    assert_eq!(sent_to(&effects, &node(4)), [PeerMessage::ViewIs { view: known }]);
     let effects = replica.step(at(1), Input::Heard { from: node(2), view: ViewNumber(5) });
-    assert_eq!(letters(&effects, &node(2)), [PeerMessage::AskView]);
+    assert_eq!(sent_to(&effects, &node(2)), [PeerMessage::AskView]);
 }
 
 #[test]
@@ -530,7 +527,7 @@ fn r13_a_diverged_node_does_not_lead_but_may_follow() {
         let _ = replica
             .step(at(4), Input::Note(Note::Suspected { view: ViewNumber(1), suspicion: crate::testing::suspicion() }));
         let trial = Input::Peer(from.clone(), PeerMessage::Trial { view: ViewNumber(1), campaign: 1 });
-        let answered = letters(&replica.step(at(5), trial), from);
+        let answered = sent_to(&replica.step(at(5), trial), from);
         let [PeerMessage::TrialAnswer { willing, .. }] = answered[..] else { panic!("{answered:?}") };
         willing
     };
@@ -569,7 +566,7 @@ fn section_11_a_view_that_is_being_written_is_not_asked_for() {
     let _ = replica.step(at(1), Input::Note(Note::Learnt { view: view(2, 3, &[1, 3], 1) }));
     let mut asks = |view: u64| {
         let effects = replica.step(at(2), Input::Heard { from: node(3), view: ViewNumber(view) });
-        letters(&effects, &node(3)).contains(&PeerMessage::AskView)
+        sent_to(&effects, &node(3)).contains(&PeerMessage::AskView)
     };
     assert!(!asks(2) && asks(3));
 }
@@ -605,7 +602,7 @@ fn section_6_only_the_primary_is_told_that_its_view_is_in_force() {
     let mut replica = replica();
     let refusal = |replica: &mut Replica, from: u32, view: u64| {
         let confirm = Input::Peer(node(from), PeerMessage::Confirm { view: ViewNumber(view), round: 4 });
-        match letters(&replica.step(at(2), confirm), &node(from)).pop() {
+        match sent_to(&replica.step(at(2), confirm), &node(from)).pop() {
             Some(PeerMessage::Confirmed { refusal, round: 4, .. }) => Some(refusal),
             _ => None,
         }

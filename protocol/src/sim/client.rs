@@ -142,7 +142,7 @@ impl Clients {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
             let action = self.draw_action(&mut rng, (version, oracle))?;
-            (user, if action.is_of_operator() { Proof::Operator } else { proof }, action)
+            (user, if action.needs_operator() { Proof::Operator } else { proof }, action)
         };
         if self.keys_last
             && rng.u8(0..40) == 0
@@ -298,7 +298,7 @@ impl World {
     pub(super) fn ask(&mut self, call: usize, attempt: u32, node: usize) {
         let Some(open) = self.clients.calls[call].as_ref() else { return };
         if self.nodes[node].process.is_none() {
-            return self.after(200, Event::Told { call, attempt, answer: None });
+            return self.after(200, Event::Answered { call, attempt, answer: None });
         }
         let call = Some((call, attempt));
         match open.want.clone() {
@@ -322,7 +322,7 @@ impl World {
             && let gateway = self.clients.calls[call].as_ref().and_then(|open| open.gateway)
             && let Some(wait) = self.delay_us(gateway, node, true)
         {
-            self.after(wait, Event::Told { call, attempt, answer: Some(Box::new(answer)) });
+            self.after(wait, Event::Answered { call, attempt, answer: Some(Box::new(answer)) });
         }
         Ok(())
     }

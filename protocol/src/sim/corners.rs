@@ -15,7 +15,7 @@ use crate::storage::Recovered;
 use crate::view::View;
 
 impl World {
-    pub(super) fn count_letter(&mut self, (from, to): (usize, usize), message: &PeerMessage) {
+    pub(super) fn count_packet(&mut self, (from, to): (usize, usize), message: &PeerMessage) {
         match message {
             PeerMessage::Promised { answer: BallotAnswer::Outbid(_), .. }
             | PeerMessage::Accepted { answer: BallotAnswer::Outbid(_), .. } => self.met.add(Met::Outbids),

@@ -353,7 +353,7 @@ impl World {
         self.trace.say(self.now, Weight::Story, || format!("{voter} dies"));
         for request in process.requests.into_values() {
             if let Some((call, attempt)) = request.call.filter(|_| self.rng.bool()) {
-                self.after(300, Event::Told { call, attempt, answer: None });
+                self.after(300, Event::Answered { call, attempt, answer: None });
             }
         }
         for other in 0..self.nodes.len() {

@@ -12,7 +12,7 @@ use super::people::private_channels;
 use super::plan::{MS, Plan};
 use super::story::Weight;
 use super::world::{Event, World};
-use crate::feed::{Buffer, BufferLimits, Change, Feed, Follower, Position, Private, Step, Told};
+use crate::feed::{Buffer, BufferLimits, Change, Feed, FeedEvent, Follower, Position, Private, Step};
 use crate::ids::{Index, Millis, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::operation::UserName;
@@ -28,7 +28,7 @@ const LIMITS: BufferLimits = BufferLimits { bytes_max: 2_000, age_max_ms: 600_00
 struct Gateway {
     /// The data node that it asks.
     node: usize,
-    buffer: Buffer<Rc<Told>>,
+    buffer: Buffer<Rc<FeedEvent>>,
 }
 
 #[derive(Debug)]
@@ -198,7 +198,7 @@ impl World {
     }
 
     /// The gateway passes an event on, if the client's user may know of it.
-    fn show(&mut self, client: usize, told: &Told) -> Checked {
+    fn show(&mut self, client: usize, told: &FeedEvent) -> Checked {
         let is_personal = matches!(told.event.change, Change::ConversationRead { .. });
         if !told.event.change.channel().is_private() && !is_personal {
             return Ok(());

@@ -80,7 +80,7 @@ pub fn run_traced(seed: u64, shape: Shape, most: Weight, sink: Sink) -> Report {
 }
 
 /// Shrinks a failing seed, and returns the trace. The last line names the violation. Empty if the seed passes.
-pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
+pub fn shrunk_trace(seed: u64, shape: Shape) -> Vec<String> {
     let plan = Plan::new(seed, shape);
     let Some(violation) = run_plan(plan.clone(), Trace::Off).violation else { return Vec::new() };
     let plan = story::shrink(&plan, violation.rule);
@@ -88,7 +88,7 @@ pub fn shortest_story(seed: u64, shape: Shape) -> Vec<String> {
     let story = Rc::new(RefCell::new(Vec::new()));
     let sink = Rc::clone(&story);
     let trace =
-        Trace::To(Weight::Letter, Box::new(move |weight, line| sink.borrow_mut().push((weight, line.to_owned()))));
+        Trace::To(Weight::Packet, Box::new(move |weight, line| sink.borrow_mut().push((weight, line.to_owned()))));
     let ill = plan.lasting.iter().flat_map(|lasting| &lasting.outages).filter(|ill| **ill != Outage::Well).count();
     let kept =
         format!("{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, up to {ill} faulty nodes");

@@ -40,7 +40,7 @@ pub enum Executor {
     /// For storage events.
     Disk,
     /// For peer messages.
-    Letters,
+    Packets,
     /// For client calls and connection failures.
     Network,
 }
@@ -51,14 +51,14 @@ impl Executor {
     const COUNT: usize = ACTORS + 3;
 
     fn all() -> impl Iterator<Item = Self> {
-        ActorName::ALL.into_iter().map(Self::Actor).chain([Self::Disk, Self::Letters, Self::Network])
+        ActorName::ALL.into_iter().map(Self::Actor).chain([Self::Disk, Self::Packets, Self::Network])
     }
 
     fn place(self) -> usize {
         match self {
             Self::Actor(actor) => actor as usize,
             Self::Disk => ACTORS,
-            Self::Letters => ACTORS + 1,
+            Self::Packets => ACTORS + 1,
             Self::Network => ACTORS + 2,
         }
     }

@@ -14,8 +14,8 @@ use crate::ids::{Index, Timestamp};
 use crate::operation::{
     AccountChange, Action, AddMember, AddUser, AdmitMember, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelChange, ChannelName, CreateChannel, DeleteMessage, Details, EditMessage, Emoji, Expire, Extras, File,
-    LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, React, Reaction, Refusal,
-    RemoveChannel, RemoveMember, RichPost, Star, Text, Unstar, UserName, With,
+    LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart, React, Reaction,
+    Refusal, RemoveChannel, RemoveMember, RichPost, Star, Text, Unstar, UserName,
 };
 use std::collections::BTreeMap;
 
@@ -258,8 +258,8 @@ impl Oracle {
     /// The messages of one entry expire together, when the newest of them is too old.
     fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName) -> Outcome {
         self.uploads.expire(index, at);
-        if let Some(kept_us) = self.people.details(channel, index).kept_us {
-            let newest = Timestamp(at.0.saturating_sub(kept_us));
+        if let Some(retention_us) = self.people.details(channel, index).retention_us {
+            let newest = Timestamp(at.0.saturating_sub(retention_us));
             let there =
                 self.messages.values().filter(|posted| posted.message.channel == *channel && posted.index < index);
             let young = there.filter(|posted| posted.is_there(index) && posted.message.id > newest);
@@ -317,9 +317,9 @@ impl Oracle {
 
     fn change_channel(&mut self, index: Index, logged: &LoggedOperation, asked: &ChangeChannel) -> Outcome {
         let (ChangeChannel { channel, change }, user) = (asked, &logged.operation.owner.user);
-        let is_of_operator = matches!(**change, ChannelChange::Kept(_));
+        let needs_operator = matches!(**change, ChannelChange::Kept(_));
         let may = self.people.sees(channel, user, index) && self.people.manages(user, index);
-        let is_possible = self.has_channel(channel, index) && (is_of_operator || may);
+        let is_possible = self.has_channel(channel, index) && (needs_operator || may);
         if !is_possible {
             return Outcome::Aborted;
         }
@@ -328,7 +328,7 @@ impl Oracle {
             ChannelChange::Title(title) => details.title.clone_from(title),
             ChannelChange::Topic(topic) => details.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
-            ChannelChange::Kept(kept_us) => details.kept_us = *kept_us,
+            ChannelChange::Kept(retention_us) => details.retention_us = *retention_us,
         }
         self.people.describe(channel, index, details);
         self.change = Some(Change::ChannelChanged { channel: channel.clone() });
@@ -348,7 +348,7 @@ impl Oracle {
         true
     }
 
-    fn post(&mut self, index: Index, logged: &LoggedOperation, post: &Post, with: &[With]) -> Option<Outcome> {
+    fn post(&mut self, index: Index, logged: &LoggedOperation, post: &Post, with: &[PostPart]) -> Option<Outcome> {
         let Post { channel, text, create_channel } = post;
         if !self.people.sees(channel, &logged.operation.owner.user, index) {
             return Some(Outcome::Aborted);
@@ -364,15 +364,15 @@ impl Oracle {
         let mut files = Vec::new();
         for with in with {
             match with {
-                With::PostedAt(at) => posted_at = Some(*at),
-                With::Mentions(users) => mentions.clone_from(users),
-                With::Extras(added) => extras = Some(added.clone()),
-                With::Files(ids) => {
+                PostPart::PostedAt(at) => posted_at = Some(*at),
+                PostPart::Mentions(users) => mentions.clone_from(users),
+                PostPart::Extras(added) => extras = Some(added.clone()),
+                PostPart::Files(ids) => {
                     let taken = self.uploads.take(index, (channel, &logged.operation.owner.user), ids);
                     let Some(taken) = taken else { return Some(Outcome::Aborted) };
                     files = taken;
                 }
-                With::Reply { to, is_shown } => {
+                PostPart::Reply { to, is_shown } => {
                     let to = self.messages.get(to)?;
                     let first = to.thread.map_or(to.message.id, |(first, _)| first);
                     if self.is_removed(to.message.id) || self.is_removed(first) {

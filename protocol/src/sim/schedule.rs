@@ -20,7 +20,7 @@ pub(super) enum Event {
     /// The disk serves some pending requests.
     Disk { node: usize, life: u32 },
     /// A peer message arrives. `life` is the sender's.
-    Letter { from: usize, life: u32, to: usize, envelope: Box<Envelope> },
+    Packet { from: usize, life: u32, to: usize, envelope: Box<Envelope> },
     /// A connection was refused or reset.
     Unreachable { node: usize, life: u32, address: Address },
     /// The connection of a watch was closed.
@@ -48,7 +48,7 @@ pub(super) enum Event {
     /// A copy of a request reaches a node.
     Ask { call: usize, attempt: u32, node: usize },
     /// An answer reaches its client; none for a connection that broke.
-    Told { call: usize, attempt: u32, answer: Option<Box<Answer>> },
+    Answered { call: usize, attempt: u32, answer: Option<Box<Answer>> },
     /// A client's retry timer expires.
     Retry { call: usize, attempt: u32 },
     /// The operator asks the primary to remove a node, `times` more times.

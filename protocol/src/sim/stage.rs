@@ -19,14 +19,14 @@ use crate::operation::{Answer, ChannelName, Operation, Query};
 use crate::operator::OperatorCall;
 use crate::route::{self, MachineName};
 use crate::storage::{StorageEvent, StorageRequest};
-use crate::version::Speakers;
+use crate::version::KnownVersions;
 use crate::view::View;
 use std::fmt;
 use std::sync::Arc;
 
 /// A peer message in flight.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Letter {
+pub struct Packet {
     /// A serial number.
     pub number: u64,
     pub from: usize,
@@ -38,9 +38,9 @@ pub struct Letter {
 
 /// An action of a node that is visible outside its process.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Happening {
+pub enum Observation {
     /// The node sent a message to another node.
-    Sent(Letter),
+    Sent(Packet),
     /// The node refused a peer message before any machine saw it.
     Refused(String),
     /// The disk served this request, and flushed it unless it is an `Apply`.
@@ -70,9 +70,9 @@ pub struct Stage {
     checker: Checker,
     /// Microseconds.
     now: u64,
-    letters: Vec<Letter>,
-    happened: Vec<(usize, Happening)>,
-    last_letter: u64,
+    packets: Vec<Packet>,
+    happened: Vec<(usize, Observation)>,
+    last_packet: u64,
     last_request: u64,
 }
 
@@ -95,9 +95,9 @@ impl Stage {
             seeds: addresses,
             checker: Checker::default(),
             now: 0,
-            letters: Vec::new(),
+            packets: Vec::new(),
             happened: Vec::new(),
-            last_letter: 0,
+            last_packet: 0,
             last_request: 0,
         }
     }
@@ -126,12 +126,12 @@ impl Stage {
     }
 
     /// The peer messages since the last call, in order.
-    pub fn take_letters(&mut self) -> Vec<Letter> {
-        std::mem::take(&mut self.letters)
+    pub fn take_packets(&mut self) -> Vec<Packet> {
+        std::mem::take(&mut self.packets)
     }
 
     /// The actions of all nodes since the last call, in order.
-    pub fn take_happened(&mut self) -> Vec<(usize, Happening)> {
+    pub fn take_happened(&mut self) -> Vec<(usize, Observation)> {
         std::mem::take(&mut self.happened)
     }
 
@@ -152,9 +152,9 @@ impl Stage {
             seeds: self.seeds.clone(),
             checker: self.checker.clone(),
             now: self.now,
-            letters: self.letters.clone(),
+            packets: self.packets.clone(),
             happened: self.happened.clone(),
-            last_letter: self.last_letter,
+            last_packet: self.last_packet,
             last_request: self.last_request,
         }
     }
@@ -220,9 +220,9 @@ impl Stage {
     }
 
     /// A message to a dead process is lost.
-    pub fn deliver(&mut self, letter: Letter) -> Checked {
-        let node = letter.to;
-        self.open(node, letter.envelope);
+    pub fn deliver(&mut self, packet: Packet) -> Checked {
+        let node = packet.to;
+        self.open(node, packet.envelope);
         self.settle(node)
     }
 
@@ -251,7 +251,7 @@ impl Stage {
 
     /// Asks a node to raise the cluster version. `speakers` lists the processes and versions that the node has
     /// heard.
-    pub fn upgrade(&mut self, node: usize, speakers: Speakers) -> Result<RequestId, Violation> {
+    pub fn upgrade(&mut self, node: usize, speakers: KnownVersions) -> Result<RequestId, Violation> {
         self.ask(node, Asked::Operator(OperatorCall::Upgrade), |id| route::upgrade(Some(id), speakers))
     }
 
@@ -342,9 +342,9 @@ impl Stage {
 
     fn open(&mut self, node: usize, envelope: Envelope) {
         let Some(process) = self.nodes[node].process.as_mut() else { return };
-        match route::letter(&process.known, envelope) {
+        match route::peer_message(&process.known, envelope) {
             Ok(deliveries) => deliveries.into_iter().for_each(|delivery| process.queue(delivery)),
-            Err(why) => self.happened.push((node, Happening::Refused(why.to_string()))),
+            Err(why) => self.happened.push((node, Observation::Refused(why.to_string()))),
         }
     }
 
@@ -377,14 +377,14 @@ impl Stage {
             Ok(events) => {
                 events.into_iter().flat_map(route::storage).for_each(|delivery| process.queue(delivery));
                 self.observer().served(node, &asked)?;
-                self.happened.extend(asked.into_iter().map(|request| (node, Happening::Served(request))));
+                self.happened.extend(asked.into_iter().map(|request| (node, Observation::Served(request))));
             }
-            Err(error) => self.end(node, Happening::Ended(error.to_string())),
+            Err(error) => self.end(node, Observation::Ended(error.to_string())),
         }
         Ok(())
     }
 
-    fn end(&mut self, node: usize, how: Happening) {
+    fn end(&mut self, node: usize, how: Observation) {
         self.happened.push((node, how));
         self.kill(node);
     }
@@ -400,15 +400,15 @@ impl Stage {
             Effect::Storage(request) => process.asks.push_back(request),
             Effect::Answer { request, answer } => {
                 self.observer().answered(node, request, &answer)?;
-                self.happened.push((node, Happening::Answered(request, answer)));
+                self.happened.push((node, Observation::Answered(request, answer)));
             }
             Effect::Watch(address) => process.watch = address.map(|address| (address, 0)),
             Effect::Announce(_) => {}
             Effect::Retire(why) => {
                 require(self.checker.is_removed(me), Rule::Stopped, || format!("{} retires: {why}", me.voter))?;
-                self.end(node, Happening::Ended(why));
+                self.end(node, Observation::Ended(why));
             }
-            Effect::Halt(why) => self.end(node, Happening::Halted(why)),
+            Effect::Halt(why) => self.end(node, Observation::Halted(why)),
         }
         Ok(())
     }
@@ -425,19 +425,19 @@ impl Stage {
             self.open(node, envelope);
             return Ok(());
         }
-        self.last_letter += 1;
-        let letter = Letter { number: self.last_letter, from: node, life, to: target, envelope };
-        self.happened.push((node, Happening::Sent(letter.clone())));
-        self.letters.push(letter);
+        self.last_packet += 1;
+        let packet = Packet { number: self.last_packet, from: node, life, to: target, envelope };
+        self.happened.push((node, Observation::Sent(packet.clone())));
+        self.packets.push(packet);
         Ok(())
     }
 
     fn tell(&mut self, node: usize, note: Note) -> Checked {
         self.observer().note(node, &note)?;
         match &note {
-            Note::ViewChanged { view } => self.happened.push((node, Happening::Acts(view.clone()))),
-            Note::Serving { view } => self.happened.push((node, Happening::Serves(*view))),
-            Note::NotServing { view, .. } => self.happened.push((node, Happening::Stops(*view))),
+            Note::ViewChanged { view } => self.happened.push((node, Observation::Acts(view.clone()))),
+            Note::Serving { view } => self.happened.push((node, Observation::Serves(*view))),
+            Note::NotServing { view, .. } => self.happened.push((node, Observation::Stops(*view))),
             _ => {} // The other notes are not visible outside the node.
         }
         if let Some(process) = self.nodes[node].process.as_mut() {

@@ -19,7 +19,7 @@ pub enum Weight {
     /// Calls and their answers.
     Call,
     /// Peer messages.
-    Letter,
+    Packet,
     /// Every input of every machine.
     Full,
 }
@@ -44,15 +44,15 @@ impl Trace {
     }
 
     /// Traces a sent peer message.
-    pub fn letter(&mut self, now_us: u64, from: &Voter, to: &Address, message: &PeerMessage) {
+    pub fn peer_message(&mut self, now_us: u64, from: &Voter, to: &Address, message: &PeerMessage) {
         let beats = matches!(message, PeerMessage::Heartbeat { .. } | PeerMessage::HeartbeatAnswer { .. });
-        let weight = if beats { Weight::Full } else { Weight::Letter };
-        self.say(now_us, weight, || format!("{from} -> {to}: {}", letter(message)));
+        let weight = if beats { Weight::Full } else { Weight::Packet };
+        self.say(now_us, weight, || format!("{from} -> {to}: {}", peer_message(message)));
     }
 }
 
 /// A peer message on one line.
-fn letter(message: &PeerMessage) -> String {
+fn peer_message(message: &PeerMessage) -> String {
     let mut text = match message {
         PeerMessage::Prepare { view, attempt, entry, commit_index } => {
             format!(
@@ -87,10 +87,10 @@ const LETTERS_TOLD: usize = 40;
 
 /// The lines of a trace in order, with only the last `LETTERS_TOLD` peer messages.
 pub(super) fn abridge(lines: Vec<(Weight, String)>) -> Vec<String> {
-    let mut letters = lines.iter().filter(|(weight, _)| *weight >= Weight::Letter).count();
+    let mut packets = lines.iter().filter(|(weight, _)| *weight >= Weight::Packet).count();
     let is_kept = |(weight, _): &(Weight, String)| {
-        letters -= usize::from(*weight >= Weight::Letter);
-        *weight < Weight::Letter || letters < LETTERS_TOLD
+        packets -= usize::from(*weight >= Weight::Packet);
+        *weight < Weight::Packet || packets < LETTERS_TOLD
     };
     lines.into_iter().filter(is_kept).map(|(_, line)| line).collect()
 }
@@ -208,7 +208,7 @@ mod tests {
     #[test]
     fn a_story_drops_only_early_peer_messages() {
         let mut lines = vec![(Weight::Story, "a view".to_owned())];
-        lines.extend((0..100).map(|letter| (Weight::Letter, letter.to_string())));
+        lines.extend((0..100).map(|packet| (Weight::Packet, packet.to_string())));
         lines.push((Weight::Call, "an answer".to_owned()));
         let told = abridge(lines);
         assert_eq!(told.len(), LETTERS_TOLD + 2);

@@ -5,7 +5,7 @@
 use super::checker::Checker;
 use super::followers::Place;
 use super::people::hidden;
-use crate::feed::{Change, Event, Page, Position, Subject, Told};
+use crate::feed::{Change, Event, FeedEvent, Page, Position, Subject};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::operation::{Channel, ChannelName, Found, Note, Query, Text, UserName};
@@ -162,7 +162,7 @@ impl Checker {
     }
 
     /// Checks that this event is the next one for a client at `before`.
-    pub(super) fn told_event(&mut self, before: Position, told: &Told) -> Checked {
+    pub(super) fn told_event(&mut self, before: Position, told: &FeedEvent) -> Checked {
         let is_due = |(place, event): &(&Place, &Event)| **place == told.id.place() || !self.has_no_message(event);
         let Some((place, event)) = self.events.after(before).find(is_due) else {
             return Err(Violation::new(Rule::Missed, format!("a client at {before} gets the unknown event {told:?}")));
@@ -178,7 +178,7 @@ impl Checker {
     }
 
     /// Checks a gateway's decision to show or hide an event. The gateway read the user's conversations at `as_of`.
-    pub(super) fn shown_event(&self, (user, as_of): (&UserName, Index), told: &Told, is_shown: bool) -> Checked {
+    pub(super) fn shown_event(&self, (user, as_of): (&UserName, Index), told: &FeedEvent, is_shown: bool) -> Checked {
         let change = &told.event.change;
         let is_news = told.id.index > as_of;
         let until = if is_news { told.id.place() } else { (as_of, u32::MAX) };

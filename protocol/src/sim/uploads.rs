@@ -4,7 +4,7 @@ use super::people::People;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{AddPart, BeginFile, ChannelName, File, FileInfo, Found, Refusal, UserName};
 use fastrand::Rng;
-use lockstep_chat::ops::draw::SomeFile;
+use lockstep_chat::ops::draw::DrawnFile;
 use lockstep_chat::packed::Packed;
 use std::collections::BTreeMap;
 
@@ -160,9 +160,9 @@ impl Uploads {
     }
 
     /// Draws one of the last files.
-    pub fn draw(&self, rng: &mut Rng) -> Option<SomeFile> {
+    pub fn draw(&self, rng: &mut Rng) -> Option<DrawnFile> {
         let (id, upload) = self.0.iter().rev().nth(rng.usize(0..3))?;
         let received = upload.received(Index(u64::MAX));
-        Some(SomeFile { id: *id, channel: upload.channel.clone(), received, rest: upload.info.bytes - received })
+        Some(DrawnFile { id: *id, channel: upload.channel.clone(), received, rest: upload.info.bytes - received })
     }
 }

@@ -33,7 +33,7 @@ pub struct Counts {
     /// Turns of machines.
     pub turns: u64,
     /// Peer messages sent.
-    pub letters: u64,
+    pub packets: u64,
     /// Events of all kinds.
     pub events: u64,
     /// The longest that a gateway of the healthy core waited for an answer.
@@ -182,7 +182,7 @@ impl World {
             Event::Fed { gateway, feed } => self.fed(gateway, feed.map(|feed| *feed))?,
             Event::Wake { node, .. } => self.wake(node),
             Event::Rested { node, .. } => self.schedule_turn(node),
-            Event::Letter { from, life, to, envelope } => self.letter(from, life, to, *envelope),
+            Event::Packet { from, life, to, envelope } => self.peer_message(from, life, to, *envelope),
             Event::Unreachable { node, life, address } => self.deliver(node, life, route::unreachable(&address)),
             Event::WatchEnded { node, watch, .. } => self.watch_ended(node, watch),
             Event::Die { node, away_us, .. } => self.kill(node, false, away_us),
@@ -194,7 +194,7 @@ impl World {
             Event::Unlock { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
             Event::Call { call } => self.call(call),
             Event::Ask { call, attempt, node } => self.ask(call, attempt, node),
-            Event::Told { call, attempt, answer } => self.told(call, attempt, answer.map(|answer| *answer)),
+            Event::Answered { call, attempt, answer } => self.told(call, attempt, answer.map(|answer| *answer)),
             Event::Retry { call, attempt } => self.retry(call, attempt),
             Event::Remove { node, times } => self.remove(node, times),
             Event::Upgrade { times } => self.upgrade(times),
@@ -422,15 +422,15 @@ impl World {
     }
 
     fn send(&mut self, (node, executor): (usize, Executor), to: &Address, message: PeerMessage) -> Checked {
-        self.counts.letters += 1;
+        self.counts.packets += 1;
         self.observer().sent(node, &message)?;
         let voter = &self.nodes[node].me.voter;
-        self.trace.letter(self.now, voter, to, &message);
+        self.trace.peer_message(self.now, voter, to, &message);
         let (lane, life, me) = (message.lane(), self.nodes[node].life, self.nodes[node].me.clone());
         let Some(process) = self.nodes[node].process.as_ref() else { return Ok(()) };
         let (cluster, view) = (process.known.cluster, process.known.view);
         let Some(target) = self.place_of(to) else { return Ok(()) };
-        self.count_letter((node, target), &message);
+        self.count_packet((node, target), &message);
         self.trigger_crash_point(node, target, &message);
         let mut envelope = Envelope { version: PROTOCOL_VERSION, cluster, from: me, view, message };
         if target == node {
@@ -458,7 +458,7 @@ impl World {
         match self.network.fate(&mut self.rng, &self.conditions, self.now, (from, to, lane)) {
             Fate::Lost => {}
             Fate::Reset => self.unreachable(from, life, to),
-            Fate::Arrives(at) => self.at(at + wait, Event::Letter { from, life, to, envelope: Box::new(envelope) }),
+            Fate::Arrives(at) => self.at(at + wait, Event::Packet { from, life, to, envelope: Box::new(envelope) }),
         }
     }
 
@@ -471,10 +471,10 @@ impl World {
         }
     }
 
-    fn letter(&mut self, from: usize, life: u32, to: usize, envelope: Envelope) {
+    fn peer_message(&mut self, from: usize, life: u32, to: usize, envelope: Envelope) {
         if self.nodes[to].process.is_some() {
             let opened = self.open(to, envelope);
-            self.hear(to, Executor::Letters, opened);
+            self.hear(to, Executor::Packets, opened);
         } else if happens(&mut self.rng, self.conditions.refused_ppm) {
             self.unreachable(from, life, to);
         }
@@ -484,7 +484,7 @@ impl World {
     fn open(&mut self, node: usize, envelope: Envelope) -> Vec<route::Delivery> {
         let known = &self.nodes[node];
         let Some(process) = known.process.as_ref() else { return Vec::new() };
-        route::letter(&process.known, envelope).unwrap_or_else(|why| {
+        route::peer_message(&process.known, envelope).unwrap_or_else(|why| {
             self.trace.say(self.now, Weight::Full, || format!("{} refuses a letter: {why}", known.me.voter));
             Vec::new()
         })

@@ -322,13 +322,13 @@ fn section_9_a_crash_at_any_point_keeps_all_acknowledged_writes() {
 
 /// The state that the storage has reported as durable.
 #[derive(Clone, Debug, Default)]
-struct Told {
+struct FeedEvent {
     vote: Option<VoteRecord>,
     slots: Vec<Arc<Entry>>,
     committed: Index,
 }
 
-impl Told {
+impl FeedEvent {
     fn hear(&mut self, requests: &[StorageRequest]) {
         for request in requests {
             match request {
@@ -353,9 +353,9 @@ impl Told {
 
 /// Runs `steps` steps, and returns the allowed states. If the node is killed in the next step, that step's result is
 /// allowed, too.
-fn live(disk: &SimDisk, history: &History, steps: usize, is_killed_in_step: bool) -> Vec<Told> {
+fn live(disk: &SimDisk, history: &History, steps: usize, is_killed_in_step: bool) -> Vec<FeedEvent> {
     let (mut storage, _) = open(disk);
-    let mut told = Told::default();
+    let mut told = FeedEvent::default();
     let scenario = scenario(history);
     for requests in &scenario[..steps] {
         storage.perform(requests.clone()).expect("performs");
@@ -370,7 +370,7 @@ fn live(disk: &SimDisk, history: &History, steps: usize, is_killed_in_step: bool
     vec![told, nearly]
 }
 
-fn check_recovered(disk: &SimDisk, told: &[Told], digests: &[Hash], place: &str) {
+fn check_recovered(disk: &SimDisk, told: &[FeedEvent], digests: &[Hash], place: &str) {
     let (storage, recovered) = open(disk);
     assert!(told.iter().any(|told| told.vote == recovered.vote), "{place}: {:?}", recovered.vote);
     let (index, hash) = recovered.committed;
@@ -378,7 +378,7 @@ fn check_recovered(disk: &SimDisk, told: &[Told], digests: &[Hash], place: &str)
     assert_eq!(storage.applied(), (index, hash), "{place}");
     assert_eq!(storage.digest().expect("reads"), digests[index.0 as usize], "{place}: another store at {index}");
     let tail: Vec<_> = recovered.tail.iter().map(|record| Arc::clone(&record.entry)).collect();
-    let above = |told: &Told| told.slots.iter().filter(|entry| entry.index > index).cloned().collect::<Vec<_>>();
+    let above = |told: &FeedEvent| told.slots.iter().filter(|entry| entry.index > index).cloned().collect::<Vec<_>>();
     assert!(told.iter().any(|told| above(told) == tail), "{place}: {tail:?}");
 }
 

@@ -4,7 +4,8 @@ use crate::ids::{Index, Timestamp};
 use crate::log::Batch;
 use crate::operation::{
     Action, Channel, ChannelName, CreateChannel, Found, LoggedOperation, Message, Note, Operation, OperationError,
-    Outcome, PAGE_BYTES_MAX, Page, Post, Query, Refusal, RemoveChannel, RichPost, Star, Text, Unstar, UserName, With,
+    Outcome, PAGE_BYTES_MAX, Page, Post, PostPart, Query, Refusal, RemoveChannel, RichPost, Star, Text, Unstar,
+    UserName,
 };
 use crate::sim::disk::SimDisk;
 use crate::storage::Verdict;
@@ -872,7 +873,7 @@ fn api_a_note_about_a_message_comes_with_every_answer_that_shows_it() {
     bench.apply_last();
     let text = Text::new("late").expect("a text");
     let post = Post { channel: channel("general"), text, create_channel: true };
-    let dated = of_channel("d", RichPost { post: Box::new(post), with: vec![With::PostedAt(Timestamp(3))] });
+    let dated = of_channel("d", RichPost { post: Box::new(post), with: vec![PostPart::PostedAt(Timestamp(3))] });
     let notes = vec![Note::PostedAt(Timestamp(3))];
     let has_it = |outcome: &Outcome| matches!(outcome, Outcome::WithNotes(_, found) if *found == notes);
     bench.run(10, vec![posting("ada", "a", "general", "hi")]);

@@ -17,7 +17,7 @@ use super::{SCRATCH_HASH, bytes_of, chunk_checksum};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
 use crate::log::Entry;
 use crate::machine::{Effects, Note, Setup};
-use crate::member::{Members, Turns};
+use crate::member::{Members, RoundRobin};
 use crate::message::{Pair, PeerMessage, SyncFrom, SyncRefusal};
 use crate::status::{NodeStatus, Role, SyncStatus};
 use crate::storage::{Recovered, StorageRequest};
@@ -115,7 +115,7 @@ pub(super) struct Joiner {
     needs_snapshot: bool,
     writes: u64,
     /// Rotates the requests for the view among the other nodes.
-    asked: Turns,
+    asked: RoundRobin,
     joined_at: Option<Millis>,
     flaps: u32,
     /// This node is drained, and stays out of the view.
@@ -147,7 +147,7 @@ impl Joiner {
             owns_position: false,
             needs_snapshot: false,
             writes: 0,
-            asked: Turns::default(),
+            asked: RoundRobin::default(),
             joined_at: None,
             flaps: 0,
             draining: false,
@@ -444,7 +444,7 @@ impl Joiner {
         let is_writing = session.is_writing();
         session.repeat_at = now.elapsed.plus(if is_writing { keepalive_ms } else { resend_ms });
         let id = session.id;
-        let letter = match &session.phase {
+        let peer_message = match &session.phase {
             Phase::Snapshot { cursor, is_asking: true, .. } => {
                 PeerMessage::GiveMeAllData { session: id, cursor: cursor.clone() }
             }
@@ -454,7 +454,7 @@ impl Joiner {
                 PeerMessage::BeginSync { nonce: session.nonce, commit_index: base.0, hash: base.1 }
             }
         };
-        out.send(&session.source.address, letter);
+        out.send(&session.source.address, peer_message);
     }
 
     /// Changes the phase. A phase that writes schedules the next keep-alive.

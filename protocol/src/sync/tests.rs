@@ -118,7 +118,7 @@ fn place(start: SyncFrom) -> String {
     }
 }
 
-fn letter(message: &PeerMessage) -> String {
+fn peer_message(message: &PeerMessage) -> String {
     match message {
         PeerMessage::BeginSync { commit_index, hash, .. } if *hash == SCRATCH_HASH => {
             format!("begin {commit_index} from scratch")
@@ -176,7 +176,7 @@ fn request(request: &StorageRequest) -> String {
 /// One line for each effect, except announcements.
 fn lines(effects: Effects) -> Vec<String> {
     let line = |effect: Effect| match effect {
-        Effect::Send { to, message } => Some(format!("{to}: {}", letter(&message))),
+        Effect::Send { to, message } => Some(format!("{to}: {}", peer_message(&message))),
         Effect::Tell(told) => Some(note(&told)),
         Effect::Storage(asked) => Some(request(&asked)),
         Effect::Halt(_) => Some("halt".to_owned()),

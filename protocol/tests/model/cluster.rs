@@ -17,7 +17,7 @@ use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::Lane;
 use lockstep_protocol::operation::{Answer, ChannelName, KeyOwner, Operation, Outcome, Page, Post, Query, Text};
 use lockstep_protocol::route::MachineName;
-use lockstep_protocol::sim::stage::{Happening, Letter, Stage};
+use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
 use stateright::{Model, Property};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
@@ -110,7 +110,7 @@ impl fmt::Write for Print {
 /// A peer message and its fingerprint.
 #[derive(Clone)]
 struct Posted {
-    letter: Letter,
+    packet: Packet,
     print: blake3::Hash,
 }
 
@@ -192,25 +192,25 @@ impl State {
 
     /// Collects the messages and results of the last action.
     fn gather(&mut self, done: Result<(), Violation>) {
-        for letter in self.stage.take_letters() {
-            let link = (letter.from, letter.to, letter.envelope.message.lane());
-            let print = print(|to| write!(to, "{} {:?}", letter.life, letter.envelope));
-            self.mail.entry(link).or_default().push_back(Posted { letter, print });
+        for packet in self.stage.take_packets() {
+            let link = (packet.from, packet.to, packet.envelope.message.lane());
+            let print = print(|to| write!(to, "{} {:?}", packet.life, packet.envelope));
+            self.mail.entry(link).or_default().push_back(Posted { packet, print });
         }
         for (node, happening) in self.stage.take_happened() {
             match happening {
-                Happening::Answered(_, Answer::Written(Outcome::Message(_), _)) => self.has_written = true,
-                Happening::Answered(_, Answer::Read(..)) => self.has_read = true,
-                Happening::Halted(why) | Happening::Ended(why) => {
+                Observation::Answered(_, Answer::Written(Outcome::Message(_), _)) => self.has_written = true,
+                Observation::Answered(_, Answer::Read(..)) => self.has_read = true,
+                Observation::Halted(why) | Observation::Ended(why) => {
                     self.broken = Some(Violation::new(Rule::Stopped, format!("node {node}: {why}")));
                 }
-                Happening::Sent(_)
-                | Happening::Refused(_)
-                | Happening::Served(_)
-                | Happening::Acts(_)
-                | Happening::Serves(_)
-                | Happening::Stops(_)
-                | Happening::Answered(..) => {}
+                Observation::Sent(_)
+                | Observation::Refused(_)
+                | Observation::Served(_)
+                | Observation::Acts(_)
+                | Observation::Serves(_)
+                | Observation::Stops(_)
+                | Observation::Answered(..) => {}
             }
         }
         self.broken = done.err().or(self.broken.take());
@@ -227,21 +227,21 @@ impl State {
         self.print = print(|to| write!(to, "{:?} {record:?} {mail:?} {rest:?}", self.prints));
     }
 
-    fn take(&mut self, link: Link) -> Option<Letter> {
+    fn take(&mut self, link: Link) -> Option<Packet> {
         let mail = self.mail.get_mut(&link)?;
-        let letter = mail.pop_front();
+        let packet = mail.pop_front();
         if mail.is_empty() {
             self.mail.remove(&link);
         }
-        letter.map(|posted| posted.letter)
+        packet.map(|posted| posted.packet)
     }
 
     /// Delivers the link's next message. A dead process refuses the connection.
     fn deliver(&mut self, link: Link) -> Result<(), Violation> {
-        let Some(letter) = self.take(link) else { return Ok(()) };
-        let (from, to, life) = (letter.from, letter.to, letter.life);
+        let Some(packet) = self.take(link) else { return Ok(()) };
+        let (from, to, life) = (packet.from, packet.to, packet.life);
         if self.is_alive(to) {
-            return self.stage.deliver(letter);
+            return self.stage.deliver(packet);
         }
         let sender = &self.stage.nodes()[from];
         if sender.process.is_some() && sender.life == life { self.stage.refuse(from, to) } else { Ok(()) }

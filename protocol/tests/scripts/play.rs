@@ -38,7 +38,7 @@ use lockstep_protocol::operation::{
     Action, Answer, ChannelName, KeyOwner, Operation, Outcome, Page, Post, Query, Star, Text,
 };
 use lockstep_protocol::operator::OperatorCall;
-use lockstep_protocol::sim::stage::{Happening, Letter, Stage};
+use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
 use lockstep_protocol::version;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -78,9 +78,9 @@ pub struct Play {
     newcomers: Vec<String>,
     timing: Timing,
     limits: Limits,
-    mail: VecDeque<Letter>,
-    held: Vec<Letter>,
-    sent: Vec<Letter>,
+    mail: VecDeque<Packet>,
+    held: Vec<Packet>,
+    sent: Vec<Packet>,
     rules: Vec<(Verb, Which)>,
     cuts: Vec<(usize, usize)>,
     /// Nodes that are powered off. They do not refuse connections.
@@ -227,16 +227,16 @@ impl Play {
             }
             ["release", which @ ..] => self.release(which),
             ["deliver", which @ ..] => {
-                let letters = self.take_held(which)?;
-                letters.into_iter().try_for_each(|letter| self.deliver(letter))
+                let packets = self.take_held(which)?;
+                packets.into_iter().try_for_each(|packet| self.deliver(packet))
             }
             ["forget", which @ ..] => self.take_held(which).map(drop),
             ["garble", which @ ..] => self.garble(which),
             ["unchain", which @ ..] => self.unchain(which),
             ["repeat", which @ ..] => {
                 let which = self.which(which)?;
-                let letter = self.sent.iter().rev().find(|letter| which.fits(letter)).cloned();
-                self.deliver(letter.ok_or(format!("no letter was sent that is {}", which.text))?)
+                let packet = self.sent.iter().rev().find(|packet| which.fits(packet)).cloned();
+                self.deliver(packet.ok_or(format!("no letter was sent that is {}", which.text))?)
             }
             ["cut", from, to] => {
                 let (from, to) = (self.place(from)?, self.place(to)?);
@@ -370,25 +370,25 @@ impl Play {
         for (node, happening) in self.stage.take_happened() {
             self.tell(node, happening);
         }
-        self.stage.take_letters();
+        self.stage.take_packets();
         done.map_err(broken)
     }
 
-    fn tell(&mut self, node: usize, happening: Happening) {
+    fn tell(&mut self, node: usize, happening: Observation) {
         let name = self.names[node].clone();
         let line = match happening {
-            Happening::Sent(letter) => return self.sort(letter),
-            Happening::Refused(why) => format!("refuses a letter: {why}"),
-            Happening::Served(request) => match words::served(&request) {
+            Observation::Sent(packet) => return self.sort(packet),
+            Observation::Refused(why) => format!("refuses a letter: {why}"),
+            Observation::Served(request) => match words::served(&request) {
                 Some(line) => line,
                 None => return,
             },
-            Happening::Acts(view) => format!("acts in {}", words::view(&view)),
-            Happening::Serves(view) => format!("serves in view {view}"),
-            Happening::Stops(view) => format!("is no primary of view {view}"),
-            Happening::Answered(id, answer) => return self.answered(&name, id, &answer),
-            Happening::Ended(_) => "ends".to_owned(),
-            Happening::Halted(_) => {
+            Observation::Acts(view) => format!("acts in {}", words::view(&view)),
+            Observation::Serves(view) => format!("serves in view {view}"),
+            Observation::Stops(view) => format!("is no primary of view {view}"),
+            Observation::Answered(id, answer) => return self.answered(&name, id, &answer),
+            Observation::Ended(_) => "ends".to_owned(),
+            Observation::Halted(_) => {
                 self.halted.insert(name.clone());
                 "halts".to_owned()
             }
@@ -407,30 +407,30 @@ impl Play {
     }
 
     /// Drops, holds or queues a sent message, as the rules say.
-    fn sort(&mut self, letter: Letter) {
-        let rule = self.rules.iter().rev().find(|(_, which)| which.fits(&letter)).map(|(verb, _)| *verb);
-        let is_cut = self.cuts.contains(&(letter.from, letter.to));
+    fn sort(&mut self, packet: Packet) {
+        let rule = self.rules.iter().rev().find(|(_, which)| which.fits(&packet)).map(|(verb, _)| *verb);
+        let is_cut = self.cuts.contains(&(packet.from, packet.to));
         let fate = if is_cut { Some(Verb::Lose) } else { rule };
-        let (from, to) = (&self.names[letter.from], &self.names[letter.to]);
-        let beats = matches!(kind(&letter.envelope.message).as_str(), "Heartbeat" | "HeartbeatAnswer");
+        let (from, to) = (&self.names[packet.from], &self.names[packet.to]);
+        let beats = matches!(kind(&packet.envelope.message).as_str(), "Heartbeat" | "HeartbeatAnswer");
         if !beats {
             let after = fate.map_or("", |verb| if verb == Verb::Lose { " (lost)" } else { " (held)" });
-            self.lines.push(format!("{from} -> {to}: {}{after}", words::letter(&letter.envelope.message)));
+            self.lines.push(format!("{from} -> {to}: {}{after}", words::peer_message(&packet.envelope.message)));
         }
-        self.sent.push(letter.clone());
+        self.sent.push(packet.clone());
         match fate {
             Some(Verb::Lose) => {}
-            Some(Verb::Hold) => self.held.push(letter),
-            None => self.mail.push_back(letter),
+            Some(Verb::Hold) => self.held.push(packet),
+            None => self.mail.push_back(packet),
         }
     }
 
-    fn deliver(&mut self, letter: Letter) -> Told {
-        let (from, life, to) = (letter.from, letter.life, letter.to);
+    fn deliver(&mut self, packet: Packet) -> Told {
+        let (from, life, to) = (packet.from, packet.life, packet.to);
         let nodes = self.stage.nodes();
         let sender_lives = nodes[from].process.is_some() && nodes[from].life == life;
         match nodes[to].process.is_some() {
-            true => self.acts(|stage| stage.deliver(letter)),
+            true => self.acts(|stage| stage.deliver(packet)),
             false if sender_lives && !self.silent.contains(&to) => self.acts(|stage| stage.refuse(from, to)),
             false => Ok(()),
         }
@@ -439,8 +439,8 @@ impl Play {
     /// Delivers messages until none is in flight.
     fn settle(&mut self) -> Told {
         for _ in 0..STEPS_MAX {
-            let Some(letter) = self.mail.pop_front() else { return Ok(()) };
-            self.deliver(letter)?;
+            let Some(packet) = self.mail.pop_front() else { return Ok(()) };
+            self.deliver(packet)?;
         }
         Err("the nodes send peer messages in an endless loop".to_owned())
     }
@@ -476,16 +476,16 @@ impl Play {
         if self.rules.len() == before {
             return Err(format!("there is no rule about {}", which.text));
         }
-        let (free, held) = self.held.drain(..).partition(|letter| which.fits(letter));
+        let (free, held) = self.held.drain(..).partition(|packet| which.fits(packet));
         self.held = held;
-        let free: Vec<Letter> = free;
+        let free: Vec<Packet> = free;
         self.mail.extend(free);
         Ok(())
     }
 
-    fn take_held(&mut self, words: &[&str]) -> Result<Vec<Letter>, String> {
+    fn take_held(&mut self, words: &[&str]) -> Result<Vec<Packet>, String> {
         let which = self.which(words)?;
-        let (taken, held): (Vec<Letter>, Vec<Letter>) = self.held.drain(..).partition(|letter| which.fits(letter));
+        let (taken, held): (Vec<Packet>, Vec<Packet>) = self.held.drain(..).partition(|packet| which.fits(packet));
         self.held = held;
         if taken.is_empty() { Err(format!("no letter is held that is {}", which.text)) } else { Ok(taken) }
     }
@@ -502,7 +502,7 @@ impl Play {
                 hash.0[0] ^= 1;
                 Ok(())
             }
-            other => Err(format!("nothing to garble in {}", words::letter(other))),
+            other => Err(format!("nothing to garble in {}", words::peer_message(other))),
         })
     }
 
@@ -514,14 +514,14 @@ impl Play {
                 *entry = Arc::new(Entry::new(entry.index, prev_hash, entry.batch.clone()));
                 Ok(())
             }
-            other => Err(format!("{} follows nothing", words::letter(other))),
+            other => Err(format!("{} follows nothing", words::peer_message(other))),
         })
     }
 
     /// Changes the held messages that match.
     fn alter(&mut self, words: &[&str], change: impl Fn(&mut PeerMessage) -> Told) -> Told {
         let mut taken = self.take_held(words)?;
-        taken.iter_mut().try_for_each(|letter| change(&mut letter.envelope.message))?;
+        taken.iter_mut().try_for_each(|packet| change(&mut packet.envelope.message))?;
         self.held.extend(taken);
         Ok(())
     }
@@ -548,12 +548,12 @@ impl Play {
 }
 
 impl Which {
-    fn fits(&self, letter: &Letter) -> bool {
-        let message = &letter.envelope.message;
+    fn fits(&self, packet: &Packet) -> bool {
+        let message = &packet.envelope.message;
         let (slot, attempt) = place_in_log(message);
         (self.kind == "any" || kind(message) == self.kind)
-            && self.from.is_none_or(|from| from == letter.from)
-            && self.to.is_none_or(|to| to == letter.to)
+            && self.from.is_none_or(|from| from == packet.from)
+            && self.to.is_none_or(|to| to == packet.to)
             && (self.slot.is_none() || self.slot == slot)
             && (self.attempt.is_none() || self.attempt == attempt)
     }
@@ -561,7 +561,7 @@ impl Which {
 
 /// The name of its variant.
 fn kind(message: &PeerMessage) -> String {
-    words::letter(message).chars().take_while(|c| c.is_ascii_alphabetic()).collect()
+    words::peer_message(message).chars().take_while(|c| c.is_ascii_alphabetic()).collect()
 }
 
 fn place_in_log(message: &PeerMessage) -> (Option<u64>, Option<u64>) {

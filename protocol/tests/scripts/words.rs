@@ -96,7 +96,7 @@ fn sync_refusal(reason: SyncRefusal) -> &'static str {
 }
 
 /// A peer message, without its sender and receiver.
-pub fn letter(message: &P) -> String {
+pub fn peer_message(message: &P) -> String {
     two_phase_commit(message).or_else(|| next_view(message)).unwrap_or_else(|| membership(message))
 }
 

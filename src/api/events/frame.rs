@@ -5,7 +5,7 @@ use crate::api::json::{ChannelJson, Id, Instant, MessageJson};
 use crate::api::plain_json::{self, PlainStr};
 use bytes::Bytes;
 use bytestring::ByteString;
-use lockstep_protocol::feed::{Change, Subject, Told};
+use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, Label, Note};
 use serde::Serialize;
@@ -18,7 +18,7 @@ const EVENT_BYTES: usize = 512;
 
 /// An event, for web sockets and for server-sent events.
 #[derive(Clone, Debug)]
-pub struct Frame(Arc<(Told, OnceLock<Encoded>)>);
+pub struct Frame(Arc<(FeedEvent, OnceLock<Encoded>)>);
 
 #[derive(Debug)]
 struct Encoded {
@@ -69,12 +69,12 @@ impl Frame {
     /// A copy of this event that shows the message as it is in the event `later`.
     #[must_use]
     pub fn as_in(&self, later: &Self) -> Self {
-        let Told { id, event, .. } = self.0.0.clone();
+        let FeedEvent { id, event, .. } = self.0.0.clone();
         let subject = later.0.0.subject.clone().as_of(&event);
-        Self::of(Told { id, event, subject })
+        Self::of(FeedEvent { id, event, subject })
     }
 
-    pub fn of(told: Told) -> Self {
+    pub fn of(told: FeedEvent) -> Self {
         Self(Arc::new((told, OnceLock::new())))
     }
 
@@ -82,7 +82,7 @@ impl Frame {
         self.0.0.event.change.channel()
     }
 
-    pub fn told(&self) -> &Told {
+    pub fn told(&self) -> &FeedEvent {
         &self.0.0
     }
 
@@ -112,7 +112,7 @@ impl Frame {
 }
 
 impl Encoded {
-    fn of(told: &Told) -> Self {
+    fn of(told: &FeedEvent) -> Self {
         let (message, channel) = match &told.subject {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
             Subject::Channel(channel) => (None, Some(channel.into())),

@@ -9,7 +9,7 @@ use crate::api::calls::may_edit;
 use crate::api::json::notes_about;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Action, ChannelName, DeleteMessage, EditMessage, Found, Note, Outcome, Post, RichPost, With, slack,
+    Action, ChannelName, DeleteMessage, EditMessage, Found, Note, Outcome, Post, PostPart, RichPost, slack,
 };
 use serde_json::{Value, json};
 
@@ -25,8 +25,8 @@ pub fn posted(
     let post = Post { channel, text: content.text, create_channel: false };
     let to = thread.map(Timestamp::parse).transpose();
     let to = to.map_err(|reason| SlackError::because("invalid_thread_ts", reason))?;
-    let reply = to.map(|to| With::Reply { to, is_shown });
-    let with: Vec<_> = reply.into_iter().chain(content.extras.map(With::Extras)).collect();
+    let reply = to.map(|to| PostPart::Reply { to, is_shown });
+    let with: Vec<_> = reply.into_iter().chain(content.extras.map(PostPart::Extras)).collect();
     Ok(if with.is_empty() { post.into() } else { RichPost { post: post.into(), with }.into() })
 }
 

@@ -2,7 +2,7 @@
 
 use super::TEAM;
 use super::json::{View, reference, user};
-use lockstep_protocol::feed::{Change, Subject, Told};
+use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Channel, ChannelName, Details, Message, Note, mentioned, slack};
 use serde_json::{Value, json};
@@ -27,7 +27,7 @@ fn kind(channel: &ChannelName) -> &'static str {
 }
 
 /// The Slack events for one change. Most changes give one event.
-pub fn of(view: View<'_>, told: &Told) -> Vec<Value> {
+pub fn of(view: View<'_>, told: &FeedEvent) -> Vec<Value> {
     let (event, by) = (&told.event, slack::user_id(told.event.user.as_str()));
     let mut all = match (&event.change, &told.subject) {
         (Change::MessagePosted { is_first, .. }, Subject::Message(message, notes)) => {

@@ -39,7 +39,7 @@ fn a_thread_is_tied_by_its_instants_and_never_lost() {
     let (messages, report) = read(broadcast);
     let first = Timestamp::parse(T[0]).expect("an instant");
     let with: Vec<_> = messages.iter().map(|message| message.with.clone()).collect();
-    let reply = |is_shown| vec![ImportedWith::Reply { first, is_shown }];
+    let reply = |is_shown| vec![ImportedDetail::Reply { first, is_shown }];
     assert_eq!((with, report.is_complete()), (vec![vec![], reply(false), reply(true)], true));
 
     let (messages, report) = read(r#"[{"ts":"T2","text":"r","user":"U2","thread_ts":"T1"}]"#);
@@ -83,7 +83,7 @@ fn edits_reactions_and_links_to_files_come_too() {
         {"ts":"T2","user":"U1","text":"see plan","files":[{"id":"F1","name":"plan.pdf","url_private":"https://files.slack.com/x/plan.pdf?t=xoxe-1"},
         {"id":"F2","mode":"tombstone"}]}]"#,
     );
-    let [ImportedWith::EditedAt(at), ImportedWith::Reaction(name, users)] = &messages[0].with[..] else {
+    let [ImportedDetail::EditedAt(at), ImportedDetail::Reaction(name, users)] = &messages[0].with[..] else {
         panic!("{:?}", messages[0])
     };
     assert_eq!((at.0, name.as_str(), users.len()), (1_700_000_009_000_000, "clap::skin-tone-3", 2));
@@ -96,7 +96,7 @@ fn edits_reactions_and_links_to_files_come_too() {
 #[test]
 fn markup_across_two_strings_leaves_the_extras_whole() {
     let (messages, _) = read(r#"[{"ts":"T1","user":"U1","attachments":[{"text":"a <@U1|"},{"text":"b > <@U2>"}]}]"#);
-    let [ImportedWith::Extras(extras)] = &messages[0].with[..] else { panic!("{messages:?}") };
+    let [ImportedDetail::Extras(extras)] = &messages[0].with[..] else { panic!("{messages:?}") };
     let extras: Value = extras.as_str().parse().expect("JSON");
     assert_eq!(extras["attachments"], json!([{ "text": "a <@U1|" }, { "text": "b > <@UBOBZ9Z9Z9>" }]));
 }

@@ -301,7 +301,7 @@ fn r25_a_drained_node_that_is_out_of_the_view_is_told_that_it_was_removed() {
     let _ = primary.machine.step(at(10), members(&[voter(1)]));
     let mut asks = |n: u32| {
         let effects = primary.machine.step(at(11), Input::Peer(node(n), PeerMessage::LetMeGo { view: ViewNumber(1) }));
-        letters(&effects, &node(n))
+        sent_to(&effects, &node(n))
     };
     assert_eq!(asks(1), [PeerMessage::Removed { incarnation: node(1).incarnation }]);
     assert!(asks(4).is_empty());

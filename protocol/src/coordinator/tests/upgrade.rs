@@ -5,7 +5,7 @@ use crate::member::{Member, Members};
 use crate::operation::Action;
 use crate::operator::{OperatorAnswer, OperatorRefusal};
 use crate::testing::witness;
-use crate::version::{FIRST, NEWEST, Speakers};
+use crate::version::{FIRST, KnownVersions, NEWEST};
 
 /// Nodes 1 to 3 and witness 1 are members; node 4 was removed.
 fn primary() -> Primary {
@@ -16,15 +16,15 @@ fn primary() -> Primary {
     primary
 }
 
-fn speakers(known: &[(&str, u16)]) -> Speakers {
+fn speakers(known: &[(&str, u16)]) -> KnownVersions {
     known.iter().map(|(name, version)| ((*name).to_owned(), *version)).collect()
 }
 
-fn all() -> Speakers {
+fn all() -> KnownVersions {
     speakers(&[("node-1", NEWEST), ("node-2", NEWEST), ("w1", NEWEST), ("gateway-9", NEWEST)])
 }
 
-fn upgrade(primary: &mut Primary, request: u64, speakers: Speakers) -> Effects {
+fn upgrade(primary: &mut Primary, request: u64, speakers: KnownVersions) -> Effects {
     primary.machine.step(at(10), Input::Upgrade { request: Some(RequestId(request)), speakers })
 }
 
@@ -44,7 +44,7 @@ fn r27_the_version_is_an_entry_on_every_replica_before_anybody_is_told() {
     assert_eq!(primary.flight().1.batch, Batch::Upgrade(NEWEST));
     let told = Answer::Operator(OperatorAnswer::Upgraded { version: NEWEST });
     assert_eq!(answers(&primary.complete()), [(RequestId(1), told)]);
-    let again = upgrade(&mut primary, 2, Speakers::new());
+    let again = upgrade(&mut primary, 2, KnownVersions::new());
     assert_eq!(confirmed(&again), Some(OperatorAnswer::Upgraded { version: NEWEST }), "again is no error");
     assert!(primary.machine.flight.is_none(), "and no second entry");
 }
@@ -128,7 +128,7 @@ fn r3_a_message_keeps_its_true_time_while_ids_are_ahead_of_the_clock() {
         let Batch::Operations { operations, .. } = &primary.flight().1.batch else { panic!("a post is in flight") };
         assert_eq!(operations[0].at.0, at(10).wall.0 + hour + 1, "ids grow all the same");
         match &operations[0].operation.action {
-            Action::RichPost(dated) => assert!(is_dated && dated.with == [With::PostedAt(at(10).wall)]),
+            Action::RichPost(dated) => assert!(is_dated && dated.with == [PostPart::PostedAt(at(10).wall)]),
             other => assert!(!is_dated, "{other:?}"),
         }
     }
@@ -141,7 +141,7 @@ fn r3_a_time_that_came_with_a_message_stays() {
     primary.machine.last_timestamp = Timestamp(at(10).wall.0 + 3_600 * 1_000_000);
     let plain = post("dated");
     let Action::Post(posted) = plain.action else { panic!("a post") };
-    let with = vec![With::PostedAt(Timestamp(7))];
+    let with = vec![PostPart::PostedAt(Timestamp(7))];
     let dated =
         Operation { action: RichPost { post: Box::new(posted), with }.into(), owner: plain.owner, ..post("dated") };
     let _ = primary.submit(1, dated.clone());

@@ -4,8 +4,8 @@ use super::accounts::{Cluster, refused};
 use super::page;
 use crate::ids::Timestamp;
 use crate::operation::{
-    AddPart, BeginFile, EXTRAS_BYTES_MAX, Expire, Extras, FileInfo, FileKind, FileName, Found, Outcome, Post, Proof,
-    Query, Refusal, RichPost, Text, With,
+    AddPart, BeginFile, EXTRAS_BYTES_MAX, Expire, Extras, FileInfo, FileKind, FileName, Found, Outcome, Post, PostPart,
+    Proof, Query, Refusal, RichPost, Text,
 };
 use crate::packed::Packed;
 use crate::storage::tests::channel;
@@ -22,7 +22,7 @@ fn part(id: Timestamp, offset: u32, bytes: usize) -> AddPart {
     AddPart { id, offset, part: Packed(vec![7; bytes]).into() }
 }
 
-fn post(text: &str, with: Vec<With>) -> RichPost {
+fn post(text: &str, with: Vec<PostPart>) -> RichPost {
     let text = Text::new(text).expect("a text");
     RichPost { post: Post { channel: channel("general"), text, create_channel: true }.into(), with }
 }
@@ -50,7 +50,7 @@ fn files_come_in_order_and_repeated_parts_change_nothing() {
         assert_eq!(add("ada", wrong.clone()), refused(Refusal::PartMisplaced(id, 150)), "{wrong:?}");
     }
     assert_eq!(add("bob", part(id, 150, 50)), refused(Refusal::FileNotFound(id)), "another user's upload");
-    let message = post("see this", vec![With::Files(vec![id])]);
+    let message = post("see this", vec![PostPart::Files(vec![id])]);
     assert_eq!(cluster.try_it("ada", Proof::Claimed, message.clone()), refused(Refusal::FileIncomplete(id)));
     cluster.done("ada", Proof::Claimed, part(id, 150, 50));
     assert!(cluster.try_it("ada", Proof::Claimed, message.clone()).is_ok());
@@ -64,7 +64,7 @@ fn files_without_a_message_expire_after_a_day_and_free_their_space() {
         (cluster.done("ada", Proof::Claimed, begin(600)), cluster.done("ada", Proof::Claimed, begin(100)));
     assert_eq!(cluster.try_it("ada", Proof::Claimed, begin(301)), refused(Refusal::FilesFull));
     cluster.done("ada", Proof::Claimed, part(used, 0, 100));
-    cluster.try_it("ada", Proof::Claimed, post("x", vec![With::Files(vec![used])])).expect("posted");
+    cluster.try_it("ada", Proof::Claimed, post("x", vec![PostPart::Files(vec![used])])).expect("posted");
     cluster.at += DAY_US;
     assert_eq!(cluster.expired(cluster.at), [channel("general")], "no upload needs to fit first");
     cluster.done("operator", Proof::Operator, Expire { channel: channel("general") });
@@ -80,7 +80,7 @@ fn a_page_ends_before_its_extras_are_too_much() {
     let extras = format!(r#"{{"a":"{}"}}"#, "x".repeat(EXTRAS_BYTES_MAX - 8));
     let extras = Extras::new(&extras).expect("just short enough");
     for _ in 0..40 {
-        cluster.try_it("ada", Proof::Claimed, post("x", vec![With::Extras(extras.clone())])).expect("posted");
+        cluster.try_it("ada", Proof::Claimed, post("x", vec![PostPart::Extras(extras.clone())])).expect("posted");
     }
     let (mut seen, mut before) = (0, None);
     loop {

@@ -4,7 +4,7 @@ use super::accounts::{Cluster, refused};
 use super::{page, user};
 use crate::ids::Timestamp;
 use crate::operation::{
-    BeginImport, ChannelName, CloseCluster, Import, Imported, ImportedWith, Note, Origin, Outcome, Proof, Query,
+    BeginImport, ChannelName, CloseCluster, Import, Imported, ImportedDetail, Note, Origin, Outcome, Proof, Query,
     Refusal, Text,
 };
 use crate::storage::tests::{channel, posting};
@@ -20,12 +20,12 @@ fn begin(to: &ChannelName, source: &str, members: &[&str]) -> BeginImport {
     BeginImport { channel: to.clone(), origin: origin.into() }
 }
 
-fn message(posted_at: u64, with: Vec<ImportedWith>) -> Imported {
+fn message(posted_at: u64, with: Vec<ImportedDetail>) -> Imported {
     Imported { posted_at: Timestamp(posted_at), user: user("bob"), text: Text::new("hi").expect("a text"), with }
 }
 
-fn reply_to(first: u64) -> Vec<ImportedWith> {
-    vec![ImportedWith::Reply { first: Timestamp(first), is_shown: false }]
+fn reply_to(first: u64) -> Vec<ImportedDetail> {
+    vec![ImportedDetail::Reply { first: Timestamp(first), is_shown: false }]
 }
 
 impl Cluster {

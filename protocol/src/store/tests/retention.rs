@@ -5,15 +5,15 @@ use super::page;
 use crate::feed::{self, Feed, Position};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::operation::{
-    Caller, ChangeChannel, ChannelChange, ChannelName, Expire, Found, Operation, Outcome, Post, Proof, Query, Refusal,
-    RichPost, Star, Term, Text, With,
+    Caller, ChangeChannel, ChannelChange, ChannelName, Expire, Found, Operation, Outcome, Post, PostPart, Proof, Query,
+    Refusal, RichPost, Star, Term, Text,
 };
 use crate::storage::tests::{channel, owner};
 use crate::store::Verdict;
 
 const KEPT_US: u64 = 1_000_000;
 
-fn post(to: &str, text: &str, with: Vec<With>) -> RichPost {
+fn post(to: &str, text: &str, with: Vec<PostPart>) -> RichPost {
     RichPost {
         post: Post { channel: channel(to), text: Text::new(text).expect("a text"), create_channel: true }.into(),
         with,
@@ -53,7 +53,7 @@ fn retention_removes_old_messages_and_everything_that_refers_to_them() {
     let repeated = posts[0].clone();
     cluster.try_it("bob", Proof::Claimed, Star { id: Timestamp(old) }).expect("starred");
     cluster.at += KEPT_US;
-    let reply = With::Reply { to: Timestamp(old), is_shown: false };
+    let reply = PostPart::Reply { to: Timestamp(old), is_shown: false };
     cluster.try_it("ada", Proof::Claimed, post("general", "young", vec![reply.clone()])).expect("posted");
     let young = cluster.at;
     assert!(cluster.expired(young).is_empty(), "for ever is the default");
@@ -68,7 +68,7 @@ fn retention_removes_old_messages_and_everything_that_refers_to_them() {
     let mut try_it = |action| cluster.try_it("ada", Proof::Claimed, action);
     let gone = Err(Refusal::MessageNotFound(Timestamp(old)).into());
     assert_eq!(try_it(post("general", "late", vec![reply])), gone);
-    let to_reply = With::Reply { to: Timestamp(young), is_shown: false };
+    let to_reply = PostPart::Reply { to: Timestamp(young), is_shown: false };
     assert_eq!(try_it(post("general", "late", vec![to_reply])), gone, "the thread has lost its first message");
     let known = cluster.bench.examine(&[repeated]).remove(0);
     assert!(matches!(known, Verdict::Known(Outcome::Done(Timestamp(id)), _) if id == old), "{known:?}");

@@ -4,8 +4,8 @@ use super::accounts::Cluster;
 use super::page;
 use crate::ids::Timestamp;
 use crate::operation::{
-    Action, Found, Note, Operation, OperationError, Outcome, Page, Post, Proof, Query, Refusal, RichPost, Star, Text,
-    With,
+    Action, Found, Note, Operation, OperationError, Outcome, Page, Post, PostPart, Proof, Query, Refusal, RichPost,
+    Star, Text,
 };
 use crate::page::Messages;
 use crate::storage::tests::{channel, owner};
@@ -13,7 +13,7 @@ use crate::storage::tests::{channel, owner};
 fn reply(to_channel: &str, to: u64, is_shown: bool) -> Action {
     let text = Text::new("yes").expect("a text");
     let post = Box::new(Post { channel: channel(to_channel), text, create_channel: false });
-    RichPost { post, with: vec![With::Reply { to: Timestamp(to), is_shown }] }.into()
+    RichPost { post, with: vec![PostPart::Reply { to: Timestamp(to), is_shown }] }.into()
 }
 
 impl Cluster {
@@ -93,7 +93,7 @@ fn threads_a_request_for_a_reply_is_another_one_than_for_a_plain_post() {
     let requests = [reply("general", 5, false), reply("general", 5, true), reply("general", 6, false)];
     let Action::RichPost(RichPost { post, .. }) = &requests[0] else { panic!("a reply") };
     let plain = Action::from((**post).clone());
-    let dated = RichPost { post: post.clone(), with: vec![With::PostedAt(Timestamp(7))] }.into();
+    let dated = RichPost { post: post.clone(), with: vec![PostPart::PostedAt(Timestamp(7))] }.into();
     assert!(plain.is_same_request(&dated), "the primary adds the time");
     for (n, one) in requests.iter().chain([&plain]).enumerate() {
         for (m, other) in requests.iter().chain([&plain]).enumerate() {

@@ -4,8 +4,8 @@ use super::accounts::Cluster;
 use super::user;
 use crate::ids::Timestamp;
 use crate::operation::{
-    AddMember, Caller, CloseCluster, DeleteMessage, Found, MarkRead, OperationError, Post, Proof, Query, Refusal,
-    RichPost, Text, With,
+    AddMember, Caller, CloseCluster, DeleteMessage, Found, MarkRead, OperationError, Post, PostPart, Proof, Query,
+    Refusal, RichPost, Text,
 };
 use crate::storage::tests::channel;
 
@@ -16,7 +16,7 @@ impl Cluster {
     fn calls(&mut self, names: &[&str]) -> Timestamp {
         let text = Text::new("look").expect("a text");
         let post = Box::new(Post { channel: channel("general"), text, create_channel: true });
-        let with = vec![With::Mentions(names.iter().map(|name| user(name)).collect())];
+        let with = vec![PostPart::Mentions(names.iter().map(|name| user(name)).collect())];
         let outcome = self.try_it("bob", Proof::Gateway, RichPost { post, with }).expect("posted");
         outcome.message().expect("a message").id
     }

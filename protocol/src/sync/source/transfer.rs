@@ -51,8 +51,8 @@ impl Source {
         session.given = Some(Fetch::Chunk(cursor.clone()));
         session.progress.bytes += bytes_of(&pairs);
         let checksum = chunk_checksum(&pairs);
-        let letter = PeerMessage::Chunk { session: id, cursor, pairs, checksum, last };
-        out.send(&session.peer.address, letter);
+        let peer_message = PeerMessage::Chunk { session: id, cursor, pairs, checksum, last };
+        out.send(&session.peer.address, peer_message);
         session.progress.announce(now, &session.peer, out);
     }
 
@@ -117,8 +117,8 @@ impl Source {
         session.progress.entries += read.entries.len() as u64;
         session.sent.get_or_insert((end, now.elapsed));
         let last = is_held && left == 0;
-        let letter = PeerMessage::Entries { session: session.id, after: read.after, entries: read.entries, last };
-        out.send(&session.peer.address, letter);
+        let peer_message = PeerMessage::Entries { session: session.id, after: read.after, entries: read.entries, last };
+        out.send(&session.peer.address, peer_message);
         session.progress.announce(now, &session.peer, out);
     }
 

@@ -212,7 +212,7 @@ impl World {
             let known = crate::route::Known { cluster: Some(self.view.cluster), view: self.view.number };
             let arrives =
                 self.now + self.rng.u64(1..40) + if !self.is_calm && self.rng.u32(..50) == 0 { 3_000 } else { 0 };
-            for delivery in crate::route::letter(&known, envelope).expect("well formed") {
+            for delivery in crate::route::peer_message(&known, envelope).expect("well formed") {
                 if let crate::route::Delivery { to: crate::route::MachineName::Sync, input } = delivery {
                     self.coming.push((arrives, Coming::Input(receiver, input)));
                 }
