@@ -220,7 +220,8 @@ impl World {
     /// Holds a channel's lock in the name of a read that does not release it in time.
     fn hold_lock(&mut self, node: usize, channel: u32, lasts_us: u64) {
         let owner = LockOwner::Read(RequestId(u64::MAX - self.now));
-        let Some(channel) = self.clients.channel(channel) else { return };
+        let is_new = !self.held.iter().any(|(.., known)| *known == owner); // An owner asks only once.
+        let Some(channel) = self.clients.channel(channel).filter(|_| is_new) else { return };
         self.met.add(Met::HeldLocks);
         let locks = vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel), Mode::Exclusive)];
         let life = self.nodes[node].life;
