@@ -245,3 +245,11 @@ fn help_fits_a_narrow_terminal() {
     assert!(text.contains("   --data-nodes <DATA_NODES>\n     How many data nodes\n"), "{text}");
     assert!(widest(&help("demo", 200)) > 60);
 }
+
+#[test]
+fn a_bad_display_name_is_refused_with_its_rule() {
+    let config = concat!(env!("CARGO_MANIFEST_DIR"), "/config/node-1.toml");
+    let output = lockstep(&["user", "change", "ann", "--display-name", "two\nlines", "--config", config]).output();
+    let error = String::from_utf8(output.expect("the command runs").stderr).expect("text");
+    assert!(error.contains("1 to 80 characters, and no line breaks"), "{error}");
+}

@@ -8,7 +8,7 @@ use super::people::{field, moment, print};
 use super::{Failure, block_on};
 use crate::api::accounts::json_of;
 use crate::api::caller;
-use crate::api::names::{self, fresh_key};
+use crate::api::names::fresh_key;
 use crate::api::retention::DAY_US;
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
@@ -210,8 +210,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
             let change = match (display_name, admin) {
                 (_, Some(admin)) => UserChange::Admin(*admin),
                 (name, None) => UserChange::DisplayName(
-                    names::line("display_name", name.as_deref(), Label::new)
-                        .map_err(|error| Failure::new(error.to_string()))?,
+                    name.as_deref().map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?,
                 ),
             };
             target.write(ChangeUser { user, change: change.into() })?;
