@@ -6,6 +6,7 @@
 //!
 //! Small drift is not corrected, because it only makes timestamps less exact.
 
+use crate::heard::make_room;
 use lockstep_protocol::ids::{Millis, Now, Timestamp};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
@@ -22,8 +23,6 @@ const LATEST_US: i64 = 7_258_118_400 * 1_000_000;
 
 /// How long a time that another process reported stays valid.
 const REPORT_LIFETIME: Duration = Duration::from_secs(60);
-
-const CLOCKS_MAX: usize = 1_000;
 
 #[derive(Debug)]
 pub struct Clock {
@@ -88,7 +87,7 @@ impl Clock {
         let mut others = self.others.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = others.get_mut(name) {
             *known = (origin, now);
-        } else if others.len() < CLOCKS_MAX {
+        } else if make_room(&mut others, |(_, at)| at.elapsed() < REPORT_LIFETIME) {
             others.insert(name.to_owned(), (origin, now));
         }
         if self.origin.load(Ordering::Relaxed).saturating_sub(origin) > FAR_US {
@@ -155,5 +154,16 @@ mod tests {
         assert!(wall(&wrong_from_the_start) >= real);
         wrong_from_the_start.hear("node-2", wall_us() - 400 * DAY.unsigned_abs());
         assert!(wall(&wrong_from_the_start) < real - 399 * DAY);
+    }
+
+    #[test]
+    fn expired_clocks_make_room_for_new_ones() {
+        let clock = Clock::default();
+        let others = || clock.others.lock().expect("no panic");
+        (0..=crate::heard::NAMES_MAX).for_each(|number| clock.hear(&number.to_string(), wall_us()));
+        assert_eq!(others().len(), crate::heard::NAMES_MAX);
+        others().values_mut().for_each(|(_, at)| *at -= REPORT_LIFETIME);
+        clock.hear("new", wall_us());
+        assert_eq!(Vec::from_iter(others().keys()), ["new"]);
     }
 }

@@ -16,7 +16,7 @@ const VOTER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a gateway counts after its last call.
 const GATEWAY_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// The most names that are remembered. A caller with the secret could make up any number.
-const NAMES_MAX: usize = 1_000;
+pub(crate) const NAMES_MAX: usize = 1_000;
 
 /// The caller names of operator commands, which are not part of the cluster.
 const COMMANDS: [&str; 2] = ["operator", "health"];
@@ -28,6 +28,21 @@ struct Contact {
     address: Option<Address>,
     /// A gateway's URL for browsers.
     url: Option<String>,
+}
+
+impl Contact {
+    /// Voters are kept this long too, because a silent witness hides the calls of its gateway in [`Heard::lately`].
+    fn is_recent(&self) -> bool {
+        self.at.elapsed() < GATEWAY_TIMEOUT
+    }
+}
+
+/// Whether another name fits. A full map first evicts its expired names.
+pub(crate) fn make_room<K: Ord, V>(names: &mut BTreeMap<K, V>, is_recent: impl Fn(&V) -> bool) -> bool {
+    if names.len() >= NAMES_MAX {
+        names.retain(|_, value| is_recent(value));
+    }
+    names.len() < NAMES_MAX
 }
 
 #[derive(Debug)]
@@ -53,7 +68,7 @@ impl Heard {
         let mut voters = lock(&self.voters);
         if let Some(last) = voters.get_mut(&from.voter).filter(|last| last.address.as_ref() == Some(&from.address)) {
             (last.version, last.at) = (version, Instant::now());
-        } else if voters.len() < NAMES_MAX {
+        } else if voters.contains_key(&from.voter) || make_room(&mut voters, Contact::is_recent) {
             let last = Contact { version, at: Instant::now(), address: Some(from.address.clone()), url: None };
             voters.insert(from.voter.clone(), last);
         }
@@ -70,7 +85,7 @@ impl Heard {
             if last.url.as_deref() != url {
                 last.url = url.map(str::to_owned);
             }
-        } else if callers.len() < NAMES_MAX {
+        } else if make_room(&mut callers, Contact::is_recent) {
             let url = url.map(str::to_owned);
             callers.insert(from.to_owned(), Contact { version, at: Instant::now(), address: None, url });
         }
@@ -79,7 +94,7 @@ impl Heard {
     /// The versions of all recently seen processes, by name.
     pub fn lately(&self) -> KnownVersions {
         let callers = lock(&self.callers);
-        let callers = callers.iter().filter(|(_, last)| last.at.elapsed() < GATEWAY_TIMEOUT);
+        let callers = callers.iter().filter(|(_, last)| last.is_recent());
         let mut speakers: KnownVersions = callers.map(|(name, last)| (name.clone(), last.version)).collect();
         for (voter, last) in lock(&self.voters).iter() {
             let name = voter.process_name();
@@ -95,7 +110,7 @@ impl Heard {
     /// The recently seen gateways that have a URL, sorted by name.
     pub fn gateways(&self) -> Vec<GatewaySeen> {
         let callers = lock(&self.callers);
-        let lately = callers.iter().filter(|(_, last)| last.at.elapsed() < GATEWAY_TIMEOUT);
+        let lately = callers.iter().filter(|(_, last)| last.is_recent());
         lately.filter_map(|(name, last)| Some(GatewaySeen { name: name.clone(), url: last.url.clone()? })).collect()
     }
 
@@ -128,5 +143,20 @@ mod tests {
         heard.call("gateway-1", NEWEST, None);
         assert!(heard.do_seeds_know());
         assert_eq!(names(heard.lately()), [("gateway-1".to_owned(), NEWEST), ("node-2".to_owned(), NEWEST)]);
+    }
+
+    #[test]
+    fn expired_names_make_room_for_new_ones() {
+        let heard = Heard::new(Vec::new());
+        let contact = |id| {
+            heard.peer_message(&peer(id), FIRST);
+            heard.call(&format!("gateway-{id}"), FIRST, None);
+        };
+        (1..).take(NAMES_MAX + 1).for_each(contact);
+        assert_eq!(heard.lately().len(), 2 * NAMES_MAX);
+        lock(&heard.voters).values_mut().for_each(|last| last.at -= GATEWAY_TIMEOUT);
+        lock(&heard.callers).values_mut().for_each(|last| last.at -= GATEWAY_TIMEOUT);
+        contact(5_000);
+        assert_eq!(Vec::from_iter(heard.lately().into_keys()), ["gateway-5000", "node-5000"]);
     }
 }
