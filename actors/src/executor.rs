@@ -7,7 +7,7 @@
 
 use crate::clock::Clock;
 use crate::heard::Heard;
-use crate::mailboxes::{ActorName, Mailboxes};
+use crate::mailboxes::Mailboxes;
 use crate::observe::Observer;
 use lockstep_protocol::ids::{Address, Now, Peer, RequestId, ViewNumber};
 use lockstep_protocol::machine::{Effect, Effects, Note};
@@ -15,9 +15,10 @@ use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use lockstep_protocol::operation::Answer;
 use lockstep_protocol::route::{self, Delivery, EnvelopeRefused, Known};
 use lockstep_protocol::storage::StorageRequest;
+use lockstep_protocol::view::View;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::oneshot;
 
 /// Sends peer messages. The calls never block, and a message may be lost.
@@ -44,10 +45,10 @@ pub enum End<'a> {
 pub type OnEnd = Arc<dyn Fn(End<'_>) + Send + Sync>;
 
 pub struct Executor {
-    me: Peer,
+    pub me: Peer,
     pub clock: Clock,
     known: Mutex<Known>,
-    mailboxes: OnceLock<Mailboxes>,
+    pub mailboxes: Mailboxes,
     ask_storage: AskStorage,
     outbox: Arc<dyn Outbox>,
     pub pending: Pending,
@@ -58,39 +59,32 @@ pub struct Executor {
     pub heard: Heard,
 }
 
-impl std::fmt::Debug for Executor {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Executor").field("me", &self.me).finish_non_exhaustive()
-    }
-}
-
 impl Executor {
+    /// `view` is the view that was found on disk, if any.
     pub fn new(
         me: Peer,
-        known: Known,
-        observer: Observer,
-        heard: Heard,
+        seeds: &[Address],
+        view: Option<Arc<View>>,
+        mailboxes: Mailboxes,
         ask_storage: AskStorage,
         outbox: Arc<dyn Outbox>,
         on_end: OnEnd,
     ) -> Self {
+        let mut known = Known { cluster: None, view: ViewNumber(0) };
+        view.iter().for_each(|view| known.learn(view));
         Self {
+            heard: Heard::new(seeds.iter().filter(|seed| **seed != me.address).cloned().collect()),
             me,
             clock: Clock::default(),
             known: Mutex::new(known),
-            mailboxes: OnceLock::new(),
+            mailboxes,
             ask_storage,
             outbox,
             pending: Pending::default(),
-            observer,
-            heard,
+            observer: Observer::new(view),
             on_end,
             is_silent: AtomicBool::new(false),
         }
-    }
-
-    pub fn me(&self) -> &Peer {
-        &self.me
     }
 
     /// Drops all outgoing peer messages from now on, as in a crash.
@@ -98,31 +92,8 @@ impl Executor {
         self.is_silent.store(true, Ordering::Relaxed);
     }
 
-    /// Must be called once, before any shell begins.
-    pub fn connect(&self, mailboxes: Mailboxes) {
-        let is_first = self.mailboxes.set(mailboxes).is_ok();
-        debug_assert!(is_first, "a node's actors are started once");
-    }
-
-    pub fn now(&self) -> Now {
-        self.clock.now()
-    }
-
     pub fn known(&self) -> MutexGuard<'_, Known> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Delivers inputs that must not be lost.
-    pub fn deliver_surely(&self, deliveries: Vec<Delivery>) {
-        match self.mailboxes.get() {
-            Some(mailboxes) => mailboxes.deliver_surely(deliveries),
-            None => log::error!("inputs arrived before the actors started"),
-        }
-    }
-
-    /// Delivers inputs that may be lost. Returns whether all were delivered.
-    pub fn deliver_if_room(&self, deliveries: Vec<Delivery>) -> bool {
-        self.mailboxes.get().is_some_and(|mailboxes| mailboxes.deliver_if_room(deliveries).is_ok())
     }
 
     /// Turns a peer message into inputs for the machines, or refuses it unread.
@@ -166,20 +137,12 @@ impl Executor {
             matches!(&note, Note::Learnt { view } if view.number == ViewNumber(1) && view.is_primary(&self.me));
         if founds && self.known().cluster.is_none() && self.heard.do_seeds_know() {
             // the coordinator must know this before it leads.
-            self.deliver_surely(vec![route::upgrade(None, self.heard.lately())]);
+            self.mailboxes.deliver_surely(vec![route::upgrade(None, self.heard.lately())]);
         }
-        let is_state = note.is_state();
-        let deliveries = route::note(note);
-        match self.mailboxes.get() {
-            Some(mailboxes) if is_state => mailboxes.deliver_with_next(deliveries),
-            Some(mailboxes) => mailboxes.deliver_surely(deliveries),
-            None => log::error!("a note arrived before the actors started"),
+        match note.is_state() {
+            true => self.mailboxes.deliver_with_next(route::note(note)),
+            false => self.mailboxes.deliver_surely(route::note(note)),
         }
-    }
-
-    /// Moves the actor's waiting state updates into its mailbox. Returns false if there were none.
-    pub fn deliver_states(&self, actor: ActorName) -> bool {
-        self.mailboxes.get().is_some_and(|mailboxes| mailboxes.deliver_states(actor))
     }
 
     fn send(&self, to: &Address, message: PeerMessage) {
@@ -192,7 +155,7 @@ impl Executor {
             return;
         }
         match self.open(envelope) {
-            Ok(deliveries) => self.deliver_surely(deliveries),
+            Ok(deliveries) => self.mailboxes.deliver_surely(deliveries),
             Err(refused) => log::error!("this node refused its own peer message: {refused}"),
         }
     }
@@ -270,13 +233,12 @@ pub(crate) mod tests {
     }
 
     pub(crate) fn executor(probe: &Probe) -> Arc<Executor> {
-        let known = Known { cluster: Some(ClusterId(9)), view: ViewNumber(1) };
         let (storage, halt) = (probe.clone(), probe.clone());
         Arc::new(Executor::new(
             peer(1),
-            known,
-            Observer::new(None),
-            Heard::new(Vec::new()),
+            &[],
+            Some(crate::observe::tests::view(1, 1)),
+            crate::mailboxes::tests::closed(),
             Box::new(move |_| storage.note("storage".into())),
             Arc::new(probe.clone()),
             Arc::new(move |end| {
@@ -316,7 +278,7 @@ pub(crate) mod tests {
         let probe = Probe::default();
         let executor = executor(&probe);
         let mut effects = Effects::none();
-        effects.send(&executor.me().address, PeerMessage::AskView);
+        effects.send(&executor.me.address, PeerMessage::AskView);
         executor.perform(effects);
         assert!(probe.envelopes.lock().expect("no panic").is_empty());
     }

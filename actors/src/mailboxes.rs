@@ -28,10 +28,6 @@ const OVERFLOWS_PER_LINE: u64 = 1_000;
 #[rtype(result = "()")]
 pub struct Deliver(pub Vec<Delivery>);
 
-/// An input was not delivered: the mailbox is full, or the node is stopping.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Dropped;
-
 #[derive(Debug)]
 pub struct Mailboxes {
     recipients: [Recipient<Deliver>; 5],
@@ -99,22 +95,19 @@ impl Mailboxes {
         }
     }
 
-    /// Delivers inputs that may be lost. Fails if any was dropped.
-    pub fn deliver_if_room(&self, deliveries: Vec<Delivery>) -> Result<(), Dropped> {
-        let mut result = Ok(());
+    /// Delivers inputs that may be lost. Returns false if any was dropped: a mailbox is full, or the node is stopping.
+    pub fn deliver_if_room(&self, deliveries: Vec<Delivery>) -> bool {
+        let mut is_complete = true;
         for (actor, deliveries) in by_actor(deliveries) {
             // State updates go separately, because they must not be lost.
             self.deliver_states(actor);
-            match self.recipients[actor as usize].try_send(Deliver(deliveries)) {
-                Ok(()) => {}
-                Err(SendError::Full(_)) => {
-                    self.count_overflow(actor, "a peer message or a call was dropped");
-                    result = Err(Dropped);
-                }
-                Err(SendError::Closed(_)) => result = Err(Dropped),
+            let sent = self.recipients[actor as usize].try_send(Deliver(deliveries));
+            if let Err(SendError::Full(_)) = sent {
+                self.count_overflow(actor, "a peer message or a call was dropped");
             }
+            is_complete &= sent.is_ok();
         }
-        result
+        is_complete
     }
 
     fn count_overflow(&self, actor: ActorName, what: &str) {
@@ -126,7 +119,7 @@ impl Mailboxes {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
     use lockstep_protocol::ids::{Address, ViewNumber};
     use lockstep_protocol::lock;
@@ -150,6 +143,12 @@ mod tests {
 
     /// An actor that records its inputs.
     struct Keeper(std::sync::mpsc::Sender<Vec<Delivery>>);
+
+    /// The mailboxes of actors that have stopped.
+    pub(crate) fn closed() -> Mailboxes {
+        let (sender, _) = actix::dev::channel::channel::<Keeper>(1);
+        Mailboxes::new(std::array::from_fn(|_| actix::Addr::new(sender.clone()).recipient()))
+    }
 
     impl actix::Actor for Keeper {
         type Context = actix::Context<Self>;
@@ -196,12 +195,11 @@ mod tests {
         let mailboxes = Mailboxes::new(std::array::from_fn(|_| keeper.clone().recipient()));
         let serving = |n| vec![MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }))];
         // The actor does not run until this test awaits.
-        let room =
-            (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.deliver_if_room(serving(*n)).is_ok()).count();
+        let room = (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.deliver_if_room(serving(*n))).count();
         let room = room as u64;
         assert!(room < MAILBOX_MESSAGES_MAX as u64, "it is full");
         (1..=9).for_each(|n| mailboxes.deliver_surely(serving(room + n)));
-        assert_eq!(mailboxes.deliver_if_room(serving(1)), Err(Dropped));
+        assert!(!mailboxes.deliver_if_room(serving(1)));
         actix_rt::time::sleep(std::time::Duration::from_millis(10)).await;
         let expected: Vec<_> = (1..=room + 9).map(serving).collect();
         assert_eq!(got.try_iter().collect::<Vec<_>>(), expected, "all of them, in order");

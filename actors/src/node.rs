@@ -10,16 +10,14 @@ use crate::engine::{FaultPlan, Frozen};
 use crate::executor::{End, Executor, OnEnd, Outbox};
 use crate::figures::StorageFigures;
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
-use crate::heard::Heard;
 use crate::heartbeat::HeartbeatActor;
 use crate::lock_manager::LockManager;
 use crate::mailboxes::Mailboxes;
-use crate::observe::Observer;
-use crate::shell::{Begin, Hosted, Observe, Shell};
+use crate::shell::{Observe, Unstarted};
 use crate::storage::{self, Freeze, StorageHandle};
 use crate::sync::SyncActor;
 use crate::transaction_coordinator::TransactionCoordinator;
-use actix::{Actor, Addr};
+use actix::Recipient;
 use actix_rt::ArbiterHandle;
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
@@ -30,7 +28,7 @@ use lockstep_protocol::message::Envelope;
 use lockstep_protocol::node::Machines;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::operator::OperatorCall;
-use lockstep_protocol::route::{self, Delivery, EnvelopeRefused, Known};
+use lockstep_protocol::route::{self, Delivery, EnvelopeRefused};
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::scan::{copy, scan};
@@ -44,7 +42,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 /// The timeout of a client's call at a node. Longer than any gateway waits, so it only prevents leaks.
 const CALL_PATIENCE: Duration = Duration::from_secs(60);
@@ -128,7 +126,7 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
                     executor.observer.hear(&Note::Version { version: *version });
                 }
             }
-            executor.deliver_surely(events.into_iter().flat_map(route::storage).collect());
+            executor.mailboxes.deliver_surely(events.into_iter().flat_map(route::storage).collect());
         }
         None => log::error!("the storage sent an event before the actors started"),
     };
@@ -162,83 +160,28 @@ impl Opened {
         seeds.sort();
         seeds.dedup();
         let setup = Setup { me, seeds, timing: config.timing, limits: config.limits, seed: random()? };
-        let view = recovered.vote.as_ref().map(|vote| Arc::new(vote.view.clone()));
-        let known = Known {
-            cluster: view.as_ref().map(|view| view.cluster),
-            view: view.as_ref().map_or(ViewNumber(0), |view| view.number),
-        };
-        let asked = storage.clone();
-        let executor = Arc::new(Executor::new(
-            setup.me.clone(),
-            known,
-            Observer::new(view),
-            Heard::new(setup.seeds.iter().filter(|seed| **seed != setup.me.address).cloned().collect()),
-            Box::new(move |request| asked.ask(request)),
-            outbox,
-            on_end,
-        ));
-        let _ = hears_storage.set(executor.clone()); // Cannot fail: `start` consumes `self`.
-        let shells = Shells::start(arbiters, &executor, Machines::new(&setup, &recovered));
-        Ok(Node { executor, shells, storage, frozen: Arc::default() })
-    }
-}
-
-/// The five actors that host machines.
-#[derive(Clone, Debug)]
-struct Shells {
-    coordinator: Addr<Shell<TransactionCoordinator>>,
-    locks: Addr<Shell<LockManager>>,
-    election: Addr<Shell<ElectionActor>>,
-    heartbeat: Addr<Shell<HeartbeatActor>>,
-    sync: Addr<Shell<SyncActor>>,
-}
-
-impl Shells {
-    fn start(arbiters: &Arbiters, executor: &Arc<Executor>, machines: Machines) -> Self {
-        let Machines { replica, coordinator, locks, reads, heartbeat, election, campaign, sync, bootstrap } = machines;
-        let shells = Self {
-            coordinator: spawn(&arbiters.work, executor, TransactionCoordinator(replica, coordinator, reads)),
-            locks: spawn(&arbiters.work, executor, LockManager(locks)),
-            election: spawn(&arbiters.vital, executor, ElectionActor(election, campaign, bootstrap)),
-            heartbeat: spawn(&arbiters.vital, executor, HeartbeatActor(heartbeat)),
-            sync: spawn(&arbiters.bulk, executor, SyncActor(sync)),
-        };
-        shells.begin(executor);
-        shells
-    }
-
-    fn begin(&self, executor: &Executor) {
-        executor.connect(Mailboxes::new([
-            self.coordinator.clone().recipient(),
-            self.locks.clone().recipient(),
-            self.election.clone().recipient(),
-            self.heartbeat.clone().recipient(),
-            self.sync.clone().recipient(),
-        ]));
-        let begun = [
-            self.coordinator.try_send(Begin),
-            self.locks.try_send(Begin),
-            self.election.try_send(Begin),
-            self.heartbeat.try_send(Begin),
-            self.sync.try_send(Begin),
+        let Machines { replica, coordinator, locks, reads, heartbeat, election, campaign, sync, bootstrap } =
+            Machines::new(&setup, &recovered);
+        let actors = [
+            Unstarted::new(&arbiters.work, TransactionCoordinator(replica, coordinator, reads)),
+            Unstarted::new(&arbiters.work, LockManager(locks)),
+            Unstarted::new(&arbiters.vital, ElectionActor(election, campaign, bootstrap)),
+            Unstarted::new(&arbiters.vital, HeartbeatActor(heartbeat)),
+            Unstarted::new(&arbiters.bulk, SyncActor(sync)),
         ];
-        if begun.iter().any(Result::is_err) {
-            executor.halt("an actor ended before it began");
+        let mailboxes = Mailboxes::new(actors.each_ref().map(|actor| actor.inputs.clone()));
+        let [coordinator, locks, election, heartbeat, sync] = actors.each_ref().map(|actor| actor.status.clone());
+        let view = recovered.vote.map(|vote| Arc::new(vote.view));
+        let handle = storage.clone();
+        let ask_storage = Box::new(move |request| handle.ask(request));
+        let executor = Arc::new(Executor::new(setup.me, &setup.seeds, view, mailboxes, ask_storage, outbox, on_end));
+        let _ = hears_storage.set(executor.clone()); // Cannot fail: `start` consumes `self`.
+        if !actors.into_iter().all(|actor| (actor.start)(executor.clone())) {
+            executor.halt("a thread ended before its actor started");
         }
+        let actors = Arc::new([coordinator, locks, heartbeat, election, sync]);
+        Ok(Node { executor, actors, storage, frozen: Arc::default() })
     }
-
-    async fn observe(&self) -> Result<NodeStatus, actix::MailboxError> {
-        let status = self.coordinator.send(Observe(NodeStatus::default())).await?;
-        let status = self.locks.send(Observe(status)).await?;
-        let status = self.heartbeat.send(Observe(status)).await?;
-        let status = self.election.send(Observe(status)).await?;
-        self.sync.send(Observe(status)).await
-    }
-}
-
-fn spawn<H: Hosted>(arbiter: &ArbiterHandle, executor: &Arc<Executor>, hosted: H) -> Addr<Shell<H>> {
-    let executor = executor.clone();
-    Shell::start_in_arbiter(arbiter, move |_| Shell::new(hosted, executor))
 }
 
 /// Runs `read` on a new thread. An error does not stop the node: it stops only when it needs the unreadable data
@@ -263,7 +206,8 @@ async fn aside<T: Send + 'static>(
 #[derive(Clone)]
 pub struct Node {
     executor: Arc<Executor>,
-    shells: Shells,
+    /// In the order in which they add to the status.
+    actors: Arc<[Recipient<Observe>; 5]>,
     storage: StorageHandle,
     frozen: Arc<Mutex<Vec<Kept>>>,
 }
@@ -305,7 +249,7 @@ impl Waits<'_> {
                 self.waiting.pop_front();
             }
         };
-        let _ = actix_rt::time::timeout(patience, all).await; // Calls after a late one may have their answers.
+        let _ = timeout(patience, all).await; // Calls after a late one may have their answers.
         answers.extend(self.waiting.iter_mut().map(|(_, is_write, receiver)| (*is_write, receiver.try_recv().ok())));
         answers
     }
@@ -319,7 +263,7 @@ impl Drop for Waits<'_> {
 
 impl Node {
     pub fn me(&self) -> &Peer {
-        self.executor.me()
+        &self.executor.me
     }
 
     /// The cluster version in this node's store.
@@ -354,18 +298,18 @@ impl Node {
             }
         }
         // Peer messages may be lost. The mailboxes log the overflow.
-        let _ = self.executor.deliver_if_room(deliveries);
+        let _ = self.executor.mailboxes.deliver_if_room(deliveries);
         result
     }
 
     /// A connection to this address was refused or reset.
     pub fn unreachable(&self, address: &Address) {
-        self.executor.deliver_surely(route::unreachable(address));
+        self.executor.mailboxes.deliver_surely(route::unreachable(address));
     }
 
     /// The request kept open at this address ended.
     pub fn watch_ended(&self, address: &Address) {
-        self.executor.deliver_surely(route::watch_ended(address));
+        self.executor.mailboxes.deliver_surely(route::watch_ended(address));
     }
 
     /// Runs the calls and waits for all answers. They go to one actor, so its mailbox accepts all of them or none.
@@ -373,7 +317,7 @@ impl Node {
         let count = calls.len();
         let mut waits = Waits { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
         let deliveries = calls.into_iter().map(|call| waits.open(call)).collect();
-        let answers = if self.executor.deliver_if_room(deliveries) {
+        let answers = if self.executor.mailboxes.deliver_if_room(deliveries) {
             let told = waits.answers(CALL_PATIENCE).await.into_iter();
             told.map(|(is_write, answer)| answer.unwrap_or_else(|| self.nothing_said(is_write))).collect()
         } else {
@@ -400,8 +344,11 @@ impl Node {
 
     /// The state of the machines, or `None` after a timeout.
     pub async fn status(&self) -> Option<NodeStatus> {
-        let observed = actix_rt::time::timeout(OBSERVE_PATIENCE, self.shells.observe()).await;
-        observed.ok()?.ok()
+        let (mut status, deadline) = (NodeStatus::default(), Instant::now() + OBSERVE_PATIENCE);
+        for actor in self.actors.iter() {
+            status = timeout_at(deadline, actor.send(Observe(status))).await.ok()?.ok()?;
+        }
+        Some(status)
     }
 
     /// How many views came into force here since the process began, by the kind of their cause.
@@ -415,14 +362,14 @@ impl Node {
 
     /// The current time on the monotonic clock that the status uses.
     pub fn elapsed(&self) -> Millis {
-        self.executor.now().elapsed
+        self.executor.clock.now().elapsed
     }
 
     /// The caller adds the disk and the certificates. The status is empty if the machines do not answer in time.
     pub async fn report(&self) -> NodeReport {
         let silent = || NodeStatus { waiting_for: "its own actors".to_owned(), ..NodeStatus::default() };
-        let status = actix_rt::time::timeout(REPORT_PATIENCE, self.status());
-        let changes = actix_rt::time::timeout(REPORT_PATIENCE, self.view_changes(REPORT_CHANGES));
+        let status = timeout(REPORT_PATIENCE, self.status());
+        let changes = timeout(REPORT_PATIENCE, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);
         let (status, changes) = (status.ok().flatten().unwrap_or_else(silent), changes.unwrap_or_default());
         let cluster = self.executor.known().cluster;
@@ -435,7 +382,7 @@ impl Node {
     /// The last view changes that this node has applied, oldest first. A witness has none.
     pub async fn view_changes(&self, limit: usize) -> Vec<Change> {
         let read = self.storage.view_changes(limit.min(VIEWS_MAX));
-        actix_rt::time::timeout(OBSERVE_PATIENCE, read).await.unwrap_or_default()
+        timeout(OBSERVE_PATIENCE, read).await.unwrap_or_default()
     }
 
     /// The events after a position. Waits up to `wait` for new ones.
@@ -461,7 +408,7 @@ impl Node {
         if self.me().voter.node().is_none() {
             return FreezeAnswer::NoStore;
         }
-        let in_time = actix_rt::time::timeout(wait.min(FREEZE_WAIT_MAX), self.storage.freeze(Some(at))).await;
+        let in_time = timeout(wait.min(FREEZE_WAIT_MAX), self.storage.freeze(Some(at))).await;
         let done = match in_time {
             Ok(done) => done,
             Err(_) => self.storage.freeze(None).await,
@@ -487,7 +434,7 @@ impl Node {
         let node = self.clone();
         actix_rt::spawn(async move {
             loop {
-                actix_rt::time::sleep(FREEZE_KEPT).await;
+                sleep(FREEZE_KEPT).await;
                 let is_old = |one: &mut Kept| one.ticket == ticket && one.used_at.elapsed() >= FREEZE_KEPT;
                 let mut kept = node.kept();
                 let _old: Vec<_> = kept.extract_if(.., is_old).collect();
@@ -531,14 +478,14 @@ impl Node {
 
     /// The hash of the entry at an index, if the log has it.
     pub async fn chain_at(&self, at: Index) -> Option<Hash> {
-        actix_rt::time::timeout(OBSERVE_PATIENCE, self.storage.chain_at(at)).await.ok().flatten()
+        timeout(OBSERVE_PATIENCE, self.storage.chain_at(at)).await.ok().flatten()
     }
 
     /// hands over if this node is the primary and there are other replicas. Waits for the view of the next
     /// primary, and then for the answers to all clients. Each wait ends after `patience`.
     pub async fn hand_over(&self, patience: Duration) {
         let mut views = self.executor.observer.views();
-        let leads = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.is_primary(self.executor.me()));
+        let leads = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.is_primary(&self.executor.me));
         let is_alone = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.replicas.len() == 1);
         let view = views.borrow().clone();
         if leads(&view) && !is_alone(&view) {
@@ -547,22 +494,22 @@ impl Node {
                 loop {
                     self.executor.tell(Note::HandOver { to: None });
                     let done = views.wait_for(|view| !leads(view));
-                    if actix_rt::time::timeout(HAND_OVER_REPEAT, done).await.is_ok() {
+                    if timeout(HAND_OVER_REPEAT, done).await.is_ok() {
                         return;
                     }
                 }
             };
-            if actix_rt::time::timeout(patience, handed_over).await.is_err() {
+            if timeout(patience, handed_over).await.is_err() {
                 log::warn!("no replica took over within {} ms", patience.as_millis());
             }
             self.executor.fall_silent();
         }
-        let _ = actix_rt::time::timeout(patience, self.drained()).await;
+        let _ = timeout(patience, self.drained()).await;
     }
 
     async fn drained(&self) {
         while self.executor.pending.count() > 0 {
-            actix_rt::time::sleep(DRAIN_POLL).await;
+            sleep(DRAIN_POLL).await;
         }
     }
 

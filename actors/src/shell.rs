@@ -10,7 +10,8 @@
 
 use crate::executor::Executor;
 use crate::mailboxes::{ActorName, Deliver, MAILBOX_MESSAGES_MAX};
-use actix::{Actor, AsyncContext, Context, Handler, Message, MessageResult, SpawnHandle};
+use actix::{Actor, Addr, AsyncContext, Context, Handler, Message, MessageResult, Recipient, SpawnHandle};
+use actix_rt::ArbiterHandle;
 use lockstep_protocol::ids::Millis;
 use lockstep_protocol::machine::Machine;
 use lockstep_protocol::route::{Delivery, MachineName};
@@ -25,11 +26,6 @@ pub trait Hosted: Unpin + Send + 'static {
     /// Must agree with [`ActorName::hosting`].
     fn machines(&mut self) -> impl IntoIterator<Item = (MachineName, &mut dyn Machine)>;
 }
-
-/// Tells a shell that all other shells exist.
-#[derive(Message, Debug)]
-#[rtype(result = "()")]
-pub struct Begin;
 
 /// A deadline has come, or may have.
 #[derive(Message, Debug)]
@@ -49,29 +45,34 @@ struct Armed {
 }
 
 /// An actor around machines.
-#[derive(Debug)]
 pub struct Shell<H> {
     hosted: H,
     executor: Arc<Executor>,
-    has_begun: bool,
     armed: Option<Armed>,
 }
 
+/// An actor that has a mailbox, but does not run yet. The executor needs all mailboxes, and each actor needs the
+/// executor.
+pub struct Unstarted {
+    pub inputs: Recipient<Deliver>,
+    pub status: Recipient<Observe>,
+    /// Returns false if the arbiter has stopped.
+    pub start: Box<dyn FnOnce(Arc<Executor>) -> bool>,
+}
+
+impl Unstarted {
+    pub fn new<H: Hosted>(arbiter: &ArbiterHandle, hosted: H) -> Self {
+        let (sender, mailbox) = actix::dev::channel::channel::<Shell<H>>(MAILBOX_MESSAGES_MAX);
+        let (address, arbiter) = (Addr::new(sender), arbiter.clone());
+        let run = |executor| drop(Context::with_receiver(mailbox).run(Shell { hosted, executor, armed: None }));
+        let start = Box::new(move |executor| arbiter.spawn_fn(|| run(executor)));
+        Self { inputs: address.clone().recipient(), status: address.recipient(), start }
+    }
+}
+
 impl<H: Hosted> Shell<H> {
-    pub fn new(hosted: H, executor: Arc<Executor>) -> Self {
-        Self { hosted, executor, has_begun: false, armed: None }
-    }
-
-    /// The first tick, before any input: a note of a shell that began earlier may overtake `Begin`.
-    fn begin(&mut self) {
-        if !self.has_begun {
-            self.has_begun = true;
-            self.tick();
-        }
-    }
-
     fn tick(&mut self) {
-        let now = self.executor.now();
+        let now = self.executor.clock.now();
         for (_, machine) in self.hosted.machines() {
             if machine.deadline().is_some_and(|at| at <= now.elapsed) {
                 self.executor.perform(machine.tick(now));
@@ -90,7 +91,7 @@ impl<H: Hosted> Shell<H> {
         if let Some(Armed { timer: Some(timer), .. }) = self.armed.take() {
             ctx.cancel_future(timer);
         }
-        let wait_ms = at.since(self.executor.now().elapsed).max(wait_min_ms);
+        let wait_ms = at.since(self.executor.clock.now().elapsed).max(wait_min_ms);
         let timer = if wait_ms == 0 {
             ctx.notify(Tick);
             None
@@ -105,15 +106,8 @@ impl<H: Hosted> Actor for Shell<H> {
     type Context = Context<Self>;
 
     fn started(&mut self, ctx: &mut Self::Context) {
-        ctx.set_mailbox_capacity(MAILBOX_MESSAGES_MAX);
-    }
-}
-
-impl<H: Hosted> Handler<Begin> for Shell<H> {
-    type Result = ();
-
-    fn handle(&mut self, Begin: Begin, ctx: &mut Self::Context) {
-        self.begin();
+        // The first tick comes before any input.
+        self.tick();
         self.arm(ctx, 0);
     }
 }
@@ -122,11 +116,10 @@ impl<H: Hosted> Handler<Deliver> for Shell<H> {
     type Result = ();
 
     fn handle(&mut self, Deliver(deliveries): Deliver, ctx: &mut Self::Context) {
-        self.begin();
         for Delivery { to, input } in deliveries {
             let hosted = self.hosted.machines().into_iter().find(|(name, _)| *name == to);
             let (_, machine) = hosted.expect("an actor gets inputs only for its own machines");
-            self.executor.perform(machine.step(self.executor.now(), input));
+            self.executor.perform(machine.step(self.executor.clock.now(), input));
         }
         self.arm(ctx, 0);
     }
@@ -136,7 +129,7 @@ impl<H: Hosted> Handler<Tick> for Shell<H> {
     type Result = ();
 
     fn handle(&mut self, Tick: Tick, ctx: &mut Self::Context) {
-        if self.executor.deliver_states(H::NAME) {
+        if self.executor.mailboxes.deliver_states(H::NAME) {
             // The state updates are in the mailbox now, and are handled before the repeated tick.
             ctx.notify(Tick);
             return;
@@ -225,9 +218,9 @@ mod tests {
     #[actix_rt::test]
     async fn the_first_tick_comes_before_any_input() {
         let (script, heard) = script(&[0], vec![]);
-        let shell = Shell::new(script, executor(&Probe::default())).start();
-        shell.send(Deliver(vec![serving(1), serving(2)])).await.expect("alive");
-        shell.send(Begin).await.expect("alive");
+        let shell = Unstarted::new(&actix_rt::Arbiter::current(), script);
+        assert!((shell.start)(executor(&Probe::default())));
+        shell.inputs.send(Deliver(vec![serving(1), serving(2)])).await.expect("alive");
         let all: Vec<_> = heard.try_iter().collect();
         assert_eq!(all, [Asked::Tick, Asked::Step(Box::new(serving(1))), Asked::Step(Box::new(serving(2)))]);
     }
@@ -235,11 +228,11 @@ mod tests {
     #[actix_rt::test]
     async fn one_timer_serves_every_deadline() {
         let (script, heard) = script(&[0, 20, 40], vec![]);
-        let shell = Shell::new(script, executor(&Probe::default())).start();
-        shell.send(Begin).await.expect("alive");
+        let shell = Unstarted::new(&actix_rt::Arbiter::current(), script);
+        assert!((shell.start)(executor(&Probe::default())));
         actix_rt::time::sleep(Duration::from_millis(150)).await;
         assert_eq!(heard.try_iter().count(), 3);
-        let status = shell.send(Observe(NodeStatus::default())).await.expect("alive");
+        let status = shell.status.send(Observe(NodeStatus::default())).await.expect("alive");
         assert_eq!(status.locks_held, 7);
     }
 
@@ -256,8 +249,9 @@ mod tests {
             Effect::Tell(Note::NotServing { view, can_lead: true }),
         ];
         let (script, _heard) = script(&[], effects);
-        let shell = Shell::new(script, executor(&probe)).start();
-        shell.send(Deliver(vec![serving(1)])).await.expect("alive");
+        let shell = Unstarted::new(&actix_rt::Arbiter::current(), script);
+        assert!((shell.start)(executor(&probe)));
+        shell.inputs.send(Deliver(vec![serving(1)])).await.expect("alive");
         let done = Mutex::lock(&probe.done).expect("no panic").clone();
         assert_eq!(done, ["storage", "storage", "watch 127.0.0.1:1"]);
     }
