@@ -36,7 +36,6 @@ use lockstep_protocol::storage::{Recovered, StorageError, StorageEvent};
 use lockstep_protocol::store::VIEWS_MAX;
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::NEWEST;
-use lockstep_protocol::view::View;
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -484,17 +483,13 @@ impl Node {
     /// hands over if this node is the primary and there are other replicas. Waits for the view of the next
     /// primary, and then for the answers to all clients. Each wait ends after `patience`.
     pub async fn hand_over(&self, patience: Duration) {
-        let mut views = self.executor.observer.views();
-        let leads = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.is_primary(&self.executor.me));
-        let is_alone = |view: &Option<Arc<View>>| view.as_ref().is_some_and(|view| view.replicas.len() == 1);
-        let view = views.borrow().clone();
-        if leads(&view) && !is_alone(&view) {
+        let observer = &self.executor.observer;
+        if observer.view().is_some_and(|view| view.is_primary(self.me()) && view.replicas.len() > 1) {
             let handed_over = async {
                 // Repeated, because a primary forgets the request if it has just begun or its campaign fails.
                 loop {
                     self.executor.tell(Note::HandOver { to: None });
-                    let done = views.wait_for(|view| !leads(view));
-                    if timeout(HAND_OVER_REPEAT, done).await.is_ok() {
+                    if timeout(HAND_OVER_REPEAT, observer.deposed(self.me())).await.is_ok() {
                         return;
                     }
                 }

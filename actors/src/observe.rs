@@ -4,43 +4,32 @@
 //! the machines never do. Their own state is fetched only on demand, so it does not slow down writes.
 
 use crate::gateway::Leading;
-use lockstep_protocol::ids::{ClusterId, ViewNumber};
+use lockstep_protocol::ids::{Peer, ViewNumber};
 use lockstep_protocol::machine::Note;
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU16, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::watch;
 
 #[derive(Debug)]
 pub struct Observer {
-    seen: Mutex<Seen>,
-    view: watch::Sender<Option<Arc<View>>>,
+    state: watch::Sender<State>,
     version: AtomicU16,
 }
 
 #[derive(Debug, Default)]
-struct Seen {
+struct State {
+    view: Option<Arc<View>>,
     serving: Option<ViewNumber>,
-    /// The last view that came into force in this process.
-    last: ViewNumber,
-    /// The last view that `changes` has counted. Starts at the view that was found on disk.
-    counted: ViewNumber,
-    /// The number of view changes in this process, by the kind of their cause.
     changes: BTreeMap<&'static str, u64>,
 }
 
 impl Observer {
     /// `view` is the view that was found on disk, if any.
     pub fn new(view: Option<Arc<View>>) -> Self {
-        let counted = view.as_ref().map_or(ViewNumber(0), |view| view.number);
-        let seen = Seen { counted, ..Seen::default() };
-        Self { seen: Mutex::new(seen), view: watch::Sender::new(view), version: AtomicU16::new(FIRST) }
-    }
-
-    fn seen(&self) -> MutexGuard<'_, Seen> {
-        self.seen.lock().unwrap_or_else(PoisonError::into_inner)
+        Self { state: watch::Sender::new(State { view, ..State::default() }), version: AtomicU16::new(FIRST) }
     }
 
     /// The cluster version in this node's store.
@@ -50,56 +39,46 @@ impl Observer {
 
     /// The last decided view that this node knows.
     pub fn view(&self) -> Option<Arc<View>> {
-        self.view.borrow().clone()
+        self.state.borrow().view.clone()
     }
 
-    pub fn views(&self) -> watch::Receiver<Option<Arc<View>>> {
-        self.view.subscribe()
+    /// Completes when the last view has another primary than `me`.
+    pub async fn deposed(&self, me: &Peer) {
+        let is_deposed = |state: &State| state.view.as_ref().is_none_or(|view| !view.is_primary(me));
+        let _ = self.state.subscribe().wait_for(is_deposed).await; // Cannot fail: `self` holds the sender.
     }
 
     /// The number of view changes in this process, by the kind of their cause. Views that the node missed do not count.
     pub fn view_changes(&self) -> BTreeMap<&'static str, u64> {
-        self.seen().changes.clone()
+        self.state.borrow().changes.clone()
     }
 
     /// Answers a probe. Includes the view if it is later than `known`.
     pub fn leading(&self, known: ViewNumber) -> Leading {
-        let view = self.view();
-        let cluster: Option<ClusterId> = view.as_ref().map(|view| view.cluster);
-        Leading { cluster, serving: self.seen().serving, view: view.filter(|view| view.number > known) }
+        let State { view, serving, .. } = &*self.state.borrow();
+        let cluster = view.as_ref().map(|view| view.cluster);
+        Leading { cluster, serving: *serving, view: view.clone().filter(|view| view.number > known) }
     }
 
     /// Called with each note before the machines get it.
     pub fn hear(&self, note: &Note) {
         match note {
-            Note::ViewChanged { view } => self.on_view(view),
-            Note::Serving { view } => self.seen().serving = Some(*view),
-            Note::NotServing { .. } => self.seen().serving = None,
+            Note::ViewChanged { view } => self.state.send_modify(|state| state.on_view(view)),
+            Note::Serving { view } => self.state.send_modify(|state| state.serving = Some(*view)),
+            Note::NotServing { .. } => self.state.send_modify(|state| state.serving = None),
             Note::Version { version } => self.version.store(*version, Ordering::Relaxed),
             _ => {} // No other note changes the published state.
         }
     }
-
-    fn on_view(&self, view: &Arc<View>) {
-        let is_new = self.seen().on_view(view);
-        if is_new || self.view.borrow().is_none() {
-            self.view.send_replace(Some(view.clone()));
-        }
-    }
 }
 
-impl Seen {
-    fn on_view(&mut self, view: &View) -> bool {
-        let is_new = view.number > self.last;
-        if is_new {
-            self.last = view.number;
-            self.serving = self.serving.filter(|serving| *serving >= view.number);
-        }
-        if view.number > self.counted {
-            self.counted = view.number;
+impl State {
+    fn on_view(&mut self, view: &Arc<View>) {
+        if self.view.as_ref().is_none_or(|last| view.number > last.number) {
+            self.view = Some(view.clone());
+            self.serving.take_if(|serving| *serving < view.number);
             *self.changes.entry(view.cause.kind()).or_default() += 1;
         }
-        is_new
     }
 }
 
@@ -107,7 +86,7 @@ impl Seen {
 pub(crate) mod tests {
     use super::*;
     use lockstep_protocol::change::Cause;
-    use lockstep_protocol::ids::{Address, Incarnation, NodeId, Timestamp};
+    use lockstep_protocol::ids::{Address, ClusterId, Incarnation, NodeId, Timestamp};
     use lockstep_protocol::view::Seat;
 
     pub(crate) fn view(number: u64, primary: u32) -> Arc<View> {
