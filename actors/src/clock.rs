@@ -7,10 +7,11 @@
 //! Small drift is not corrected, because it only makes timestamps less exact.
 
 use crate::heard::make_room;
+use crate::lock;
 use lockstep_protocol::ids::{Millis, Now, Timestamp};
 use std::collections::BTreeMap;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// A clock that is more than one day ahead of the others is wrong.
@@ -71,20 +72,14 @@ impl Default for Clock {
 impl Clock {
     fn starting_at(wall: i64) -> Self {
         let (origin, is_suspect) = (AtomicI64::new(wall), AtomicBool::new(wall > LATEST_US));
-        Self {
-            started: Instant::now(),
-            origin,
-            others: Mutex::default(),
-            is_suspect,
-            is_logged: AtomicBool::new(false),
-        }
+        Self { started: Instant::now(), origin, others: Mutex::default(), is_suspect, is_logged: false.into() }
     }
 
     /// Records the wall time that another process reported.
     pub fn hear(&self, name: &str, wall_us: u64) {
         let now = Instant::now();
         let origin = signed(wall_us).saturating_sub(micros(now - self.started));
-        let mut others = self.others.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut others = lock(&self.others);
         if let Some(known) = others.get_mut(name) {
             *known = (origin, now);
         } else if make_room(&mut others, |(_, at)| at.elapsed() < REPORT_LIFETIME) {
@@ -105,7 +100,7 @@ impl Clock {
     }
 
     fn cross_check(&self, wall: i64, expected: i64, elapsed: i64) -> i64 {
-        let others = self.others.lock().unwrap_or_else(PoisonError::into_inner);
+        let others = lock(&self.others);
         let heard = others.values().filter(|(_, at)| at.elapsed() < REPORT_LIFETIME);
         let sane = plausible(wall, heard.map(|(origin, _)| origin.saturating_add(elapsed)).collect(), expected);
         let is_wrong = sane != wall;

@@ -100,12 +100,6 @@ pub struct Frozen {
     tables: Tables,
 }
 
-impl fmt::Debug for Frozen {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Frozen").finish_non_exhaustive()
-    }
-}
-
 /// Takes snapshots of an open directory, on any thread.
 pub struct Freezer {
     database: Database,
@@ -116,12 +110,6 @@ impl Freezer {
     /// Takes a snapshot. It never contains a partial batch.
     pub fn freeze(&self) -> Frozen {
         Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
-    }
-}
-
-impl fmt::Debug for Freezer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Freezer").finish_non_exhaustive()
     }
 }
 

@@ -7,6 +7,7 @@
 
 use crate::clock::Clock;
 use crate::heard::Heard;
+use crate::lock;
 use crate::mailboxes::Mailboxes;
 use crate::observe::Observer;
 use lockstep_protocol::ids::{Address, Now, Peer, RequestId, ViewNumber};
@@ -18,7 +19,7 @@ use lockstep_protocol::storage::StorageRequest;
 use lockstep_protocol::view::View;
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use tokio::sync::oneshot;
 
 /// Sends peer messages. The calls never block, and a message may be lost.
@@ -93,7 +94,7 @@ impl Executor {
     }
 
     pub fn known(&self) -> MutexGuard<'_, Known> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.known)
     }
 
     /// Turns a peer message into inputs for the machines, or refuses it unread.
@@ -169,31 +170,27 @@ pub struct Pending {
 }
 
 impl Pending {
-    fn waiting(&self) -> MutexGuard<'_, HashMap<RequestId, oneshot::Sender<Answer>>> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub fn open(&self) -> (RequestId, oneshot::Receiver<Answer>) {
         let request = RequestId(self.last.fetch_add(1, Ordering::Relaxed) + 1);
         let (sender, receiver) = oneshot::channel();
-        self.waiting().insert(request, sender);
+        lock(&self.waiting).insert(request, sender);
         (request, receiver)
     }
 
     /// Only the first answer to a request counts.
     pub fn answer(&self, request: RequestId, answer: Answer) {
-        let sender = self.waiting().remove(&request);
+        let sender = lock(&self.waiting).remove(&request);
         if let Some(sender) = sender {
             let _ = sender.send(answer); // The caller may have gone.
         }
     }
 
     pub fn forget(&self, request: RequestId) {
-        self.waiting().remove(&request);
+        lock(&self.waiting).remove(&request);
     }
 
     pub fn count(&self) -> usize {
-        self.waiting().len()
+        lock(&self.waiting).len()
     }
 }
 

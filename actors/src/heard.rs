@@ -5,10 +5,11 @@
 //! forgotten. `lockstep_protocol::coordinator` uses the result.
 
 use crate::gateway::GatewaySeen;
+use crate::lock;
 use lockstep_protocol::ids::{Address, Peer, Voter};
 use lockstep_protocol::version::{KnownVersions, NEWEST};
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 /// How long a node or witness counts as present after its last peer message.
@@ -51,10 +52,6 @@ pub struct Heard {
     seeds: Vec<Address>,
     voters: Mutex<BTreeMap<Voter, Contact>>,
     callers: Mutex<BTreeMap<String, Contact>>,
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Heard {

@@ -38,3 +38,8 @@ mod testing;
 pub mod transaction_coordinator;
 
 pub use node::{Arbiters, Node, NodeConfig, Opened, open};
+
+/// Ignores poisoning, because a panic ends the process.
+fn lock<T>(mutex: &std::sync::Mutex<T>) -> std::sync::MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+}

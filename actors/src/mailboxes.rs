@@ -10,12 +10,13 @@
 //!
 //! `lockstep_protocol::route` decides which machine gets which input.
 
+use crate::lock;
 use actix::dev::SendError;
 use actix::{Message, Recipient};
 pub use lockstep_protocol::route::ActorName;
 use lockstep_protocol::route::{Delivery, by_actor};
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Far more than the protocol has in flight, so a full mailbox means overload.
 pub const MAILBOX_MESSAGES_MAX: usize = 8_192;
@@ -45,23 +46,22 @@ impl Mailboxes {
     /// Delivers inputs that must not be lost. Each actor gets its inputs in one message, in order.
     pub fn deliver_surely(&self, deliveries: Vec<Delivery>) {
         for (actor, deliveries) in by_actor(deliveries) {
-            let mut states = self.states(actor);
+            let mut states = lock(&self.states[actor as usize]);
             if states.is_empty() {
                 // The woken actor may need this lock next.
                 drop(states);
                 self.push_surely(actor, deliveries);
                 continue;
             }
-            let mut all = std::mem::take(&mut *states);
-            all.extend(deliveries);
-            self.push_surely(actor, all);
+            states.extend(deliveries);
+            self.push_surely(actor, std::mem::take(&mut states));
         }
     }
 
     /// Keeps state updates until the next message to their actor. Only the latest for each machine is kept.
     pub fn deliver_with_next(&self, deliveries: Vec<Delivery>) {
         for delivery in deliveries {
-            let mut states = self.states(ActorName::hosting(delivery.machine()));
+            let mut states = lock(&self.states[ActorName::hosting(delivery.machine()) as usize]);
             states.retain(|earlier| earlier.machine() != delivery.machine());
             states.push(delivery);
         }
@@ -69,17 +69,13 @@ impl Mailboxes {
 
     /// Moves the actor's waiting state updates into its mailbox. Returns false if there were none.
     pub fn deliver_states(&self, actor: ActorName) -> bool {
-        let mut states = self.states(actor);
+        let mut states = lock(&self.states[actor as usize]);
         let all = std::mem::take(&mut *states);
         let is_any = !all.is_empty();
         if is_any {
             self.push_surely(actor, all);
         }
         is_any
-    }
-
-    fn states(&self, actor: ActorName) -> MutexGuard<'_, Vec<Delivery>> {
-        self.states[actor as usize].lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn push_surely(&self, actor: ActorName, deliveries: Vec<Delivery>) {

@@ -11,6 +11,7 @@ use crate::executor::{End, Executor, OnEnd, Outbox};
 use crate::figures::StorageFigures;
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
 use crate::heartbeat::HeartbeatActor;
+use crate::lock;
 use crate::lock_manager::LockManager;
 use crate::mailboxes::Mailboxes;
 use crate::shell::{Observe, Unstarted};
@@ -38,7 +39,7 @@ use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::NEWEST;
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -327,13 +328,10 @@ impl Node {
 
     /// The result of a call that the machines did not answer.
     fn nothing_said(&self, is_write: bool) -> Answer {
-        Answer::Failed(if is_write { OperationError::OutcomeUnknown } else { self.not_primary() })
-    }
-
-    fn not_primary(&self) -> OperationError {
         let view = self.executor.observer.view();
         let primary = view.as_ref().map(|view| view.primary);
-        OperationError::NotPrimary { view: view.map_or(ViewNumber(0), |view| view.number), primary }
+        let not_primary = OperationError::NotPrimary { view: view.map_or(ViewNumber(0), |view| view.number), primary };
+        Answer::Failed(if is_write { OperationError::OutcomeUnknown } else { not_primary })
     }
 
     /// Answers a probe. Includes the view if it is later than `known`.
@@ -424,7 +422,7 @@ impl Node {
 
     /// Keeps a snapshot until it is scanned, or unused for `FREEZE_KEPT`.
     fn keep(&self, ticket: u64, frozen: Frozen) {
-        let mut kept = self.kept();
+        let mut kept = lock(&self.frozen);
         if kept.len() >= FROZEN_MAX {
             kept.remove(0);
         }
@@ -434,9 +432,8 @@ impl Node {
         actix_rt::spawn(async move {
             loop {
                 sleep(FREEZE_KEPT).await;
-                let is_old = |one: &mut Kept| one.ticket == ticket && one.used_at.elapsed() >= FREEZE_KEPT;
-                let mut kept = node.kept();
-                let _old: Vec<_> = kept.extract_if(.., is_old).collect();
+                let mut kept = lock(&node.frozen);
+                kept.retain(|one| one.ticket != ticket || one.used_at.elapsed() < FREEZE_KEPT);
                 if kept.iter().all(|one| one.ticket != ticket) {
                     return;
                 }
@@ -444,20 +441,10 @@ impl Node {
         });
     }
 
-    fn kept(&self) -> MutexGuard<'_, Vec<Kept>> {
-        self.frozen.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn take_frozen(&self, ticket: u64) -> Option<Frozen> {
-        let mut kept = self.kept();
-        let place = kept.iter().position(|one| one.ticket == ticket)?;
-        Some(kept.remove(place).frozen)
-    }
-
     /// Reads one part of the ticket's snapshot, on a separate thread.
     pub async fn copy(&self, ticket: u64, from: CopyFrom) -> Copied {
         let frozen = {
-            let mut kept = self.kept();
+            let mut kept = lock(&self.frozen);
             let Some(one) = kept.iter_mut().find(|one| one.ticket == ticket) else { return Copied::Gone };
             one.used_at = Instant::now();
             one.frozen.clone()
@@ -468,11 +455,9 @@ impl Node {
 
     /// Scans the ticket's whole snapshot, without a timeout.
     pub async fn scan(&self, ticket: u64) -> ScanAnswer {
-        let Some(frozen) = self.take_frozen(ticket) else { return ScanAnswer::Gone };
-        match aside("scan", move || scan(&frozen)).await {
-            Ok(scan) => ScanAnswer::Whole(scan),
-            Err(why) => ScanAnswer::Unreadable(why),
-        }
+        let taken = lock(&self.frozen).extract_if(.., |one| one.ticket == ticket).next();
+        let Some(Kept { frozen, .. }) = taken else { return ScanAnswer::Gone };
+        aside("scan", move || scan(&frozen)).await.map_or_else(ScanAnswer::Unreadable, ScanAnswer::Whole)
     }
 
     /// The hash of the entry at an index, if the log has it.

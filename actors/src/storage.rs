@@ -15,6 +15,7 @@ mod walks;
 
 use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
 use crate::figures::StorageFigures;
+use crate::lock;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{self, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
@@ -23,7 +24,7 @@ use lockstep_protocol::storage::kv::{Kv, TableError};
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use std::path::Path;
 use std::sync::mpsc::{Receiver, Sender, channel};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use tokio::sync::{oneshot, watch};
 use walks::Walks;
@@ -40,7 +41,7 @@ struct FailureReporter(Arc<Mutex<Option<OnFailure>>>);
 
 impl FailureReporter {
     fn report(&self, failure: TableError) {
-        let on_failure = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let on_failure = lock(&self.0).take();
         if let Some(on_failure) = on_failure {
             on_failure(failure);
         }
@@ -63,7 +64,6 @@ enum Call {
 /// A read for operators, in contrast to a request of a machine. Runs after the requests of its group.
 type Inspection = Box<dyn FnOnce(&mut Server) -> Result<(), TableError> + Send>;
 
-#[derive(Debug)]
 pub enum Freeze {
     /// The snapshot, and its last applied entry.
     Done(Frozen, Index),
@@ -101,7 +101,7 @@ impl Freezes {
 }
 
 /// Sends requests to the storage thread. Clones share the thread.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct StorageHandle {
     calls: Sender<Call>,
     thread: Arc<Mutex<Option<JoinHandle<()>>>>,
@@ -148,7 +148,7 @@ impl StorageHandle {
     pub async fn feed(&self, after: Option<Position>, bytes_max: usize) -> Feed {
         let freezer = self.freezer.clone();
         let read = move || {
-            let frozen = freezer.lock().unwrap_or_else(PoisonError::into_inner).as_ref().map(Freezer::freeze);
+            let frozen = lock(&freezer).as_ref().map(Freezer::freeze);
             frozen.map(|frozen| feed::read(&frozen, after, bytes_max))
         };
         match tokio::task::spawn_blocking(read).await {
@@ -189,7 +189,7 @@ impl StorageHandle {
     pub fn stop(self) {
         let _ = self.calls.send(Call::Stop);
         // The lock is held during the join, so that another handle's `stop` waits too.
-        let mut thread = self.thread.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut thread = lock(&self.thread);
         if let Some(thread) = thread.take() {
             let _ = thread.join(); // A panic has aborted the process already.
         }
@@ -240,7 +240,7 @@ pub fn start_with_faults(
             failure.report(server.storage.kv_mut().cause(error));
         }
         // The freezer would keep the directory open.
-        *kept.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        *lock(&kept) = None;
     })?;
     let thread = Arc::new(Mutex::new(Some(thread)));
     Ok((StorageHandle { calls, thread, figures, applied, freezer }, recovered))
