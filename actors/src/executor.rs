@@ -89,7 +89,7 @@ impl Executor {
     }
 
     /// Drops all outgoing peer messages from now on, as in a crash.
-    pub fn fall_silent(&self) {
+    pub fn stop_sending(&self) {
         self.is_silent.store(true, Ordering::Relaxed);
     }
 
@@ -134,15 +134,15 @@ impl Executor {
     /// Sends a note to the node's machines.
     pub fn tell(&self, note: Note) {
         self.observer.hear(&note);
-        let founds =
+        let bootstraps =
             matches!(&note, Note::Learnt { view } if view.number == ViewNumber(1) && view.is_primary(&self.me));
-        if founds && self.known().cluster.is_none() && self.heard.do_seeds_know() {
+        if bootstraps && self.known().cluster.is_none() && self.heard.seeds_know_newest() {
             // the coordinator must know this before it leads.
-            self.mailboxes.deliver_surely(vec![route::upgrade(None, self.heard.lately())]);
+            self.mailboxes.deliver(vec![route::upgrade(None, self.heard.versions())]);
         }
         match note.is_state() {
             true => self.mailboxes.deliver_with_next(route::note(note)),
-            false => self.mailboxes.deliver_surely(route::note(note)),
+            false => self.mailboxes.deliver(route::note(note)),
         }
     }
 
@@ -156,7 +156,7 @@ impl Executor {
             return;
         }
         match self.open(envelope) {
-            Ok(deliveries) => self.mailboxes.deliver_surely(deliveries),
+            Ok(deliveries) => self.mailboxes.deliver(deliveries),
             Err(refused) => log::error!("this node refused its own peer message: {refused}"),
         }
     }

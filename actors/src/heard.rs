@@ -32,7 +32,7 @@ struct Contact {
 }
 
 impl Contact {
-    /// Voters are kept this long too, because a silent witness hides the calls of its gateway in [`Heard::lately`].
+    /// Voters are kept this long too, because a silent witness hides the calls of its gateway in [`Heard::versions`].
     fn is_recent(&self) -> bool {
         self.at.elapsed() < GATEWAY_TIMEOUT
     }
@@ -89,30 +89,30 @@ impl Heard {
     }
 
     /// The versions of all recently seen processes, by name.
-    pub fn lately(&self) -> KnownVersions {
+    pub fn versions(&self) -> KnownVersions {
         let callers = lock(&self.callers);
         let callers = callers.iter().filter(|(_, last)| last.is_recent());
-        let mut speakers: KnownVersions = callers.map(|(name, last)| (name.clone(), last.version)).collect();
+        let mut versions: KnownVersions = callers.map(|(name, last)| (name.clone(), last.version)).collect();
         for (voter, last) in lock(&self.voters).iter() {
             let name = voter.process_name();
             if last.at.elapsed() < VOTER_TIMEOUT {
-                speakers.insert(name, last.version);
+                versions.insert(name, last.version);
             } else {
-                speakers.remove(&name);
+                versions.remove(&name);
             }
         }
-        speakers
+        versions
     }
 
     /// The recently seen gateways that have a URL, sorted by name.
     pub fn gateways(&self) -> Vec<GatewaySeen> {
         let callers = lock(&self.callers);
-        let lately = callers.iter().filter(|(_, last)| last.is_recent());
-        lately.filter_map(|(name, last)| Some(GatewaySeen { name: name.clone(), url: last.url.clone()? })).collect()
+        let recent = callers.iter().filter(|(_, last)| last.is_recent());
+        recent.filter_map(|(name, last)| Some(GatewaySeen { name: name.clone(), url: last.url.clone()? })).collect()
     }
 
     /// Whether all other seeds of a new cluster know the newest version.
-    pub fn do_seeds_know(&self) -> bool {
+    pub fn seeds_know_newest(&self) -> bool {
         let voters = lock(&self.voters);
         let knows =
             |seed: &Address| voters.values().any(|last| last.address.as_ref() == Some(seed) && last.version >= NEWEST);
@@ -129,17 +129,17 @@ mod tests {
     #[test]
     fn r27_the_last_reported_version_of_each_process_counts() {
         let heard = Heard::new(vec![peer(2).address]);
-        assert!(!heard.do_seeds_know());
+        assert!(!heard.seeds_know_newest());
         heard.peer_message(&peer(2), FIRST);
         heard.call("gateway-1", FIRST, None);
         heard.call("operator", FIRST, None);
-        assert!(!heard.do_seeds_know());
-        let names = |speakers: KnownVersions| speakers.into_iter().collect::<Vec<_>>();
-        assert_eq!(names(heard.lately()), [("gateway-1".to_owned(), FIRST), ("node-2".to_owned(), FIRST)]);
+        assert!(!heard.seeds_know_newest());
+        let names = |versions: KnownVersions| versions.into_iter().collect::<Vec<_>>();
+        assert_eq!(names(heard.versions()), [("gateway-1".to_owned(), FIRST), ("node-2".to_owned(), FIRST)]);
         heard.peer_message(&peer(2), NEWEST);
         heard.call("gateway-1", NEWEST, None);
-        assert!(heard.do_seeds_know());
-        assert_eq!(names(heard.lately()), [("gateway-1".to_owned(), NEWEST), ("node-2".to_owned(), NEWEST)]);
+        assert!(heard.seeds_know_newest());
+        assert_eq!(names(heard.versions()), [("gateway-1".to_owned(), NEWEST), ("node-2".to_owned(), NEWEST)]);
     }
 
     #[test]
@@ -150,10 +150,10 @@ mod tests {
             heard.call(&format!("gateway-{id}"), FIRST, None);
         };
         (1..).take(NAMES_MAX + 1).for_each(contact);
-        assert_eq!(heard.lately().len(), 2 * NAMES_MAX);
+        assert_eq!(heard.versions().len(), 2 * NAMES_MAX);
         lock(&heard.voters).values_mut().for_each(|last| last.at -= GATEWAY_TIMEOUT);
         lock(&heard.callers).values_mut().for_each(|last| last.at -= GATEWAY_TIMEOUT);
         contact(5_000);
-        assert_eq!(Vec::from_iter(heard.lately().into_keys()), ["gateway-5000", "node-5000"]);
+        assert_eq!(Vec::from_iter(heard.versions().into_keys()), ["gateway-5000", "node-5000"]);
     }
 }

@@ -44,17 +44,17 @@ impl Mailboxes {
     }
 
     /// Delivers inputs that must not be lost. Each actor gets its inputs in one message, in order.
-    pub fn deliver_surely(&self, deliveries: Vec<Delivery>) {
+    pub fn deliver(&self, deliveries: Vec<Delivery>) {
         for (actor, deliveries) in by_actor(deliveries) {
             let mut states = lock(&self.states[actor as usize]);
             if states.is_empty() {
                 // The woken actor may need this lock next.
                 drop(states);
-                self.push_surely(actor, deliveries);
+                self.push(actor, deliveries);
                 continue;
             }
             states.extend(deliveries);
-            self.push_surely(actor, std::mem::take(&mut states));
+            self.push(actor, std::mem::take(&mut states));
         }
     }
 
@@ -73,12 +73,12 @@ impl Mailboxes {
         let all = std::mem::take(&mut *states);
         let is_any = !all.is_empty();
         if is_any {
-            self.push_surely(actor, all);
+            self.push(actor, all);
         }
         is_any
     }
 
-    fn push_surely(&self, actor: ActorName, deliveries: Vec<Delivery>) {
+    fn push(&self, actor: ActorName, deliveries: Vec<Delivery>) {
         let recipient = &self.recipients[actor as usize];
         match recipient.try_send(Deliver(deliveries)) {
             Ok(()) => {}
@@ -92,7 +92,7 @@ impl Mailboxes {
     }
 
     /// Delivers inputs that may be lost. Returns false if any was dropped: a mailbox is full, or the node is stopping.
-    pub fn deliver_if_room(&self, deliveries: Vec<Delivery>) -> bool {
+    pub fn try_deliver(&self, deliveries: Vec<Delivery>) -> bool {
         let mut is_complete = true;
         for (actor, deliveries) in by_actor(deliveries) {
             // State updates go separately, because they must not be lost.
@@ -175,7 +175,7 @@ pub(crate) mod tests {
         actix_rt::task::yield_now().await;
         assert_eq!(got.try_iter().count(), 0);
         let serving = MachineName::Heartbeat.gets(Input::Note(Note::Serving { view: ViewNumber(1) }));
-        mailboxes.deliver_surely(vec![serving.clone()]);
+        mailboxes.deliver(vec![serving.clone()]);
         assert!(!mailboxes.deliver_states(ActorName::Heartbeat), "they are on their way");
         assert!(mailboxes.deliver_states(ActorName::Sync));
         actix_rt::time::sleep(std::time::Duration::from_millis(10)).await;
@@ -191,11 +191,11 @@ pub(crate) mod tests {
         let mailboxes = Mailboxes::new(std::array::from_fn(|_| keeper.clone().recipient()));
         let serving = |n| vec![MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }))];
         // The actor does not run until this test awaits.
-        let room = (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.deliver_if_room(serving(*n))).count();
+        let room = (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.try_deliver(serving(*n))).count();
         let room = room as u64;
         assert!(room < MAILBOX_MESSAGES_MAX as u64, "it is full");
-        (1..=9).for_each(|n| mailboxes.deliver_surely(serving(room + n)));
-        assert!(!mailboxes.deliver_if_room(serving(1)));
+        (1..=9).for_each(|n| mailboxes.deliver(serving(room + n)));
+        assert!(!mailboxes.try_deliver(serving(1)));
         actix_rt::time::sleep(std::time::Duration::from_millis(10)).await;
         let expected: Vec<_> = (1..=room + 9).map(serving).collect();
         assert_eq!(got.try_iter().collect::<Vec<_>>(), expected, "all of them, in order");

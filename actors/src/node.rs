@@ -45,21 +45,21 @@ use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 /// The timeout of a client's call at a node. Longer than any gateway waits, so it only prevents leaks.
-const CALL_PATIENCE: Duration = Duration::from_secs(60);
+const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The timeout for the status of the machines.
-const OBSERVE_PATIENCE: Duration = Duration::from_secs(2);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 /// A gateway treats a node as dead after one second, and even a stuck node should report before that.
-const REPORT_PATIENCE: Duration = Duration::from_millis(800);
+const REPORT_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// The number of view changes in a report.
 const REPORT_CHANGES: usize = 10;
 
 /// How long an unused snapshot is kept. A snapshot keeps obsolete files on disk.
-const FREEZE_KEPT: Duration = Duration::from_secs(60);
+const SNAPSHOT_LIFETIME: Duration = Duration::from_secs(60);
 
 /// The most snapshots that are kept for readers at once.
-const FROZEN_MAX: usize = 4;
+const SNAPSHOTS_MAX: usize = 4;
 
 /// The size of one part of a backup.
 const COPY_BYTES: usize = 2 << 20;
@@ -108,7 +108,7 @@ pub struct Opened {
     config: NodeConfig,
     storage: StorageHandle,
     recovered: Recovered,
-    hears_storage: Arc<OnceLock<Arc<Executor>>>,
+    executor_slot: Arc<OnceLock<Arc<Executor>>>,
     on_end: OnEnd,
 }
 
@@ -117,16 +117,16 @@ pub struct Opened {
 /// # Errors
 /// When the directory belongs to another node, is damaged, or cannot be read.
 pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
-    let hears_storage: Arc<OnceLock<Arc<Executor>>> = Arc::default();
-    let (hears, end) = (hears_storage.clone(), on_end.clone());
-    let on_events = move |events: Vec<StorageEvent>| match hears.get() {
+    let executor_slot: Arc<OnceLock<Arc<Executor>>> = Arc::default();
+    let (slot, end) = (executor_slot.clone(), on_end.clone());
+    let on_events = move |events: Vec<StorageEvent>| match slot.get() {
         Some(executor) => {
             for event in &events {
                 if let StorageEvent::Version { version } = event {
                     executor.observer.hear(&Note::Version { version: *version });
                 }
             }
-            executor.mailboxes.deliver_surely(events.into_iter().flat_map(route::storage).collect());
+            executor.mailboxes.deliver(events.into_iter().flat_map(route::storage).collect());
         }
         None => log::error!("the storage sent an event before the actors started"),
     };
@@ -143,17 +143,17 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
         Box::new(on_failure),
         config.faults.clone(),
     )?;
-    Ok(Opened { config, storage, recovered, hears_storage, on_end })
+    Ok(Opened { config, storage, recovered, executor_slot, on_end })
 }
 
 fn random() -> Result<u64, StorageError> {
-    getrandom::u64().map_err(|error| TableError::Engine(format!("no randomness: {error}")).into())
+    getrandom::u64().map_err(|error| TableError::Engine(format!("no random numbers from the system: {error}")).into())
 }
 
 impl Opened {
     /// Starts the actors. Fails if the operating system provides no random numbers.
     pub fn start(self, arbiters: &Arbiters, outbox: Arc<dyn Outbox>) -> Result<Node, StorageError> {
-        let Self { config, storage, recovered, hears_storage, on_end } = self;
+        let Self { config, storage, recovered, executor_slot, on_end } = self;
         let voter = recovered.identity.voter.clone();
         let me = Peer { voter, incarnation: recovered.identity.incarnation, address: config.address };
         let mut seeds = config.seeds;
@@ -175,7 +175,7 @@ impl Opened {
         let handle = storage.clone();
         let ask_storage = Box::new(move |request| handle.ask(request));
         let executor = Arc::new(Executor::new(setup.me, &setup.seeds, view, mailboxes, ask_storage, outbox, on_end));
-        let _ = hears_storage.set(executor.clone()); // Cannot fail: `start` consumes `self`.
+        let _ = executor_slot.set(executor.clone()); // Cannot fail: `start` consumes `self`.
         if !actors.into_iter().all(|actor| (actor.start)(executor.clone())) {
             executor.halt("a thread ended before its actor started");
         }
@@ -186,7 +186,7 @@ impl Opened {
 
 /// Runs `read` on a new thread. An error does not stop the node: it stops only when it needs the unreadable data
 /// itself.
-async fn aside<T: Send + 'static>(
+async fn read_on_thread<T: Send + 'static>(
     what: &'static str,
     read: impl FnOnce() -> Result<T, TableError> + Send + 'static,
 ) -> Result<T, String> {
@@ -209,23 +209,23 @@ pub struct Node {
     /// In the order in which they add to the status.
     actors: Arc<[Recipient<Observe>; 5]>,
     storage: StorageHandle,
-    frozen: Arc<Mutex<Vec<Kept>>>,
+    frozen: Arc<Mutex<Vec<Snapshot>>>,
 }
 
 /// A snapshot that is kept for a reader.
-struct Kept {
+struct Snapshot {
     ticket: u64,
     frozen: Frozen,
     used_at: Instant,
 }
 
 /// Calls that wait for their answers, in order. Forgotten when their caller goes away.
-struct Waits<'a> {
+struct PendingCalls<'a> {
     executor: &'a Executor,
     waiting: VecDeque<(RequestId, bool, oneshot::Receiver<Answer>)>,
 }
 
-impl Waits<'_> {
+impl PendingCalls<'_> {
     /// Registers a call, and returns its input for the machines.
     fn open(&mut self, call: ClientCall) -> Delivery {
         let is_write = !matches!(call, ClientCall::Read(_));
@@ -235,7 +235,9 @@ impl Waits<'_> {
             ClientCall::Write(operation) => route::submit(request, operation),
             ClientCall::ProvenWrite(proof, operation) => route::submit(request, operation.with_proof(proof)),
             ClientCall::Read(query) => route::query(request, query),
-            ClientCall::Operator(OperatorCall::Upgrade) => route::upgrade(Some(request), self.executor.heard.lately()),
+            ClientCall::Operator(OperatorCall::Upgrade) => {
+                route::upgrade(Some(request), self.executor.heard.versions())
+            }
             ClientCall::Operator(call) => route::operator(request, call),
         }
     }
@@ -255,7 +257,7 @@ impl Waits<'_> {
     }
 }
 
-impl Drop for Waits<'_> {
+impl Drop for PendingCalls<'_> {
     fn drop(&mut self) {
         self.waiting.iter().for_each(|(request, ..)| self.executor.pending.forget(*request));
     }
@@ -298,28 +300,28 @@ impl Node {
             }
         }
         // Peer messages may be lost. The mailboxes log the overflow.
-        let _ = self.executor.mailboxes.deliver_if_room(deliveries);
+        let _ = self.executor.mailboxes.try_deliver(deliveries);
         result
     }
 
     /// A connection to this address was refused or reset.
     pub fn unreachable(&self, address: &Address) {
-        self.executor.mailboxes.deliver_surely(route::unreachable(address));
+        self.executor.mailboxes.deliver(route::unreachable(address));
     }
 
     /// The request kept open at this address ended.
     pub fn watch_ended(&self, address: &Address) {
-        self.executor.mailboxes.deliver_surely(route::watch_ended(address));
+        self.executor.mailboxes.deliver(route::watch_ended(address));
     }
 
     /// Runs the calls and waits for all answers. They go to one actor, so its mailbox accepts all of them or none.
     pub async fn calls(&self, known: ViewNumber, calls: Vec<ClientCall>) -> CallReplies {
         let count = calls.len();
-        let mut waits = Waits { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
-        let deliveries = calls.into_iter().map(|call| waits.open(call)).collect();
-        let answers = if self.executor.mailboxes.deliver_if_room(deliveries) {
-            let told = waits.answers(CALL_PATIENCE).await.into_iter();
-            told.map(|(is_write, answer)| answer.unwrap_or_else(|| self.nothing_said(is_write))).collect()
+        let mut pending = PendingCalls { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
+        let deliveries = calls.into_iter().map(|call| pending.open(call)).collect();
+        let answers = if self.executor.mailboxes.try_deliver(deliveries) {
+            let told = pending.answers(CALL_TIMEOUT).await.into_iter();
+            told.map(|(is_write, answer)| answer.unwrap_or_else(|| self.unanswered(is_write))).collect()
         } else {
             vec![Answer::Failed(OperationError::Overloaded); count]
         };
@@ -327,7 +329,7 @@ impl Node {
     }
 
     /// The result of a call that the machines did not answer.
-    fn nothing_said(&self, is_write: bool) -> Answer {
+    fn unanswered(&self, is_write: bool) -> Answer {
         let view = self.executor.observer.view();
         let primary = view.as_ref().map(|view| view.primary);
         let not_primary = OperationError::NotPrimary { view: view.map_or(ViewNumber(0), |view| view.number), primary };
@@ -341,7 +343,7 @@ impl Node {
 
     /// The state of the machines, or `None` after a timeout.
     pub async fn status(&self) -> Option<NodeStatus> {
-        let (mut status, deadline) = (NodeStatus::default(), Instant::now() + OBSERVE_PATIENCE);
+        let (mut status, deadline) = (NodeStatus::default(), Instant::now() + STATUS_TIMEOUT);
         for actor in self.actors.iter() {
             status = timeout_at(deadline, actor.send(Observe(status))).await.ok()?.ok()?;
         }
@@ -365,8 +367,8 @@ impl Node {
     /// The caller adds the disk and the certificates. The status is empty if the machines do not answer in time.
     pub async fn report(&self) -> NodeReport {
         let silent = || NodeStatus { waiting_for: "its own actors".to_owned(), ..NodeStatus::default() };
-        let status = timeout(REPORT_PATIENCE, self.status());
-        let changes = timeout(REPORT_PATIENCE, self.view_changes(REPORT_CHANGES));
+        let status = timeout(REPORT_TIMEOUT, self.status());
+        let changes = timeout(REPORT_TIMEOUT, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);
         let (status, changes) = (status.ok().flatten().unwrap_or_else(silent), changes.unwrap_or_default());
         let cluster = self.executor.known().cluster;
@@ -379,7 +381,7 @@ impl Node {
     /// The last view changes that this node has applied, oldest first. A witness has none.
     pub async fn view_changes(&self, limit: usize) -> Vec<Change> {
         let read = self.storage.view_changes(limit.min(VIEWS_MAX));
-        timeout(OBSERVE_PATIENCE, read).await.unwrap_or_default()
+        timeout(STATUS_TIMEOUT, read).await.unwrap_or_default()
     }
 
     /// The events after a position. Waits up to `wait` for new ones.
@@ -420,20 +422,20 @@ impl Node {
         }
     }
 
-    /// Keeps a snapshot until it is scanned, or unused for `FREEZE_KEPT`.
+    /// Keeps a snapshot until it is scanned, or unused for `SNAPSHOT_LIFETIME`.
     fn keep(&self, ticket: u64, frozen: Frozen) {
         let mut kept = lock(&self.frozen);
-        if kept.len() >= FROZEN_MAX {
+        if kept.len() >= SNAPSHOTS_MAX {
             kept.remove(0);
         }
-        kept.push(Kept { ticket, frozen, used_at: Instant::now() });
+        kept.push(Snapshot { ticket, frozen, used_at: Instant::now() });
         drop(kept);
         let node = self.clone();
         actix_rt::spawn(async move {
             loop {
-                sleep(FREEZE_KEPT).await;
+                sleep(SNAPSHOT_LIFETIME).await;
                 let mut kept = lock(&node.frozen);
-                kept.retain(|one| one.ticket != ticket || one.used_at.elapsed() < FREEZE_KEPT);
+                kept.retain(|one| one.ticket != ticket || one.used_at.elapsed() < SNAPSHOT_LIFETIME);
                 if kept.iter().all(|one| one.ticket != ticket) {
                     return;
                 }
@@ -449,20 +451,20 @@ impl Node {
             one.used_at = Instant::now();
             one.frozen.clone()
         };
-        let read = aside("copy", move || copy(&frozen, &from, COPY_BYTES)).await;
+        let read = read_on_thread("copy", move || copy(&frozen, &from, COPY_BYTES)).await;
         read.unwrap_or_else(Copied::Unreadable)
     }
 
     /// Scans the ticket's whole snapshot, without a timeout.
     pub async fn scan(&self, ticket: u64) -> ScanAnswer {
         let taken = lock(&self.frozen).extract_if(.., |one| one.ticket == ticket).next();
-        let Some(Kept { frozen, .. }) = taken else { return ScanAnswer::Gone };
-        aside("scan", move || scan(&frozen)).await.map_or_else(ScanAnswer::Unreadable, ScanAnswer::Whole)
+        let Some(Snapshot { frozen, .. }) = taken else { return ScanAnswer::Gone };
+        read_on_thread("scan", move || scan(&frozen)).await.map_or_else(ScanAnswer::Unreadable, ScanAnswer::Whole)
     }
 
     /// The hash of the entry at an index, if the log has it.
     pub async fn chain_at(&self, at: Index) -> Option<Hash> {
-        timeout(OBSERVE_PATIENCE, self.storage.chain_at(at)).await.ok().flatten()
+        timeout(STATUS_TIMEOUT, self.storage.chain_at(at)).await.ok().flatten()
     }
 
     /// hands over if this node is the primary and there are other replicas. Waits for the view of the next
@@ -482,7 +484,7 @@ impl Node {
             if timeout(patience, handed_over).await.is_err() {
                 log::warn!("no replica took over within {} ms", patience.as_millis());
             }
-            self.executor.fall_silent();
+            self.executor.stop_sending();
         }
         let _ = timeout(patience, self.drained()).await;
     }
@@ -509,17 +511,17 @@ mod tests {
     #[actix_rt::test]
     async fn a_call_that_is_late_keeps_no_other_answer_back() {
         let executor = executor(&Probe::default());
-        let mut waits = Waits { executor: &executor, waiting: VecDeque::new() };
+        let mut pending = PendingCalls { executor: &executor, waiting: VecDeque::new() };
         let _heard: Vec<_> =
-            (1..=3).map(|id| waits.open(ClientCall::Read(Query::Message { id: Timestamp(id) }))).collect();
-        let requests: Vec<_> = waits.waiting.iter().map(|(request, ..)| *request).collect();
+            (1..=3).map(|id| pending.open(ClientCall::Read(Query::Message { id: Timestamp(id) }))).collect();
+        let requests: Vec<_> = pending.waiting.iter().map(|(request, ..)| *request).collect();
         let answer = Answer::Failed(OperationError::Aborted);
         executor.pending.answer(requests[0], answer.clone());
         executor.pending.answer(requests[2], answer.clone());
-        let answers = waits.answers(Duration::from_millis(20)).await;
+        let answers = pending.answers(Duration::from_millis(20)).await;
         assert_eq!(answers, [(false, Some(answer.clone())), (false, None), (false, Some(answer))]);
         assert_eq!(executor.pending.count(), 1);
-        drop(waits);
+        drop(pending);
         assert_eq!(executor.pending.count(), 0, "its caller went away");
     }
 }
