@@ -240,7 +240,8 @@ impl Checker {
             (Asked::Write { operation, floor }, Answer::Failed(error)) => self.write_failed(operation, *floor, error),
             (Asked::Read { query, floor }, Answer::Failed(error)) => {
                 let anybody = Caller { user: UserName::anonymous(), proof: Proof::Claimed };
-                self.check_refusal(query.split().0.unwrap_or(&anybody), *floor, error)
+                let (caller, query) = query.split();
+                self.check_refusal(caller.unwrap_or(&anybody), Some(query), *floor, error)
             }
             (Asked::Operator(OperatorCall::Remove { voter }), Answer::Operator(OperatorAnswer::Removed)) => {
                 require(self.removed.iter().any(|(known, _)| known == voter), Rule::Lost, || {
@@ -329,7 +330,7 @@ impl Checker {
             OperationError::ChannelNotFound { .. } | OperationError::MessageNotFound { .. } => match action {
                 // A conversation is also refused in this way if its name is taken.
                 Action::OpenConversation(open) if oracle.channel_or_removed(&open.channel).is_some() => {}
-                _ => self.check_refusal(&caller, floor, error)?,
+                _ => self.check_refusal(&caller, None, floor, error)?,
             },
             OperationError::Refused(refusal) => match refusal {
                 Refusal::ChannelNotEmpty(channel) => justified(oracle.has_messages(channel))?,
@@ -341,7 +342,7 @@ impl Checker {
                 | Refusal::MessageDeleted(_)
                 | Refusal::EditedMeanwhile(_)
                 | Refusal::NothingToChange(_) => justified(oracle.forbids(refusal, operation, floor))?,
-                _ => self.check_refusal(&caller, floor, error)?,
+                _ => self.check_refusal(&caller, None, floor, error)?,
             },
             OperationError::TooManyStars { id } => justified(oracle.starrers(*id) >= STARS_MAX)?,
         }
@@ -368,7 +369,7 @@ impl Checker {
     }
 
     /// Checks that the refusal was right for this caller in some state since `floor`.
-    fn check_refusal(&self, caller: &Caller, floor: Index, error: &OperationError) -> Checked {
+    fn check_refusal(&self, caller: &Caller, query: Option<&Query>, floor: Index, error: &OperationError) -> Checked {
         let people = &self.oracle.people;
         let is_seen = |channel: &ChannelName| !people.was_hidden_since(channel, &caller.user, floor);
         let is_there = match error {
@@ -380,7 +381,7 @@ impl Checker {
             }
             OperationError::Refused(refusal) => {
                 !people.explains(refusal, caller, floor)
-                    && !self.oracle.uploads.explain(refusal, &caller.user, floor, people)
+                    && !self.oracle.uploads.explain(refusal, (&caller.user, query), floor, people)
             }
             OperationError::NotPrimary { .. }
             | OperationError::TooFewReplicas { .. }

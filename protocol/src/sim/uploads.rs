@@ -2,7 +2,7 @@
 
 use super::people::People;
 use crate::ids::{Index, Timestamp};
-use crate::operation::{AddPart, BeginFile, ChannelName, File, FileInfo, Found, Refusal, UserName};
+use crate::operation::{AddPart, BeginFile, ChannelName, File, FileInfo, Found, Query, Refusal, UserName};
 use fastrand::Rng;
 use lockstep_chat::ops::draw::DrawnFile;
 use lockstep_chat::packed::Packed;
@@ -136,17 +136,23 @@ impl Uploads {
         part.map(Found::FilePart).ok_or(Refusal::FileNotFound(id))
     }
 
-    /// Whether this refusal is justified in some state since `floor`.
-    pub fn explain(&self, refusal: &Refusal, user: &UserName, floor: Index, people: &People) -> bool {
+    /// Whether this refusal is justified in some state since `floor`. `query` is `None` for a write.
+    pub fn explain(
+        &self,
+        refusal: &Refusal,
+        (user, query): (&UserName, Option<&Query>),
+        floor: Index,
+        people: &People,
+    ) -> bool {
         let there = |id: &Timestamp| self.0.get(id).filter(|upload| upload.index <= floor);
         match refusal {
             Refusal::FileNotFound(id) => there(id).is_none_or(|upload| {
-                // A part is not found at an offset where none begins, and foreign uploads cannot be used.
-                upload.removed.is_some()
-                    || upload.user != *user
-                    || !upload.parts.is_empty()
-                    || upload.received(floor) == 0
-                    || people.was_hidden_since(&upload.channel, user, floor)
+                let is_unavailable = match query {
+                    Some(Query::FilePart(_, offset)) => self.part((*id, *offset), floor, |_| true).is_err(),
+                    Some(_) => false,
+                    None => upload.user != *user, // Only the uploader may extend or attach a file.
+                };
+                is_unavailable || upload.removed.is_some() || people.was_hidden_since(&upload.channel, user, floor)
             }),
             Refusal::FileIncomplete(id) => there(id).is_none_or(|upload| upload.received(floor) < upload.info.bytes),
             Refusal::FileTaken(id) => self.0.get(id).is_some_and(|upload| upload.message.is_some()),
@@ -164,5 +170,29 @@ impl Uploads {
         let (id, upload) = self.0.iter().rev().nth(rng.usize(0..3))?;
         let received = upload.received(Index(u64::MAX));
         Some(DrawnFile { id: *id, channel: upload.channel.clone(), received, rest: upload.info.bytes - received })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::names::{FileKind, FileName};
+
+    #[test]
+    fn a_visible_file_is_missing_only_where_no_part_begins() {
+        let (mut uploads, people, id) = (Uploads::default(), People::default(), Timestamp(1));
+        let [ada, bob] = ["ada", "bob"].map(|name| UserName::new(name).expect("a name"));
+        let (name, kind) = (FileName::new("a.pdf").expect("a name"), FileKind::new("application/pdf").expect("a kind"));
+        let info = FileInfo { name, kind, bytes: 2, pixels: None }.into();
+        let begun = BeginFile { channel: ChannelName::new("general").expect("a name"), info, bytes_max: 9 };
+        assert!(uploads.begin((Index(1), id), &ada, &begun));
+        assert!(uploads.add(Index(2), &ada, &AddPart { id, offset: 0, part: Packed(vec![1, 2]).into() }, &people));
+        let explains = |user, query: Option<Query>, floor| {
+            uploads.explain(&Refusal::FileNotFound(id), (user, query.as_ref()), Index(floor), &people)
+        };
+        assert!(explains(&ada, None, 0) && !explains(&ada, None, 1) && explains(&bob, None, 1));
+        assert!(!explains(&bob, Some(Query::File(id)), 2));
+        let part = |offset| Some(Query::FilePart(id, offset));
+        assert!(explains(&ada, part(0), 1) && !explains(&ada, part(0), 2) && explains(&ada, part(1), 2));
     }
 }
