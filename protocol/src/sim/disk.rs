@@ -35,7 +35,6 @@ struct Disk {
     retired: Option<Bytes>,
     /// One element for each unflushed batch, oldest first.
     undo: Vec<Vec<Undo>>,
-    store_bytes: usize,
     fault: Option<Fault>,
     failed: bool,
     full: bool,
@@ -168,42 +167,23 @@ impl Disk {
 
     /// Sets or removes a pair, and returns the old value.
     fn set(&mut self, table: Table, key: &Bytes, value: Option<Bytes>) -> Option<Bytes> {
-        let added = value.as_ref().map_or(0, |value| key.len() + value.len());
         // Copies the table when it is pinned, once.
         let pairs = Arc::make_mut(self.table_mut(table));
-        let old = match value {
+        match value {
             Some(value) => pairs.insert(Arc::clone(key), value),
             None => pairs.remove(key),
-        };
-        if table == Table::Store {
-            let removed = old.as_ref().map_or(0, |old| key.len() + old.len());
-            self.store_bytes = (self.store_bytes + added).saturating_sub(removed);
         }
-        old
     }
 
     fn take_back(&mut self, undo: Undo) {
         match undo {
-            Undo::Pair(table, key, old) => {
-                self.set(table, &key, old);
-            }
-            Undo::Table(table, pairs) => {
-                *self.table_mut(table) = pairs;
-                self.measure(table);
-            }
-        }
-    }
-
-    fn measure(&mut self, table: Table) {
-        if table == Table::Store {
-            self.store_bytes = self.table(table).iter().map(|(key, value)| key.len() + value.len()).sum();
+            Undo::Pair(table, key, old) => drop(self.set(table, &key, old)),
+            Undo::Table(table, pairs) => *self.table_mut(table) = pairs,
         }
     }
 
     fn refuse(&mut self, fault: Fault) -> Result<(), TableError> {
-        if self.fault == Some(fault) {
-            self.failed = true;
-        }
+        self.failed |= self.fault == Some(fault);
         if self.full && fault == Fault::Write {
             return Err(TableError::Engine("simulated fault: no space".to_owned()));
         }
@@ -260,7 +240,6 @@ impl Kv for SimDisk {
         let old = std::mem::take(disk.table_mut(table));
         disk.retired.take_if(|_| table == Table::Log);
         disk.undo.push(vec![Undo::Table(table, old)]);
-        disk.measure(table);
         Ok(())
     }
 
@@ -296,6 +275,6 @@ impl Kv for SimDisk {
     }
 
     fn store_bytes(&self) -> u64 {
-        self.disk().store_bytes as u64
+        self.disk().table(Table::Store).iter().map(|(key, value)| (key.len() + value.len()) as u64).sum()
     }
 }
