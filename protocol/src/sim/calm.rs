@@ -48,8 +48,8 @@ enum Phase {
 pub(super) struct Calm {
     phase: Phase,
     since: u64,
-    /// When the last answered probe write began.
-    answered: Option<u64>,
+    /// Whether a probe write of this phase was answered.
+    is_answered: bool,
     /// Consecutive checks that found the cluster idle.
     quiet: u32,
 }
@@ -62,11 +62,11 @@ impl Calm {
 
     /// Records the answer to a probe write.
     pub(super) fn written(&mut self, began: u64) {
-        self.answered = self.answered.max(Some(began));
+        self.is_answered |= began >= self.since;
     }
 
     fn enter(&mut self, phase: Phase, now: u64) {
-        *self = Self { phase, since: now, answered: None, quiet: 0 };
+        *self = Self { phase, since: now, is_answered: false, quiet: 0 };
     }
 }
 
@@ -97,8 +97,7 @@ impl World {
     }
 
     fn writes_resume(&mut self, waited: u64, next: Phase) -> Checked {
-        let since = self.calm.since;
-        if self.calm.answered.is_some_and(|began| began >= since) {
+        if self.calm.is_answered {
             self.trace.say(self.now, Weight::Story, || format!("a write is answered after {} ms", waited / MS));
             self.calm.enter(next, self.now);
             return Ok(());
@@ -249,10 +248,10 @@ impl World {
             queries.push(Query::WithoutReplies { channel: channel.clone(), page });
             queries.push(Query::Stars { channel: channel.clone(), user: None, page });
         }
-        queries.extend(self.clients.users().map(|user| Query::StarsOf { user: user.clone(), page }));
+        queries.extend(self.clients.users.iter().map(|user| Query::StarsOf { user: user.clone(), page }));
         let terms = vec![Term::Words("text".into())];
         queries.push(Query::Search { terms, page: Page { ascending: false, ..page } });
-        if let Some(user) = self.clients.users().next().filter(|_| self.plan.has_people) {
+        if let Some(user) = self.clients.users.first().filter(|_| self.plan.has_people) {
             let caller = Caller { user: user.clone(), proof: Proof::Operator };
             queries = queries.into_iter().map(|query| Query::By(caller.clone(), Box::new(query))).collect();
         }

@@ -63,13 +63,7 @@ struct Gateway {
 pub(super) struct Clients {
     calls: Vec<Option<Call>>,
     channels: Vec<ChannelName>,
-    users: Vec<UserName>,
-    data: usize,
-    writes_permille: u32,
-    /// Whether no key expires in this run. Only then is a reused key certain to be refused.
-    keys_last: bool,
-    /// Whether some users have accounts.
-    has_people: bool,
+    pub(super) users: Vec<UserName>,
     /// Message ids from earlier answers.
     known: Vec<Timestamp>,
     /// Calls whose key has an answer.
@@ -85,20 +79,12 @@ const ATTEMPTS_MAX: u32 = 8;
 const GATEWAY_PATIENCE_US: u64 = 400 * MS;
 
 impl Clients {
-    pub(super) fn users(&self) -> impl Iterator<Item = &UserName> {
-        self.users.iter()
-    }
-
     pub(super) fn new(plan: &Plan) -> Self {
         let names = |prefix: &str, count: u32| (0..count).map(|n| format!("{prefix}{n}")).collect::<Vec<_>>();
         Self {
             calls: vec![None; plan.calls.len()],
             channels: names("c", plan.channels + 1).iter().filter_map(|name| ChannelName::new(name).ok()).collect(),
             users: names("u", 3).iter().filter_map(|name| UserName::new(name).ok()).collect(),
-            data: plan.data as usize,
-            writes_permille: plan.writes_permille,
-            keys_last: plan.limits.idempotency_retention_us >= Limits::default().idempotency_retention_us,
-            has_people: plan.has_people,
             known: Vec::new(),
             answered: Vec::new(),
             requests: 0,
@@ -116,11 +102,11 @@ impl Clients {
     }
 
     /// Creates a probe write for a liveness check.
-    fn probe(&mut self, now: u64, host: Option<usize>) -> Option<usize> {
+    fn probe(&mut self, plan: &Plan, now: u64, host: Option<usize>) -> Option<usize> {
         let call = self.calls.len();
         let action = Post { channel: self.channel(0)?, text: Text::new("are you there?").ok()?, create_channel: true };
         // The probe tests the cluster, not the permissions.
-        let proof = if self.has_people { Proof::Operator } else { Proof::Claimed };
+        let proof = if plan.has_people { Proof::Operator } else { Proof::Claimed };
         let operation = Operation::new(KeyOwner::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
         let want = Want::Write { operation, is_reuse: false };
         let gateway = host.map(|host| Gateway { host, has_heard: true, hinted: ViewNumber(0) });
@@ -129,10 +115,10 @@ impl Clients {
         Some(call)
     }
 
-    fn draw(&self, call: usize, dice: u64, (version, oracle): (u16, &Oracle)) -> Option<Want> {
-        let (mut rng, people) = (Rng::with_seed(dice), &oracle.people);
-        let has_accounts = self.has_people && version > FIRST;
-        if rng.u32(0..1_000) >= self.writes_permille {
+    fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<Want> {
+        let (mut rng, people) = (Rng::with_seed(plan.calls[call].dice), &oracle.people);
+        let has_accounts = plan.has_people && version > FIRST;
+        if rng.u32(0..1_000) >= plan.writes_permille {
             let query = self.draw_query(&mut rng, oracle)?;
             return Some(Want::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
         }
@@ -144,7 +130,8 @@ impl Clients {
             let action = self.draw_action(&mut rng, (version, oracle))?;
             (user, if action.needs_operator() { Proof::Operator } else { proof }, action)
         };
-        if self.keys_last
+        // A reused key is certain to be refused only if no key expires in this run.
+        if plan.limits.idempotency_retention_us >= Limits::default().idempotency_retention_us
             && rng.u8(0..40) == 0
             && let Some(first) = self.answered.get(rng.usize(0..self.answered.len().max(1)))
             && let Some(Some(Call { want: Want::Write { operation, .. }, .. })) = self.calls.get(*first)
@@ -226,9 +213,8 @@ fn draw_terms(rng: &mut Rng, channel: ChannelName, user: Option<UserName>) -> Ve
 
 impl World {
     pub(super) fn call(&mut self, call: usize) {
-        let dice = self.plan.calls[call].dice;
         let known = (self.checker.version.max(FIRST), &self.checker.oracle);
-        let Some(want) = self.clients.draw(call, dice, known) else { return };
+        let Some(want) = self.clients.draw(&self.plan, call, known) else { return };
         let target = self.draw_target();
         self.clients.calls[call] = Some(Call { want, attempt: 0, is_done: false, probe: None, target, gateway: None });
         self.try_call(call);
@@ -236,7 +222,7 @@ impl World {
 
     /// Sends a probe write, through the gateway beside `host` if there is one.
     pub(super) fn probe(&mut self, host: Option<usize>) {
-        if let Some(call) = self.clients.probe(self.now, host) {
+        if let Some(call) = self.clients.probe(&self.plan, self.now, host) {
             self.try_call(call);
         }
     }
@@ -250,7 +236,7 @@ impl World {
     }
 
     fn draw_target(&mut self) -> usize {
-        if self.rng.u8(0..3) == 0 { self.rng.usize(0..self.clients.data) } else { self.clients.believed }
+        if self.rng.u8(0..3) == 0 { self.rng.usize(0..self.plan.data as usize) } else { self.clients.believed }
     }
 
     /// Sends the next attempt of a call.
@@ -349,7 +335,7 @@ impl World {
     /// Schedules a retry.
     fn retry_soon(&mut self, call: usize, attempt: u32, hint: Option<(ViewNumber, usize)>) {
         let wait = self.rng.u64(100..=1_000 + self.plan.beat_us() / 8);
-        let data = self.clients.data;
+        let data = self.plan.data as usize;
         let Some(open) = self.clients.calls[call].as_mut() else { return };
         if let Some(gateway) = open.gateway.as_mut().filter(|_| open.attempt == attempt) {
             gateway.has_heard = true;
@@ -369,9 +355,7 @@ impl World {
             self.followers.page = Some(Position::after_entry(receipt.view, receipt.index));
         }
         if let Answer::Written(outcome, _) = answer {
-            if let Some(message) = outcome.message() {
-                self.clients.known.push(message.id);
-            }
+            self.clients.known.extend(outcome.message().map(|message| message.id));
             self.clients.answered.push(call);
             if let Some(began) = self.clients.calls[call].as_ref().and_then(|open| open.probe) {
                 self.calm.written(began);
@@ -398,14 +382,12 @@ impl World {
         if open.is_done || open.attempt != attempt {
             return;
         }
-        let gives_up = match open.gateway {
-            Some(_) => false,
-            None => attempt >= ATTEMPTS_MAX || (open.probe.is_none() && self.rng.u8(0..20) == 0),
-        };
+        let gives_up =
+            open.gateway.is_none() && (attempt >= ATTEMPTS_MAX || (open.probe.is_none() && self.rng.u8(0..20) == 0));
         let hinted = open.target;
         let target = match open.gateway {
             Some(Gateway { has_heard: true, .. }) => hinted,
-            Some(_) => (hinted + 1) % self.clients.data,
+            Some(_) => (hinted + 1) % self.plan.data as usize,
             None if self.rng.bool() => hinted,
             None => self.draw_target(),
         };

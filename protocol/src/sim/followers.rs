@@ -52,20 +52,16 @@ impl Client {
 #[derive(Debug)]
 pub(super) struct Followers {
     rng: Rng,
-    data: usize,
     gateways: Vec<Gateway>,
     clients: Vec<Client>,
     /// The position of the last page that some client read. A client may follow events from there.
     pub(super) page: Option<Position>,
-    /// Whether events are kept until the end of the run. Only then is a reset a fault.
-    events_last: bool,
 }
 
 impl Followers {
     /// One client for each of these users.
-    pub(super) fn new<'a>(plan: &Plan, users: impl Iterator<Item = &'a UserName>) -> Self {
-        let data = plan.data as usize;
-        let gateway = |node| Gateway { node: node % data, buffer: Buffer::new(LIMITS) };
+    pub(super) fn new(plan: &Plan, users: &[UserName]) -> Self {
+        let gateway = |node| Gateway { node: node % plan.data as usize, buffer: Buffer::new(LIMITS) };
         let client = |(number, user): (usize, &UserName)| Client {
             gateway: number % GATEWAYS,
             follower: None,
@@ -75,11 +71,9 @@ impl Followers {
         };
         Self {
             rng: Rng::with_seed(plan.seed ^ 0x10c4_57e9_5eed_0006),
-            data,
             gateways: (0..GATEWAYS).map(gateway).collect(),
-            clients: users.enumerate().map(client).collect(),
+            clients: users.iter().enumerate().map(client).collect(),
             page: None,
-            events_last: plan.limits.idempotency_retention_us > plan.faults_end_us,
         }
     }
 }
@@ -114,7 +108,7 @@ impl World {
     /// The answer reaches the gateway.
     pub(super) fn fed(&mut self, gateway: usize, feed: Option<Feed>) -> Checked {
         let now = self.elapsed();
-        let (rng, data) = (&mut self.followers.rng, self.followers.data);
+        let (rng, data) = (&mut self.followers.rng, self.plan.data as usize);
         let known = &mut self.followers.gateways[gateway];
         let heard = feed.map(|feed| {
             known.buffer.hear(now, feed, |told| {
@@ -222,13 +216,14 @@ impl World {
     fn reset(&mut self, position: Position, through: Option<Position>) -> Checked {
         self.met.add(Met::Resets);
         let is_ahead = through.is_some_and(|through| through.place() < position.place());
-        let is_lawful = !self.followers.events_last || is_ahead || !self.checker.has_events_after(position);
+        let events_expire = self.plan.limits.idempotency_retention_us <= self.plan.faults_end_us;
+        let is_lawful = events_expire || is_ahead || !self.checker.has_events_after(position);
         require(is_lawful, Rule::Missed, || format!("a client at {position} is reset, but its events still exist"))
     }
 
     /// Reads events that the buffer has dropped from a data node. Returns false if the client must wait.
     fn read_older(&mut self, client: usize, before: Position) -> Result<bool, Violation> {
-        let node = self.followers.rng.usize(0..self.followers.data);
+        let node = self.followers.rng.usize(0..self.plan.data as usize);
         let Some(feed) = self.read_feed(node, Some(before))? else { return Ok(false) };
         let Followers { gateways, clients, .. } = &mut self.followers;
         let Client { gateway, follower: Some(follower), .. } = &mut clients[client] else { return Ok(false) };

@@ -94,7 +94,7 @@ impl World {
             network: Network::new(),
             conditions: plan.conditions.clone(),
             checker: Checker::default(),
-            followers: Followers::new(&plan, clients.users()),
+            followers: Followers::new(&plan, &clients.users),
             clients,
             calm: Calm::default(),
             trace,
