@@ -208,12 +208,9 @@ impl World {
         }
         let Some(view) = self.checker.views.last() else { return Some("no node knows a view".to_owned()) };
         let last = self.checker.log.last();
-        let listed = self.nodes.iter().filter(|node| !node.gone && node.is_data() && view.lists(&node.me));
-        let mut behind = listed.filter(|node| node.mirror.applied != last);
-        let behind = behind
-            .next()
-            .map(|node| format!("{} applied {}, and {last} is decided", node.me.voter, node.mirror.applied));
-        behind.or_else(|| self.uninformed())
+        let mut listed = self.nodes.iter().filter(|node| !node.gone && node.is_data() && view.lists(&node.me));
+        let Some(behind) = listed.find(|node| node.mirror.applied != last) else { return self.uninformed() };
+        Some(format!("{} applied {}, and {last} is decided", behind.me.voter, behind.mirror.applied))
     }
 
     fn compare_stores(&mut self) -> Checked {
@@ -225,14 +222,12 @@ impl World {
                 continue;
             }
             let Some(process) = node.process.as_ref() else { continue };
-            let digest = process.storage.digest();
-            let digest =
-                digest.map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", node.me.voter)))?;
+            let unreadable = |error| Violation::new(Rule::Stopped, format!("{}: {error}", node.me.voter));
+            let digest = process.storage.digest().map_err(unreadable)?;
             require(*first.get_or_insert(digest) == digest, Rule::Diverged, || {
                 format!("the store of {} differs from the other replicas", node.me.voter)
             })?;
-            let kept = process.storage.view_changes(VIEWS_MAX);
-            let kept = kept.map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", node.me.voter)))?;
+            let kept = process.storage.view_changes(VIEWS_MAX).map_err(unreadable)?;
             self.checker.records.are(&node.me.voter, &kept)?;
             self.compare_with_oracle(place, &view)?;
         }

@@ -139,8 +139,7 @@ impl World {
         let known = &mut self.nodes[node];
         known.life += 1;
         known.disk.crash(&mut self.rng);
-        let voter = &known.me.voter;
-        self.trace.say(self.now, Weight::Story, || format!("{voter} does not start: its disk is full"));
+        self.observer().say(node, Weight::Story, || "does not start: its disk is full".to_owned());
         self.after(self.plan.beat_us() / 4, Event::Start { node });
     }
 
@@ -164,12 +163,8 @@ impl World {
 
     /// Triggers the first ambush that waits for this kind of message.
     pub(super) fn trigger_crash_point(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
-        if self.crash_points.is_empty() || sender == receiver {
-            return;
-        }
-        let Some(place) = self.crash_points.iter().position(|crash_point| is_at(crash_point.at, message)) else {
-            return;
-        };
+        let found = self.crash_points.iter().position(|crash_point| is_at(crash_point.at, message));
+        let Some(place) = found.filter(|_| sender != receiver) else { return };
         let CrashPoint { receiver: dies_there, effects, away_us, .. } = self.crash_points.remove(place);
         let victim = if dies_there { receiver } else { sender };
         if self.nodes[victim].process.is_some() {
@@ -293,8 +288,7 @@ impl World {
     pub(super) fn retire(&mut self, node: usize, why: &str) -> Checked {
         let me = &self.nodes[node].me;
         require(self.checker.is_removed(me), Rule::Stopped, || format!("{} retires: {why}", me.voter))?;
-        let voter = &me.voter;
-        self.trace.say(self.now, Weight::Story, || format!("{voter} retires"));
+        self.observer().say(node, Weight::Story, || "retires".to_owned());
         let away_us = self.rng.u64(0..self.plan.beat_us());
         self.nodes[node].retired += 1;
         let is_tried = self.nodes[node].retired < 3 && self.rng.bool();
@@ -350,8 +344,7 @@ impl World {
         let kept = self.rng.usize(0..=unflushed);
         known.disk.crash_keeping(kept);
         self.met.add_if(kept < unflushed, Met::LostUnflushed);
-        let voter = &known.me.voter;
-        self.trace.say(self.now, Weight::Story, || format!("{voter} dies"));
+        self.observer().say(node, Weight::Story, || "dies".to_owned());
         for request in process.requests.into_values() {
             if let Some((call, attempt)) = request.call.filter(|_| self.rng.bool()) {
                 self.after(300, Event::Answered { call, attempt, answer: None });
@@ -411,17 +404,9 @@ impl World {
         Ok(())
     }
 
-    /// A new, empty disk: another voter under the old name.
     fn wipe(&mut self, node: usize) {
-        let known = &mut self.nodes[node];
-        known.disk.wipe();
-        known.mirror = super::node::Mirror::default();
-        known.me.incarnation = Incarnation(self.rng.u64(..));
-        known.left = None;
-        known.unwanted = false;
-        known.retired = 0;
-        let voter = &known.me.voter;
-        self.trace.say(self.now, Weight::Story, || format!("{voter} loses its disk"));
+        self.nodes[node].wipe(Incarnation(self.rng.u64(..)));
+        self.observer().say(node, Weight::Story, || "loses its disk".to_owned());
     }
 
     fn may_lose_disk(&self, node: usize) -> bool {

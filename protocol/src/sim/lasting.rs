@@ -154,12 +154,11 @@ impl World {
         let core: Vec<usize> = self.liveness.core.iter().copied().collect();
         let to = |mask: u8| core.iter().filter(move |other| mask >> **other & 1 == 1).map(move |other| (place, *other));
         let from = |mask: u8| to(mask).map(|(place, other)| (other, place));
+        let all = || to(u8::MAX).chain(from(u8::MAX)).collect();
         let (met, links): (Met, Vec<(usize, usize)>) = match ill {
             Outage::Well => (Met::IllWell, Vec::new()),
-            Outage::Dead => {
-                (Met::IllDead, if rng.bool() { to(u8::MAX).chain(from(u8::MAX)).collect() } else { Vec::new() })
-            }
-            Outage::Cut => (Met::IllCut, to(u8::MAX).chain(from(u8::MAX)).collect()),
+            Outage::Dead => (Met::IllDead, if rng.bool() { all() } else { Vec::new() }),
+            Outage::Cut => (Met::IllCut, all()),
             Outage::Deaf => (Met::IllDeaf, from(u8::MAX).collect()),
             Outage::Mute => (Met::IllMute, to(u8::MAX).collect()),
             Outage::Partial { hears, heard_by } => (Met::IllPartial, to(!heard_by).chain(from(!hears)).collect()),

@@ -9,9 +9,12 @@
 use super::checker::Asked;
 use super::disk::SimDisk;
 use crate::change::{Cause, Reason};
-use crate::ids::{Address, ClusterId, Millis, NodeId, Now, Peer, RequestId, Timestamp, ViewNumber, Voter, WriteId};
+use crate::ids::{
+    Address, ClusterId, Incarnation, Millis, NodeId, Now, Peer, RequestId, Timestamp, ViewNumber, Voter, WriteId,
+};
 use crate::invariant::{Rule, Violation};
 use crate::machine::{Effect, Effects, Limits, Setup};
+use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use crate::node::Machines;
 use crate::route::{self, ActorName, Delivery, Known, MachineName};
 use crate::status::NodeStatus;
@@ -401,6 +404,19 @@ impl Node {
             *process.storage.kv_mut() = copy.disk.clone();
         }
         copy
+    }
+
+    /// Gives a dead node an empty disk. It becomes a new voter under the old name.
+    pub(super) fn wipe(&mut self, incarnation: Incarnation) {
+        self.disk.wipe();
+        self.me.incarnation = incarnation;
+        (self.mirror, self.left, self.unwanted, self.retired) = Default::default();
+    }
+
+    /// Wraps an outgoing peer message. `None` if the process is dead.
+    pub(super) fn envelope(&self, message: PeerMessage) -> Option<Envelope> {
+        let Known { cluster, view } = self.process.as_ref()?.known;
+        Some(Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message })
     }
 
     pub fn seat(&self) -> Seat {

@@ -32,7 +32,7 @@ pub(super) struct Observer<'a> {
 }
 
 impl Observer<'_> {
-    fn say(&mut self, node: usize, weight: Weight, text: impl FnOnce() -> String) {
+    pub(super) fn say(&mut self, node: usize, weight: Weight, text: impl FnOnce() -> String) {
         if let Some(trace) = self.trace.as_deref_mut() {
             let voter = &self.nodes[node].me.voter;
             trace.say(self.now, weight, || format!("{voter} {}", text()));
@@ -95,11 +95,7 @@ impl Observer<'_> {
         self.say(node, Weight::Story, || format!("decides slot {index} {hash} in view {view}"));
         for known in self.nodes.iter().filter(|known| known.is_data()) {
             let acts_in = known.mirror.vote.as_ref().map(|vote| &vote.view).filter(|theirs| theirs.number > view);
-            let concerns = match (acts_in, self.checker.views.get(view)) {
-                (Some(theirs), _) => theirs.lists_replica(&known.me),
-                (None, Some(ours)) => ours.lists_replica(&known.me),
-                (None, None) => false,
-            };
+            let concerns = acts_in.or(self.checker.views.get(view)).is_some_and(|view| view.lists_replica(&known.me));
             require(!concerns || known.mirror.holds(index, hash), Rule::Lacks, || {
                 format!("slot {index} is decided as {hash} in view {view}, and {} does not hold it", known.me.voter)
             })?;
@@ -109,12 +105,11 @@ impl Observer<'_> {
 
     /// Checks a note between the machines of a node.
     pub(super) fn note(&mut self, node: usize, note: &Note) -> Checked {
+        let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         match note {
             Note::ViewChanged { view } => self.acts_in(node, view),
             Note::Serving { view } => {
-                if let Some(process) = self.nodes[node].process.as_mut() {
-                    process.serving = Some(*view);
-                }
+                process.serving = Some(*view);
                 self.say(node, Weight::Story, || format!("serves in view {view}"));
                 // The coordinator may learn last that its view is over. No quorum confirms that view any more. The node
                 // may already have dropped its log for a snapshot.
@@ -122,9 +117,7 @@ impl Observer<'_> {
                 if is_over { Ok(()) } else { self.lacks_nothing(node, view.next(), Rule::Lost) }
             }
             Note::NotServing { view, .. } => {
-                if let Some(process) = self.nodes[node].process.as_mut() {
-                    process.serving = None;
-                }
+                process.serving = None;
                 self.say(node, Weight::Story, || format!("stops serving in view {view}"));
                 Ok(())
             }
@@ -151,13 +144,10 @@ impl Observer<'_> {
 
     fn lacks_nothing(&self, node: usize, view: ViewNumber, rule: Rule) -> Checked {
         let known = &self.nodes[node];
-        match self.checker.log.lacking(view, |index, hash| known.mirror.holds(index, hash)) {
-            None => Ok(()),
-            Some(index) => {
-                let what = format!("{} acts in view {}, and lacks slot {index}", known.me.voter, known.mirror.view());
-                Err(Violation::new(rule, what))
-            }
-        }
+        let lacking = self.checker.log.lacking(view, |index, hash| known.mirror.holds(index, hash));
+        let Some(index) = lacking else { return Ok(()) };
+        let what = format!("{} acts in view {}, and lacks slot {index}", known.me.voter, known.mirror.view());
+        Err(Violation::new(rule, what))
     }
 
     /// Updates the mirror, and checks the applied entries.

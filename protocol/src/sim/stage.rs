@@ -8,13 +8,13 @@
 //! (`checker.rs`, `observe.rs`).
 
 use super::checker::{Asked, Checker};
-use super::node::{Mirror, Node, Process, Request, bootstrap};
+use super::node::{Node, Process, Request, bootstrap};
 use super::observe::Observer;
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, RequestId, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effect, Limits, Note, Setup, Timing};
-use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
+use crate::message::{Envelope, PeerMessage};
 use crate::operation::{Answer, ChannelName, Operation, Query};
 use crate::operator::OperatorCall;
 use crate::route::{self, MachineName};
@@ -201,10 +201,7 @@ impl Stage {
     /// Gives a dead node an empty disk. It becomes a new voter under the old name.
     pub fn wipe(&mut self, node: usize) {
         let known = &mut self.nodes[node];
-        known.disk.wipe();
-        known.mirror = Mirror::default();
-        known.me.incarnation = Incarnation(known.me.incarnation.0 + 1_000);
-        known.left = None;
+        known.wipe(Incarnation(known.me.incarnation.0 + 1_000));
     }
 
     /// Ends all watches at `target`, as if its kernel had closed the connections.
@@ -415,18 +412,14 @@ impl Stage {
 
     fn send(&mut self, node: usize, to: &Address, message: PeerMessage) -> Checked {
         self.observer().sent(node, &message)?;
-        let known = &self.nodes[node];
-        let Some(process) = known.process.as_ref() else { return Ok(()) };
-        let (cluster, view) = (process.known.cluster, process.known.view);
+        let Some(envelope) = self.nodes[node].envelope(message) else { return Ok(()) };
         let Some(target) = self.nodes.iter().position(|other| other.me.address == *to) else { return Ok(()) };
-        let (from, life) = (known.me.clone(), known.life);
-        let envelope = Envelope { version: PROTOCOL_VERSION, cluster, from, view, message };
         if target == node {
             self.open(node, envelope);
             return Ok(());
         }
         self.last_packet += 1;
-        let packet = Packet { number: self.last_packet, from: node, life, to: target, envelope };
+        let packet = Packet { number: self.last_packet, from: node, life: self.nodes[node].life, to: target, envelope };
         self.happened.push((node, Observation::Sent(packet.clone())));
         self.packets.push(packet);
         Ok(())

@@ -73,8 +73,7 @@ fn peer_message(message: &PeerMessage) -> String {
         other => format!("{other:?}"),
     };
     if text.len() > LINE_BYTES_MAX {
-        let end = (0..=LINE_BYTES_MAX).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
-        text.truncate(end);
+        text.truncate(text.floor_char_boundary(LINE_BYTES_MAX));
         text.push_str(" ...");
     }
     text

@@ -20,7 +20,7 @@ use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, ViewNumber, Vote
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::lock::LockOwner;
 use crate::machine::{Effect, Note, Setup};
-use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
+use crate::message::{Envelope, PeerMessage};
 use crate::route;
 use crate::view::View;
 use fastrand::Rng;
@@ -247,9 +247,8 @@ impl World {
         };
         self.nodes[node].process = Some(Box::new(Process::new(&setup, storage, &recovered, self.now)));
         self.nodes[node].dies = None;
-        let voter = &self.nodes[node].me.voter;
-        self.trace.say(self.now, Weight::Story, || {
-            format!("{voter} starts, committed {}, tail {}", recovered.committed.0, recovered.tail.len())
+        self.observer().say(node, Weight::Story, || {
+            format!("starts, committed {}, tail {}", recovered.committed.0, recovered.tail.len())
         });
         self.schedule_turn(node);
         Ok(())
@@ -266,9 +265,7 @@ impl World {
         process.turn_pending |= needs_turn;
         let wake = process.next_deadline().map(|at| when_shows(born, at, drift_ppm).max(self.now + 1));
         let wake = wake.filter(|at| process.wake_at.is_none_or(|set| *at < set));
-        if wake.is_some() {
-            process.wake_at = wake;
-        }
+        process.wake_at = wake.or(process.wake_at);
         if needs_turn {
             let wait = 1 + self.rng.u64(0..=turn_us);
             self.after(wait, Event::Turn { node, life });
@@ -281,9 +278,7 @@ impl World {
     fn wake(&mut self, node: usize) {
         let elapsed = self.nodes[node].now(self.now).elapsed;
         if let Some(process) = self.nodes[node].process.as_mut() {
-            if process.wake_at.is_some_and(|at| at <= self.now) {
-                process.wake_at = None;
-            }
+            process.wake_at.take_if(|at| *at <= self.now);
             process.mark_due(elapsed);
         }
         self.schedule_turn(node);
@@ -299,8 +294,7 @@ impl World {
         if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, is_told) {
             if let Some((name, input)) = step {
                 self.counts.turns += 1;
-                let voter = &self.nodes[node].me.voter;
-                self.trace.say(self.now, Weight::Full, || format!("{voter} {name:?} hears {input:?}"));
+                self.observer().say(node, Weight::Full, || format!("{name:?} hears {input:?}"));
             }
             self.carry_out(node, executor)?;
         }
@@ -326,19 +320,16 @@ impl World {
     /// Passes on the executor's inputs up to its next effect. `None` if there is no effect, or if the executor is
     /// preempted.
     fn next_effect(&mut self, node: usize, executor: Executor) -> Option<Effect> {
-        while let Some(piece) = self.nodes[node].process.as_mut()?.next_piece(executor) {
-            match piece {
+        loop {
+            let process = self.nodes[node].process.as_mut()?;
+            match process.next_piece(executor)? {
                 Piece::Effect(effect) => return Some(effect),
-                Piece::Inputs(inputs) => {
-                    let process = self.nodes[node].process.as_mut()?;
-                    inputs.into_iter().for_each(|delivery| process.queue(delivery));
-                    if process.has_work(executor) && self.is_preempted(node, executor) {
-                        return None;
-                    }
-                }
+                Piece::Inputs(inputs) => inputs.into_iter().for_each(|delivery| process.queue(delivery)),
+            }
+            if process.has_work(executor) && self.is_preempted(node, executor) {
+                return None;
             }
         }
-        None
     }
 
     /// Draws whether the executor is preempted now. A few pauses are long, as when the operating system suspends a
@@ -426,13 +417,10 @@ impl World {
         self.observer().sent(node, &message)?;
         let voter = &self.nodes[node].me.voter;
         self.trace.peer_message(self.now, voter, to, &message);
-        let (lane, life, me) = (message.lane(), self.nodes[node].life, self.nodes[node].me.clone());
-        let Some(process) = self.nodes[node].process.as_ref() else { return Ok(()) };
-        let (cluster, view) = (process.known.cluster, process.known.view);
+        let Some(mut envelope) = self.nodes[node].envelope(message) else { return Ok(()) };
         let Some(target) = self.place_of(to) else { return Ok(()) };
-        self.count_packet((node, target), &message);
-        self.trigger_crash_point(node, target, &message);
-        let mut envelope = Envelope { version: PROTOCOL_VERSION, cluster, from: me, view, message };
+        self.count_packet((node, target), &envelope.message);
+        self.trigger_crash_point(node, target, &envelope.message);
         if target == node {
             let opened = self.open(node, envelope);
             if let Some(process) = self.nodes[node].process.as_mut() {
@@ -445,15 +433,15 @@ impl World {
             envelope = recoded(&envelope)?;
         }
         let again = happens(&mut self.rng, self.conditions.repeat_ppm).then(|| envelope.clone());
-        self.post((node, life, target), lane, envelope, false);
+        self.post(node, target, envelope, false);
         if let Some(copy) = again {
-            self.post((node, life, target), lane, copy, true);
+            self.post(node, target, copy, true);
         }
         Ok(())
     }
 
-    fn post(&mut self, way: (usize, u32, usize), lane: crate::message::Lane, envelope: Envelope, is_copy: bool) {
-        let (from, life, to) = way;
+    fn post(&mut self, from: usize, to: usize, envelope: Envelope, is_copy: bool) {
+        let (life, lane) = (self.nodes[from].life, envelope.message.lane());
         let wait = if is_copy { self.rng.u64(0..=self.conditions.late_us) } else { 0 };
         match self.network.fate(&mut self.rng, &self.conditions, self.now, (from, to, lane)) {
             Fate::Lost => {}
