@@ -112,28 +112,20 @@ impl Uploads {
         }
     }
 
-    /// The file, if it is there, and the reader may see its channel.
-    fn seen(&self, id: Timestamp, at: Index, sees: impl Fn(&ChannelName) -> bool) -> Result<&Upload, Refusal> {
-        let upload = self.0.get(&id).filter(|upload| upload.is_there(at) && sees(&upload.channel));
-        upload.ok_or(Refusal::FileNotFound(id))
-    }
-
-    /// The properties of a file, if the reader may see it.
-    pub fn state(&self, id: Timestamp, at: Index, sees: impl Fn(&ChannelName) -> bool) -> Result<Found, Refusal> {
-        let upload = self.seen(id, at, sees)?;
-        Ok(Found::File { file: File { id, info: upload.info.clone() }, received: upload.received(at) })
-    }
-
-    /// The part that begins at `offset`, if the reader may see it.
-    pub fn part(
+    /// The properties of a file, or its part that begins at `offset`. `None` if it is missing or hidden.
+    pub fn find(
         &self,
-        (id, offset): (Timestamp, u32),
+        id: Timestamp,
+        offset: Option<u32>,
         at: Index,
         sees: impl Fn(&ChannelName) -> bool,
-    ) -> Result<Found, Refusal> {
-        let mut parts = self.seen(id, at, sees)?.parts.iter().filter(|(index, ..)| *index <= at);
-        let part = parts.find(|(_, begins, _)| *begins == offset).map(|(.., part)| part.clone());
-        part.map(Found::FilePart).ok_or(Refusal::FileNotFound(id))
+    ) -> Option<Found> {
+        let upload = self.0.get(&id).filter(|upload| upload.is_there(at) && sees(&upload.channel))?;
+        let Some(offset) = offset else {
+            return Some(Found::File { file: File { id, info: upload.info.clone() }, received: upload.received(at) });
+        };
+        let (.., part) = upload.parts.iter().find(|(index, begins, _)| *index <= at && *begins == offset)?;
+        Some(Found::FilePart(part.clone()))
     }
 
     /// Whether this refusal is justified in some state since `floor`. `query` is `None` for a write.
@@ -148,7 +140,7 @@ impl Uploads {
         match refusal {
             Refusal::FileNotFound(id) => there(id).is_none_or(|upload| {
                 let is_unavailable = match query {
-                    Some(Query::FilePart(_, offset)) => self.part((*id, *offset), floor, |_| true).is_err(),
+                    Some(Query::FilePart(_, offset)) => self.find(*id, Some(*offset), floor, |_| true).is_none(),
                     Some(_) => false,
                     None => upload.user != *user, // Only the uploader may extend or attach a file.
                 };

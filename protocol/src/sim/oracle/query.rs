@@ -57,31 +57,34 @@ impl Oracle {
     }
 
     fn answer(&self, query: &Query, reader: Reader<'_>, at: Index) -> Result<Found, OperationError> {
-        if let Query::History { channel, .. }
-        | Query::WithoutReplies { channel, .. }
-        | Query::Stars { channel, .. }
-        | Query::Channel { channel }
-        | Query::Members { channel, .. } = query
-            && !self.sees(reader, channel, at)
-        {
-            return Err(hidden(channel));
-        }
-        let is_seen = |posted: &Posted| self.sees(reader, &posted.message.channel, at);
+        let sees = |channel: &ChannelName| self.sees(reader, channel, at);
+        let is_seen = |posted: &Posted| posted.is_there(at) && sees(&posted.message.channel);
+        let visible = |name| self.visible_channel(name, reader, at);
+        let message =
+            |id| self.messages.get(&id).filter(|posted| is_seen(posted)).ok_or(OperationError::MessageNotFound { id });
+        let file = |id, offset| self.uploads.find(id, offset, at, sees).ok_or(Refusal::FileNotFound(id));
         match query {
-            Query::History { channel, page } => self.page(channel, *page, at, |_| true),
+            Query::History { channel, page } => Ok(self.page(visible(channel)?, *page, at, |_| true)),
             Query::WithoutReplies { channel, page } => {
-                self.page(channel, *page, at, |posted| posted.thread.is_none_or(|(_, is_shown)| is_shown))
+                Ok(self.page(visible(channel)?, *page, at, |posted| posted.thread.is_none_or(|(_, is_shown)| is_shown)))
             }
             Query::Replies { id, page } => {
-                let first = self.messages.get(id).filter(|posted| posted.is_there(at) && is_seen(posted));
-                let channel = &first.ok_or(OperationError::MessageNotFound { id: *id })?.message.channel;
-                self.page(channel, *page, at, |posted| posted.thread.is_some_and(|(first, _)| first == *id))
+                let channel = &message(*id)?.message.channel;
+                Ok(self
+                    .page(visible(channel)?, *page, at, |posted| posted.thread.is_some_and(|(first, _)| first == *id)))
             }
-            Query::Stars { channel, user, page } => self.page(channel, *page, at, |posted| match user {
+            Query::Stars { channel, user, page } => Ok(self.page(visible(channel)?, *page, at, |posted| match user {
                 Some(user) => posted.is_starred_by(user, at),
                 None => posted.stars.keys().any(|user| posted.is_starred_by(user, at)),
-            }),
-            Query::Search { terms, page } => self.search(terms, *page, reader, at),
+            })),
+            Query::Search { terms, page } => {
+                for term in terms {
+                    if let Term::In(channel) = term {
+                        visible(channel)?;
+                    }
+                }
+                Ok(self.page_of_all(*page, at, |posted| is_seen(posted) && has_all(&posted.at(at), terms)))
+            }
             Query::StarsOf { user, page } => {
                 Ok(self.page_of_all(*page, at, |posted| posted.is_starred_by(user, at) && is_seen(posted)))
             }
@@ -90,15 +93,13 @@ impl Oracle {
                 let found = posted.map(|posted| Self::noted(Found::Message(posted.at(at)), [posted], at));
                 found.ok_or(OperationError::MessageNotFound { id: *id })
             }
-            Query::File(id) => Ok(self.uploads.state(*id, at, |channel| self.sees(reader, channel, at))?),
-            Query::FilePart(id, offset) => {
-                Ok(self.uploads.part((*id, *offset), at, |channel| self.sees(reader, channel, at))?)
-            }
+            Query::File(id) => Ok(file(*id, None)?),
+            Query::FilePart(id, offset) => Ok(file(*id, Some(*offset))?),
             Query::Channels { limit, after } => Ok(self.list(*limit, after.as_ref(), at)),
-            Query::Channel { channel } => Ok(self.people.described(self.known_channel(channel, at)?, at)),
+            Query::Channel { channel } => Ok(self.people.described(visible(channel)?, at)),
             Query::By(_, query) => self.answer(query, reader, at),
             Query::Members { channel, .. } => {
-                self.known_channel(channel, at)?;
+                visible(channel)?;
                 Ok(Found::Members { members: self.people.members(channel, at), has_more: false })
             }
             Query::Joined(user) => {
@@ -114,18 +115,6 @@ impl Oracle {
             Query::Audit { .. } => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
             Query::Expired(_) => Ok(Found::Names(Vec::new())),
         }
-    }
-
-    fn search(&self, terms: &[Term], page: Page, reader: Reader<'_>, at: Index) -> Result<Found, OperationError> {
-        for channel in terms.iter().filter_map(|term| if let Term::In(name) = term { Some(name) } else { None }) {
-            if !self.sees(reader, channel, at) {
-                return Err(hidden(channel));
-            }
-            self.known_channel(channel, at)?;
-        }
-        let is_found =
-            |posted: &Posted| self.sees(reader, &posted.message.channel, at) && has_all(&posted.at(at), terms);
-        Ok(self.page_of_all(page, at, is_found))
     }
 
     fn page_of_all(&self, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {
@@ -157,9 +146,9 @@ impl Oracle {
         if notes.is_empty() { found } else { Found::WithNotes(Box::new(found), notes) }
     }
 
-    fn known_channel(&self, name: &ChannelName, at: Index) -> Result<&Channel, OperationError> {
-        let known = self.channels.get(name).filter(|known| known.is_there(at));
-        known.map(|known| &known.channel).ok_or_else(|| OperationError::ChannelNotFound { channel: name.clone() })
+    fn visible_channel(&self, name: &ChannelName, reader: Reader<'_>, at: Index) -> Result<&Channel, OperationError> {
+        let known = self.channels.get(name).filter(|known| known.is_there(at) && self.sees(reader, name, at));
+        known.map(|known| &known.channel).ok_or_else(|| hidden(name))
     }
 
     fn list(&self, limit: u32, after: Option<&ChannelName>, at: Index) -> Found {
@@ -172,18 +161,12 @@ impl Oracle {
         self.people.with_details(found, &names, at)
     }
 
-    fn page(
-        &self,
-        channel: &ChannelName,
-        page: Page,
-        at: Index,
-        wanted: impl Fn(&Posted) -> bool,
-    ) -> Result<Found, OperationError> {
-        self.known_channel(channel, at)?;
+    fn page(&self, channel: &Channel, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {
+        let channel = &channel.name;
         let (found, has_more) = self.chosen(page, at, |posted| posted.message.channel == *channel && wanted(posted));
         let messages: Vec<_> = found.iter().map(|posted| posted.at(at)).collect();
         let page = Found::Messages { messages: Messages::of(channel.clone(), &messages), has_more };
-        Ok(Self::noted(page, found, at))
+        Self::noted(page, found, at)
     }
 
     /// The messages of a page, and whether there are more.
