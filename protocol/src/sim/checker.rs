@@ -161,8 +161,9 @@ impl Checker {
         let Some(write) = self.writes.get_mut(owner) else {
             return Err(Violation::new(Rule::Unasked, format!("no client sent the write {owner:?} in slot {index}")));
         };
-        let is_it = write.action.as_ref().is_some_and(|action| action.is_same_request(&logged.operation.action));
-        require(is_it, Rule::Twice, || {
+        let is_same_request =
+            write.action.as_ref().is_some_and(|action| action.is_same_request(&logged.operation.action));
+        require(is_same_request, Rule::Twice, || {
             format!("key {:?} was used again for another request, and that took effect", owner.key)
         })?;
         require(write.copies > write.refused, Rule::Resurrected, || {
@@ -222,8 +223,8 @@ impl Checker {
             | Query::Members { .. }
             | Query::Audit { .. } => None,
         };
-        let has_no_message = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
-        let told = if has_no_message { Index(0) } else { self.events.known(channel) };
+        let lacks_message = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
+        let told = if lacks_message { Index(0) } else { self.events.known(channel) };
         Asked::Read { query: query.clone(), floor: self.floor.max(told) }
     }
 

@@ -54,12 +54,12 @@ pub(super) fn drifts_ppm(rng: &mut Rng, nodes: usize) -> Vec<i32> {
 
 /// Draws a permanent fault for each node. In some runs, all nodes get the same fault.
 pub(super) fn lasting(rng: &mut Rng, bounds: &Bounds) -> Lasting {
-    let same = (rng.u8(0..3) == 0).then(|| ill(rng, bounds));
-    let outages = (0..bounds.nodes).map(|_| same.unwrap_or_else(|| ill(rng, bounds))).collect();
+    let same = (rng.u8(0..3) == 0).then(|| outage(rng, bounds));
+    let outages = (0..bounds.nodes).map(|_| same.unwrap_or_else(|| outage(rng, bounds))).collect();
     Lasting { outages, dice: rng.u64(..) }
 }
 
-fn ill(rng: &mut Rng, bounds: &Bounds) -> Outage {
+fn outage(rng: &mut Rng, bounds: &Bounds) -> Outage {
     let most = bounds.beat * pick(rng, &[1, 4, 8]);
     let (up_us, away_us) = (rng.u64(most / 20..=most), rng.u64(MS..=2 * bounds.beat));
     match rng.u8(0..14) {

@@ -94,7 +94,7 @@ impl SimDisk {
         let mut disk = self.disk();
         while disk.undo.len() > kept {
             let batch = disk.undo.pop().unwrap_or_default();
-            batch.into_iter().rev().for_each(|undo| disk.take_back(undo));
+            batch.into_iter().rev().for_each(|undo| disk.revert(undo));
         }
         disk.undo.clear();
         (disk.pinned, disk.retired) = (None, None);
@@ -175,7 +175,7 @@ impl Disk {
         }
     }
 
-    fn take_back(&mut self, undo: Undo) {
+    fn revert(&mut self, undo: Undo) {
         match undo {
             Undo::Pair(table, key, old) => drop(self.set(table, &key, old)),
             Undo::Table(table, pairs) => *self.table_mut(table) = pairs,

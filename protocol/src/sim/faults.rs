@@ -161,14 +161,14 @@ impl World {
         self.after(away_us + up_us, Event::Flap { node, round, cycle: (up_us, away_us), times: times - 1 });
     }
 
-    /// Triggers the first ambush that waits for this kind of message.
+    /// Triggers the first crash point that waits for this kind of message.
     pub(super) fn trigger_crash_point(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
         let found = self.crash_points.iter().position(|crash_point| is_at(crash_point.at, message));
         let Some(place) = found.filter(|_| sender != receiver) else { return };
         let CrashPoint { receiver: dies_there, effects, away_us, .. } = self.crash_points.remove(place);
         let victim = if dies_there { receiver } else { sender };
         if self.nodes[victim].process.is_some() {
-            self.met.add(Met::Ambushes);
+            self.met.add(Met::CrashPoints);
             self.nodes[victim].dies = Some((effects, self.rng.bool(), away_us));
         }
     }

@@ -159,7 +159,7 @@ impl Process {
 
     /// Puts an input into its machine's queue.
     pub fn queue(&mut self, delivery: Delivery) {
-        self.tell_states(ActorName::hosting(delivery.machine()));
+        self.queue_states(ActorName::hosting(delivery.machine()));
         self.queues[delivery.machine() as usize].push_back(delivery);
     }
 
@@ -173,7 +173,7 @@ impl Process {
     }
 
     /// Queues the actor's pending state updates. Returns true if there were any.
-    fn tell_states(&mut self, actor: ActorName) -> bool {
+    fn queue_states(&mut self, actor: ActorName) -> bool {
         let states = std::mem::take(&mut self.states[actor as usize]);
         let is_any = !states.is_empty();
         states.into_iter().for_each(|delivery| self.queues[delivery.machine() as usize].push_back(delivery));
@@ -258,8 +258,8 @@ impl Process {
     }
 
     /// Gives a random ready machine or executor its turn. The effects of a step go to the actor's executor. With
-    /// `is_told`, the result has a copy of the input.
-    pub fn turn(&mut self, rng: &mut Rng, now_us: u64, now: Now, is_told: bool) -> Option<Begun> {
+    /// `copies_input`, the result has a copy of the input.
+    pub fn turn(&mut self, rng: &mut Rng, now_us: u64, now: Now, copies_input: bool) -> Option<Begun> {
         let ready = (0..MACHINES).filter(|place| self.is_ready(*place)).count();
         let busy = Executor::all().filter(|executor| self.has_turn(*executor, now_us)).count();
         if ready + busy == 0 {
@@ -272,7 +272,7 @@ impl Process {
         }
         let place = (0..MACHINES).filter(|place| self.is_ready(*place)).nth(drawn)?;
         let ticks = self.due[place] && (self.queues[place].is_empty() || rng.bool());
-        let Turn { name, input, effects } = self.take_turn(place, ticks, now, is_told)?;
+        let Turn { name, input, effects } = self.take_turn(place, ticks, now, copies_input)?;
         effects.views().for_each(|view| self.known.learn(view));
         let executor = Executor::Actor(ActorName::hosting(name));
         self.executors[executor.place()].extend(effects.into_iter().map(Piece::Effect));
@@ -294,16 +294,16 @@ impl Process {
         !self.has_work(executor) && (self.due[place] || !self.queues[place].is_empty())
     }
 
-    fn take_turn(&mut self, place: usize, ticks: bool, now: Now, is_told: bool) -> Option<Turn> {
+    fn take_turn(&mut self, place: usize, ticks: bool, now: Now, copies_input: bool) -> Option<Turn> {
         let name = MachineName::ALL[place];
-        let is_told_first = ticks && self.tell_states(ActorName::hosting(name)) && !self.queues[place].is_empty();
-        let has_ticked = ticks && !is_told_first;
+        let has_state_update = ticks && self.queue_states(ActorName::hosting(name)) && !self.queues[place].is_empty();
+        let has_ticked = ticks && !has_state_update;
         let (input, effects) = if has_ticked {
             self.due[place] = false;
             (None, self.machines.tick(now, name))
         } else {
             let delivery = self.queues[place].pop_front()?;
-            (is_told.then(|| delivery.clone()), self.machines.step(now, delivery))
+            (copies_input.then(|| delivery.clone()), self.machines.step(now, delivery))
         };
         self.deadlines[place] = self.machines.deadline(name);
         if has_ticked {

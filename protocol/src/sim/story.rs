@@ -82,14 +82,14 @@ fn peer_message(message: &PeerMessage) -> String {
 const LINE_BYTES_MAX: usize = 300;
 
 /// How many of the last peer messages a story keeps.
-const LETTERS_TOLD: usize = 40;
+const PACKETS_KEPT: usize = 40;
 
-/// The lines of a trace in order, with only the last `LETTERS_TOLD` peer messages.
+/// The lines of a trace in order, with only the last `PACKETS_KEPT` peer messages.
 pub(super) fn abridge(lines: Vec<(Weight, String)>) -> Vec<String> {
     let mut packets = lines.iter().filter(|(weight, _)| *weight >= Weight::Packet).count();
     let is_kept = |(weight, _): &(Weight, String)| {
         packets -= usize::from(*weight >= Weight::Packet);
-        *weight < Weight::Packet || packets < LETTERS_TOLD
+        *weight < Weight::Packet || packets < PACKETS_KEPT
     };
     lines.into_iter().filter(is_kept).map(|(_, line)| line).collect()
 }
@@ -172,10 +172,10 @@ impl Shrinker {
     /// Tries to remove each permanent fault, or to replace it with `Outage::Dead`.
     fn simplify_outages(&mut self) {
         for place in 0..self.best.nodes() {
-            for ill in [Outage::Well, Outage::Dead] {
+            for outage in [Outage::Well, Outage::Dead] {
                 let kept = self.attempt(|plan| {
                     if let Some(known) = plan.lasting.as_mut().and_then(|lasting| lasting.outages.get_mut(place)) {
-                        *known = ill;
+                        *known = outage;
                     }
                 });
                 if kept {
@@ -210,9 +210,9 @@ mod tests {
         lines.extend((0..100).map(|packet| (Weight::Packet, packet.to_string())));
         lines.push((Weight::Call, "an answer".to_owned()));
         let told = abridge(lines);
-        assert_eq!(told.len(), LETTERS_TOLD + 2);
+        assert_eq!(told.len(), PACKETS_KEPT + 2);
         assert_eq!(
-            (told[0].as_str(), told[1].as_str(), told[LETTERS_TOLD + 1].as_str()),
+            (told[0].as_str(), told[1].as_str(), told[PACKETS_KEPT + 1].as_str()),
             ("a view", "60", "an answer")
         );
     }

@@ -93,7 +93,7 @@ fn without_later_changes(found: Found, at: Timestamp) -> Found {
 
 impl Checker {
     /// Whether the event's message has expired. Clients may or may not get such an event.
-    fn has_no_message(&self, event: &Event) -> bool {
+    fn lacks_message(&self, event: &Event) -> bool {
         let id = match &event.change {
             Change::MessagePosted { .. } => event.at,
             Change::MessageStarred { id, .. }
@@ -163,7 +163,7 @@ impl Checker {
 
     /// Checks that this event is the next one for a client at `before`.
     pub(super) fn told_event(&mut self, before: Position, told: &FeedEvent) -> Checked {
-        let is_due = |(place, event): &(&Place, &Event)| **place == told.id.place() || !self.has_no_message(event);
+        let is_due = |(place, event): &(&Place, &Event)| **place == told.id.place() || !self.lacks_message(event);
         let Some((place, event)) = self.events.after(before).find(is_due) else {
             return Err(Violation::new(Rule::Missed, format!("a client at {before} gets the unknown event {told:?}")));
         };
@@ -197,7 +197,7 @@ impl Checker {
     /// Checks that a client skips no event when it moves from `before` to `after`.
     pub(super) fn passed_over(&self, before: Position, after: Position) -> Checked {
         let mut between = self.events.after(before).take_while(|(place, _)| **place <= after.place());
-        let missed = between.find(|(_, event)| !self.has_no_message(event));
+        let missed = between.find(|(_, event)| !self.lacks_message(event));
         require(missed.is_none(), Rule::Missed, || {
             format!("a client at {before} goes on from {after}, and misses {missed:?}")
         })

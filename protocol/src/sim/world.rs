@@ -286,12 +286,12 @@ impl World {
 
     fn turn(&mut self, node: usize) -> Checked {
         let now = self.nodes[node].now(self.now);
-        let is_told = matches!(self.trace, Trace::To(Weight::Full, _));
+        let copies_input = matches!(self.trace, Trace::To(Weight::Full, _));
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.turn_pending = false;
         require(process.waiting() < WAITING_MAX, Rule::Liveness, || "a node is in an endless loop".to_owned())?;
         require(!process.spins(), Rule::Liveness, || "a machine asks for ticks and does nothing with them".to_owned())?;
-        if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, is_told) {
+        if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, copies_input) {
             if let Some((name, input)) = step {
                 self.counts.turns += 1;
                 self.observer().say(node, Weight::Full, || format!("{name:?} hears {input:?}"));
@@ -338,14 +338,14 @@ impl World {
         if !happens(&mut self.rng, self.conditions.preempt_ppm) {
             return false;
         }
-        self.met.add(Met::ComeBetween);
+        self.met.add(Met::Preemptions);
         let life = self.nodes[node].life;
         if self.rng.u8(..16) == 0 {
             let until = self.now + self.rng.u64(0..=2 * self.plan.beat_us());
             if let Some(process) = self.nodes[node].process.as_mut() {
                 process.rest(executor, until);
             }
-            self.met.add(Met::RestBetween);
+            self.met.add(Met::LongPreemptions);
             self.at(until, Event::Rested { node, life });
         }
         true
@@ -473,7 +473,7 @@ impl World {
         let known = &self.nodes[node];
         let Some(process) = known.process.as_ref() else { return Vec::new() };
         route::peer_message(&process.known, envelope).unwrap_or_else(|why| {
-            self.trace.say(self.now, Weight::Full, || format!("{} refuses a letter: {why}", known.me.voter));
+            self.trace.say(self.now, Weight::Full, || format!("{} refuses a message: {why}", known.me.voter));
             Vec::new()
         })
     }
