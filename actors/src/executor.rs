@@ -10,7 +10,7 @@ use crate::heard::Heard;
 use crate::lock;
 use crate::mailboxes::Mailboxes;
 use crate::observe::Observer;
-use lockstep_protocol::ids::{Address, Now, Peer, RequestId, ViewNumber};
+use lockstep_protocol::ids::{Address, Peer, RequestId, ViewNumber};
 use lockstep_protocol::machine::{Effect, Effects, Note};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use lockstep_protocol::operation::Answer;

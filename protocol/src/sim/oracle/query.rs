@@ -89,9 +89,7 @@ impl Oracle {
                 Ok(self.page_of_all(*page, at, |posted| posted.is_starred_by(user, at) && is_seen(posted)))
             }
             Query::Message { id } => {
-                let posted = self.messages.get(id).filter(|posted| posted.is_there(at) && is_seen(posted));
-                let found = posted.map(|posted| Self::noted(Found::Message(posted.at(at)), [posted], at));
-                found.ok_or(OperationError::MessageNotFound { id: *id })
+                message(*id).map(|posted| Self::noted(Found::Message(posted.at(at)), [posted], at))
             }
             Query::File(id) => Ok(file(*id, None)?),
             Query::FilePart(id, offset) => Ok(file(*id, Some(*offset))?),
