@@ -9,8 +9,8 @@ use crate::kv::Direction;
 use crate::model::PAGE_MAX;
 use crate::names::Topic;
 use crate::{
-    Change, Changes, Channel, ChannelName, Context, Failure, Found, Label, Outcome, ReadKv, Refusal, Result, Timestamp,
-    UserName, channels, keys, scan, threads, unread,
+    Changes, Channel, ChannelName, Failure, Found, Label, ReadKv, Refusal, Result, Timestamp, UserName, channels, keys,
+    scan, threads, unread,
 };
 use serde::{Deserialize, Serialize};
 
@@ -129,19 +129,6 @@ pub(crate) fn can_post(
 pub(crate) fn add_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {
     store.put(keys::member(channel, user), Vec::new());
     store.put(keys::joined(user, channel), Vec::new());
-}
-
-/// Finishes an operation that adds a member. Adding an existing member is not an error.
-pub(crate) fn admit(
-    context: &mut Context<'_, '_, '_>,
-    channel: &ChannelName,
-    member: &UserName,
-) -> Result<Outcome, Failure> {
-    if !is_member(context.store, channel, member)? {
-        add_member(context.store, channel, member);
-        context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
-    }
-    Ok(Outcome::Done(context.at))
 }
 
 pub(crate) fn remove_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {

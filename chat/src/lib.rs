@@ -12,7 +12,7 @@
 //! # Reading order
 //!
 //! 1. Types: [`names`], [`time`], [`model`], [`page`].
-//! 2. Operations: [`ops`], one file each.
+//! 2. Operations: [`ops`], grouped by topic.
 //! 3. The table: [`kv`], [`changes`], [`keys`], [`scan`].
 //! 4. Records: `messages`, `stars`, [`accounts`], [`events`].
 //! 5. Permissions: [`caller`], [`rights`].

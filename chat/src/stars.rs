@@ -5,10 +5,7 @@
 
 use crate::changes::encode;
 use crate::places::UserList;
-use crate::{
-    Change, Changes, ChannelName, Context, Failure, Message, Outcome, Places, Refusal, Result, Timestamp, UserName,
-    keys, messages, notes,
-};
+use crate::{Changes, ChannelName, Places, Result, Timestamp, UserName, keys};
 
 /// The current stars of a message.
 pub(crate) fn current(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Places> {
@@ -73,21 +70,4 @@ pub(crate) fn clear(store: &mut Changes<'_>, (channel, id): (&ChannelName, Times
     }
     store.delete(keys::stars(channel, id));
     user_list((channel, id)).clear(store)
-}
-
-/// Applies a star or an unstar, and returns the updated message.
-pub(crate) fn star(context: &mut Context<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome, Failure> {
-    // An operation before this one may have removed the user from the channel.
-    let place = messages::require_visible(context.store, id, context.user)?;
-    let (starred_by, is_changed) =
-        set(context.store, (&place.channel, id), context.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
-    if is_changed {
-        let channel = place.channel.clone();
-        context.emit(match starred {
-            true => Change::MessageStarred { channel, id },
-            false => Change::MessageUnstarred { channel, id },
-        });
-    }
-    let message = messages::read_at(context.store, &place, id)?;
-    Ok(notes::of_outcome(context.store, Outcome::Message(Message { starred_by, ..message }))?)
 }

@@ -1,73 +1,39 @@
-//! All operations: one file each, and one list that names them.
+//! All operations, grouped by topic, and one list that names them.
 //!
-//! To add an operation: write its file, and add a line to the list with the next free number. The number is its encoding in the
-//! log, on the wire and in backups, so it never changes and is never used again. The order of the lines means nothing.
+//! To add an operation, implement [`Operation`], and add a line to the list with the next free number. The number is
+//! its encoding in the log, on the wire and in backups, so it never changes and is never reused.
 
-mod add_member;
-mod add_part;
-mod add_user;
-mod admit_member;
-mod begin_file;
-mod begin_import;
-mod change_channel;
-mod change_star;
-mod change_user;
+mod channel;
 mod close_cluster;
-mod create_channel;
-mod create_token;
-mod delete_message;
-mod disable_user;
 #[cfg(feature = "sim")]
 pub mod draw;
-mod edit_message;
+mod edit;
 mod expire;
 mod import;
 mod import_file;
-mod link_user;
 mod mark_read;
-mod note_use;
-mod open_conversation;
+mod member;
 mod post;
-mod react;
-mod remove_channel;
-mod remove_member;
-mod revoke_token;
 mod rich_post;
-mod set_password;
 mod star;
-mod unstar;
+mod token;
+mod upload;
+mod user;
 
-pub use add_member::AddMember;
-pub use add_part::AddPart;
-pub use add_user::AddUser;
-pub use admit_member::AdmitMember;
-pub use begin_file::BeginFile;
-pub use begin_import::{BeginImport, Origin};
-pub use change_channel::ChangeChannel;
-pub use change_star::ChangeStar;
-pub use change_user::ChangeUser;
+pub use channel::{ChangeChannel, CreateChannel, OpenConversation, Opening, RemoveChannel};
 pub use close_cluster::CloseCluster;
-pub use create_channel::CreateChannel;
-pub use create_token::CreateToken;
-pub use delete_message::DeleteMessage;
-pub use disable_user::DisableUser;
-pub use edit_message::EditMessage;
+pub use edit::{DeleteMessage, EditMessage, React};
 pub use expire::Expire;
-pub use import::{Import, Imported, ImportedDetail};
+pub use import::{BeginImport, Import, Imported, ImportedDetail, Origin};
 pub use import_file::{ImportFile, ImportedPart};
-pub use link_user::LinkUser;
 pub use mark_read::MarkRead;
-pub use note_use::NoteUse;
-pub use open_conversation::{OpenConversation, Opening};
+pub use member::{AddMember, AdmitMember, RemoveMember};
 pub use post::Post;
-pub use react::React;
-pub use remove_channel::RemoveChannel;
-pub use remove_member::RemoveMember;
-pub use revoke_token::RevokeToken;
 pub use rich_post::{PostPart, RichPost};
-pub use set_password::SetPassword;
-pub use star::Star;
-pub use unstar::Unstar;
+pub use star::{ChangeStar, Star, Unstar};
+pub use token::{CreateToken, NoteUse, RevokeToken};
+pub use upload::{AddPart, BeginFile};
+pub use user::{AddUser, ChangeUser, DisableUser, LinkUser, SetPassword};
 
 use crate::{Changes, ChannelName, Context, Failure, Outcome, Result, Right, UserName};
 use serde::de::{EnumAccess, Error, VariantAccess, Visitor};

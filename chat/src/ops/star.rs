@@ -1,7 +1,10 @@
-//! Star a message.
+//! Star and unstar a message.
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
-use crate::{Changes, Context, Failure, Outcome, Refusal, Result, Timestamp, UserName, messages, stars};
+use crate::{
+    Change, Changes, Context, Failure, Message, Outcome, Refusal, Result, Timestamp, UserName, keys, messages, notes,
+    stars,
+};
 use serde::{Deserialize, Serialize};
 
 /// Stars a message for the caller. A second star changes nothing.
@@ -29,6 +32,82 @@ impl Operation for Star {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        stars::star(context, self.id, true)
+        star(context, self.id, true)
     }
+}
+
+/// Removes the caller's star, if there is one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Unstar {
+    pub id: Timestamp,
+}
+
+impl Operation for Unstar {
+    const NAME: &'static str = "unstar";
+    const SINCE: u16 = 8;
+
+    fn weight(&self) -> usize {
+        MESSAGE_WEIGHT
+    }
+
+    fn request(&self) -> Vec<u8> {
+        [&b"u"[..], &self.id.0.to_be_bytes()].concat()
+    }
+
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        Ok(messages::require_visible(store, self.id, user)?.channel)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        star(context, self.id, false)
+    }
+}
+
+/// Like [`Star`] or [`Unstar`], but refused if it would change nothing. Slack's clients expect this.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ChangeStar {
+    pub id: Timestamp,
+    pub on: bool,
+}
+
+impl Operation for ChangeStar {
+    const NAME: &'static str = "change_star";
+    const SINCE: u16 = 9;
+
+    fn weight(&self) -> usize {
+        MESSAGE_WEIGHT
+    }
+
+    fn request(&self) -> Vec<u8> {
+        [&b"j"[..], &self.id.0.to_be_bytes(), &[u8::from(self.on)]].concat()
+    }
+
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        let Self { id, on } = *self;
+        let channel = if on { Star { id }.examine(store, user)? } else { Unstar { id }.examine(store, user)? };
+        let is_change = store.has(&keys::user_star(&channel, user, id))? != on;
+        if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id).into()) }
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        star(context, self.id, self.on)
+    }
+}
+
+/// Applies a star or an unstar, and returns the updated message.
+fn star(context: &mut Context<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome, Failure> {
+    // An operation before this one may have removed the user from the channel.
+    let place = messages::require_visible(context.store, id, context.user)?;
+    let (starred_by, is_changed) =
+        stars::set(context.store, (&place.channel, id), context.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
+    if is_changed {
+        let channel = place.channel.clone();
+        context.emit(match starred {
+            true => Change::MessageStarred { channel, id },
+            false => Change::MessageUnstarred { channel, id },
+        });
+    }
+    let message = messages::read_at(context.store, &place, id)?;
+    Ok(notes::of_outcome(context.store, Outcome::Message(Message { starred_by, ..message }))?)
 }

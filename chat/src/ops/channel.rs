@@ -1,0 +1,195 @@
+//! Create, change and remove channels and private conversations.
+
+use super::{Examined, Operation, channel_request};
+use crate::changes::encode;
+use crate::conversations::DIRECT_MAX;
+use crate::{
+    Change, Changes, ChannelChange, ChannelName, Context, Details, Failure, Label, Outcome, Refusal, Result, Right,
+    UserName, accounts, channels, conversations, keys, messages, require,
+};
+use serde::{Deserialize, Serialize};
+
+/// Creates a channel. If it exists, nothing changes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct CreateChannel {
+    pub channel: ChannelName,
+}
+
+impl Operation for CreateChannel {
+    const NAME: &'static str = "create_channel";
+    const SINCE: u16 = 8;
+
+    fn request(&self) -> Vec<u8> {
+        channel_request(b"c", &self.channel, "")
+    }
+
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
+    }
+
+    fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
+        let channel = self.channel.clone();
+        if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
+        if created {
+            context.emit(Change::ChannelCreated { channel: self.channel.clone() });
+        }
+        Ok(Outcome::Channel { channel, created })
+    }
+}
+
+/// The initial state of a conversation.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Opening {
+    /// For a private channel.
+    pub title: Option<Label>,
+    /// The members, sorted. The caller is one of them.
+    pub members: Vec<UserName>,
+}
+
+/// Creates a private conversation. If the direct conversation exists already, it is returned.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct OpenConversation {
+    /// Chosen by the gateway: random for a private channel, derived from the members for a direct conversation.
+    pub channel: ChannelName,
+    /// Boxed to keep `Action` small.
+    pub opening: Box<Opening>,
+}
+
+impl Operation for OpenConversation {
+    const NAME: &'static str = "open_conversation";
+    const SINCE: u16 = 9;
+
+    fn request(&self) -> Vec<u8> {
+        let title = self.opening.title.as_ref().map_or("", Label::as_str);
+        let members: Vec<_> = self.opening.members.iter().map(UserName::as_str).collect();
+        [&b"o"[..], title.as_bytes(), b"\0", members.join("\0").as_bytes()].concat()
+    }
+
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
+    }
+
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        let (channel, members) = (self.channel.clone(), &self.opening.members);
+        require(accounts::is_closed(store)?, Refusal::ClusterOpen)?;
+        for member in members {
+            accounts::require_active(store, member)?;
+        }
+        let is_new = channels::find(store, &channel)?.is_none();
+        let fits = channel.is_private()
+            && members.contains(user)
+            && members.is_sorted_by(|one, next| one < next)
+            && if channel.is_direct() { members.len() <= DIRECT_MAX } else { is_new };
+        if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
+        if created {
+            let Opening { title, members } = &*self.opening;
+            members.iter().for_each(|member| conversations::add_member(context.store, &self.channel, member));
+            let details = Details { title: title.clone(), ..Details::default() };
+            conversations::put_details(context.store, &self.channel, &details);
+            context.emit(Change::ConversationOpened { channel: self.channel.clone(), members: members.clone() });
+        }
+        Ok(Outcome::Channel { channel, created })
+    }
+}
+
+/// Changes the details of a channel. In a closed cluster, this needs an admin who may read the channel.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ChangeChannel {
+    pub channel: ChannelName,
+    /// Boxed to keep `Action` small.
+    pub change: Box<ChannelChange>,
+}
+
+impl ChangeChannel {
+    /// Whether the change needs an operator. An operator need not be a member.
+    fn needs_operator(&self) -> bool {
+        matches!(*self.change, ChannelChange::Kept(_))
+    }
+}
+
+impl Operation for ChangeChannel {
+    const NAME: &'static str = "change_channel";
+    const SINCE: u16 = 9;
+
+    fn request(&self) -> Vec<u8> {
+        [&b"h"[..], self.channel.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
+    }
+
+    fn right(&self) -> Right<'_> {
+        if self.needs_operator() { Right::Secret } else { Right::Write }
+    }
+
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
+    }
+
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        if self.needs_operator() {
+            channels::require_known(store, &self.channel)?;
+        } else {
+            conversations::require_visible(store, &self.channel, user)?;
+            require(accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
+        }
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        let mut details = conversations::details(context.store, &self.channel)?;
+        details.change(&self.change);
+        conversations::put_details(context.store, &self.channel, &details);
+        context.hints.forget_channel(&self.channel); // The channel may be archived now.
+        context.emit(Change::ChannelChanged { channel: self.channel.clone() });
+        Ok(Outcome::Done(context.at))
+    }
+}
+
+/// Removes a channel that has never had a message, for instance one whose name was mistyped. Posting to it or creating it brings it
+/// back.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RemoveChannel {
+    pub channel: ChannelName,
+}
+
+impl Operation for RemoveChannel {
+    const NAME: &'static str = "remove_channel";
+    const SINCE: u16 = 9;
+
+    fn request(&self) -> Vec<u8> {
+        channel_request(b"r", &self.channel, "")
+    }
+
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
+    }
+
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        let found = conversations::require_visible(store, &self.channel, user)?;
+        require(found.created_by == *user || accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
+        require(!messages::has_any(store.kv(), &self.channel)?, Refusal::ChannelNotEmpty(found.name))?;
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let Self { channel: name } = self;
+        // An operation before this one may have removed the channel, or posted to it.
+        let is_used = context.messages.has(name) || messages::has_any(context.store.kv(), name)?;
+        let Some(channel) = channels::find(context.store, name)?.filter(|_| !is_used) else {
+            return Ok(Outcome::Aborted);
+        };
+        context.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
+        context.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
+        context.hints.forget_channel(name);
+        context.emit(Change::ChannelRemoved { channel: name.clone() });
+        Ok(Outcome::Channel { channel, created: false })
+    }
+}

@@ -1,0 +1,128 @@
+//! Add and remove the members of a channel.
+
+use super::{Examined, Operation, channel_request};
+use crate::{
+    Change, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, UserName, accounts, channels,
+    conversations, require,
+};
+use serde::{Deserialize, Serialize};
+
+/// In a public channel, users can add only themselves. In a private channel, members add others.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct AddMember {
+    pub channel: ChannelName,
+    pub member: UserName,
+}
+
+impl Operation for AddMember {
+    const NAME: &'static str = "add_member";
+    const SINCE: u16 = 9;
+
+    fn request(&self) -> Vec<u8> {
+        channel_request(b"m", &self.channel, self.member.as_str())
+    }
+
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
+    }
+
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        conversations::require_visible(store, &self.channel, user)?;
+        require(!self.channel.is_direct(), Refusal::MembersFixed)?;
+        let Self { channel, member } = self;
+        let is_known =
+            if channel.is_private() { accounts::find_active(store, member)?.is_some() } else { member == user };
+        require(is_known, Refusal::UserNotFound(member.clone()))?;
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        admit(context, &self.channel, &self.member)
+    }
+}
+
+/// An operator adds a member, for example when all members have left. The operator need not be a member.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct AdmitMember {
+    pub channel: ChannelName,
+    pub member: UserName,
+}
+
+impl Operation for AdmitMember {
+    const NAME: &'static str = "admit_member";
+    const SINCE: u16 = 9;
+
+    fn request(&self) -> Vec<u8> {
+        channel_request(b"g", &self.channel, self.member.as_str())
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Secret
+    }
+
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
+    }
+
+    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+        channels::require_known(store, &self.channel)?;
+        require(!self.channel.is_direct(), Refusal::MembersFixed)?;
+        accounts::require_active(store, &self.member)?;
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.examine(context.store, context.user)?;
+        admit(context, &self.channel, &self.member)
+    }
+}
+
+/// Every member may leave. Removing another member needs an admin who may read the channel, or the creator of a private
+/// channel.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RemoveMember {
+    pub channel: ChannelName,
+    pub member: UserName,
+}
+
+impl Operation for RemoveMember {
+    const NAME: &'static str = "remove_member";
+    const SINCE: u16 = 9;
+
+    fn request(&self) -> Vec<u8> {
+        channel_request(b"n", &self.channel, self.member.as_str())
+    }
+
+    fn channel(&self) -> Option<&ChannelName> {
+        Some(&self.channel)
+    }
+
+    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+        let Self { channel, member } = self;
+        let found = conversations::require_visible(store, channel, user)?;
+        require(!channel.is_direct(), Refusal::MembersFixed)?;
+        let is_creator = channel.is_private() && found.created_by == *user;
+        let may_remove = member == user || is_creator || accounts::is_admin(store, user)?;
+        if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded.into()) }
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let Self { channel, member } = self;
+        self.examine(context.store, context.user)?;
+        if conversations::is_member(context.store, channel, member)? {
+            conversations::remove_member(context.store, channel, member);
+            context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
+        }
+        Ok(Outcome::Done(context.at))
+    }
+}
+
+/// Finishes an operation that adds a member. Adding an existing member is not an error.
+fn admit(context: &mut Context<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Outcome, Failure> {
+    if !conversations::is_member(context.store, channel, member)? {
+        conversations::add_member(context.store, channel, member);
+        context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
+    }
+    Ok(Outcome::Done(context.at))
+}
