@@ -52,7 +52,7 @@ impl Context<'_, '_, '_> {
 
     /// Finishes an account operation: adds the change to the audit trail, and emits an event for gateways.
     pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome, Failure> {
-        audit::add(self.store, (self.user, self.at), change.clone())?;
+        audit::add(self, change.clone())?;
         self.emit(Change::Account(change));
         Ok(Outcome::Done(self.at))
     }

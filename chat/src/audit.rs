@@ -2,7 +2,7 @@
 
 use crate::changes::{decode, encode};
 use crate::kv::Direction;
-use crate::{Changes, Found, ReadKv, Result, Timestamp, TokenKind, UserName, keys, scan};
+use crate::{Context, Found, ReadKv, Result, Timestamp, TokenKind, UserName, keys, scan};
 use serde::{Deserialize, Serialize};
 
 /// How many entries the trail keeps.
@@ -95,7 +95,8 @@ pub struct AuditEntry {
 }
 
 /// Adds an entry, and drops the oldest one if the trail is full.
-pub(crate) fn add(store: &mut Changes<'_>, (by, at): (&UserName, Timestamp), change: AccountChange) -> Result<()> {
+pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> Result<()> {
+    let Context { ref mut store, user: by, at, .. } = *context;
     let number = store.read::<u64>(keys::AUDITED)?.unwrap_or_default() + 1;
     store.put(keys::AUDITED.to_vec(), encode(&number));
     store.put(keys::audit(number), encode(&AuditEntry { number, at, by: by.clone(), change }));

@@ -21,7 +21,7 @@ pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Message, Failur
 }
 
 /// Adds the stars to a message. Also returns the number of bytes read for them.
-fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)> {
+pub(crate) fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)> {
     let places = stars::current(store, &message.channel, message.id)?;
     let (starred_by, bytes) = stars::names(store, (&message.channel, message.id), &places)?;
     Ok((Message { starred_by, ..message }, bytes))

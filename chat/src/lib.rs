@@ -24,7 +24,6 @@ pub mod caller;
 pub mod changes;
 mod channels;
 pub mod conversations;
-mod edits;
 pub mod events;
 mod everywhere;
 pub mod export;

@@ -77,6 +77,14 @@ impl Note {
 /// Notes by message id.
 pub type Notes = BTreeMap<Timestamp, Vec<Note>>;
 
+pub(crate) fn is_deleted(notes: &[Note]) -> bool {
+    notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))
+}
+
+pub(crate) fn files(notes: &[Note]) -> &[File] {
+    notes.iter().find_map(|note| if let Note::Files(all) = note { Some(&all[..]) } else { None }).unwrap_or_default()
+}
+
 pub(crate) fn put(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
     notes.sort_by_key(Note::rank);
     store.set(keys::notes(channel, id), (!notes.is_empty()).then(|| encode(&notes)));

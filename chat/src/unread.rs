@@ -1,8 +1,8 @@
 //! Read positions and mentions: how far a user has read a conversation, and which messages there mention the user.
 
 use crate::{
-    Changes, ChannelName, Note, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys, messages,
-    notes, scan, slack,
+    Changes, ChannelName, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys, messages, notes,
+    scan, slack,
 };
 
 /// Mentions per message. Further names are plain text.
@@ -67,8 +67,7 @@ pub(crate) fn mentions(
         let (range, wanted) = (keys::mentions(user, channel, &page), COUNTED_MAX - count as usize);
         let mut found = scan::take(kv, &range, (wanted, keys::direction(&page)), |key, _| keys::id_of(key))?;
         for id in &found {
-            let notes = notes::of(&Changes::new(kv), channel, *id)?;
-            count += u32::from(!notes.iter().any(|note| matches!(note, Note::DeletedAt(_))));
+            count += u32::from(!notes::is_deleted(&notes::of(&Changes::new(kv), channel, *id)?));
         }
         if found.len() < wanted || count as usize == COUNTED_MAX {
             return Ok(count);

@@ -5,12 +5,40 @@
 
 use super::{Examined, MESSAGE_WEIGHT, Operation};
 use crate::changes::encode;
-use crate::edits::MessageToChange;
+use crate::messages::BlockRef;
+use crate::reactions::Update;
 use crate::{
-    AccountChange, Change, Changes, Context, Emoji, Extras, Failure, Outcome, Refusal, Result, Text, Timestamp,
-    UserName, accounts, audit, conversations, edits, reactions, require,
+    AccountChange, Change, Changes, Context, Emoji, Extras, Failure, Note, Outcome, Refusal, Result, Text, Timestamp,
+    UserName, accounts, audit, conversations, files, history, keys, messages, notes, reactions, require,
 };
 use serde::{Deserialize, Serialize};
+
+/// A message that an operation is about to change.
+struct MessageToChange {
+    place: BlockRef,
+    author: UserName,
+    notes: Vec<Note>,
+}
+
+impl MessageToChange {
+    /// Finds a message that the user may see.
+    fn find(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Self, Failure> {
+        let place = messages::require_visible(store, id, user)?;
+        let author = messages::read_at(store, &place, id)?.user;
+        let notes = notes::of(store, &place.channel, id)?;
+        Ok(Self { place, author, notes })
+    }
+
+    fn edited_at(&self) -> Option<Timestamp> {
+        self.notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None })
+    }
+}
+
+/// The answer to a change: the updated message. It is read after the writes, so it must not refuse.
+fn updated(store: &Changes<'_>, place: &BlockRef, id: Timestamp) -> Result<Outcome> {
+    let (message, _) = history::with_stars(store, messages::read_at(store, place, id)?)?;
+    notes::of_outcome(store, Outcome::Message(message))
+}
 
 /// Only the author may edit a message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -28,7 +56,7 @@ pub struct EditMessage {
 impl EditMessage {
     fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
-        require(!message.is_deleted(), Refusal::MessageDeleted(self.id))?;
+        require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
         conversations::require_unarchived(store, &message.place.channel)?;
         require(self.known_edit.is_none_or(|known| known == message.edited_at()), Refusal::EditedMeanwhile(self.id))?;
@@ -59,11 +87,19 @@ impl Operation for EditMessage {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let message = self.check(context.store, context.user)?;
-        let channel = message.place.channel.clone();
-        message.edit(context, self.id, (&self.text, self.extras.as_deref()))?;
-        context.emit(Change::MessageEdited { channel, id: self.id });
-        edits::outcome(context, self.id)
+        let MessageToChange { place, mut notes, .. } = self.check(context.store, context.user)?;
+        let (channel, id) = (&place.channel, self.id);
+        messages::set_text(context.store, &place, id, Some(&self.text))?;
+        notes.retain(|note| !matches!(note, Note::EditedAt(_)));
+        notes.push(Note::EditedAt(context.at));
+        if let Some(extras) = self.extras.as_deref() {
+            context.store.set(keys::extras(channel, id), extras.as_ref().map(|extras| extras.as_str().into()));
+            notes.retain(|note| *note != Note::HasExtras);
+            notes.extend(extras.is_some().then_some(Note::HasExtras));
+        }
+        notes::put(context.store, channel, id, notes);
+        context.emit(Change::MessageEdited { channel: channel.clone(), id });
+        Ok(updated(context.store, &place, id)?)
     }
 }
 
@@ -99,20 +135,22 @@ impl Operation for DeleteMessage {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let message = self.check(context.store, context.user)?;
-        if !message.is_deleted() {
-            let (channel, user) = (message.place.channel.clone(), message.author.clone());
-            message.delete(context, self.id)?;
-            if user != *context.user {
-                audit::add(
-                    context.store,
-                    (context.user, context.at),
-                    AccountChange::MessageDeleted { user, id: self.id },
-                )?;
+        let MessageToChange { place, author, mut notes } = self.check(context.store, context.user)?;
+        let (channel, id) = (&place.channel, self.id);
+        if !notes::is_deleted(&notes) {
+            messages::set_text(context.store, &place, id, None)?;
+            notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
+            context.store.delete(keys::extras(channel, id));
+            reactions::clear(context.store, (channel, id))?;
+            notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
+            notes.push(Note::DeletedAt(context.at));
+            notes::put(context.store, channel, id, notes);
+            if author != *context.user {
+                audit::add(context, AccountChange::MessageDeleted { user: author, id })?;
             }
-            context.emit(Change::MessageDeleted { channel, id: self.id });
+            context.emit(Change::MessageDeleted { channel: channel.clone(), id });
         }
-        edits::outcome(context, self.id)
+        Ok(updated(context.store, &place, id)?)
     }
 }
 
@@ -129,7 +167,7 @@ pub struct React {
 impl React {
     fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
-        require(!message.is_deleted(), Refusal::MessageDeleted(self.id))?;
+        require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         conversations::require_unarchived(store, &message.place.channel)?;
         let (target, given) = ((&message.place.channel, self.id), (user, &self.name));
         if self.is_strict {
@@ -158,16 +196,16 @@ impl Operation for React {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let message = self.check(context.store, context.user)?;
-        let Self { id, name, on, .. } = self;
-        let channel = message.place.channel.clone();
-        let Some(update) = reactions::set(context.store, (&channel, *id), (context.user, name, *on))? else {
-            return Ok(Outcome::Aborted);
-        };
-        if update.is_changed {
-            message.note_reactions(context.store, *id, update.has_any);
-            context.emit(Change::MessageReacted { channel, id: *id, name: name.clone(), on: *on });
+        let MessageToChange { place, mut notes, .. } = self.check(context.store, context.user)?;
+        let Self { id, ref name, on, .. } = *self;
+        let update = reactions::set(context.store, (&place.channel, id), (context.user, name, on))?;
+        let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;
+        if is_changed {
+            notes.retain(|note| *note != Note::HasReactions);
+            notes.extend(has_any.then_some(Note::HasReactions));
+            notes::put(context.store, &place.channel, id, notes);
+            context.emit(Change::MessageReacted { channel: place.channel.clone(), id, name: name.clone(), on });
         }
-        edits::outcome(context, *id)
+        Ok(updated(context.store, &place, id)?)
     }
 }

@@ -32,25 +32,15 @@ pub struct ImportedPart {
     pub bytes_max: u64,
 }
 
-/// The message that takes the part, and the files that it has so far.
-struct Target {
-    id: Timestamp,
-    files: Vec<File>,
-}
-
 impl ImportFile {
-    fn target(&self, store: &Changes<'_>) -> Result<Target, Failure> {
+    /// Returns the id and the notes of the message that takes the part.
+    fn check(&self, store: &Changes<'_>) -> Result<(Timestamp, Vec<Note>), Failure> {
         let ImportedPart { posted_at, position, ref info, offset, ref content, bytes_max } = *self.part;
         let needless = Refusal::NothingToChange(posted_at);
         let Some(id) = imports::id_if_kept(store, &self.channel, posted_at)? else { return Err(needless.into()) };
-        let mut files = Vec::new();
-        for note in notes::of(store, &self.channel, id)? {
-            if let Note::DeletedAt(_) = note {
-                return Err(needless.into());
-            } else if let Note::Files(all) = note {
-                files = all;
-            }
-        }
+        let notes = notes::of(store, &self.channel, id)?;
+        require(!notes::is_deleted(&notes), needless.clone())?;
+        let files = notes::files(&notes);
         let received = match files.get(position) {
             Some(file) if file.info != *info => return Err(Refusal::FileTaken(file.id).into()),
             Some(file) => files::find(store, file.id)?.map_or(info.bytes, |record| record.received),
@@ -61,7 +51,7 @@ impl ImportFile {
         let bytes = u32::try_from(content.0.len()).unwrap_or(u32::MAX);
         require(offset >= received, needless)?;
         require(offset == received && info.takes(received, bytes), Refusal::PartMisplaced(id, received))?;
-        Ok(Target { id, files })
+        Ok((id, notes))
     }
 }
 
@@ -86,21 +76,21 @@ impl Operation for ImportFile {
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
-        self.target(store).map(|_| self.channel.clone())
+        self.check(store).map(|_| self.channel.clone())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, part } = self;
-        let Target { id, mut files } = self.target(context.store)?;
+        let (id, mut notes) = self.check(context.store)?;
         if !context.follows {
             return Ok(Outcome::Aborted);
         }
+        let mut files = notes::files(&notes).to_vec();
         let file = files.get(part.position).map_or(context.at, |file| file.id);
         if part.position == files.len() {
             files::begin(context.store, file, (channel, context.user), &part.info)?;
             files.push(File { id: file, info: part.info.clone() });
             files::attach(context.store, id, &files[part.position..])?;
-            let mut notes = notes::of(context.store, channel, id)?;
             notes.retain(|note| !matches!(note, Note::Files(_)));
             notes.push(Note::Files(files));
             notes::put(context.store, channel, id, notes);
