@@ -7,20 +7,12 @@ use crate::{
     Changes, Channel, ChannelName, Failure, Found, ReadKv, Refusal, Result, Timestamp, UserName, conversations, keys,
     scan,
 };
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct ChannelRecord {
-    created_at: Timestamp,
-    created_by: UserName,
-}
-
-impl ChannelRecord {
-    fn named(self, name: ChannelName) -> Channel {
-        Channel { name, created_at: self.created_at, created_by: self.created_by }
-    }
+/// Joins the name, which is in the key, with the stored record.
+fn named(name: ChannelName, (created_at, created_by): (Timestamp, UserName)) -> Channel {
+    Channel { name, created_at, created_by }
 }
 
 pub(crate) fn find(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Channel>> {
@@ -35,7 +27,7 @@ pub(crate) fn require_known(store: &Changes<'_>, name: &ChannelName) -> Result<C
 
 /// Also finds a removed channel, because the answer to a repeated request may refer to it.
 pub(crate) fn find_or_removed(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Channel>> {
-    Ok(store.read::<ChannelRecord>(&keys::channel(name))?.map(|record| record.named(name.clone())))
+    Ok(store.read(&keys::channel(name))?.map(|record| named(name.clone(), record)))
 }
 
 /// Returns the channel, and whether it was missing. A removed channel is restored with its old record.
@@ -52,9 +44,9 @@ pub(crate) fn find_or_create(
         }
         return Ok((channel, is_removed));
     }
-    let record = ChannelRecord { created_at: at, created_by: user.clone() };
+    let record = (at, user.clone());
     store.put(keys::channel(name), encode(&record));
-    Ok((record.named(name.clone()), true))
+    Ok((named(name.clone(), record), true))
 }
 
 /// A page of public channels, by name.
@@ -67,8 +59,7 @@ pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> 
         }
         let taken = room.take(value.len());
         if taken.is_continue() {
-            let name = keys::name_of(key, 0, ChannelName::new)?;
-            channels.push(decode::<ChannelRecord>(key, value)?.named(name));
+            channels.push(named(keys::name_of(key, 0, ChannelName::new)?, decode(key, value)?));
         }
         Ok(taken)
     })?;

@@ -47,15 +47,6 @@ impl Details {
         let title = self.title.as_ref().map_or(0, |title| title.as_str().len());
         title + self.topic.as_ref().map_or(0, |topic| topic.as_str().len())
     }
-
-    pub(crate) fn change(&mut self, change: &ChannelChange) {
-        match change {
-            ChannelChange::Title(title) => self.title.clone_from(title),
-            ChannelChange::Topic(topic) => self.topic.clone_from(topic),
-            ChannelChange::Archived(is_archived) => self.is_archived = *is_archived,
-            ChannelChange::Kept(retention_us) => self.retention_us = *retention_us,
-        }
-    }
 }
 
 /// A conversation in a user's list.
@@ -73,13 +64,8 @@ pub struct Conversation {
     pub mentions: u32,
 }
 
-/// `None` if the channel never had details.
-pub(crate) fn known_details(store: &Changes<'_>, channel: &ChannelName) -> Result<Option<Details>> {
-    store.read(&keys::details(channel))
-}
-
 pub(crate) fn details(store: &Changes<'_>, channel: &ChannelName) -> Result<Details> {
-    Ok(known_details(store, channel)?.unwrap_or_default())
+    Ok(store.read(&keys::details(channel))?.unwrap_or_default())
 }
 
 /// Adds titles and topics to a result with the channels from `first` to `last`. Most channels have none.
@@ -113,16 +99,8 @@ pub(crate) fn require_unarchived(store: &Changes<'_>, channel: &ChannelName) -> 
     if details(store, channel)?.is_archived { Err(Refusal::ChannelArchived(channel.clone()).into()) } else { Ok(()) }
 }
 
-/// With `creates`, a public channel need not exist, because the post creates it.
-pub(crate) fn can_post(
-    store: &Changes<'_>,
-    channel: &ChannelName,
-    user: &UserName,
-    creates: bool,
-) -> Result<(), Failure> {
-    if !creates || channel.is_private() {
-        require_visible(store, channel, user)?;
-    }
+pub(crate) fn require_writable(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<(), Failure> {
+    require_visible(store, channel, user)?;
     require_unarchived(store, channel)
 }
 

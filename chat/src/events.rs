@@ -8,7 +8,7 @@
 use crate::changes::damaged;
 use crate::{
     Account, AccountChange, Changes, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Page, Query,
-    ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, conversations, export, keys,
+    ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, export, keys,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
@@ -205,6 +205,8 @@ impl<'k> Subjects<'k> {
     }
 
     fn read_now(&mut self, event: &Event) -> Result<Option<Subject>> {
+        let store = Changes::new(self.kv);
+        let missing = |key: &[u8]| damaged(key, "an event needs this missing record");
         Ok(Some(match &event.change {
             Change::MessagePosted { channel, .. } => return self.posted(channel, event.at),
             Change::MessageStarred { channel, id }
@@ -225,23 +227,17 @@ impl<'k> Subjects<'k> {
             | Change::ChannelChanged { channel }
             | Change::MessagesImported { channel }
             | Change::ConversationRead { channel, .. } => {
-                let store = Changes::new(self.kv);
-                let found = channels::find_or_removed(&store, channel)?;
                 let found =
-                    found.ok_or_else(|| damaged(&keys::channel(channel), "an event needs this missing record"))?;
+                    channels::find_or_removed(&store, channel)?.ok_or_else(|| missing(&keys::channel(channel)))?;
                 // A removed member may still read this event, and must not see a newer title.
-                let is_public = !channel.is_private();
-                let details = if is_public { conversations::known_details(&store, channel)? } else { None };
+                let details = if channel.is_private() { None } else { store.read(&keys::details(channel))? };
                 match details {
                     Some(details) => Subject::Described(found, details),
                     None => Subject::Channel(found),
                 }
             }
             Change::UserChanged { user } => {
-                let account = accounts::one(&Changes::new(self.kv), user)?;
-                account
-                    .map(Subject::User)
-                    .ok_or_else(|| damaged(&keys::account(user), "an event needs this missing record"))?
+                Subject::User(accounts::one(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?)
             }
             Change::Account(_) => Subject::Account,
         }))

@@ -3,8 +3,8 @@
 use crate::query::{Reader, find_all};
 use crate::reactions::Reaction;
 use crate::{
-    Account, Changes, Channel, ChannelName, Details, Failure, Found, Note, Query, ReadKv, Refusal, Result, Timestamp,
-    UserName, accounts, channels, conversations, imports, keys, reactions, scan,
+    Account, Changes, Channel, ChannelName, Details, Failure, Found, MessageKey, Note, Query, ReadKv, Refusal, Result,
+    Timestamp, UserName, accounts, channels, conversations, imports, keys, reactions, scan,
 };
 
 /// A conversation with its members.
@@ -36,7 +36,7 @@ pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<Listed>> {
 }
 
 /// A query lists only the first users of a reaction. This lists all.
-pub fn reactions(kv: &dyn ReadKv, message: (&ChannelName, Timestamp)) -> Result<Vec<Reaction>> {
+pub fn reactions(kv: &dyn ReadKv, message: MessageKey<'_>) -> Result<Vec<Reaction>> {
     let mut unlimited = usize::MAX;
     reactions::shown(&Changes::new(kv), message, usize::MAX, &mut unlimited)
 }
@@ -46,11 +46,7 @@ pub fn account(kv: &dyn ReadKv, user: &UserName) -> Result<Option<Account>> {
 }
 
 /// The id of an imported message at its source. None for a message that was posted here.
-pub fn imported_at(
-    kv: &dyn ReadKv,
-    (channel, id): (&ChannelName, Timestamp),
-    notes: &[Note],
-) -> Result<Option<Timestamp>> {
+pub fn imported_at(kv: &dyn ReadKv, (channel, id): MessageKey<'_>, notes: &[Note]) -> Result<Option<Timestamp>> {
     let posted_at = notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None });
     let Some(posted_at) = posted_at else { return Ok(None) };
     let known = imports::id_of(&Changes::new(kv), channel, posted_at)?;

@@ -9,16 +9,9 @@ use crate::page::Messages;
 use crate::scan::{Capacity, stop_if};
 use crate::threads::HiddenReplies;
 use crate::{
-    Changes, ChannelName, Failure, Found, Message, Page, Refusal, Result, Text, Timestamp, UserName, keys, messages,
-    page, scan, stars,
+    Changes, ChannelName, Found, Message, Page, Result, Text, Timestamp, UserName, keys, messages, page, scan, stars,
 };
 use std::ops::ControlFlow;
-
-/// A message with its stars.
-pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Message, Failure> {
-    let place = messages::place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-    Ok(with_stars(store, messages::read_at(store, &place, id)?)?.0)
-}
 
 /// Adds the stars to a message. Also returns the number of bytes read for them.
 pub(crate) fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)> {

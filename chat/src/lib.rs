@@ -57,6 +57,7 @@ pub mod unread;
 
 use apply::Context;
 use failure::require;
+use messages::MessageKey;
 use rights::Right;
 
 pub use accounts::{Account, Scope, Token, TokenKind};

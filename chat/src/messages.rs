@@ -14,10 +14,11 @@
 use crate::changes::{damaged, decode, encode};
 use crate::kv::{Direction, KeyRange, Table};
 use crate::page::{MessageRef, Record};
+use crate::query::Reader;
 use crate::scan::stop_if;
 use crate::{
-    Changes, ChannelName, Failure, Hints, Message, Page, ReadKv, Refusal, Result, TableError, Text, Timestamp,
-    UserName, conversations, keys, page, require, scan,
+    Changes, ChannelName, Failure, Hints, Message, Page, ReadKv, Result, TableError, Text, Timestamp, UserName, keys,
+    page, scan,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -41,36 +42,23 @@ pub struct Segment {
     messages_max: u64,
 }
 
-impl BlockRef {
-    /// The key of its block.
-    fn block(&self) -> Vec<u8> {
-        keys::block(self.segment, &self.channel, self.oldest)
-    }
-
-    /// Returns the key and the contents of the block.
-    pub(crate) fn read(&self, kv: &dyn ReadKv) -> Result<(Vec<u8>, Vec<u8>)> {
-        let key = self.block();
-        let block = kv.get(Table::Store, &key)?.ok_or_else(|| gone(&key))?;
-        Ok((key, block))
-    }
-}
-
 impl Segment {
     /// Counts new messages. If this segment is full, they begin a new one at the id `first`.
-    fn with(self, first: Timestamp, messages: u64) -> Self {
-        let mut segment = self;
+    fn add(&mut self, first: Timestamp, messages: u64) {
         if self.messages >= self.messages_max {
             let messages_max = (2 * self.messages_max).clamp(SEGMENT_MESSAGES_MIN, SEGMENT_MESSAGES_MAX);
-            segment = Self { begins: first, messages: 0, messages_max };
+            *self = Self { begins: first, messages: 0, messages_max };
         }
-        segment.messages += messages;
-        segment
+        self.messages += messages;
     }
 }
 
 /// For each channel and each of its blocks, the ages of the messages, oldest first. An age is the number of
 /// microseconds before the id in the key.
 type EntryIndex<'a> = Vec<(&'a str, Vec<Vec<u64>>)>;
+
+/// The channel and the id of a message. The keys of its records consist of them.
+pub(crate) type MessageKey<'m> = (&'m ChannelName, Timestamp);
 
 /// Identifies the block that holds a message.
 pub(crate) struct BlockRef {
@@ -80,6 +68,19 @@ pub(crate) struct BlockRef {
     pub(crate) oldest: Timestamp,
 }
 
+impl BlockRef {
+    fn block(&self) -> Vec<u8> {
+        keys::block(self.segment, &self.channel, self.oldest)
+    }
+
+    /// Returns the key and the contents of the block.
+    pub(crate) fn read(&self, store: &Changes<'_>) -> Result<(Vec<u8>, Vec<u8>)> {
+        let key = self.block();
+        let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
+        Ok((key, block))
+    }
+}
+
 /// The messages that one entry posts, in order.
 #[derive(Default)]
 pub(crate) struct NewMessages<'e> {
@@ -87,11 +88,6 @@ pub(crate) struct NewMessages<'e> {
 }
 
 impl<'e> NewMessages<'e> {
-    /// Whether this entry posts to a channel.
-    pub(crate) fn has(&self, channel: &ChannelName) -> bool {
-        self.channels.contains_key(channel)
-    }
-
     /// The last message that this entry posts to a channel.
     pub(crate) fn last(&self, channel: &ChannelName) -> Option<Timestamp> {
         self.channels.get(channel)?.last().map(|(id, ..)| *id)
@@ -104,10 +100,10 @@ impl<'e> NewMessages<'e> {
 
     /// Writes the blocks, and returns the segment for the next messages. Runs last, so the entry's own operations do
     /// not find these messages.
-    pub(crate) fn finish(self, changes: &mut Changes<'_>, segment: Segment, hints: &mut Hints) -> Segment {
+    pub(crate) fn finish(self, changes: &mut Changes<'_>, mut segment: Segment, hints: &mut Hints) -> Segment {
         let ids = || self.channels.values().flatten().map(|(id, ..)| *id);
         let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return segment };
-        let segment = segment.with(oldest, ids().count() as u64);
+        segment.add(oldest, ids().count() as u64);
         let mut places: EntryIndex<'_> = Vec::with_capacity(self.channels.len());
         for (channel, posted) in &self.channels {
             if hints.is_first_in(segment.begins, channel) {
@@ -157,9 +153,7 @@ pub(crate) fn place(store: &Changes<'_>, id: Timestamp) -> Result<Option<BlockRe
 
 /// The block of a message, if the message exists and the user may see it.
 pub(crate) fn require_visible(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<BlockRef, Failure> {
-    let place = place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-    require(conversations::may_see(store, &place.channel, user)?, Refusal::MessageNotFound(id))?;
-    Ok(place)
+    Reader::Is(Some(user)).require_message(store, id)
 }
 
 /// A channel's oldest blocks that hold no message younger than `newest`. Stops once they hold `messages` messages.
@@ -267,8 +261,7 @@ fn place_of(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str
 
 /// Reads a message without its stars.
 pub(crate) fn read_at(store: &Changes<'_>, place: &BlockRef, id: Timestamp) -> Result<Message> {
-    let key = place.block();
-    let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
+    let (key, block) = place.read(store)?;
     with_edit(store, message_in(&key, &block, &place.channel, id)?)
 }
 
@@ -286,8 +279,7 @@ fn gone(block: &[u8]) -> TableError {
 
 /// `None` deletes the text.
 pub(crate) fn set_text(store: &mut Changes<'_>, place: &BlockRef, id: Timestamp, text: Option<&Text>) -> Result<()> {
-    let key = place.block();
-    let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
+    let (key, block) = place.read(store)?;
     let emptied = records(&key, &block).map(|found| {
         let ((at, user, text), _) = found?;
         Ok((at, user, if at == id { "" } else { text }))
@@ -347,9 +339,8 @@ fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) ->
     for found in records(key, block) {
         let ((at, user, text), _) = found?;
         if at == id {
-            return MessageRef { id, channel, user, text, starred_by: &[] }
-                .to_message()
-                .map_err(|error| damaged(key, error));
+            let message = MessageRef { id, channel, user, text, starred_by: &[] };
+            return message.to_message().map_err(|error| damaged(key, error));
         }
     }
     Err(gone(key))

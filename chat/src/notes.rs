@@ -9,7 +9,7 @@ use crate::model::PAGE_BYTES_MAX;
 use crate::page::Messages;
 use crate::reactions::{Reaction, USERS_BYTES_MAX, USERS_SHOWN_MAX};
 use crate::scan::stop_if;
-use crate::{Changes, ChannelName, Extras, Found, Outcome, ReadKv, Result, Timestamp, keys, reactions};
+use crate::{Changes, ChannelName, Extras, Found, MessageKey, Outcome, ReadKv, Result, Timestamp, keys, reactions};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -91,12 +91,7 @@ pub(crate) fn put(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp,
 }
 
 /// Replaces `HasExtras` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
-fn complete(
-    store: &Changes<'_>,
-    message: (&ChannelName, Timestamp),
-    notes: &mut [Note],
-    room: &mut usize,
-) -> Result<()> {
+fn complete(store: &Changes<'_>, message: MessageKey<'_>, notes: &mut [Note], room: &mut usize) -> Result<()> {
     for note in notes {
         match note {
             Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, USERS_SHOWN_MAX, room)?),
@@ -193,7 +188,7 @@ fn end_before(found: &mut Found, id: Timestamp) {
 /// and files do not fit on the page.
 fn of_each<'m>(
     store: &Changes<'_>,
-    messages: impl Iterator<Item = (&'m ChannelName, Timestamp)>,
+    messages: impl Iterator<Item = MessageKey<'m>>,
     mut known: Option<Notes>,
     mut room: usize,
 ) -> Result<(Notes, Option<Timestamp>)> {

@@ -6,7 +6,7 @@
 
 use crate::changes::{damaged, encode};
 use crate::model::STARS_MAX;
-use crate::{Changes, ChannelName, Result, Timestamp, UserName, keys};
+use crate::{Changes, MessageKey, Result, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How many users one record holds.
@@ -56,7 +56,7 @@ impl Places {
 pub(crate) struct UserList<'m> {
     /// The key prefix.
     pub(crate) letter: u8,
-    pub(crate) message: (&'m ChannelName, Timestamp),
+    pub(crate) message: MessageKey<'m>,
 }
 
 impl UserList<'_> {

@@ -3,11 +3,12 @@
 //! `protocol/src/read.rs` ensures that a query sees the last committed state.
 
 use crate::kv::{Direction, KeyRange, Table, Visit};
+use crate::messages::BlockRef;
 use crate::threads::HiddenReplies;
 use crate::{
     Authorizer, Caller, Changes, Channel, ChannelName, Failure, Found, Proof, Query, ReadKv, Refusal, Result, Right,
-    UserName, accounts, audit, channels, conversations, everywhere, files, history, keys, messages, notes, require,
-    retention, search,
+    Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, history, keys, messages, notes,
+    require, retention, search,
 };
 
 /// Checks the caller's permission, and answers the query.
@@ -38,6 +39,13 @@ impl Reader<'_> {
             Self::Is(Some(user)) => conversations::may_see(store, channel, user),
             Self::Gateway => Ok(true),
         }
+    }
+
+    /// The block of a message, if the message exists and the reader may see it.
+    pub(crate) fn require_message(self, store: &Changes<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
+        let place = messages::place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+        require(self.may_see(store, &place.channel)?, Refusal::MessageNotFound(id))?;
+        Ok(place)
     }
 
     fn require_visible(self, store: &Changes<'_>, name: &ChannelName) -> Result<Channel, Failure> {
@@ -90,8 +98,7 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             history::page(store, channel, page, &HiddenReplies::of(store, channel, page)?)?
         }
         Query::Replies { id, page } => {
-            let channel = messages::locate(kv, *id)?.ok_or(Refusal::MessageNotFound(*id))?;
-            require(reader.may_see(store, &channel)?, Refusal::MessageNotFound(*id))?;
+            let channel = reader.require_message(store, *id)?.channel;
             history::listed(store, &channel, page, &keys::replies(&channel, *id, page))?
         }
         Query::Stars { channel, user, page } => {
@@ -110,9 +117,8 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
         Query::File(id) => files::state(store, reader, *id)?,
         Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
         Query::Message { id } => {
-            let message = history::find(store, *id)?;
-            require(reader.may_see(store, &message.channel)?, Refusal::MessageNotFound(*id))?;
-            Found::Message(message)
+            let place = reader.require_message(store, *id)?;
+            Found::Message(history::with_stars(store, messages::read_at(store, &place, *id)?)?.0)
         }
         Query::Channels { limit, after } => channels::list(kv, *limit, after.as_ref())?,
         Query::Channel { channel } => {

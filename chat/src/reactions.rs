@@ -6,7 +6,7 @@
 use crate::changes::encode;
 use crate::names::EMOJI_BYTES_MAX;
 use crate::places::UserList;
-use crate::{Changes, ChannelName, Emoji, Places, Result, Timestamp, UserName, keys};
+use crate::{Changes, Emoji, MessageKey, Places, Result, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// Distinct reactions per message.
@@ -41,18 +41,16 @@ impl Reaction {
 /// The stored form: the users of each reaction, oldest reaction first.
 type Stored = Vec<(Emoji, Places)>;
 
-type MessageOf<'m> = (&'m ChannelName, Timestamp);
-
-fn user_list(message: MessageOf<'_>) -> UserList<'_> {
+fn user_list(message: MessageKey<'_>) -> UserList<'_> {
     UserList { letter: b'W', message }
 }
 
-fn given(store: &Changes<'_>, (channel, id): MessageOf<'_>) -> Result<Stored> {
+fn given(store: &Changes<'_>, (channel, id): MessageKey<'_>) -> Result<Stored> {
     Ok(store.read(&keys::reactions(channel, id))?.unwrap_or_default())
 }
 
 /// Whether a user has given this reaction.
-pub(crate) fn has(store: &Changes<'_>, message: MessageOf<'_>, (user, name): (&UserName, &Emoji)) -> Result<bool> {
+pub(crate) fn has(store: &Changes<'_>, message: MessageKey<'_>, user: &UserName, name: &Emoji) -> Result<bool> {
     let given = given(store, message)?;
     let Some((_, places)) = given.iter().find(|(known, _)| known == name) else { return Ok(false) };
     let users = user_list(message).users(store, &Places::default())?;
@@ -62,8 +60,9 @@ pub(crate) fn has(store: &Changes<'_>, message: MessageOf<'_>, (user, name): (&U
 /// Whether there is room for this user and this name.
 pub(crate) fn has_place_for(
     store: &Changes<'_>,
-    message: MessageOf<'_>,
-    (user, name): (&UserName, &Emoji),
+    message: MessageKey<'_>,
+    user: &UserName,
+    name: &Emoji,
 ) -> Result<bool> {
     let given = given(store, message)?;
     let has_name = given.len() < NAMES_MAX || given.iter().any(|(known, _)| known == name);
@@ -81,7 +80,7 @@ pub(crate) struct Update {
 /// Adds or removes a reaction. `None` if the limit of names or users is reached.
 pub(crate) fn set(
     store: &mut Changes<'_>,
-    message: MessageOf<'_>,
+    message: MessageKey<'_>,
     (user, name, on): (&UserName, &Emoji, bool),
 ) -> Result<Option<Update>> {
     let mut all = given(store, message)?;
@@ -104,7 +103,7 @@ pub(crate) fn set(
     Ok(Some(Update { is_changed: true, has_any: !all.is_empty() }))
 }
 
-pub(crate) fn clear(store: &mut Changes<'_>, message: MessageOf<'_>) -> Result<()> {
+pub(crate) fn clear(store: &mut Changes<'_>, message: MessageKey<'_>) -> Result<()> {
     store.delete(keys::reactions(message.0, message.1));
     user_list(message).clear(store)
 }
@@ -112,7 +111,7 @@ pub(crate) fn clear(store: &mut Changes<'_>, message: MessageOf<'_>) -> Result<(
 /// The reactions of a message. Each lists up to `users_max` users, until the byte budget `room` is used up.
 pub(crate) fn shown(
     store: &Changes<'_>,
-    message: MessageOf<'_>,
+    message: MessageKey<'_>,
     users_max: usize,
     room: &mut usize,
 ) -> Result<Vec<Reaction>> {

@@ -5,8 +5,8 @@
 
 use crate::changes::decode;
 use crate::{
-    Changes, ChannelName, Details, Found, Note, ReadKv, Result, Timestamp, conversations, files, keys, messages, notes,
-    reactions, scan, stars, threads,
+    Changes, ChannelName, Details, Found, MessageKey, Note, ReadKv, Result, Timestamp, conversations, files, keys,
+    messages, notes, reactions, scan, stars, threads,
 };
 
 /// Roughly how many messages one operation removes. Limited because nothing else is applied meanwhile.
@@ -25,7 +25,7 @@ pub(crate) fn remove_old(store: &mut Changes<'_>, channel: &ChannelName, now: Ti
 }
 
 /// Removes the records that belong to a message.
-fn remove(store: &mut Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
+fn remove(store: &mut Changes<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     for note in notes::of(store, channel, id)? {
         match note {
             Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,

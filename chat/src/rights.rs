@@ -62,10 +62,9 @@ impl<'s> Authorizer<'s> {
         let kind = match proof {
             Proof::Operator => return Ok(()),
             Proof::Claimed => None,
-            Proof::Token(hash) => match self.token(hash)?.filter(|token| token.user == *user) {
-                Some(token) => Some(token.kind),
-                None => return Err(Refusal::Unauthenticated.into()),
-            },
+            Proof::Token(hash) => {
+                Some(self.token(hash)?.filter(|token| token.user == *user).ok_or(Refusal::Unauthenticated)?.kind)
+            }
             Proof::Gateway => accounts::find_active(store, user)?.map(|_| TokenKind::Browser),
         };
         let Some(kind) = kind else {

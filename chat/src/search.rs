@@ -128,7 +128,7 @@ impl Walk<'_> {
             if !self.may_see(&place.channel)? {
                 continue;
             }
-            let (key, block) = place.read(self.store.kv())?;
+            let (key, block) = place.read(self.store)?;
             for record in messages::records(&key, &block) {
                 let (record, _) = record?;
                 step.scanned += 1;
@@ -140,12 +140,6 @@ impl Walk<'_> {
         step.found.sort_unstable_by(|one, other| other.cmp(one));
         step.last = step.last.filter(|last| after.is_none_or(|after| *last > after));
         Ok(step)
-    }
-
-    /// Whether the current text of a message matches.
-    fn fits_now(&self, (id, channel): &(Timestamp, ChannelName)) -> Result<bool> {
-        let message = messages::read(self.store, channel, *id)?;
-        Ok(fits(self.terms, message.user.as_str(), message.text.as_str()))
     }
 }
 
@@ -164,14 +158,16 @@ pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page
             Some(channel) => walk.step_in(channel, before)?,
             None => walk.step_everywhere(before)?,
         };
-        for one in step.found {
-            if !walk.fits_now(&one)? {
+        for (id, channel) in step.found {
+            // The text of an edited candidate is not in its block, so check the current text.
+            let message = messages::read(store, &channel, id)?;
+            if !fits(terms, message.user.as_str(), message.text.as_str()) {
                 continue;
             }
             if found.len() == limit {
                 return history::across_channels(store, &found, true);
             }
-            found.push(one);
+            found.push((id, channel));
         }
         scanned += step.scanned;
         let Some(last) = step.last else { return history::across_channels(store, &found, false) };

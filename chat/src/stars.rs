@@ -5,7 +5,7 @@
 
 use crate::changes::encode;
 use crate::places::UserList;
-use crate::{Changes, ChannelName, Places, Result, Timestamp, UserName, keys};
+use crate::{Changes, ChannelName, MessageKey, Places, Result, Timestamp, UserName, keys};
 
 /// The current stars of a message.
 pub(crate) fn current(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Places> {
@@ -16,7 +16,7 @@ pub(crate) fn current(store: &Changes<'_>, channel: &ChannelName, id: Timestamp)
 const NAME_BYTES: usize = 16;
 
 /// Everybody who ever starred a message.
-pub(crate) fn user_list(message: (&ChannelName, Timestamp)) -> UserList<'_> {
+pub(crate) fn user_list(message: MessageKey<'_>) -> UserList<'_> {
     UserList { letter: b'w', message }
 }
 
@@ -27,11 +27,7 @@ fn names_of(users: &[UserName], places: &Places) -> Vec<UserName> {
 }
 
 /// The sorted names of the users in `places`. Also returns the bytes read, which may be far more than these names.
-pub(crate) fn names(
-    store: &Changes<'_>,
-    message: (&ChannelName, Timestamp),
-    places: &Places,
-) -> Result<(Vec<UserName>, usize)> {
+pub(crate) fn names(store: &Changes<'_>, message: MessageKey<'_>, places: &Places) -> Result<(Vec<UserName>, usize)> {
     if places.is_empty() {
         return Ok((Vec::new(), 0));
     }
@@ -43,7 +39,7 @@ pub(crate) fn names(
 /// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if no place is free.
 pub(crate) fn set(
     store: &mut Changes<'_>,
-    (channel, id): (&ChannelName, Timestamp),
+    (channel, id): MessageKey<'_>,
     user: &UserName,
     starred: bool,
 ) -> Result<Option<(Vec<UserName>, bool)>> {
@@ -63,7 +59,7 @@ pub(crate) fn set(
     Ok(Some((names_of(&users, &places), true)))
 }
 
-pub(crate) fn clear(store: &mut Changes<'_>, (channel, id): (&ChannelName, Timestamp)) -> Result<()> {
+pub(crate) fn clear(store: &mut Changes<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     let (users, _) = names(store, (channel, id), &current(store, channel, id)?)?;
     for user in users {
         store.delete(keys::user_star(channel, &user, id));

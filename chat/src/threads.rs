@@ -11,7 +11,8 @@ use crate::kv::Table;
 use crate::model::PAGE_MAX;
 use crate::scan::stop_if;
 use crate::{
-    Changes, ChannelName, Failure, Note, Page, Refusal, Result, Timestamp, UserName, keys, messages, notes, require,
+    Changes, ChannelName, Failure, MessageKey, Note, Page, Refusal, Result, Timestamp, UserName, keys, messages, notes,
+    require,
 };
 
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
@@ -35,7 +36,7 @@ pub(crate) fn first(
 /// Adds a reply to a thread. `hidden_after` is `Some` for a hidden reply, and holds the channel's previous message.
 pub(crate) fn join(
     store: &mut Changes<'_>,
-    (channel, first): (&ChannelName, Timestamp),
+    (channel, first): MessageKey<'_>,
     (id, posted_at): (Timestamp, Timestamp),
     hidden_after: Option<Option<Timestamp>>,
 ) -> Result<()> {

@@ -1,8 +1,8 @@
 //! Read positions and mentions: how far a user has read a conversation, and which messages there mention the user.
 
 use crate::{
-    Changes, ChannelName, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys, messages, notes,
-    scan, slack,
+    Changes, ChannelName, MessageKey, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys,
+    messages, notes, scan, slack,
 };
 
 /// Mentions per message. Further names are plain text.
@@ -38,7 +38,7 @@ fn named(before: &str, behind: &str) -> Option<UserName> {
 /// Stores a mention for each of the users who can read the message.
 pub(crate) fn mention(
     store: &mut Changes<'_>,
-    (channel, id): (&ChannelName, Timestamp),
+    (channel, id): MessageKey<'_>,
     author: &UserName,
     users: &[UserName],
 ) -> Result<()> {

@@ -10,23 +10,15 @@ pub use lockstep_chat::caller::{Caller, Proof, TokenHash};
 pub use lockstep_chat::conversations::{ChannelChange, Conversation, DIRECT_MAX, Details};
 pub use lockstep_chat::export;
 pub use lockstep_chat::files::{FILE_BYTES_MAX, FILES_MAX, File, FileInfo, PART_BYTES_MAX};
-pub use lockstep_chat::model::{
-    Channel, Found, Message, Outcome, PAGE_BYTES_MAX, PAGE_MAX, Page, Query, Refusal, STARS_MAX,
-};
-pub use lockstep_chat::names::PRIVATE_KEY_DIGITS;
+pub use lockstep_chat::model::*;
 use lockstep_chat::names::is_visible_ascii;
 pub use lockstep_chat::names::{
     CHANNEL_BYTES_MAX, ChannelName, EXTRAS_BYTES_MAX, Emoji, Extras, FILE_NAME_BYTES_MAX, FileKind, FileName,
-    HANDLE_BYTES_MAX, Invalid, LABEL_CHARS_MAX, Label, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX, Text, Topic,
-    USER_BYTES_MAX, UserName,
+    HANDLE_BYTES_MAX, Invalid, LABEL_CHARS_MAX, Label, PRIVATE_KEY_DIGITS, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX,
+    Text, Topic, USER_BYTES_MAX, UserName,
 };
 pub use lockstep_chat::notes::{Note, Notes};
-pub use lockstep_chat::ops::{
-    Action, AddMember, AddPart, AddUser, AdmitMember, BeginFile, BeginImport, ChangeChannel, ChangeStar, ChangeUser,
-    CloseCluster, CreateChannel, CreateToken, DeleteMessage, DisableUser, EditMessage, Expire, Import, ImportFile,
-    Imported, ImportedDetail, ImportedPart, LinkUser, MarkRead, NoteUse, OpenConversation, Opening, Origin, Post,
-    PostPart, React, RemoveChannel, RemoveMember, RevokeToken, RichPost, SetPassword, Star, Unstar,
-};
+pub use lockstep_chat::ops::*;
 pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, Reaction, USERS_BYTES_MAX};
 pub use lockstep_chat::search::{Term, fold};
 pub use lockstep_chat::slack;

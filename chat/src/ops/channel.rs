@@ -145,7 +145,12 @@ impl Operation for ChangeChannel {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         self.examine(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
-        details.change(&self.change);
+        match &*self.change {
+            ChannelChange::Title(title) => details.title.clone_from(title),
+            ChannelChange::Topic(topic) => details.topic.clone_from(topic),
+            ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
+            ChannelChange::Kept(retention_us) => details.retention_us = *retention_us,
+        }
         conversations::put_details(context.store, &self.channel, &details);
         context.hints.forget_channel(&self.channel); // The channel may be archived now.
         context.emit(Change::ChannelChanged { channel: self.channel.clone() });
@@ -182,7 +187,7 @@ impl Operation for RemoveChannel {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel: name } = self;
         // An operation before this one may have removed the channel, or posted to it.
-        let is_used = context.messages.has(name) || messages::has_any(context.store.kv(), name)?;
+        let is_used = context.messages.last(name).is_some() || messages::has_any(context.store.kv(), name)?;
         let Some(channel) = channels::find(context.store, name)?.filter(|_| !is_used) else {
             return Ok(Outcome::Aborted);
         };

@@ -169,11 +169,11 @@ impl React {
         let message = MessageToChange::find(store, self.id, user)?;
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         conversations::require_unarchived(store, &message.place.channel)?;
-        let (target, given) = ((&message.place.channel, self.id), (user, &self.name));
+        let (target, name) = ((&message.place.channel, self.id), &self.name);
         if self.is_strict {
-            require(reactions::has(store, target, given)? != self.on, Refusal::NothingToChange(self.id))?;
+            require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
         }
-        require(!self.on || reactions::has_place_for(store, target, given)?, Refusal::TooManyReactions(self.id))?;
+        require(!self.on || reactions::has_place_for(store, target, user, name)?, Refusal::TooManyReactions(self.id))?;
         Ok(message)
     }
 }

@@ -67,7 +67,7 @@ impl Operation for BeginImport {
             let (channel, _) = channels::find_or_create(context.store, &found, context.user, context.at)?;
             return Ok(Outcome::Channel { channel, created: false });
         }
-        if context.messages.has(channel) {
+        if context.messages.last(channel).is_some() {
             return Ok(Outcome::Aborted); // Somebody posts to it in the same entry.
         }
         let (made, _) = channels::find_or_create(context.store, channel, &origin.created_by, context.at)?;

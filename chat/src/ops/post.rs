@@ -41,7 +41,11 @@ impl Operation for Post {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        conversations::can_post(store, &self.channel, user, self.create_channel)?;
+        // A public channel need not exist if the post creates it.
+        if !self.create_channel || self.channel.is_private() {
+            conversations::require_visible(store, &self.channel, user)?;
+        }
+        conversations::require_unarchived(store, &self.channel)?;
         Ok(self.channel.clone())
     }
 

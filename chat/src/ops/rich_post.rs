@@ -119,12 +119,8 @@ impl Operation for RichPost {
         let mut own: Vec<_> = posted_at.map(Note::PostedAt).into_iter().collect();
         if let Some((first, is_shown)) = thread {
             own.push(Note::Thread { first, is_shown });
-            threads::join(
-                context.store,
-                (channel, first),
-                (context.at, posted_at.unwrap_or(context.at)),
-                hidden_after,
-            )?;
+            let reply = (context.at, posted_at.unwrap_or(context.at));
+            threads::join(context.store, (channel, first), reply, hidden_after)?;
         }
         if let Some(extras) = self.extras() {
             own.push(Note::HasExtras);

@@ -38,7 +38,7 @@ impl Operation for CreateToken {
         accounts::require_active(store, &self.user)?;
         require(*self.kind != TokenKind::Link, Refusal::UserNotFound(self.user.clone()))?;
         if let TokenKind::Webhook { channel } = &*self.kind {
-            conversations::can_post(store, channel, &self.user, false)?;
+            conversations::require_writable(store, channel, &self.user)?;
         }
         let is_full = *self.kind != TokenKind::Browser && accounts::tokens(store, &self.user)?.len() >= TOKENS_MAX;
         if is_full { Err(Refusal::TooManyTokens.into()) } else { Ok(ChannelName::accounts()) }

@@ -37,7 +37,7 @@ impl Operation for BeginFile {
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        conversations::can_post(store, &self.channel, user, false)?;
+        conversations::require_writable(store, &self.channel, user)?;
         require(files::has_room(store, &self.info, self.bytes_max)?, Refusal::FilesFull)?;
         Ok(self.channel.clone())
     }
