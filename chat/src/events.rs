@@ -18,7 +18,7 @@ use std::sync::LazyLock;
 pub const SINCE: u16 = 9;
 
 /// How many messages are read ahead. A channel's messages are stored together, and events are mostly read in sequence.
-const AHEAD: u32 = 100;
+const READ_AHEAD: u32 = 100;
 
 /// The change that one operation made. An operation without effect has no event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -253,10 +253,10 @@ impl<'k> Subjects<'k> {
         Ok(next.map(|(message, notes)| Subject::Message(message, notes)))
     }
 
-    /// Reads up to `AHEAD` messages, starting at `id`.
+    /// Reads up to `READ_AHEAD` messages, starting at `id`.
     fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>> {
         let after = id.0.checked_sub(1).map(Timestamp);
-        let page = Page { limit: AHEAD, before: None, after, ascending: true };
+        let page = Page { limit: READ_AHEAD, before: None, after, ascending: true };
         let found = export::see(self.kv, &Query::History { channel: channel.clone(), page })?;
         let (found, mut notes) = found.map_err(|_| gone(channel, id))?.split();
         let Found::Messages { messages, .. } = found else { return Err(gone(channel, id)) };

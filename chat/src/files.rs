@@ -61,7 +61,7 @@ pub(crate) struct Record {
 
 impl FileInfo {
     /// Whether a part of this length may follow the first `received` bytes.
-    pub(crate) fn takes(&self, received: u32, bytes: u32) -> bool {
+    pub(crate) fn accepts_part(&self, received: u32, bytes: u32) -> bool {
         let rest = self.bytes - received;
         let least = self.bytes.div_ceil(PARTS_MAX).min(rest);
         (least.max(1)..=rest.min(PART_BYTES_MAX)).contains(&bytes)
@@ -98,13 +98,13 @@ pub(crate) fn begin(
     let (info, channel, user) = (info.clone(), channel.clone(), user.clone());
     let record = Record { info, channel, user, parts: Vec::new(), received: 0, message: None };
     store.put(keys::file(id), encode(&record));
-    store.put(keys::unused_file(id), Vec::new());
+    store.put(keys::unattached_file(id), Vec::new());
     Ok(())
 }
 
 /// Some of the files that have waited for their message for a day.
 fn abandoned(store: &Changes<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
-    let late = store.pairs(&keys::unused_files(Timestamp(now.0.saturating_sub(UNATTACHED_US))))?.into_keys();
+    let late = store.pairs(&keys::unattached_files(Timestamp(now.0.saturating_sub(UNATTACHED_US))))?.into_keys();
     late.take(REMOVED_MAX).map(|key| keys::id_of(&key)).collect()
 }
 
@@ -114,7 +114,7 @@ pub(crate) fn abandoned_in(store: &Changes<'_>, now: Timestamp) -> Result<Option
     Ok(find(store, id)?.map(|file| file.channel))
 }
 
-pub(crate) fn remove_unused(store: &mut Changes<'_>, now: Timestamp) -> Result<()> {
+pub(crate) fn remove_abandoned(store: &mut Changes<'_>, now: Timestamp) -> Result<()> {
     abandoned(store, now)?.into_iter().try_for_each(|id| remove(store, id))
 }
 
@@ -126,11 +126,11 @@ pub(crate) fn remove(store: &mut Changes<'_>, id: Timestamp) -> Result<()> {
         store.delete(keys::file_part(id, offset));
     }
     store.delete(keys::file(id));
-    store.delete(keys::unused_file(id));
+    store.delete(keys::unattached_file(id));
     Ok(())
 }
 
-/// Stores the next part, which `FileInfo::takes` has accepted.
+/// Stores the next part, which `FileInfo::accepts_part` has accepted.
 pub(crate) fn add(store: &mut Changes<'_>, id: Timestamp, mut record: Record, part: &Packed) -> Result<()> {
     store.put(keys::file_part(id, record.received), part.0.clone());
     record.parts.push(record.received);
@@ -161,7 +161,7 @@ pub(crate) fn attach(store: &mut Changes<'_>, message: Timestamp, files: &[File]
     for file in files {
         if let Some(record) = find(store, file.id)? {
             store.put(keys::file(file.id), encode(&Record { message: Some(message), ..record }));
-            store.delete(keys::unused_file(file.id));
+            store.delete(keys::unattached_file(file.id));
         }
     }
     Ok(())

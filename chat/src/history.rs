@@ -45,7 +45,7 @@ pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, hidd
     }
     let mut has_more = room.has_more;
     if has_edits {
-        has_more |= edit(store, channel, &mut shown, page.limit)?;
+        has_more |= fill_in_edits(store, channel, &mut shown, page.limit)?;
         ids.truncate(shown.len());
     }
     let (starred, full_at) = stars_of(store, channel, &ids, hidden, keys::direction(page))?;
@@ -60,7 +60,7 @@ pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, hidd
 }
 
 /// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
-fn edit(store: &Changes<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
+fn fill_in_edits(store: &Changes<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
     let (mut edited, mut room) = (Messages::new(channel.clone()), Capacity::of(limit));
     for message in shown.iter() {
         let later =

@@ -22,7 +22,7 @@ pub(crate) fn id_if_kept(
 }
 
 /// The instant from which retention counts: the original time of an imported message, and else its id.
-pub(crate) fn age(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<Timestamp> {
+pub(crate) fn retained_since(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<Timestamp> {
     let notes = notes::of(&Changes::new(kv), channel, id)?;
     Ok(crate::export::imported_at(kv, (channel, id), &notes)?.unwrap_or(id))
 }

@@ -145,17 +145,17 @@ pub(crate) fn all_removed(after: Option<&ChannelName>) -> KeyRange {
 }
 
 /// The index record that locates the messages of one entry.
-pub(crate) fn located(newest: Timestamp) -> Vec<u8> {
+pub(crate) fn entry_index(newest: Timestamp) -> Vec<u8> {
     compose(b'i', &[], Some(newest.0))
 }
 
 /// The index records from the entry that posted `id` onwards.
-pub(crate) fn located_from(id: Timestamp) -> KeyRange {
-    KeyRange { from: located(id), to: Some(vec![b'i' + 1]) }
+pub(crate) fn entry_indexes_from(id: Timestamp) -> KeyRange {
+    KeyRange { from: entry_index(id), to: Some(vec![b'i' + 1]) }
 }
 
-/// The newest message's id in the key of [`located`].
-pub(crate) fn located_of(key: &[u8]) -> Result<Timestamp> {
+/// The newest message's id in the key of [`entry_index`].
+pub(crate) fn newest_of_entry(key: &[u8]) -> Result<Timestamp> {
     let id = key.strip_prefix(b"i").and_then(|id| id.try_into().ok());
     id.map(|id| Timestamp(u64::from_be_bytes(id))).ok_or_else(|| damaged(key, "the key must hold exactly one id"))
 }
@@ -228,13 +228,13 @@ pub(crate) fn file_part(id: Timestamp, offset: u32) -> Vec<u8> {
 }
 
 /// Marks a file that is not attached yet.
-pub(crate) fn unused_file(id: Timestamp) -> Vec<u8> {
+pub(crate) fn unattached_file(id: Timestamp) -> Vec<u8> {
     compose(b'U', &[], Some(newest_first(id)))
 }
 
 /// The marks of unattached files with ids up to `newest`.
-pub(crate) fn unused_files(newest: Timestamp) -> KeyRange {
-    KeyRange { from: unused_file(newest), to: Some(vec![b'U' + 1]) }
+pub(crate) fn unattached_files(newest: Timestamp) -> KeyRange {
+    KeyRange { from: unattached_file(newest), to: Some(vec![b'U' + 1]) }
 }
 
 pub(crate) fn text(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
@@ -415,8 +415,8 @@ mod tests {
         let channel_of = |key: &[u8]| name_of(key, 0, ChannelName::new).ok();
         assert_eq!(channel_of(&channel(&name("general"))), Some(name("general")));
         assert_eq!(id_of(&stars(&name("general"), Timestamp(9))), Ok(Timestamp(9)));
-        assert_eq!(located_of(&located(Timestamp(9))), Ok(Timestamp(9)));
-        assert_eq!(located_of(b"i\0").ok(), None);
+        assert_eq!(newest_of_entry(&entry_index(Timestamp(9))), Ok(Timestamp(9)));
+        assert_eq!(newest_of_entry(b"i\0").ok(), None);
         for damaged in [&b"x"[..], b"c", b"", b"c\0", b"cA\0"] {
             assert_eq!(channel_of(damaged), None);
         }

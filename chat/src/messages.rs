@@ -69,14 +69,14 @@ pub(crate) struct BlockRef {
 }
 
 impl BlockRef {
-    fn block(&self) -> Vec<u8> {
+    fn key(&self) -> Vec<u8> {
         keys::block(self.segment, &self.channel, self.oldest)
     }
 
     /// Returns the key and the contents of the block.
     pub(crate) fn read(&self, store: &Changes<'_>) -> Result<(Vec<u8>, Vec<u8>)> {
-        let key = self.block();
-        let block = store.get(&key)?.ok_or_else(|| gone(&key))?;
+        let key = self.key();
+        let block = store.get(&key)?.ok_or_else(|| missing_message(&key))?;
         Ok((key, block))
     }
 }
@@ -118,7 +118,7 @@ impl<'e> NewMessages<'e> {
             }
             places.push((channel.as_str(), ages));
         }
-        changes.put(keys::located(newest), encode(&(segment.begins, places)));
+        changes.put(keys::entry_index(newest), encode(&(segment.begins, places)));
         segment
     }
 }
@@ -136,19 +136,19 @@ fn block_length(posted: &[Record<'_>]) -> usize {
 
 /// The channel of a message, or `None` if the message does not exist.
 pub fn locate(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<ChannelName>> {
-    Ok(place(&Changes::new(kv), id)?.map(|place| place.channel))
+    Ok(find_block(&Changes::new(kv), id)?.map(|place| place.channel))
 }
 
-pub(crate) fn place(store: &Changes<'_>, id: Timestamp) -> Result<Option<BlockRef>> {
-    let found = scan::first(store.kv(), &keys::located_from(id), Direction::Forward, |key, value| {
-        let newest = keys::located_of(key)?;
-        let place = place_of(newest.0.saturating_sub(id.0), value).map_err(|error| damaged(key, error))?;
+pub(crate) fn find_block(store: &Changes<'_>, id: Timestamp) -> Result<Option<BlockRef>> {
+    let found = scan::first(store.kv(), &keys::entry_indexes_from(id), Direction::Forward, |key, value| {
+        let newest = keys::newest_of_entry(key)?;
+        let place = find_in_index(newest.0.saturating_sub(id.0), value).map_err(|error| damaged(key, error))?;
         let Some((segment, name, oldest)) = place else { return Ok(None) };
         let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
         Ok(Some(BlockRef { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) }))
     })?;
     // An operation before this one may have removed the block.
-    Ok(found.flatten().filter(|place| store.written(&place.block()) != Some(None)))
+    Ok(found.flatten().filter(|place| store.written(&place.key()) != Some(None)))
 }
 
 /// The block of a message, if the message exists and the user may see it.
@@ -179,7 +179,7 @@ pub(crate) fn old_blocks(
     let mut found = Vec::new();
     for (place, ids) in blocks {
         for id in ids.into_iter().filter(|id| *id > newest) {
-            if crate::imports::age(kv, channel, id)? > newest {
+            if crate::imports::retained_since(kv, channel, id)? > newest {
                 return Ok(found);
             }
         }
@@ -190,15 +190,20 @@ pub(crate) fn old_blocks(
 
 /// Returns the ids of the removed messages. The list is empty if an earlier operation has removed the block.
 pub(crate) fn remove_block(store: &mut Changes<'_>, place: &BlockRef) -> Result<Vec<Timestamp>> {
-    let key = place.block();
+    let key = place.key();
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
     let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
     store.delete(key);
     let entry =
-        scan::first(store.kv(), &keys::located_from(place.oldest), Direction::Forward, |key, _| Ok(key.to_vec()))?;
-    let entry = entry.ok_or_else(|| gone(&place.block()))?;
+        scan::first(
+            store.kv(),
+            &keys::entry_indexes_from(place.oldest),
+            Direction::Forward,
+            |key, _| Ok(key.to_vec()),
+        )?;
+    let entry = entry.ok_or_else(|| missing_message(&place.key()))?;
     let Some(value) = store.get(&entry)? else { return Ok(ids) };
-    let newest = keys::located_of(&entry)?;
+    let newest = keys::newest_of_entry(&entry)?;
     let (segment, mut places): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
     let age = newest.0.saturating_sub(place.oldest.0);
     for (_, blocks) in places.iter_mut().filter(|(name, _)| *name == place.channel.as_str()) {
@@ -212,13 +217,13 @@ pub(crate) fn remove_block(store: &mut Changes<'_>, place: &BlockRef) -> Result<
 /// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
 pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages: usize) -> Result<Vec<BlockRef>> {
     let (mut found, mut scanned) = (Vec::new(), 0);
-    let mut range = keys::located_from(Timestamp(0));
+    let mut range = keys::entry_indexes_from(Timestamp(0));
     if let Some(before) = before {
         // The first entry at or after `before` may hold older messages, too.
-        range.to = after_first(kv, &keys::located_from(before))?.or(range.to);
+        range.to = after_first(kv, &keys::entry_indexes_from(before))?.or(range.to);
     }
     kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
-        let newest = keys::located_of(key)?;
+        let newest = keys::newest_of_entry(key)?;
         let (segment, places): (Timestamp, EntryIndex<'_>) = decode(key, value)?;
         for (name, blocks) in places {
             let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
@@ -239,7 +244,7 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
 /// block.
 ///
 /// Decodes number by number without allocating, because an entry can have hundreds of messages.
-fn place_of(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str, u64)>> {
+fn find_in_index(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str, u64)>> {
     let mut places = postcard::Deserializer::from_bytes(places);
     let segment = Timestamp::deserialize(&mut places)?;
     for _ in 0..u64::deserialize(&mut places)? {
@@ -273,7 +278,7 @@ fn with_edit(store: &Changes<'_>, message: Message) -> Result<Message> {
     Ok(Message { text: edited_text(store, &message.channel, message.id)?, ..message })
 }
 
-fn gone(block: &[u8]) -> TableError {
+fn missing_message(block: &[u8]) -> TableError {
     damaged(block, "an index refers to a missing message")
 }
 
@@ -297,7 +302,7 @@ pub(crate) fn edited_text(store: &Changes<'_>, channel: &ChannelName, id: Timest
 
 /// Reads a message without its stars. The message must exist in this channel.
 pub(crate) fn read(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Message> {
-    let missing = || gone(&keys::segment(channel, id));
+    let missing = || missing_message(&keys::segment(channel, id));
     let segment = first_segment(store.kv(), &keys::segments(channel, id), Direction::Forward)?.ok_or_else(missing)?;
     let found = scan::first(store.kv(), &keys::blocks(segment, channel, id), Direction::Forward, |key, value| {
         message_in(key, store.written(key).flatten().unwrap_or(value), channel, id)
@@ -343,14 +348,14 @@ fn message_in(key: &[u8], block: &[u8], channel: &ChannelName, id: Timestamp) ->
             return message.to_message().map_err(|error| damaged(key, error));
         }
     }
-    Err(gone(key))
+    Err(missing_message(key))
 }
 
 /// Called with each message, both decoded and packed.
-type Show<'a> = &'a mut dyn FnMut(Record<'_>, &[u8]) -> ControlFlow<()>;
+type Visitor<'a> = &'a mut dyn FnMut(Record<'_>, &[u8]) -> ControlFlow<()>;
 
 /// Visits a channel's messages within the page's bounds and in its order, until the visitor breaks.
-pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: Show<'_>) -> Result<()> {
+pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: Visitor<'_>) -> Result<()> {
     let mut segments = keys::segments(channel, newest_of(page));
     if let Some(after) = page.after.filter(|_| page.ascending) {
         segments.to = after_first(kv, &keys::segments(channel, after))?.or(segments.to);
@@ -374,7 +379,7 @@ fn walk_segment(
     kv: &dyn ReadKv,
     (segment, channel): (Timestamp, &ChannelName),
     page: &Page,
-    visit: Show<'_>,
+    visit: Visitor<'_>,
 ) -> Result<ControlFlow<()>> {
     let is_early = |id| page.after.is_some_and(|after| id <= after);
     let is_late = |id| page.before.is_some_and(|before| id >= before);

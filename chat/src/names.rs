@@ -85,7 +85,7 @@ checked_text! {
     /// - Public channel: `[a-z0-9_-]{1,80}`, beginning with a letter or digit.
     /// - Private channel: `G[A-Z2-7]{20}`.
     /// - Direct conversation: `D[A-Z2-7]{20}`.
-    ChannelName, locked
+    ChannelName, new_or_accounts
 }
 checked_text! {
     /// The name of a user: 1 to 80 bytes of visible ASCII.
@@ -201,7 +201,7 @@ impl ChannelName {
     }
 
     /// Like `new`, but also accepts the pseudo-channel of accounts.
-    fn locked(text: &str) -> Result<Self, Invalid> {
+    fn new_or_accounts(text: &str) -> Result<Self, Invalid> {
         if text == ACCOUNTS { Ok(Self::accounts()) } else { Self::new(text) }
     }
 

@@ -45,12 +45,12 @@ pub enum Note {
 impl Note {
     /// Approximate memory use.
     pub fn bytes(&self) -> usize {
-        const INSTANT: usize = 40;
+        const SMALL_NOTE_BYTES: usize = 40;
         match self {
             Self::Reactions(all) => all.iter().map(Reaction::bytes).sum(),
             Self::Extras(extras) => extras.as_str().len(),
             Self::Files(files) => files.iter().map(File::weight).sum(),
-            _ => INSTANT,
+            _ => SMALL_NOTE_BYTES,
         }
     }
 
@@ -118,14 +118,14 @@ pub(crate) fn of_outcome(store: &Changes<'_>, outcome: Outcome) -> Result<Outcom
 /// Adds the notes of all messages to a query result. `is_sparse` means that the page skips messages of its channel.
 pub(crate) fn of_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result<Found> {
     if let Found::Until(found, last) = found {
-        let (found, is_cut) = noted(kv, *found, is_sparse)?;
+        let (found, is_cut) = with_notes(kv, *found, is_sparse)?;
         return Ok(if is_cut { found } else { Found::Until(found.into(), last) });
     }
-    Ok(noted(kv, found, is_sparse)?.0)
+    Ok(with_notes(kv, found, is_sparse)?.0)
 }
 
 /// Adds the notes. Also returns whether the page became too long and was truncated.
-fn noted(kv: &dyn ReadKv, mut found: Found, is_sparse: bool) -> Result<(Found, bool)> {
+fn with_notes(kv: &dyn ReadKv, mut found: Found, is_sparse: bool) -> Result<(Found, bool)> {
     let store = Changes::new(kv);
     let (notes, full_at) = match &found {
         Found::Message(message) => {

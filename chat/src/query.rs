@@ -43,7 +43,7 @@ impl Reader<'_> {
 
     /// The block of a message, if the message exists and the reader may see it.
     pub(crate) fn require_message(self, store: &Changes<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
-        let place = messages::place(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+        let place = messages::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
         require(self.may_see(store, &place.channel)?, Refusal::MessageNotFound(id))?;
         Ok(place)
     }
@@ -121,9 +121,12 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             Found::Message(history::with_stars(store, messages::read_at(store, &place, *id)?)?.0)
         }
         Query::Channels { limit, after } => channels::list(kv, *limit, after.as_ref())?,
-        Query::Channel { channel } => {
-            conversations::described(store, Found::Channel(reader.require_visible(store, channel)?), channel, channel)?
-        }
+        Query::Channel { channel } => conversations::with_details(
+            store,
+            Found::Channel(reader.require_visible(store, channel)?),
+            channel,
+            channel,
+        )?,
         Query::Joined(user) => conversations::list(store, user)?,
         Query::Members { channel, limit, after } => {
             reader.require_visible(store, channel)?;

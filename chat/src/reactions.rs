@@ -45,14 +45,14 @@ fn user_list(message: MessageKey<'_>) -> UserList<'_> {
     UserList { letter: b'W', message }
 }
 
-fn given(store: &Changes<'_>, (channel, id): MessageKey<'_>) -> Result<Stored> {
+fn stored(store: &Changes<'_>, (channel, id): MessageKey<'_>) -> Result<Stored> {
     Ok(store.read(&keys::reactions(channel, id))?.unwrap_or_default())
 }
 
 /// Whether a user has given this reaction.
 pub(crate) fn has(store: &Changes<'_>, message: MessageKey<'_>, user: &UserName, name: &Emoji) -> Result<bool> {
-    let given = given(store, message)?;
-    let Some((_, places)) = given.iter().find(|(known, _)| known == name) else { return Ok(false) };
+    let stored = stored(store, message)?;
+    let Some((_, places)) = stored.iter().find(|(known, _)| known == name) else { return Ok(false) };
     let users = user_list(message).users(store, &Places::default())?;
     Ok(users.iter().position(|known| known == user).is_some_and(|place| places.has(place)))
 }
@@ -64,8 +64,8 @@ pub(crate) fn has_place_for(
     user: &UserName,
     name: &Emoji,
 ) -> Result<bool> {
-    let given = given(store, message)?;
-    let has_name = given.len() < NAMES_MAX || given.iter().any(|(known, _)| known == name);
+    let stored = stored(store, message)?;
+    let has_name = stored.len() < NAMES_MAX || stored.iter().any(|(known, _)| known == name);
     Ok(has_name && user_list(message).has_place_for(store, user)?)
 }
 
@@ -83,7 +83,7 @@ pub(crate) fn set(
     message: MessageKey<'_>,
     (user, name, on): (&UserName, &Emoji, bool),
 ) -> Result<Option<Update>> {
-    let mut all = given(store, message)?;
+    let mut all = stored(store, message)?;
     let mut users = user_list(message).users(store, &Places::default())?;
     let known = users.iter().position(|known| known == user);
     let (place, at) = (known.unwrap_or(users.len()), all.iter().position(|(known, _)| known == name));
@@ -116,7 +116,7 @@ pub(crate) fn shown(
     room: &mut usize,
 ) -> Result<Vec<Reaction>> {
     let users = if *room == 0 { Vec::new() } else { user_list(message).users(store, &Places::default())? };
-    let shown = given(store, message)?.into_iter().map(|(name, places)| {
+    let shown = stored(store, message)?.into_iter().map(|(name, places)| {
         let count = places.count();
         let first = places.of(&users).take(users_max).take_while(|user| {
             let bytes = NAME_BYTES + user.as_str().len();

@@ -107,7 +107,7 @@ pub fn recall(store: &Changes<'_>, user: &UserName, stored: &StoredOutcome) -> R
     if let StoredOutcome::Posted { channel, id, .. }
     | StoredOutcome::PostedFirst { channel, id, .. }
     | StoredOutcome::Starred { channel, id, .. } = stored
-        && (!conversations::may_see(store, channel, user)? || messages::place(store, *id)?.is_none())
+        && (!conversations::may_see(store, channel, user)? || messages::find_block(store, *id)?.is_none())
     {
         return Ok(Outcome::Done(*id));
     }

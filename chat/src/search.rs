@@ -44,14 +44,14 @@ fn has(text: &str, words: &str) -> bool {
     if !text.contains(words) {
         return false; // Most texts end here, and this search is much faster than the one below.
     }
-    let separates = |letter: char| !letter.is_alphanumeric() || is_of_script_without_blanks(letter);
+    let separates = |letter: char| !letter.is_alphanumeric() || is_in_unspaced_script(letter);
     let is_anywhere = words.starts_with(separates);
     let begins = |at: usize| text[..at].chars().next_back().is_none_or(separates);
     text.match_indices(words).any(|(at, _)| is_anywhere || begins(at))
 }
 
 /// Thai to Burmese, Khmer, Japanese and Chinese.
-fn is_of_script_without_blanks(letter: char) -> bool {
+fn is_in_unspaced_script(letter: char) -> bool {
     matches!(letter, '\u{e00}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
 }
 

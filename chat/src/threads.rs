@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
-const LONG: u32 = 100;
+const LONG_RUN: u32 = 100;
 
 /// The first message of the thread that a reply to this message joins.
 pub(crate) fn first(
@@ -29,7 +29,7 @@ pub(crate) fn first(
     let first = notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None });
     let Some(first) = first else { return Ok(to) };
     // The first message may have expired while its replies still exist.
-    require(messages::place(store, first)?.is_some(), Refusal::MessageNotFound(first))?;
+    require(messages::find_block(store, first)?.is_some(), Refusal::MessageNotFound(first))?;
     Ok(first)
 }
 
@@ -111,10 +111,10 @@ impl HiddenReplies {
                     Some(run) => (run.newest, run.read) = (run.newest.max(id), run.read + 1),
                     None => runs.push(Run { oldest, newest: id, read: 1 }),
                 }
-                let is_enough = runs.len() > most || runs.last().is_some_and(|run| run.read == LONG);
+                let is_enough = runs.len() > most || runs.last().is_some_and(|run| run.read == LONG_RUN);
                 Ok(stop_if(is_enough))
             })?;
-            let Some(run) = runs.last_mut().filter(|run| run.read == LONG) else { break };
+            let Some(run) = runs.last_mut().filter(|run| run.read == LONG_RUN) else { break };
             if page.ascending {
                 run.newest = store.read(&keys::run(channel, run.oldest))?.unwrap_or(run.newest);
             }
@@ -136,7 +136,7 @@ impl HiddenReplies {
 
     /// The last message of a long run, in page order. `None` for a short run, which is faster to scan.
     pub(crate) fn end_of_long(&self, id: Timestamp, page: &Page) -> Option<Timestamp> {
-        let run = self.run(id).filter(|run| run.read >= LONG)?;
+        let run = self.run(id).filter(|run| run.read >= LONG_RUN)?;
         Some(if page.ascending { run.newest } else { run.oldest })
     }
 }

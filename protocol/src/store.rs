@@ -183,7 +183,7 @@ pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash> {
 
 /// Whether a key holds replication state instead of user data.
 pub(crate) fn is_of_replication(key: &[u8]) -> bool {
-    key.first().is_some_and(|peer_message| keys::LETTERS.contains(peer_message))
+    key.first().is_some_and(|letter| keys::LETTERS.contains(letter))
 }
 
 /// The last applied entry, if this pair is the `State` record.

@@ -33,7 +33,7 @@ impl Operation for Expire {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        files::remove_unused(context.store, context.at)?;
+        files::remove_abandoned(context.store, context.at)?;
         retention::remove_old(context.store, &self.channel, context.at)?;
         Ok(Outcome::Done(context.at))
     }

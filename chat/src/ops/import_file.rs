@@ -36,10 +36,10 @@ impl ImportFile {
     /// Returns the id and the notes of the message that takes the part.
     fn check(&self, store: &Changes<'_>) -> Result<(Timestamp, Vec<Note>), Failure> {
         let ImportedPart { posted_at, position, ref info, offset, ref content, bytes_max } = *self.part;
-        let needless = Refusal::NothingToChange(posted_at);
-        let Some(id) = imports::id_if_kept(store, &self.channel, posted_at)? else { return Err(needless.into()) };
+        let unchanged = Refusal::NothingToChange(posted_at);
+        let Some(id) = imports::id_if_kept(store, &self.channel, posted_at)? else { return Err(unchanged.into()) };
         let notes = notes::of(store, &self.channel, id)?;
-        require(!notes::is_deleted(&notes), needless.clone())?;
+        require(!notes::is_deleted(&notes), unchanged.clone())?;
         let files = notes::files(&notes);
         let received = match files.get(position) {
             Some(file) if file.info != *info => return Err(Refusal::FileTaken(file.id).into()),
@@ -49,8 +49,8 @@ impl ImportFile {
             None => 0,
         };
         let bytes = u32::try_from(content.0.len()).unwrap_or(u32::MAX);
-        require(offset >= received, needless)?;
-        require(offset == received && info.takes(received, bytes), Refusal::PartMisplaced(id, received))?;
+        require(offset >= received, unchanged)?;
+        require(offset == received && info.accepts_part(received, bytes), Refusal::PartMisplaced(id, received))?;
         Ok((id, notes))
     }
 }

@@ -68,7 +68,7 @@ impl AddPart {
         require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(self.id))?;
         let bytes = u32::try_from(self.part.0.len()).unwrap_or(u32::MAX);
         let is_new = self.offset.saturating_add(bytes) > file.received;
-        let fits = !is_new || (self.offset == file.received && file.info.takes(self.offset, bytes));
+        let fits = !is_new || (self.offset == file.received && file.info.accepts_part(self.offset, bytes));
         require(fits, Refusal::PartMisplaced(self.id, file.received))?;
         Ok((file, is_new))
     }

@@ -56,33 +56,33 @@ fn record_of(store: &Changes<'_>, owner: &KeyOwner) -> Result<Option<KeyRecord>>
 pub(super) struct NewKeys {
     index: Index,
     at: Timestamp,
-    places: Vec<StoredKey>,
+    stored_keys: Vec<StoredKey>,
 }
 
 impl NewKeys {
     pub(super) fn of(entry: Index, at: Timestamp) -> Self {
-        Self { index: entry, at, places: Vec::new() }
+        Self { index: entry, at, stored_keys: Vec::new() }
     }
 
-    pub(super) fn put(&mut self, changes: &mut Changes<'_>, place: StoredKey, first: StoredOutcome) {
+    pub(super) fn put(&mut self, changes: &mut Changes<'_>, stored_key: StoredKey, first: StoredOutcome) {
         let record = KeyRecord { at: self.at, index: self.index, first };
-        changes.put(place.to_vec(), encode(&record));
-        self.places.push(place);
+        changes.put(stored_key.to_vec(), encode(&record));
+        self.stored_keys.push(stored_key);
     }
 
     /// Writes one expiry record for all these keys. Must run last in an entry.
     pub(super) fn finish(self, changes: &mut Changes<'_>) {
-        if !self.places.is_empty() {
-            changes.put(keys::expiry(self.at, self.index), self.places.concat());
+        if !self.stored_keys.is_empty() {
+            changes.put(keys::expiry(self.at, self.index), self.stored_keys.concat());
         }
     }
 }
 
 /// Marks a key as aborted, so that its request never takes effect. An earlier result of the key stays.
 pub(super) fn abort(changes: &mut Changes<'_>, new: &mut NewKeys, owner: &KeyOwner) -> Result<()> {
-    let place = keys::stored_key(owner);
-    if changes.get(&place)?.is_none() {
-        new.put(changes, place, StoredOutcome::Aborted);
+    let stored_key = keys::stored_key(owner);
+    if changes.get(&stored_key)?.is_none() {
+        new.put(changes, stored_key, StoredOutcome::Aborted);
     }
     Ok(())
 }
@@ -103,17 +103,17 @@ pub(super) fn expire(
     let count_max = operations.saturating_mul(2).saturating_add(DROPPED_KEYS_MIN);
     let (mut old, mut count) = (Vec::new(), 0);
     changes.kv().scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
-        let (places, rest): (&[StoredKey], _) = value.as_chunks();
+        let (stored_keys, rest): (&[StoredKey], _) = value.as_chunks();
         if !rest.is_empty() {
             return Err(damaged(key, "the list of idempotency keys is truncated"));
         }
-        count += places.len();
-        old.push((key.to_vec(), places.to_vec()));
+        count += stored_keys.len();
+        old.push((key.to_vec(), stored_keys.to_vec()));
         Ok(stop_if(count >= count_max))
     })?;
-    for (key, places) in old {
-        for place in places {
-            changes.delete(place.to_vec());
+    for (key, stored_keys) in old {
+        for stored_key in stored_keys {
+            changes.delete(stored_key.to_vec());
         }
         from = keys::expiry_time_of(&key)?;
         if version >= lockstep_chat::events::SINCE {

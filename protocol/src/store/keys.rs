@@ -46,15 +46,15 @@ pub(super) type StoredKey = [u8; STORED_KEY_BYTES];
 
 pub(super) fn stored_key(owner: &KeyOwner) -> StoredKey {
     let digest = blake3::hash(&compose(b'k', &[owner.user.as_str(), owner.key.as_str()], None));
-    let mut place = [b'k'; STORED_KEY_BYTES];
+    let mut stored_key = [b'k'; STORED_KEY_BYTES];
     let mut from = 1;
     if let Some(uuid_time_ms) = uuid_time_ms(owner.key.as_str()) {
-        place[0] = b't';
+        stored_key[0] = b't';
         from += UUID_TIME_BYTES;
-        place[1..from].copy_from_slice(&uuid_time_ms.to_be_bytes()[8 - UUID_TIME_BYTES..]);
+        stored_key[1..from].copy_from_slice(&uuid_time_ms.to_be_bytes()[8 - UUID_TIME_BYTES..]);
     }
-    place[from..].copy_from_slice(&digest.as_bytes()[..STORED_KEY_BYTES - from]);
-    place
+    stored_key[from..].copy_from_slice(&digest.as_bytes()[..STORED_KEY_BYTES - from]);
+    stored_key
 }
 
 /// The timestamp in milliseconds, if the key is a UUID of version 7.
