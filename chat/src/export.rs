@@ -12,7 +12,7 @@ use crate::{
 pub struct Listed {
     pub channel: Channel,
     pub details: Details,
-    /// Its members. Of a public channel, those who have it in their lists.
+    /// For a public channel, the users who have it in their lists.
     pub members: Vec<UserName>,
 }
 

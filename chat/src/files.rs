@@ -20,7 +20,7 @@ const PARTS_MAX: u32 = 100;
 pub const FILES_MAX: usize = 10;
 /// How long an unattached file is kept.
 const UNATTACHED_US: u64 = 24 * 3_600 * 1_000_000;
-/// How many expired unattached files one upload removes.
+/// How many abandoned files one `Expire` removes.
 const REMOVED_MAX: usize = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

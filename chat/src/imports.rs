@@ -6,12 +6,12 @@ use crate::changes::encode;
 use crate::ops::{Imported, ImportedDetail};
 use crate::{Changes, ChannelName, Context, Note, ReadKv, Result, Timestamp, keys, notes, reactions, stars, threads};
 
-/// The message here that was posted elsewhere at this instant.
+/// The local id of the message that has the id `posted_at` at its source.
 pub(crate) fn id_of(store: &Changes<'_>, channel: &ChannelName, posted_at: Timestamp) -> Result<Option<Timestamp>> {
     store.read(&keys::imported(channel, posted_at))
 }
 
-/// The same, unless retention has removed the message. Every imported message has notes until then.
+/// Like `id_of`, unless retention has removed the message. Every imported message has notes until then.
 pub(crate) fn id_if_kept(
     store: &Changes<'_>,
     channel: &ChannelName,
@@ -27,7 +27,7 @@ pub(crate) fn retained_since(kv: &dyn ReadKv, channel: &ChannelName, id: Timesta
     Ok(crate::export::imported_at(kv, (channel, id), &notes)?.unwrap_or(id))
 }
 
-/// Adds a message under this id. False when it is here already.
+/// Adds a message under this id. Returns false if it was imported before.
 pub(crate) fn add<'e>(
     context: &mut Context<'_, '_, 'e>,
     channel: &'e ChannelName,
@@ -44,7 +44,7 @@ pub(crate) fn add<'e>(
             ImportedDetail::Reply { first, is_shown } => {
                 if let Some(first) = id_if_kept(context.store, channel, *first)? {
                     own.push(Note::Thread { first, is_shown: *is_shown });
-                    // Read before the message is the last one itself.
+                    // Read this first, because the reply itself becomes the last message.
                     let hidden_after = if *is_shown { None } else { Some(context.last_message(channel)?) };
                     thread = Some((first, hidden_after));
                 }

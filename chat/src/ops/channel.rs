@@ -158,8 +158,8 @@ impl Operation for ChangeChannel {
     }
 }
 
-/// Removes a channel that has never had a message, for instance one whose name was mistyped. Posting to it or creating it brings it
-/// back.
+/// Removes a channel that has never had a message, for example after a typo in its name.
+/// A post or `CreateChannel` restores it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RemoveChannel {
     pub channel: ChannelName,

@@ -12,16 +12,16 @@ use serde::{Deserialize, Serialize};
 /// A channel of another program.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Origin {
-    /// Its name there, which no other channel has: of Slack's, the ids of workspace and channel.
+    /// A unique name at the source. For Slack, it consists of the ids of the workspace and the channel.
     pub source: Label,
     pub created_by: UserName,
     /// Its title and topic, and whether it is archived.
     pub details: Details,
-    /// Of a private one, its members.
+    /// The members of a private conversation.
     pub members: Vec<UserName>,
 }
 
-/// Makes a channel for the messages of a channel elsewhere. One that was begun before is given back, whatever its name is.
+/// Creates the channel for an import. If the source has a channel already, returns that channel, whatever its name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct BeginImport {
     /// The new channel.
@@ -87,10 +87,10 @@ impl Operation for BeginImport {
 /// A message of another program.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Imported {
-    /// When it was posted there. This is its id there, too: no other message of its channel has it.
+    /// The time of posting, and the id at the source. It is unique within the channel.
     pub posted_at: Timestamp,
     pub user: UserName,
-    /// Its text. That of a deleted message is empty.
+    /// Empty for a deleted message.
     pub text: Text,
     pub with: Vec<ImportedDetail>,
 }
@@ -107,19 +107,17 @@ impl Imported {
     }
 }
 
-/// A part of an imported message beside its text. It is logged: new variants come at the end.
+/// An additional part of an imported message. Stored in the log: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum ImportedDetail {
-    /// It is a reply.
     Reply {
         /// When the first message of its thread was posted.
         first: Timestamp,
         /// Whether the channel shows it, too.
         is_shown: bool,
     },
-    /// When its author changed it last.
+    /// The time of the last edit.
     EditedAt(Timestamp),
-    /// When it was deleted.
     DeletedAt(Timestamp),
     /// Extras for programs.
     Extras(Extras),
@@ -129,13 +127,13 @@ pub enum ImportedDetail {
     Stars(Vec<UserName>),
 }
 
-/// Adds messages of another program to a channel, in the order in which they were posted. Messages that were imported before are passed over.
+/// Adds messages of another program to a channel, oldest first. Skips the messages that were imported before.
 /// Nobody is notified.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Import {
     /// The channel, as [`super::BeginImport`] has made it.
     pub channel: ChannelName,
-    /// The messages. The instant of the operation is the id of the last one, and the others have the ids right before it.
+    /// The messages get consecutive ids. The last id is the timestamp of the operation.
     pub messages: Vec<Imported>,
 }
 
