@@ -24,8 +24,11 @@ pub fn mentioned(text: &str) -> Vec<UserName> {
 
 /// The user whom the sign `@` between these two texts mentions.
 fn named(before: &str, behind: &str) -> Option<UserName> {
+    // An id has only letters and digits. A search for `>` would read the rest of the text again for each `<@`.
+    let (id, rest) = behind.split_at(behind.bytes().take_while(u8::is_ascii_alphanumeric).count());
     if before.ends_with('<')
-        && let Some(user) = behind.split(['>', '|']).next().and_then(slack::user_of)
+        && (rest.is_empty() || rest.starts_with(['>', '|']))
+        && let Some(user) = slack::user_of(id)
     {
         return Some(user);
     }
@@ -88,6 +91,7 @@ mod tests {
             assert!(found(plain).is_empty(), "{plain}");
         }
         assert_eq!(found("<@UADAZ9Z9Z9> and <@UBOBZ0BZ9|Bob>, <@ada> <!here>"), ["ada", "bob-b"]);
+        assert_eq!(found(&("<@U".repeat(13_000) + "<@UADAZ9Z9Z9>")), ["u", "ada"]);
         let crowd: String = (0..60).map(|n| format!("@u{n} ")).collect();
         assert_eq!(found(&crowd).len(), MENTIONED_MAX);
     }
