@@ -66,5 +66,5 @@ pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> 
     let ends = channels.first().cloned().zip(channels.last().cloned());
     let found = Found::Channels { channels, has_more: room.has_more };
     let Some((first, last)) = ends else { return Ok(found) };
-    conversations::with_details(&Changes::new(kv), found, &first.name, &last.name)
+    conversations::with_details(kv, found, &first.name, &last.name)
 }

@@ -69,13 +69,8 @@ pub(crate) fn details(store: &Changes<'_>, channel: &ChannelName) -> Result<Deta
 }
 
 /// Adds titles and topics to a result with the channels from `first` to `last`. Most channels have none.
-pub(crate) fn with_details(
-    store: &Changes<'_>,
-    found: Found,
-    first: &ChannelName,
-    last: &ChannelName,
-) -> Result<Found> {
-    let known = scan::all(store.kv(), &keys::details_between(first, last), |key, details| {
+pub(crate) fn with_details(kv: &dyn ReadKv, found: Found, first: &ChannelName, last: &ChannelName) -> Result<Found> {
+    let known = scan::all(kv, &keys::details_between(first, last), |key, details| {
         Ok((keys::name_of(key, 1, ChannelName::new)?, decode(key, details)?))
     })?;
     Ok(if known.is_empty() { found } else { Found::WithDetails(Box::new(found), known.into_iter().collect()) })

@@ -7,7 +7,7 @@ use crate::kv::{Direction, Table};
 use crate::model::PAGE_MAX;
 use crate::query::Reader;
 use crate::scan::stop_if;
-use crate::{Changes, ChannelName, Found, Page, ReadKv, Result, UserName, history, keys, scan};
+use crate::{Changes, Found, Page, Result, UserName, history, keys, scan};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
@@ -15,9 +15,10 @@ use std::ops::ControlFlow;
 pub(crate) fn starred_by(store: &Changes<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Found> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut chosen = BTreeMap::new();
-    let mut last = None;
-    while let Some(channel) = next_channel(store.kv(), last.as_ref())? {
-        last = Some(channel.clone());
+    let mut rest = keys::user_stars(None);
+    let channel_of = |key: &[u8], _: &[u8]| keys::channel_of_user_star(key);
+    while let Some(channel) = scan::first(store.kv(), &rest, Direction::Forward, channel_of)? {
+        rest = keys::user_stars(Some(&channel));
         if !reader.may_see(store, &channel)? {
             continue;
         }
@@ -41,9 +42,4 @@ pub(crate) fn starred_by(store: &Changes<'_>, reader: Reader<'_>, user: &UserNam
     }
     chosen.truncate(limit);
     history::across_channels(store, &chosen, has_more)
-}
-
-/// The first channel with stars after this one, by name.
-fn next_channel(kv: &dyn ReadKv, after: Option<&ChannelName>) -> Result<Option<ChannelName>> {
-    scan::first(kv, &keys::user_stars(after), Direction::Forward, |key, _| keys::channel_of_user_star(key))
 }

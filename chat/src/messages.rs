@@ -194,13 +194,8 @@ pub(crate) fn remove_block(store: &mut Changes<'_>, place: &BlockRef) -> Result<
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
     let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
     store.delete(key);
-    let entry =
-        scan::first(
-            store.kv(),
-            &keys::entry_indexes_from(place.oldest),
-            Direction::Forward,
-            |key, _| Ok(key.to_vec()),
-        )?;
+    let indexes = keys::entry_indexes_from(place.oldest);
+    let entry = scan::first(store.kv(), &indexes, Direction::Forward, |key, _| Ok(key.to_vec()))?;
     let entry = entry.ok_or_else(|| missing_message(&place.key()))?;
     let Some(value) = store.get(&entry)? else { return Ok(ids) };
     let newest = keys::newest_of_entry(&entry)?;

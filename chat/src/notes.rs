@@ -134,13 +134,10 @@ fn with_notes(kv: &dyn ReadKv, mut found: Found, is_sparse: bool) -> Result<(Fou
         Found::Messages { messages, .. } => {
             // Avoid a range scan: a year of other messages can lie between two starred ones.
             let known = if is_sparse { None } else { of_page(kv, messages)? };
-            match known {
-                Some(known) if known.is_empty() => (known, None),
-                known => {
-                    let ids = messages.iter().map(|message| (message.channel, message.id));
-                    of_each(&store, ids, known, PAGE_BYTES_MAX)?
-                }
+            if known.as_ref().is_some_and(Notes::is_empty) {
+                return Ok((found, false));
             }
+            of_each(&store, messages.iter().map(|message| (message.channel, message.id)), known, PAGE_BYTES_MAX)?
         }
         Found::MessagesOfAll { messages, .. } => {
             let ids = messages.iter().map(|message| (&message.channel, message.id));

@@ -121,12 +121,9 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             Found::Message(history::with_stars(store, messages::read_at(store, &place, *id)?)?.0)
         }
         Query::Channels { limit, after } => channels::list(kv, *limit, after.as_ref())?,
-        Query::Channel { channel } => conversations::with_details(
-            store,
-            Found::Channel(reader.require_visible(store, channel)?),
-            channel,
-            channel,
-        )?,
+        Query::Channel { channel } => {
+            conversations::with_details(kv, Found::Channel(reader.require_visible(store, channel)?), channel, channel)?
+        }
         Query::Joined(user) => conversations::list(store, user)?,
         Query::Members { channel, limit, after } => {
             reader.require_visible(store, channel)?;

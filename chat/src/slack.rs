@@ -33,11 +33,7 @@ fn name(kind: char, of: &str) -> Option<String> {
     let (mut name, mut rest) = (Vec::new(), of.strip_prefix(kind)?.as_bytes());
     loop {
         let (byte, behind) = match rest {
-            [] => break,
-            [b'Z', b'9', behind @ ..] => {
-                rest = behind;
-                continue;
-            }
+            [] | [b'Z', b'9', ..] => break,
             [b'Z', b'Z', behind @ ..] => (b'z', behind),
             [b'Z', b'0', behind @ ..] => (b'-', behind),
             [b'Z', b'1', behind @ ..] => (b'_', behind),

@@ -26,9 +26,7 @@ impl Timestamp {
         let wrong = || format!("{text:?} is no message id: expected ten digits, a point and six digits");
         let (seconds, micros) = text.split_once('.').ok_or_else(wrong)?;
         let digits = |part: &str, count: usize| {
-            (part.len() == count && part.bytes().all(|b| b.is_ascii_digit()))
-                .then(|| part.parse::<u64>().ok())
-                .flatten()
+            part.parse::<u64>().ok().filter(|_| part.len() == count && part.bytes().all(|b| b.is_ascii_digit()))
         };
         let first =
             seconds.chars().next().filter(|first| !first.is_ascii_uppercase()).and_then(|first| first.to_digit(36));
