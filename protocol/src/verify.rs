@@ -172,7 +172,7 @@ pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
     }
     // A replica that is behind will catch up. Aim ahead, because the next request travels as long as this one.
     let meanwhile = latest.0.saturating_sub(asked.0);
-    Target::Again(Index(latest.0.saturating_add(2 * meanwhile).saturating_add(LEAD_ENTRIES)))
+    Target::Again(Index(latest.0.saturating_add(meanwhile.saturating_mul(2)).saturating_add(LEAD_ENTRIES)))
 }
 
 /// Since when two logs differ.
@@ -299,6 +299,7 @@ mod tests {
         assert_eq!(next(90, &[frozen(50), frozen(50)]), Target::Reached(Index(50)));
         assert_eq!(next(5, &[frozen(5), passed(15)]), Target::Again(Index(15 + 20 + LEAD_ENTRIES)));
         assert_eq!(next(5, &[frozen(5), frozen(4)]), Target::Again(Index(5 + LEAD_ENTRIES)));
+        assert_eq!(next(5, &[passed(u64::MAX)]), Target::Again(Index(u64::MAX)));
         assert_eq!(next(5, &[passed(5), passed(5)]), Target::Again(Index(5 + LEAD_ENTRIES)));
     }
 
