@@ -215,9 +215,7 @@ impl Coordinator {
 
     /// Asks the store to validate the new operations.
     fn validate(&mut self, out: &mut Effects) {
-        if let Some((round, operations)) =
-            self.queue.next_validation(self.limits.batch_ops_max, self.limits.batch_bytes_max)
-        {
+        if let Some((round, operations)) = self.queue.next_validation(&self.limits) {
             out.storage(StorageRequest::Examine { round, operations });
         }
     }
@@ -251,7 +249,7 @@ impl Coordinator {
             return;
         }
         let until = now.elapsed.plus(self.timing.lock_timeout_ms);
-        let own = self.queue.pick(self.limits.batch_ops_max, self.limits.batch_bytes_max, until, out);
+        let own = self.queue.pick(&self.limits, until, out);
         assert!(!own.operations.is_empty(), "a batch has an operation (R-1)");
         assert!(self.view_entry_done, "the view entry comes before the first batch (R-16)");
         let mut logged = Vec::with_capacity(own.operations.len());
@@ -343,7 +341,7 @@ impl Coordinator {
     /// Whether another entry may be sent for votes. A removal or an upgrade waits until all earlier entries are
     /// acknowledged, and other entries wait behind it.
     fn may_send(&self) -> bool {
-        let committing_max = if self.leaving.is_waiting() || self.upgrade.is_wanted() { 1 } else { COMMITTING_MAX };
+        let committing_max = if self.leaving.is_waiting() || self.upgrade.wanted { 1 } else { COMMITTING_MAX };
         self.flight.is_none() && self.is_apply_requested() && self.committing.len() < committing_max
     }
 
@@ -394,14 +392,19 @@ impl Machine for Coordinator {
             }
             Input::Note(Note::Applying { index }) => self.on_applying(now, index, out),
             Input::Storage(StorageEvent::Applied { index, outcomes }) => self.on_applied(now, index, outcomes, out),
-            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view, out),
+            Input::Note(Note::ViewChanged { view }) => self.on_view_changed(view, out),
             Input::Note(Note::Lead { view, tail, committed, last_timestamp }) => {
-                self.on_lead(now, &view, tail, committed, last_timestamp, out)
+                if self.view == Some(view) {
+                    self.last_timestamp = self.last_timestamp.max(last_timestamp);
+                    self.on_lead(now, tail, committed, out);
+                }
             }
             Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::CampaignFailed { view, no_quorum, reason }) => {
-                self.on_campaign_failed(now, view, no_quorum, &reason, out)
+                if view == self.number() && self.is_leading() {
+                    self.on_campaign_failed(now, no_quorum, &reason, out);
+                }
             }
             Input::Note(Note::Decided { view, decision }) => self.courses.decided(now.elapsed, view, decision),
             Input::Note(Note::HandOver { to }) => self.hand_over(now, to, to.is_none().then_some(Leave::Stops), out),
@@ -411,7 +414,10 @@ impl Machine for Coordinator {
             Input::Peer(from, P::LetMeGo { view }) => self.on_let_me_go(now, &from, view, out),
             Input::Note(Note::Members { members }) => self.on_members(now, members, out),
             Input::Note(Note::Version { version }) => self.upgrade.version = version,
-            Input::Upgrade { request, speakers } => self.on_upgrade(now, request, &speakers, out),
+            Input::Upgrade { request: None, speakers } => {
+                self.upgrade.founding = self.view.is_none() && self.behind(&speakers).is_empty()
+            }
+            Input::Upgrade { request: Some(request), speakers } => self.on_upgrade(now, request, &speakers, out),
             other => misrouted(&other),
         }
     }
@@ -423,7 +429,7 @@ impl Machine for Coordinator {
         let locks = if idle { self.queue.deadline() } else { None };
         let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
         let told = self.courses.deadline().filter(|_| self.may_log_timings());
-        let deadlines = [flight, locks, paced, told, self.campaign_until, self.leaving.deadline()];
+        let deadlines = [flight, locks, paced, told, self.campaign_until, self.leaving.again_at];
         deadlines.into_iter().flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
@@ -437,7 +443,9 @@ impl Machine for Coordinator {
             }
         }
         self.next(now, out);
-        self.retry_eviction(now, out);
+        if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) {
+            self.evict_leavers(now, out);
+        }
     }
 
     fn check(&self) {

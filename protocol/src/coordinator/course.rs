@@ -16,23 +16,18 @@ use crate::machine::{Effects, Note};
 /// Under load, a course waits for an idle moment for this multiple of its usual delay.
 const BUSY_WAITS: u64 = 10;
 
-/// The progress of the view that this node leads.
-#[derive(Clone, Debug)]
-struct Beginning {
-    view: ViewNumber,
-    led_at: Millis,
-    finished_at: Option<Millis>,
-    served_at: Option<Millis>,
-}
-
 /// Views whose courses are not committed yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Courses {
     /// The last decided view, its decision, and the start of the outage according to that decision.
     decision: Option<(ViewNumber, Decision, Millis)>,
     /// The send time of the batch that this primary's last view change interrupted.
-    interrupted: Option<(ViewNumber, Millis)>,
-    beginning: Option<Beginning>,
+    interrupted_at: Option<Millis>,
+    /// When this node began to lead the view, and when it had committed the inherited entries.
+    pub led_at: Millis,
+    pub finished_at: Millis,
+    /// The view and the start of its service. Its decision may still be on its way.
+    served: Option<(ViewNumber, Millis)>,
     waiting: Vec<Course>,
     /// When the courses may be logged, and when they must be.
     due_at: Option<(Millis, Millis)>,
@@ -48,29 +43,16 @@ impl Courses {
     }
 
     /// Ends the previous view. `sent_at` is the send time of the interrupted batch, if any.
-    pub fn view_changed(&mut self, view: ViewNumber, sent_at: Option<Millis>, now: Millis) {
+    pub fn view_changed(&mut self, sent_at: Option<Millis>) {
         self.close();
-        self.interrupted = sent_at.map(|at| (view, at.min(now)));
-    }
-
-    pub fn leads(&mut self, now: Millis, view: ViewNumber) {
-        self.beginning = Some(Beginning { view, led_at: now, finished_at: None, served_at: None });
-    }
-
-    /// the inherited entries are committed. The view entry follows.
-    pub fn log_finished(&mut self, now: Millis) {
-        if let Some(beginning) = &mut self.beginning {
-            beginning.finished_at = Some(now);
-        }
+        self.interrupted_at = sent_at;
     }
 
     /// Records the start of service. Returns the milliseconds since the view came into force.
-    pub fn serves(&mut self, now: Millis, wait_ms: u64) -> u64 {
-        let Some(beginning) = &mut self.beginning else { return 0 };
-        beginning.served_at = Some(now);
-        let led_at = beginning.led_at;
+    pub fn serves(&mut self, now: Millis, view: ViewNumber, wait_ms: u64) -> u64 {
+        self.served = Some((view, now));
         self.postpone(now, wait_ms);
-        now.since(led_at)
+        now.since(self.led_at)
     }
 
     fn postpone(&mut self, now: Millis, wait_ms: u64) {
@@ -79,24 +61,13 @@ impl Courses {
 
     /// Queues the course of the view that this node has led, if that view served.
     fn close(&mut self) {
-        let Some(beginning) = self.beginning.take() else { return };
-        let (Some(finished_at), Some(served_at)) = (beginning.finished_at, beginning.served_at) else { return };
-        let view = beginning.view;
+        let Some((view, served_at)) = self.served.take() else { return };
         let known = self.decision.take_if(|(of, ..)| *of == view);
-        let interrupted = self.interrupted.filter(|(of, _)| *of == view).map(|(_, at)| at);
-        let stall_ms = known.as_ref().map(|(_, _, since)| {
-            let since = interrupted.map_or(*since, |at| at.min(*since));
-            served_at.since(since)
-        });
-        let course = Course {
-            view,
-            decision: known.map(|(_, decision, _)| decision),
-            finish_ms: finished_at.since(beginning.led_at),
-            serve_ms: served_at.since(finished_at),
-            stall_ms,
-        };
+        let (decision, stalled_at) = known.map(|(_, decision, at)| (decision, at)).unzip();
+        let stall_ms = stalled_at.map(|at| served_at.since(at.min(self.interrupted_at.unwrap_or(at))));
+        let (finish_ms, serve_ms) = (self.finished_at.since(self.led_at), served_at.since(self.finished_at));
         if self.waiting.len() < LIST_MAX {
-            self.waiting.push(course);
+            self.waiting.push(Course { view, decision, finish_ms, serve_ms, stall_ms });
         }
     }
 
@@ -121,42 +92,31 @@ impl Courses {
 impl Coordinator {
     /// Sends the next batch. Sends the courses instead if no batch is ready, or if they are overdue.
     pub(super) fn send_next(&mut self, now: Now, out: &mut Effects) {
+        if !self.may_send() {
+            return; // Otherwise a decided but unanswered removal would be sent again.
+        }
         if self.leaving.is_waiting() {
-            // Without this check, a decided but unanswered removal would be sent again.
-            if self.may_send() {
-                self.form_removal(now, out);
-            }
-            return;
+            return self.form_removal(now, out);
         }
-        if self.upgrade.is_wanted() {
-            if self.may_send() {
-                self.form_upgrade(now, out);
-            }
-            return;
+        if self.upgrade.wanted {
+            return self.form_upgrade(now, out);
         }
-        let Some((idle, busy)) = self.courses.due_at else {
-            return self.form(now, out);
-        };
+        let Some((idle, busy)) = self.courses.due_at else { return self.form(now, out) };
         if now.elapsed < busy {
             self.form(now, out);
         }
         if idle <= now.elapsed && self.may_log_timings() {
-            self.log_timings(now, out);
+            self.courses.due_at = None;
+            self.courses.close();
+            if !self.courses.waiting.is_empty() {
+                self.lock_then_log(now, Batch::Courses(self.courses.waiting.clone()), out);
+            }
         }
     }
 
     /// Whether an entry may be sent that no client waits for.
     pub(super) fn may_log_timings(&self) -> bool {
         self.is_idle() && self.may_send()
-    }
-
-    fn log_timings(&mut self, now: Now, out: &mut Effects) {
-        self.courses.due_at = None;
-        self.courses.close();
-        if self.courses.waiting.is_empty() {
-            return;
-        }
-        self.lock_then_log(now, Batch::Courses(self.courses.waiting.clone()), out)
     }
 
     /// Requests the lock for an entry without client operations. The entry is sent once the lock is held.

@@ -1,7 +1,7 @@
 //! Becoming primary, staying primary across a view change, and stepping down (R-10, R-16, section 2).
 
 use super::{Coordinator, Flight, Phase, Stage};
-use crate::ids::{Attempt, Hash, Index, Millis, Now, Timestamp, ViewNumber};
+use crate::ids::{Attempt, Hash, Index, Millis, Now, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Note};
@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 impl Coordinator {
     /// If the new view names this node as primary, `Lead` follows. Otherwise this node stops leading.
-    pub(super) fn on_view_changed(&mut self, now: Now, view: Arc<View>, out: &mut Effects) {
+    pub(super) fn on_view_changed(&mut self, view: Arc<View>, out: &mut Effects) {
         let was = self.number();
         let names_me = view.is_primary(&self.me);
         let number = view.number;
@@ -22,7 +22,7 @@ impl Coordinator {
         }
         self.upgrade.founding &= number == ViewNumber(1);
         let interrupted = self.committing.iter().chain(&self.flight).find_map(|flight| flight.sent_at);
-        self.courses.view_changed(number, interrupted, now.elapsed);
+        self.courses.view_changed(interrupted);
         // Send nothing until `Lead` arrives: the attempts in flight belong to the old view.
         self.committing.iter_mut().chain(&mut self.flight).for_each(Flight::pause);
         self.leaving.view_changed();
@@ -33,30 +33,18 @@ impl Coordinator {
     }
 
     /// This node's entries stay its own if no other node was primary in between.
-    pub(super) fn on_lead(
-        &mut self,
-        now: Now,
-        view: &Arc<View>,
-        tail: Vec<Arc<Entry>>,
-        committed: (Index, Hash),
-        last_timestamp: Timestamp,
-        out: &mut Effects,
-    ) {
-        if self.view.as_ref() != Some(view) {
-            return;
-        }
-        let goes_on = self.led.take().is_some_and(|led| led.next() == view.number);
+    pub(super) fn on_lead(&mut self, now: Now, tail: Vec<Arc<Entry>>, committed: (Index, Hash), out: &mut Effects) {
+        let goes_on = self.led.take().is_some_and(|led| led.next() == self.number());
         if !goes_on {
             self.stop_leading(out);
+            self.keys_clock_base = None;
         }
-        self.keys_clock_base.take_if(|_| !goes_on);
-        self.courses.leads(now.elapsed, view.number);
+        self.courses.led_at = now.elapsed;
         self.phase = Phase::Recovering;
         self.attempt = Attempt(0);
         self.view_entry_done = false;
         self.sent.clear();
         self.end = committed;
-        self.last_timestamp = self.last_timestamp.max(last_timestamp);
         self.inherit(tail, committed, out);
         self.next(now, out);
     }
@@ -108,20 +96,26 @@ impl Coordinator {
     /// before it serves.
     pub(super) fn recover(&mut self, now: Now, out: &mut Effects) {
         if let Some(flight) = self.inherited.pop_front() {
-            return self.lock_then_send(now, flight, out);
+            // Strict two-phase locking: an inherited entry is sent once its locks are held.
+            if flight.entry_lock.is_none() || flight.lock_held {
+                return self.send_for_votes(now, flight, out);
+            }
+            self.flight = Some(flight);
+            return;
         }
         let Some(view) = self.view.clone() else { return };
         if !self.view_entry_done {
             self.view_entry_done = true;
-            self.courses.log_finished(now.elapsed);
+            self.courses.finished_at = now.elapsed;
             let entry = Entry::new(self.end.0.next(), self.end.1, Batch::View(view.as_ref().clone()));
             return self.send_for_votes(now, Flight::new(entry.into(), None), out);
         }
-        if self.upgrade.founding {
-            return self.begin_newest(now, out);
+        if std::mem::take(&mut self.upgrade.founding) {
+            self.upgrade.wanted = true; // No client may see the older version.
+            return self.form_upgrade(now, out);
         }
         self.phase = Phase::Serving;
-        let took_ms = self.courses.serves(now.elapsed, self.timing.resend_ms);
+        let took_ms = self.courses.serves(now.elapsed, view.number, self.timing.resend_ms);
         out.announce(format!("serves as primary of view {} ({took_ms} ms after it was in force)", view.number));
         out.tell(Note::Serving { view: view.number });
         self.answer_settled(out);
@@ -132,14 +126,6 @@ impl Coordinator {
         self.validate(out);
         self.send_next(now, out);
         self.evict_leavers(now, out);
-    }
-
-    /// Strict two-phase locking here too: an inherited entry is sent once its locks are held.
-    fn lock_then_send(&mut self, now: Now, flight: Flight, out: &mut Effects) {
-        if flight.entry_lock.is_none() || flight.lock_held {
-            return self.send_for_votes(now, flight, out);
-        }
-        self.flight = Some(flight);
     }
 
     /// answers the clients of decided batches once this primary's next view entry is committed.
@@ -194,17 +180,7 @@ impl Coordinator {
         self.phase = Phase::Idle;
     }
 
-    pub(super) fn on_campaign_failed(
-        &mut self,
-        now: Now,
-        view: ViewNumber,
-        no_quorum: bool,
-        reason: &str,
-        out: &mut Effects,
-    ) {
-        if view != self.number() || !self.is_leading() {
-            return;
-        }
+    pub(super) fn on_campaign_failed(&mut self, now: Now, no_quorum: bool, reason: &str, out: &mut Effects) {
         let is_own = self.campaign_until.take().is_some();
         if no_quorum {
             return self.step_down(reason, out);

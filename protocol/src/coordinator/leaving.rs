@@ -37,7 +37,7 @@ pub(super) struct Leaving {
     /// This node itself is drained.
     draining: bool,
     /// When to retry the view change for voters that have not left yet.
-    again_at: Option<Millis>,
+    pub again_at: Option<Millis>,
 }
 
 impl Leaving {
@@ -45,10 +45,6 @@ impl Leaving {
     pub fn view_changed(&mut self) {
         self.drained.clear();
         self.again_at = None;
-    }
-
-    pub fn deadline(&self) -> Option<Millis> {
-        self.again_at
     }
 
     /// Whether a removal waits to be sent.
@@ -114,7 +110,7 @@ impl Coordinator {
         match call {
             OperatorCall::Remove { voter } => self.on_remove(now, request, voter, out),
             OperatorCall::Drain { on } => self.on_drain(now, request, on, out),
-            OperatorCall::Upgrade => self.on_upgrade(now, Some(request), &KnownVersions::new(), out),
+            OperatorCall::Upgrade => self.on_upgrade(now, request, &KnownVersions::new(), out),
         }
     }
 
@@ -150,9 +146,7 @@ impl Coordinator {
                 _ if self.leaving.members.has_left(&voter) => OperatorAnswer::Removed,
                 // Since the request, the view has shrunk, or has lost a voter that no view entry ever listed.
                 Some(refusal) => OperatorAnswer::Refused(refusal),
-                None => {
-                    return self.lock_then_log(now, Batch::Remove(voter), out);
-                }
+                None => return self.lock_then_log(now, Batch::Remove(voter), out),
             };
             self.leaving.done(&voter, &answer, out);
         }
@@ -195,20 +189,14 @@ impl Coordinator {
 
     /// another replica is drained.
     pub(super) fn on_let_me_go(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {
-        if self.phase == Phase::Serving && self.view.as_ref().is_some_and(|known| !known.lists(from)) {
-            return self.tell_if_removed(from, out);
+        // a drained node outside the view does not ask to join, so it learns of its removal only here.
+        let is_outside = self.phase == Phase::Serving && self.view.as_ref().is_some_and(|known| !known.lists(from));
+        if is_outside && self.leaving.members.is_removed(from) {
+            return out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
         }
-        let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
-        match from.voter.node().filter(|_| known.is_some() && self.is_leading()) {
+        match self.voting_replica(from, view) {
             Some(id) if self.leaving.drained.insert(id) => self.evict_leavers(now, out),
             Some(_) | None => {} // Already leaving, or waiting until it can be spared.
-        }
-    }
-
-    /// a drained node outside the view does not ask to join, so it learns of its removal only here.
-    fn tell_if_removed(&self, from: &Peer, out: &mut Effects) {
-        if self.leaving.members.is_removed(from) {
-            out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
         }
     }
 
@@ -236,13 +224,6 @@ impl Coordinator {
         }
     }
 
-    /// Retries after the campaign has ended or failed.
-    pub(super) fn retry_eviction(&mut self, now: Now, out: &mut Effects) {
-        if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) {
-            self.evict_leavers(now, out)
-        }
-    }
-
     /// finishes the entries in flight, then requests the next view. `None` picks the highest other replica.
     pub(super) fn hand_over(&mut self, now: Now, to: Option<NodeId>, leaves: Option<Leave>, out: &mut Effects) {
         let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
@@ -257,8 +238,7 @@ impl Coordinator {
     }
 
     pub(super) fn on_take_over(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {
-        let known = self.view.as_ref().filter(|known| known.number == view && known.lists_replica(from));
-        if let Some(id) = known.and(from.voter.node()) {
+        if let Some(id) = self.voting_replica(from, view) {
             self.hand_over(now, Some(id), None, out);
         }
     }

@@ -12,7 +12,7 @@
 
 use crate::ids::{Millis, RequestId};
 use crate::lock::{LockOwner, Mode, Resource};
-use crate::machine::{Effects, Note};
+use crate::machine::{Effects, Limits, Note};
 use crate::operation::{ChannelName, IdempotencyKey, KeyOwner, Operation, Outcome};
 use crate::storage::Verdict;
 use std::collections::{BTreeMap, BTreeSet};
@@ -133,7 +133,7 @@ impl Queue {
 
     /// The next validation round and its operations, at most one batch. Only one round runs at a time, so rounds grow
     /// with the load.
-    pub fn next_validation(&mut self, ops_max: usize, bytes_max: usize) -> Option<(u64, Vec<Operation>)> {
+    pub fn next_validation(&mut self, limits: &Limits) -> Option<(u64, Vec<Operation>)> {
         if !self.is_serving || !self.validating.is_empty() || self.unvalidated.is_empty() {
             return None;
         }
@@ -141,9 +141,9 @@ impl Queue {
         let mut bytes = 0;
         let fits = |arrival: &&Arrival| {
             bytes += self.waiting.get(*arrival).map_or(0, |pending| pending.operation.action.weight());
-            bytes <= bytes_max
+            bytes <= limits.batch_bytes_max
         };
-        let count = self.unvalidated.iter().take(ops_max).take_while(fits).count().max(1);
+        let count = self.unvalidated.iter().take(limits.batch_ops_max).take_while(fits).count().max(1);
         self.validating = self.unvalidated.drain(..count).collect();
         let operations = self.validating.iter().filter_map(|arrival| self.waiting.get(arrival));
         Some((self.round, operations.map(Pending::as_written).collect()))
@@ -204,7 +204,7 @@ impl Queue {
     }
 
     /// Picks the next batch: granted operations in order of arrival, up to the limits, but at least one.
-    pub fn pick(&mut self, ops_max: usize, bytes_max: usize, until: Millis, out: &mut Effects) -> Clients {
+    pub fn pick(&mut self, limits: &Limits, until: Millis, out: &mut Effects) -> Clients {
         let granted = self.tickets.iter().filter(|(_, ticket)| ticket.granted);
         let granted = granted.flat_map(|(number, ticket)| {
             ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channel.clone())))
@@ -215,7 +215,7 @@ impl Queue {
         let mut bytes = 0;
         for (arrival, (number, channel)) in granted {
             bytes += self.waiting.get(&arrival).map_or(0, |pending| pending.operation.action.weight());
-            let full = own.operations.len() >= ops_max || bytes > bytes_max;
+            let full = own.operations.len() >= limits.batch_ops_max || bytes > limits.batch_bytes_max;
             if full && !own.operations.is_empty() {
                 break;
             }

@@ -59,8 +59,7 @@ impl Coordinator {
     /// The sender's id, if it is a replica of the view that this node leads.
     pub(super) fn voting_replica(&self, from: &Peer, view: ViewNumber) -> Option<NodeId> {
         let leads = |known: &&Arc<View>| self.is_leading() && known.number == view && known.lists_replica(from);
-        let known = self.view.as_ref().filter(leads)?;
-        from.voter.node().filter(|id| known.replicas.contains_key(id))
+        self.view.as_ref().filter(leads).and(from.voter.node())
     }
 
     pub(super) fn on_vote(&mut self, now: Now, from: NodeId, refusal: Option<Refusal>, out: &mut Effects) {
@@ -70,11 +69,20 @@ impl Coordinator {
             // The later view arrives in a separate message. A stale attempt answers a late copy, or else the vote times
             // out.
             Refusal::StaleView | Refusal::StaleAttempt => {}
-            Refusal::Accepted(_) => self.finish_next_view(now, Voter::Replica(from), out),
+            // finish the half-decided view, unless that was requested recently. No voter is left out.
+            Refusal::Accepted(_) if self.campaign_until.is_some() => {}
+            Refusal::Accepted(_) => {
+                self.ask_next_view(now, vec![Reason::Unfinished { voter: Voter::Replica(from) }], out)
+            }
             Refusal::Gap(end) => self.fill_gap(now, from, end, out),
-            Refusal::LockTimeout => self.on_lock_timeout(now, out),
+            // a primary aborts only its own batches. Any other entry may be committed, so it is sent again.
+            Refusal::LockTimeout | Refusal::Malformed if self.may_abort() => self.abort(now, out),
+            Refusal::LockTimeout => {
+                if let Some(flight) = &mut self.flight {
+                    flight.deadline = now.elapsed.plus(self.timing.vote_timeout_ms);
+                }
+            }
             Refusal::Storage => self.set_offline(now, &[from], Fault::Storage, out),
-            Refusal::Malformed if self.may_abort() => self.abort(now, out),
             Refusal::Malformed => self.set_offline(now, &[from], Fault::Malformed, out),
         }
     }
@@ -112,16 +120,6 @@ impl Coordinator {
 
     pub(super) fn may_abort(&self) -> bool {
         self.flight.as_ref().is_some_and(Flight::may_abort)
-    }
-
-    /// a primary aborts only its own batches. Any other entry may be committed already, so it is sent again.
-    fn on_lock_timeout(&mut self, now: Now, out: &mut Effects) {
-        if self.may_abort() {
-            return self.abort(now, out);
-        }
-        if let Some(flight) = &mut self.flight {
-            flight.deadline = now.elapsed.plus(self.timing.vote_timeout_ms);
-        }
     }
 
     fn abort(&mut self, now: Now, out: &mut Effects) {
@@ -271,15 +269,6 @@ impl Coordinator {
         }
         self.campaign_until = Some(now.elapsed.plus(self.timing.gather_timeout_ms));
         out.tell(Note::SetOffline { view: self.number(), reasons });
-    }
-
-    /// R-5 `accepted`: completes the decision of the next view, and leaves no voter out. Does nothing after a recent
-    /// request.
-    fn finish_next_view(&mut self, now: Now, voter: Voter, out: &mut Effects) {
-        match self.campaign_until {
-            Some(_) => {}
-            None => self.ask_next_view(now, vec![Reason::Unfinished { voter }], out),
-        }
     }
 
     pub(super) fn on_silent(&mut self, now: Now, view: ViewNumber, voter: Voter, ms: u64, out: &mut Effects) {

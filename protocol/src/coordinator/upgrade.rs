@@ -19,7 +19,7 @@ pub(super) struct Upgrade {
     /// The cluster version in the store.
     pub version: u16,
     /// The next version is to be logged, or is in flight.
-    wanted: bool,
+    pub wanted: bool,
     /// This node founds a cluster that begins with the newest version.
     pub founding: bool,
     waiting: Vec<RequestId>,
@@ -32,11 +32,6 @@ impl Default for Upgrade {
 }
 
 impl Upgrade {
-    /// Whether an entry waits to be sent, or to be acknowledged.
-    pub fn is_wanted(&self) -> bool {
-        self.wanted
-    }
-
     /// This node leads no more. It does not know what becomes of the entry, so its callers ask the next primary.
     pub fn give_up(&mut self, out: &mut Effects) {
         self.wanted = false;
@@ -55,7 +50,7 @@ impl Upgrade {
 impl Coordinator {
     /// The processes that do not know the next version, each with its own version. `None` means not heard from
     /// recently.
-    fn behind(&self, speakers: &KnownVersions) -> BTreeMap<String, Option<u16>> {
+    pub(super) fn behind(&self, speakers: &KnownVersions) -> BTreeMap<String, Option<u16>> {
         let members =
             self.leaving.members.iter().filter(|member| !member.removed).map(|member| member.peer.voter.clone());
         let listed = self.view.iter().flat_map(|view| view.voters()).map(|peer| peer.voter);
@@ -65,18 +60,8 @@ impl Coordinator {
         voters.chain(others).filter(|(_, known)| known.is_none_or(|known| known < NEWEST)).collect()
     }
 
-    /// Raises the version, or says why not. Without a request, this node is about to found a cluster.
-    pub(super) fn on_upgrade(
-        &mut self,
-        now: Now,
-        request: Option<RequestId>,
-        speakers: &KnownVersions,
-        out: &mut Effects,
-    ) {
-        let Some(request) = request else {
-            self.upgrade.founding = self.view.is_none() && self.behind(speakers).is_empty();
-            return;
-        };
+    /// Raises the version, or says why not.
+    pub(super) fn on_upgrade(&mut self, now: Now, request: RequestId, speakers: &KnownVersions, out: &mut Effects) {
         if self.phase != Phase::Serving {
             return out.answer(request, Answer::Failed(self.not_primary()));
         }
@@ -94,20 +79,12 @@ impl Coordinator {
         self.next(now, out);
     }
 
-    /// Logs the newest version right after a new cluster's view entry, so no client ever sees the older version.
-    pub(super) fn begin_newest(&mut self, now: Now, out: &mut Effects) {
-        self.upgrade.founding = false;
-        self.upgrade.wanted = true;
-        self.form_upgrade(now, out)
-    }
-
     /// Sends the entry, once its lock is held.
     pub(super) fn form_upgrade(&mut self, now: Now, out: &mut Effects) {
         if self.upgrade.version >= NEWEST {
             // An earlier primary's entry was in the log.
             self.upgrade.done(NEWEST, out);
-            self.next(now, out);
-            return;
+            return self.next(now, out);
         }
         self.lock_then_log(now, Batch::Upgrade(NEWEST), out)
     }
