@@ -149,7 +149,6 @@ impl Campaign {
         let Some(run) = &mut self.run else { return };
         let keep_own = matches!(stage, Stage::Promise | Stage::Accept);
         run.stage = stage;
-        run.stats.entered(now.elapsed, stage);
         run.yes.retain(|voter| keep_own && *voter == self.me.voter);
         run.answered = run.yes.clone();
         run.no.clear();
@@ -163,27 +162,22 @@ impl Campaign {
     /// Sends the stage's request to the voters that have not answered.
     fn ask(&self, view: &View, out: &mut Effects) {
         let Some(run) = &self.run else { return };
-        for peer in view.voters().filter(|peer| self.is_asked(run, &peer.voter)) {
-            if run.yes.contains(&peer.voter) || run.no.contains(&peer.voter) {
-                continue;
-            }
+        for peer in view.voters().filter(|peer| self.is_awaited(run, &peer.voter)) {
             let (view, ballot) = (view.number, run.ballot);
-            let peer_message = match (run.stage, &run.proposal) {
-                (Stage::Trial, _) => PeerMessage::Trial { view, campaign: run.campaign },
-                (Stage::PromiseSelf | Stage::Promise, _) => PeerMessage::Promise { view, ballot },
-                (Stage::AcceptSelf | Stage::Accept, Some(proposal)) => {
-                    PeerMessage::Accept { view, ballot, proposal: proposal.clone() }
-                }
-                (Stage::AcceptSelf | Stage::Accept, None) => return, // Cannot happen.
+            let peer_message = match run.proposal.clone() {
+                Some(proposal) => PeerMessage::Accept { view, ballot, proposal },
+                None if run.stage == Stage::Trial => PeerMessage::Trial { view, campaign: run.campaign },
+                None => PeerMessage::Promise { view, ballot },
             };
             out.send(&peer.address, peer_message);
         }
     }
 
-    /// Whether this stage asks the voter. This node's own vote must be durable first. A primary needs no permission to
-    /// begin, so its trial only fetches its own last ballot.
-    fn is_asked(&self, run: &Run, voter: &Voter) -> bool {
+    /// Whether this stage still needs the voter's answer. This node's own vote must be durable first. A primary needs no
+    /// permission to begin, so its trial only fetches its own last ballot.
+    fn is_awaited(&self, run: &Run, voter: &Voter) -> bool {
         match run.stage {
+            _ if run.yes.contains(voter) || run.no.contains(voter) => false,
             Stage::PromiseSelf | Stage::AcceptSelf => *voter == self.me.voter,
             Stage::Trial => *voter == self.me.voter || !self.goals.as_primary,
             Stage::Promise | Stage::Accept => true,
@@ -196,9 +190,7 @@ impl Campaign {
         let timed_out = run.deadline <= now.elapsed;
         let gathered = run.gather_until <= now.elapsed;
         let own = run.yes.contains(&self.me.voter);
-        let heard = |peer: &Peer| {
-            run.yes.contains(&peer.voter) || run.no.contains(&peer.voter) || !self.is_asked(run, &peer.voter)
-        };
+        let heard = |peer: &Peer| !self.is_awaited(run, &peer.voter);
         let all = view.voters().all(|peer| heard(&peer) || self.goals.offline.contains(&peer.voter));
         let quorum = view.is_quorum(&run.yes);
         match run.stage {
@@ -219,9 +211,9 @@ impl Campaign {
 
     fn ask_own_promise(&mut self, now: Now, view: &View, out: &mut Effects) {
         self.round = self.round.saturating_add(1);
-        let round = self.round;
         if let Some(run) = &mut self.run {
-            run.ballot.round = round;
+            run.ballot.round = self.round;
+            run.stats.trial_won_at = now.elapsed;
         }
         self.enter(now, view, Stage::PromiseSelf, out)
     }
@@ -237,7 +229,7 @@ impl Campaign {
         {
             return self.fail(view, false, "a witness is listed only when all voters answer", out); // It asks again.
         }
-        run.stats.gathered(&run.yes);
+        (run.stats.promised, run.stats.gathered_at) = (run.yes.clone(), now.elapsed);
         let cause = self.goals.cause(view, &self.me, &run.yes, &run.stats.seen);
         let Some(proposal) = accepted.or_else(|| self.goals.proposal(view, &self.me, &run.yes, cause)) else {
             return self.fail(view, false, "the intended primary did not answer", out);
@@ -251,9 +243,7 @@ impl Campaign {
         let Some(mut run) = self.run.take() else { return };
         let Some(next) = run.proposal.take() else { return };
         assert!(view.is_quorum(&run.yes), "only a quorum decides a view (R-14)");
-        let closed = run.stats.close(now.elapsed, &self.goals, view, (run.ballot, &run.yes));
-        let decision = closed.decision();
-        self.decided = Some(closed);
+        let decision = &self.decided.insert(run.close(now.elapsed, self.goals.since, view)).decision;
         out.tell(Note::Learnt { view: next.clone() });
         let concerned: BTreeSet<Peer> = view.voters().chain(next.voters()).chain(self.goals.newcomers()).collect();
         for peer in concerned.iter().filter(|peer| peer.address != self.me.address) {
@@ -264,8 +254,7 @@ impl Campaign {
 
     fn give_up(&mut self, view: &View, out: &mut Effects) {
         let Some(run) = &self.run else { return };
-        let mut reached = run.answered.clone();
-        reached.extend(run.yes.iter().cloned());
+        let reached = &run.answered | &run.yes;
         let no_quorum = run.is_unfit || !view.is_quorum(&reached) || run.stage == Stage::Accept;
         let silent: Vec<String> =
             view.voters().filter(|p| !reached.contains(&p.voter)).map(|p| p.voter.to_string()).collect();
@@ -281,8 +270,7 @@ impl Campaign {
         self.run = None;
         self.outbid_tries = 0;
         self.retry_at = None;
-        let joiner = std::mem::take(&mut self.goals).into_replica();
-        if let Some(peer) = joiner {
+        if let Some(peer) = std::mem::take(&mut self.goals).replica {
             out.tell(Note::AddFailed { view: view.number, peer });
         }
         out.tell(Note::CampaignFailed { view: view.number, no_quorum, reason: reason.to_owned() });
@@ -304,11 +292,8 @@ impl Campaign {
 
     /// a primary that stepped down drops its goals, and campaigns like any other replica.
     fn on_not_serving(&mut self, view: ViewNumber, can_lead: bool, out: &mut Effects) {
-        match self.view_if_replica(view) {
-            Some(view) if self.goals.as_primary && !can_lead => {
-                self.fail(&view, false, "its primary has stepped down", out)
-            }
-            Some(_) | None => {}
+        if let Some(view) = self.view_if_replica(view).filter(|_| self.goals.as_primary && !can_lead) {
+            self.fail(&view, false, "its primary has stepped down", out)
         }
     }
 
@@ -319,7 +304,7 @@ impl Campaign {
         }
         self.view = Some(view.clone());
         self.run = None;
-        if let Some(closed) = self.decided.take().filter(|closed| closed.view == view.number) {
+        if let Some(closed) = self.decided.take().filter(|closed| closed.previous.number.next() == view.number) {
             out.tell(Note::Decided { view: view.number, decision: closed.when_in_force(now.elapsed) });
         }
         self.round = 0;
@@ -359,10 +344,9 @@ impl Machine for Campaign {
             }
             Input::Note(Note::AddWitness { view, peer }) => {
                 let Some(known) = self.view_if_replica(view) else { return };
-                if !self.goals.add_witness(now, &known, peer) {
-                    return;
+                if self.goals.add_witness(now, &known, peer) {
+                    self.pursue(now, out)
                 }
-                self.pursue(now, out)
             }
             Input::Note(Note::HandOverNow { view, to, leaves, since }) => {
                 let Some(known) = self.view_if_replica(view) else { return };
@@ -395,10 +379,7 @@ impl Machine for Campaign {
                 return;
             }
         }
-        let Some(run) = &mut self.run else { return };
-        if run.resend_at > now.elapsed {
-            return;
-        }
+        let Some(run) = self.run.as_mut().filter(|run| run.resend_at <= now.elapsed) else { return };
         run.resend_at = now.elapsed.plus((self.timing.gather_timeout_ms / 3).max(1));
         if run.stage != Stage::Trial {
             run.no.clear(); // An unreachable voter may be back.

@@ -59,17 +59,6 @@ pub enum Leave {
     Drained,
 }
 
-impl Leave {
-    /// The machine-readable name.
-    fn kind(self) -> &'static str {
-        match self {
-            Self::Stops => "stopped",
-            Self::Removed => "removed",
-            Self::Drained => "drained",
-        }
-    }
-}
-
 impl fmt::Display for Leave {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
@@ -133,7 +122,11 @@ impl Reason {
             Self::SetOffline { .. } => "set_offline",
             Self::NodeJoined { .. } => "node_joined",
             Self::WitnessJoined { .. } => "witness_joined",
-            Self::HandedOver { leaves: Some(why), .. } | Self::Left { why, .. } => why.kind(),
+            Self::HandedOver { leaves: Some(why), .. } | Self::Left { why, .. } => match why {
+                Leave::Stops => "stopped",
+                Leave::Removed => "removed",
+                Leave::Drained => "drained",
+            },
             Self::HandedOver { leaves: None, .. } => "took_over",
             Self::Unfinished { .. } => "unfinished",
             Self::Restored { .. } => "restored",
@@ -174,9 +167,7 @@ impl Cause {
     fn tell(&self, reason: &Reason) -> String {
         match reason {
             Reason::Founded => format!("node {} founded the cluster", self.asked_by),
-            Reason::Recovered { from, .. } => {
-                format!("an operator recovered node {} from view {from}", self.asked_by)
-            }
+            Reason::Recovered { from, .. } => format!("an operator recovered node {} from view {from}", self.asked_by),
             Reason::Restored { backup, .. } => {
                 format!("an operator restored the backup of {} on node {}", minute(*backup), self.asked_by)
             }
@@ -206,7 +197,7 @@ impl Cause {
         }
         let told = kinds.iter().map(|kind| {
             let seers = self.seen.iter().filter(|(_, sign)| kind.is_like(sign)).map(|(voter, _)| short(voter));
-            format!("{kind}, seen by {}", seers.collect::<Vec<_>>().join(", "))
+            format!("{kind}, seen by {}", list(seers))
         });
         format!("node {primary} {} ({})", first.verb(), told.collect::<Vec<_>>().join("; "))
     }

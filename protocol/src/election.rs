@@ -22,24 +22,16 @@ use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
+    /// No election runs.
     Idle,
     /// higher replicas were asked. Those in `waiting` have not answered.
-    Asking {
-        waiting: BTreeSet<NodeId>,
-        until: Millis,
-    },
+    Asking { waiting: BTreeSet<NodeId>, until: Millis },
     /// a higher replica is alive and can lead.
-    AwaitingVictory {
-        until: Millis,
-    },
+    AwaitingVictory { until: Millis },
     /// This node stands. The timeout only guards against a campaign that never reports.
-    Campaigning {
-        until: Millis,
-    },
+    Campaigning { until: Millis },
     /// a random wait after a campaign that failed.
-    BackingOff {
-        until: Millis,
-    },
+    BackingOff { until: Millis },
 }
 
 impl Phase {
@@ -110,10 +102,8 @@ impl Election {
         if higher.is_empty() {
             return self.campaign(now, out);
         }
-        for id in &higher {
-            if let Some(seat) = view.replicas.get(id) {
-                out.send(&seat.address, PeerMessage::Election { view: view.as_ref().clone() });
-            }
+        for (_, seat) in view.replicas.iter().filter(|(id, _)| higher.contains(id)) {
+            out.send(&seat.address, PeerMessage::Election { view: view.as_ref().clone() });
         }
         let until = now.elapsed.plus(self.timing.election_answer_timeout_ms);
         self.phase = Phase::Asking { waiting: higher, until };
@@ -154,14 +144,9 @@ impl Election {
         self.suspected = Some(suspicion);
         if now.elapsed < self.cannot_lead_until {
             self.phase = Phase::BackingOff { until: self.cannot_lead_until };
-            return;
-        }
-        match self.phase {
-            Phase::Idle | Phase::BackingOff { .. } => {
-                self.failures = 0;
-                self.begin(now, out)
-            }
-            Phase::Asking { .. } | Phase::AwaitingVictory { .. } | Phase::Campaigning { .. } => {}
+        } else if let Phase::Idle | Phase::BackingOff { .. } = self.phase {
+            self.failures = 0;
+            self.begin(now, out)
         }
     }
 

@@ -5,7 +5,7 @@
 //! Not here: moving to the next stage (`campaign.rs`).
 
 use super::{Campaign, Run, Stage};
-use crate::ids::{Address, Now, Peer, ViewNumber};
+use crate::ids::{Address, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effects, Input, misrouted};
 use crate::message::{BallotAnswer, PeerMessage};
 
@@ -59,12 +59,9 @@ impl Campaign {
     /// Counts an unreachable voter as a no. Its answer to an earlier request may still arrive.
     pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         let (Some(view), Some(run)) = (&self.view, &mut self.run) else { return };
-        match view.voter_at(address) {
-            Some(voter) if voter != self.me.voter && !run.yes.contains(&voter) => {
-                run.no.insert(voter);
-                self.advance(now, out)
-            }
-            Some(_) | None => {}
-        }
+        let is_awaited = |voter: &Voter| *voter != self.me.voter && !run.yes.contains(voter);
+        let Some(voter) = view.voter_at(address).filter(is_awaited) else { return };
+        run.no.insert(voter);
+        self.advance(now, out)
     }
 }

@@ -12,7 +12,7 @@ pub(super) struct Goals {
     pub as_primary: bool,
     /// Left out even if they promise.
     pub offline: BTreeSet<Voter>,
-    replica: Option<Peer>,
+    pub replica: Option<Peer>,
     witnesses: BTreeMap<WitnessName, Peer>,
     primary: Option<NodeId>,
     /// This node leaves the view with its last act as primary.
@@ -20,7 +20,7 @@ pub(super) struct Goals {
     reasons: Vec<Reason>,
     /// This node's own observation of the lost primary.
     sign: Option<Sign>,
-    since: Option<Since>,
+    pub since: Option<Since>,
 }
 
 /// Since when the next view is wanted.
@@ -69,18 +69,11 @@ impl Goals {
         self.since.get_or_insert(Since::at(now))
     }
 
-    pub fn since(&self) -> Option<Since> {
-        self.since
-    }
-
     ///
     pub fn set_offline(&mut self, now: Now, reasons: Vec<Reason>) {
         for reason in reasons {
-            let voter = match &reason {
-                Reason::SetOffline { voter, .. } | Reason::Left { voter, .. } => Some(voter.clone()),
-                _ => None, // No voter is left out. The campaign only finishes a half-decided view.
-            };
-            let _ = self.as_primary(now, reason);
+            let voter = left_out(&reason).cloned();
+            self.as_primary(now, reason);
             self.offline.extend(voter);
         }
     }
@@ -93,11 +86,6 @@ impl Goals {
         self.replica = Some(peer);
     }
 
-    /// The replica that was to be added, if one was.
-    pub fn into_replica(self) -> Option<Peer> {
-        self.replica
-    }
-
     /// returns true if the witness is a new goal and the view has room for it.
     pub fn add_witness(&mut self, now: Now, view: &View, peer: Peer) -> bool {
         let Voter::Witness(name) = &peer.voter else { return false };
@@ -105,7 +93,7 @@ impl Goals {
         if !room || view.witnesses.contains_key(name) || self.witnesses.contains_key(name) {
             return false;
         }
-        let _ = self.as_primary(now, Reason::WitnessJoined { name: name.clone() });
+        self.as_primary(now, Reason::WitnessJoined { name: name.clone() });
         self.witnesses.insert(name.clone(), peer);
         true
     }
@@ -166,11 +154,9 @@ impl Goals {
         let at = self.since.map_or(Timestamp(0), |since| since.noticed.wall);
         let asked_by = me.voter.node().unwrap_or(view.primary);
         let mut cause = Cause::new(at, asked_by, self.reasons.clone());
-        let is_lost = |voter: &Voter| {
-            let lost = |reason: &Reason| matches!(reason, Reason::PrimaryLost { primary } if Voter::Replica(*primary) == *voter);
-            self.reasons.iter().any(lost)
-        };
-        if is_lost(&Voter::Replica(view.primary)) {
+        let was_lost = |primary| self.reasons.contains(&Reason::PrimaryLost { primary });
+        let is_lost = |voter: &Voter| voter.node().is_some_and(was_lost);
+        if was_lost(view.primary) {
             let mut seen = seen.clone();
             seen.extend(self.sign.map(|sign| (me.voter.clone(), sign)));
             cause.seen = seen.into_iter().take(LIST_MAX).collect();
@@ -182,27 +168,15 @@ impl Goals {
     }
 
     /// Keeps the goals that continue in a new view, and returns whether any remain. Only a primary's goals continue. A
-    /// join counts only in the view of its lock, and the coordinator repeats a hand-over itself.
+    /// join counts only in the view of its lock, and hand-overs and witnesses are requested again.
     pub fn carry_over(&mut self, now: Now, view: &View, me: &Peer) -> bool {
-        if !self.as_primary || !view.is_primary(me) {
-            *self = Self::default();
+        let Self { as_primary, mut offline, mut reasons, .. } = std::mem::take(self);
+        offline.retain(|voter| view.seat(voter).is_some());
+        if !as_primary || !view.is_primary(me) || offline.is_empty() {
             return false;
         }
-        self.replica = None;
-        self.primary = None;
-        self.leaves = false;
-        self.witnesses.clear(); // They ask again.
-        self.offline.retain(|voter| view.seat(voter).is_some());
-        if self.offline.is_empty() {
-            *self = Self::default();
-            return false;
-        }
-        let offline = &self.offline;
-        self.reasons.retain(|reason| match reason {
-            Reason::SetOffline { voter, .. } | Reason::Left { voter, .. } => offline.contains(voter),
-            _ => false, // Achieved, or repeated by another machine.
-        });
-        self.since = Some(Since::at(now));
+        reasons.retain(|reason| left_out(reason).is_some_and(|voter| offline.contains(voter)));
+        *self = Self { as_primary, offline, reasons, since: Some(Since::at(now)), ..Self::default() };
         true
     }
 }
@@ -213,4 +187,8 @@ fn is_about_same(known: &Reason, reason: &Reason) -> bool {
         (Reason::SetOffline { voter: known, .. }, Reason::SetOffline { voter, .. }) => known == voter,
         _ => known == reason,
     }
+}
+
+fn left_out(reason: &Reason) -> Option<&Voter> {
+    if let Reason::SetOffline { voter, .. } | Reason::Left { voter, .. } = reason { Some(voter) } else { None }
 }
