@@ -89,25 +89,15 @@ impl Bootstrap {
     }
 
     /// The replica machine gets the answer's view separately. Here a view only prevents founding.
-    fn on_answer(
-        &mut self,
-        now: Now,
-        from: Peer,
-        round: u64,
-        seeds: Vec<Address>,
-        knows_view: bool,
-        out: &mut Effects,
-    ) {
-        if !self.is_asking() || from.address == self.setup.me.address || !self.seeds.contains(&from.address) {
+    fn on_answer(&mut self, now: Now, seed: Address, answer: SeedAnswer, out: &mut Effects) {
+        if !self.is_asking() || !self.other_seeds().any(|other| *other == seed) {
             return;
         }
-        let first = self.answers.get(&from.address).map_or(self.rounds.0, |answer| answer.round);
-        if round < first || round > self.rounds.1 {
+        let first = self.answers.get(&seed).map_or(self.rounds.0, |known| known.round);
+        if answer.round < first || answer.round > self.rounds.1 {
             return;
         }
-        let seeds = seeds.into_iter().collect();
-        let answer = SeedAnswer { voter: from.voter, seeds, knows_view, round, at: now.elapsed };
-        self.answers.insert(from.address, answer);
+        self.answers.insert(seed, answer);
         self.judge(now, out)
     }
 
@@ -229,7 +219,9 @@ impl Machine for Bootstrap {
         match input {
             Input::Peer(from, P::Hello { round, seeds: _ }) => self.on_hello(&from, round, out),
             Input::Peer(from, P::HelloAnswer { round, seeds, view }) => {
-                self.on_answer(now, from, round, seeds, view.is_some(), out)
+                let (seeds, knows_view) = (seeds.into_iter().collect(), view.is_some());
+                let answer = SeedAnswer { voter: from.voter, seeds, knows_view, round, at: now.elapsed };
+                self.on_answer(now, from.address, answer, out)
             }
             Input::Note(Note::ViewChanged { view }) => {
                 if self.view.as_ref().is_none_or(|known| known.number < view.number) {

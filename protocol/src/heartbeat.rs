@@ -163,35 +163,9 @@ impl Heartbeats {
         now.elapsed >= self.answered_at.plus(self.timing.heartbeat_timeout_ms)
     }
 
-    /// A heartbeat that reports missing answers does not count. Its sender cannot vote, but would stay listed for ever.
-    fn on_heartbeat(
-        &mut self,
-        now: Now,
-        from: &Peer,
-        (view, beat): (ViewNumber, u64),
-        is_answered: bool,
-        status: PeerStatus,
-        out: &mut Effects,
-    ) {
-        let Some(known) = &self.view else { return };
-        if known.number == view && known.lists(from) && is_answered {
-            self.heard.insert(from.voter.clone(), PeerStatus { heard_at: now.elapsed, ..status });
-        }
-        let serving = self.leading.then_some(self.committed);
-        out.send(&from.address, PeerMessage::HeartbeatAnswer { view: known.number, beat, serving });
-    }
-
-    fn on_answer(
-        &mut self,
-        now: Now,
-        from: &Peer,
-        view: ViewNumber,
-        beat: u64,
-        serving: Option<(Index, Hash)>,
-        out: &mut Effects,
-    ) {
-        let known = self.view.as_ref().filter(|known| known.number == view && known.is_primary(from));
-        let Some(is_listed) = known.map(|known| known.lists(&self.me)) else { return };
+    fn on_answer(&mut self, now: Now, from: &Peer, beat: u64, serving: Option<(Index, Hash)>, out: &mut Effects) {
+        let Some(known) = self.view.as_ref().filter(|known| known.is_primary(from)) else { return };
+        let (view, is_listed) = (known.number, known.lists(&self.me));
         if beat > self.beats || self.leading {
             return;
         }
@@ -268,9 +242,7 @@ impl Heartbeats {
             if self.serving == Some(view.number) {
                 out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
             }
-            return;
-        }
-        if from.voter.node().is_none() && view.seat(&from.voter).is_none() {
+        } else if from.voter.node().is_none() && view.seat(&from.voter).is_none() {
             out.tell(Note::AddWitness { view: view.number, peer: from.clone() });
         }
     }
@@ -338,11 +310,18 @@ impl Machine for Heartbeats {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Peer(from, P::Heartbeat { view, beat, log_end, commit_index, hash: _, is_answered }) => {
-                let status = PeerStatus { log_end, commit_index, heard_at: now.elapsed };
-                self.on_heartbeat(now, &from, (view, beat), is_answered, status, out)
+                let Some(known) = &self.view else { return };
+                // A sender that gets no answers counts as silent. It cannot vote, but would stay listed for ever.
+                if known.number == view && known.lists(&from) && is_answered {
+                    self.heard.insert(from.voter, PeerStatus { log_end, commit_index, heard_at: now.elapsed });
+                }
+                let serving = self.leading.then_some(self.committed);
+                out.send(&from.address, PeerMessage::HeartbeatAnswer { view: known.number, beat, serving });
             }
             Input::Peer(from, P::HeartbeatAnswer { view, beat, serving }) => {
-                self.on_answer(now, &from, view, beat, serving, out)
+                if self.view.as_ref().is_some_and(|known| known.number == view) {
+                    self.on_answer(now, &from, beat, serving, out);
+                }
             }
             Input::WatchEnded { address } => self.on_lost(now, &address, true, out),
             Input::Unreachable { address } => self.on_lost(now, &address, false, out),
@@ -381,8 +360,7 @@ impl Machine for Heartbeats {
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         self.extend_grace(now);
         self.report_silent(now, out);
-        let listed = self.view.as_ref().is_some_and(|view| view.lists(&self.me));
-        if listed && !self.leading && self.is_unanswered(now) && now.elapsed >= self.grace_until {
+        if !self.leading && self.suspects_at().is_some_and(|at| at <= now.elapsed) {
             let ms = now.elapsed.since(self.answered_at);
             self.suspect(now, Sign::Silent { ms }, out);
         }

@@ -108,17 +108,12 @@ impl Reads {
         Answer::Failed(OperationError::NotPrimary { view, primary })
     }
 
-    fn refusal(&self) -> Option<Answer> {
-        if self.serving_view().is_none() {
-            return Some(self.not_primary());
-        }
-        let is_full = self.reads.len() >= self.setup.limits.queue_ops_max;
-        is_full.then_some(Answer::Failed(OperationError::Overloaded))
-    }
-
     fn on_read(&mut self, now: Now, request: RequestId, query: Query, out: &mut Effects) {
-        if let Some(answer) = self.refusal() {
-            return out.answer(request, answer);
+        if self.serving_view().is_none() {
+            return out.answer(request, self.not_primary());
+        }
+        if self.reads.len() >= self.setup.limits.queue_ops_max {
+            return out.answer(request, Answer::Failed(OperationError::Overloaded));
         }
         if let Query::Message { id } | Query::Replies { id, .. } = query.split().1 {
             let id = *id;
@@ -140,18 +135,11 @@ impl Reads {
         out.tell(Note::Acquire { owner: LockOwner::Read(request), locks });
     }
 
-    fn on_located(&mut self, now: Now, request: RequestId, channel: Option<ChannelName>, out: &mut Effects) {
-        let Some(Read { stage: Stage::Locating(query), .. }) = self.reads.get(&request) else { return };
-        let query = query.clone();
-        self.lock(now, request, query, channel, out);
-    }
-
     fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
         let LockOwner::Read(request) = owner else { return };
         match self.reads.get(&request) {
             Some(Read { stage: Stage::Locking(query), .. }) => {
-                let stage = Stage::Query(query.clone());
-                self.confirm(now, request, stage, out);
+                self.confirm(now, request, Stage::Query(query.clone()), out)
             }
             Some(_) => {}                              // A repeated grant.
             None => out.tell(Note::Release { owner }), // It was given up meanwhile.
@@ -218,26 +206,25 @@ impl Reads {
         &mut self,
         now: Now,
         from: &Peer,
-        view: ViewNumber,
-        number: u64,
+        asked: (ViewNumber, u64),
         no: Option<Refusal>,
         out: &mut Effects,
     ) {
-        let Some(current) = self.serving_view().filter(|current| current.number == view).cloned() else {
+        let (Some(view), Some(round)) = (self.serving_view().cloned(), &mut self.round) else { return };
+        if asked != (view.number, round.number) || !view.lists(from) {
             return;
-        };
-        let Some(round) = self.round.as_mut().filter(|round| round.number == number && current.lists(from)) else {
-            return;
-        };
+        }
         round.answered.insert(from.voter.clone());
         let are_others_needed = no.is_some() && round.asked.take().is_some();
         // After `StaleView`, the later view arrives in a separate message.
         if no.is_none() {
             round.yes.insert(from.voter.clone());
-        } else if let Some(Refusal::Accepted(_)) = no {
-            self.on_half_decided(now, view, &from.voter, out);
         }
-        if self.is_confirmed(&current) {
+        let is_confirmed = round.yes.contains(&self.setup.me.voter) && view.is_quorum(&round.yes);
+        if let Some(Refusal::Accepted(_)) = no {
+            self.on_half_decided(now, view.number, &from.voter, out);
+        }
+        if is_confirmed {
             self.finish_round(now, out);
         } else if are_others_needed {
             self.ask(now, out);
@@ -251,11 +238,6 @@ impl Reads {
         // Again after a while: the campaign may have been outbid.
         self.finish_requested = Some((view, now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
         out.tell(Note::SetOffline { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
-    }
-
-    fn is_confirmed(&self, view: &View) -> bool {
-        let yes = self.round.as_ref().map(|round| &round.yes);
-        yes.is_some_and(|yes| yes.contains(&self.setup.me.voter) && view.is_quorum(yes))
     }
 
     fn finish_round(&mut self, now: Now, out: &mut Effects) {
@@ -281,19 +263,13 @@ impl Reads {
         }
     }
 
-    fn on_queried(
-        &mut self,
-        request: RequestId,
-        found: Result<Found, OperationError>,
-        index: Index,
-        out: &mut Effects,
-    ) {
+    fn on_queried(&mut self, request: RequestId, found: Result<Found, OperationError>, at: Index, out: &mut Effects) {
         let (Some(view), Some(Read { stage: Stage::Reading, .. })) = (self.serving, self.reads.get(&request)) else {
             return;
         };
         self.take(request);
         out.tell(Note::Release { owner: LockOwner::Read(request) });
-        let receipt = Receipt { view, index, copies: 0 };
+        let receipt = Receipt { view, index: at, copies: 0 };
         out.answer(request, found.map_or_else(Answer::Failed, |found| Answer::Read(found, receipt)));
     }
 
@@ -303,12 +279,6 @@ impl Reads {
         }
         self.view = Some(view);
         self.fail_all(out)
-    }
-
-    fn on_not_serving(&mut self, view: ViewNumber, out: &mut Effects) {
-        if self.serving == Some(view) {
-            self.fail_all(out)
-        }
     }
 
     fn fail_all(&mut self, out: &mut Effects) {
@@ -384,8 +354,7 @@ fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
         | Query::Stars { channel, .. }
         | Query::Members { channel, .. }
         | Query::Channel { channel } => Some(channel.clone()),
-        Query::Message { .. } | Query::Replies { .. } if located.is_some() => located,
-        Query::Message { .. } | Query::Replies { .. } => return vec![(Resource::Store, Mode::IntentShared)],
+        Query::Message { .. } | Query::Replies { .. } => located,
         Query::StarsOf { .. }
         | Query::Search { .. }
         | Query::Access
@@ -397,15 +366,12 @@ fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
         | Query::File(_)
         | Query::FilePart(..)
         | Query::Expired(_)
-        | Query::Audit { .. } => return vec![(Resource::Store, Mode::IntentShared)],
-        Query::Channels { .. } | Query::By(..) => None,
+        | Query::Audit { .. } => None,
+        Query::Channels { .. } | Query::By(..) => return vec![(Resource::Store, Mode::Shared)],
     };
-    match channel {
-        Some(channel) if channel.is_private() => vec![(Resource::Store, Mode::IntentShared)],
-        Some(channel) => {
-            vec![(Resource::Store, Mode::IntentShared), (Resource::Channel(channel), Mode::Shared)]
-        }
-        None => vec![(Resource::Store, Mode::Shared)],
+    match channel.filter(|channel| !channel.is_private()) {
+        Some(channel) => vec![(Resource::Store, Mode::IntentShared), (Resource::Channel(channel), Mode::Shared)],
+        None => vec![(Resource::Store, Mode::IntentShared)],
     }
 }
 
@@ -413,10 +379,14 @@ impl Machine for Reads {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Read { request, query } => self.on_read(now, request, query, out),
-            Input::Storage(StorageEvent::Located { request, channel }) => self.on_located(now, request, channel, out),
+            Input::Storage(StorageEvent::Located { request, channel }) => {
+                if let Some(Read { stage: Stage::Locating(query), .. }) = self.reads.get(&request) {
+                    self.lock(now, request, query.clone(), channel, out);
+                }
+            }
             Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
             Input::Peer(from, P::Confirmed { view, round, refusal }) => {
-                self.on_confirmed(now, &from, view, round, refusal, out)
+                self.on_confirmed(now, &from, (view, round), refusal, out)
             }
             Input::Storage(StorageEvent::Queried { request, found, index }) => {
                 self.on_queried(request, found, index, out)
@@ -427,7 +397,8 @@ impl Machine for Reads {
                     self.serving = Some(view);
                 }
             }
-            Input::Note(Note::NotServing { view, .. }) => self.on_not_serving(view, out),
+            Input::Note(Note::NotServing { view, .. }) if self.serving == Some(view) => self.fail_all(out),
+            Input::Note(Note::NotServing { .. }) => {}
             Input::Note(Note::AnswerWhenConfirmed { request, answer }) => {
                 self.on_answer_when_confirmed(now, request, answer, out)
             }

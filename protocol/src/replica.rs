@@ -18,7 +18,7 @@ mod tests;
 mod voting;
 
 use crate::change::Sign;
-use crate::ids::{Address, Attempt, Ballot, Index, Millis, Now, Peer, SessionId, ViewNumber, WriteId};
+use crate::ids::{Address, Ballot, Millis, Now, Peer, SessionId, ViewNumber, WriteId};
 use crate::log::Entry;
 use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
 use crate::member::Members;
@@ -42,7 +42,7 @@ enum AfterWrite {
     /// A ballot is answered.
     Reply { to: Address, view: ViewNumber, message: PeerMessage },
     /// A vote is cast, if the slot still holds what was written.
-    Vote { to: Address, view: ViewNumber, attempt: Attempt, index: Index },
+    Vote(Prepare),
 }
 
 #[derive(Clone, Debug)]
@@ -106,10 +106,6 @@ impl Replica {
         self.view.as_ref().map_or(ViewNumber(0), |view| view.number)
     }
 
-    fn leads(&self, view: &View) -> bool {
-        view.is_primary(&self.me)
-    }
-
     fn write_vote(&mut self, vote: VoteRecord, after: AfterWrite, out: &mut Effects) {
         let write = self.remember_write(after);
         out.storage(StorageRequest::WriteVote { write, vote })
@@ -163,7 +159,7 @@ impl Replica {
         }
         out.tell(Note::ViewChanged { view: view.clone() });
         self.reset_locks(&view, out);
-        if self.leads(&view) {
+        if view.is_primary(&self.me) {
             out.tell(Note::Lead {
                 view,
                 tail: self.slots.tail().map(|slot| slot.entry.clone()).collect(),
@@ -171,11 +167,6 @@ impl Replica {
                 last_timestamp: self.slots.last_timestamp,
             });
         }
-        self.replay(now, out);
-    }
-
-    /// Handles the messages that arrived before their view.
-    fn replay(&mut self, now: Now, out: &mut Effects) {
         for input in std::mem::take(&mut self.deferred) {
             self.on_input(now, input, out);
         }
@@ -198,9 +189,7 @@ impl Replica {
     fn on_heard(&self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
         let adopting = self.adopting.as_ref().map_or(ViewNumber(0), |view| view.number);
         match &self.view {
-            Some(view) if theirs < view.number => {
-                out.send(&from.address, PeerMessage::ViewIs { view: view.as_ref().clone() })
-            }
+            Some(view) if theirs < view.number => self.on_ask_view(from, out),
             Some(_) if theirs > self.number() && theirs > adopting => out.send(&from.address, PeerMessage::AskView),
             Some(_) | None => {}
         }
@@ -216,7 +205,7 @@ impl Replica {
         match self.writes.remove(&write) {
             Some(AfterWrite::Adopt(view)) => self.adopt(now, view, out),
             Some(AfterWrite::Reply { to, view, message }) if view == self.number() => out.send(&to, message),
-            Some(AfterWrite::Vote { to, view, attempt, index }) => self.on_logged(&to, view, attempt, index, out),
+            Some(AfterWrite::Vote(prepare)) => self.on_logged(&prepare, out),
             Some(AfterWrite::Reply { .. }) | None => {}
         }
     }
@@ -238,7 +227,7 @@ impl Replica {
         out.tell(Note::ViewChanged { view: view.clone() });
         self.log_position(out);
         self.reset_locks(&view, out);
-        if self.leads(&view) {
+        if view.is_primary(&self.me) {
             out.tell(Note::NotServing { view: view.number, can_lead: true });
         }
     }
@@ -269,7 +258,9 @@ impl Machine for Replica {
                 self.on_prepare(now, Prepare { from, view, attempt, entry, commit_index }, out)
             }
             Input::Peer(from, P::Commit { view, attempt, index, hash }) => {
-                self.on_commit(now, &from.address, (view, attempt, index), hash, out)
+                if self.on_commit(now, index, hash, out) {
+                    out.send(&from.address, PeerMessage::Committed { view, attempt, index });
+                }
             }
             Input::Peer(from, P::Confirm { view, round }) => self.on_confirm(&from, view, round, out),
             Input::Peer(from, P::Trial { view, campaign }) => self.on_trial(&from, view, campaign, out),

@@ -44,17 +44,9 @@ impl Replica {
     }
 
     /// R-14, phase 2: from here on this node votes on nothing and confirms nothing in this view any more.
-    pub(super) fn on_accept(
-        &mut self,
-        from: &Peer,
-        view: ViewNumber,
-        ballot: Ballot,
-        proposal: View,
-        out: &mut Effects,
-    ) {
-        let fits = proposal.number == view.next() && from.voter.node() == Some(ballot.node);
-        let Some(known) = self.view_if_voter(from, view).filter(|known| fits && proposal.cluster == known.cluster)
-        else {
+    pub(super) fn on_accept(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, next: View, out: &mut Effects) {
+        let fits = next.number == view.next() && from.voter.node() == Some(ballot.node);
+        let Some(known) = self.view_if_voter(from, view).filter(|known| fits && next.cluster == known.cluster) else {
             return;
         };
         let answer = |answer| PeerMessage::Accepted { view, ballot, answer };
@@ -62,7 +54,7 @@ impl Replica {
             return self.reply_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
         }
         self.promised = Some(ballot);
-        self.accepted = Some((ballot, proposal));
+        self.accepted = Some((ballot, next));
         self.reply_when_durable(&known, from, answer(BallotAnswer::Yes(None)), out)
     }
 

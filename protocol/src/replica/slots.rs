@@ -139,17 +139,13 @@ impl Slots {
         for slot in &slots {
             assert_eq!(self.committed.0.next(), slot.entry.index, "commits leave no gap");
             assert_eq!(self.committed.1, slot.entry.prev_hash, "commits follow the chain");
-            self.remember();
+            self.recent.push_back(self.committed);
+            if self.recent.len() > RECENT_MAX {
+                self.recent.pop_front();
+            }
             self.committed = (slot.entry.index, slot.entry.hash);
         }
         slots
-    }
-
-    fn remember(&mut self) {
-        self.recent.push_back(self.committed);
-        if self.recent.len() > RECENT_MAX {
-            self.recent.pop_front();
-        }
     }
 
     /// Drops everything in doubt.

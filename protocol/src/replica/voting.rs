@@ -7,7 +7,7 @@
 
 use super::slots::{Judgement, Slot};
 use super::{AfterWrite, Replica};
-use crate::ids::{Address, Attempt, Hash, Index, Millis, Now, Peer, Timestamp, ViewNumber};
+use crate::ids::{Attempt, Hash, Index, Millis, Now, Peer, Timestamp, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Entry, LogRecord};
 use crate::machine::{Effects, Note};
@@ -108,7 +108,8 @@ impl Replica {
         if prepare.from == self.me || locks.is_empty() {
             return self.put(prepare, None, out);
         }
-        let lock = self.new_lock();
+        self.last_lock += 1;
+        let lock = self.last_lock;
         out.tell(Note::Acquire { owner: LockOwner::Slot(lock), locks });
         self.waiting =
             Some(LockWait { prepare, lock, since: now.elapsed, until: now.elapsed.plus(self.lock_timeout_ms) });
@@ -133,34 +134,23 @@ impl Replica {
             attempt: prepare.attempt,
             commit_index: prepare.commit_index.min(prepare.entry.index.before()),
         };
-        let write = self.remember_write(AfterWrite::Vote {
-            to: prepare.from.address.clone(),
-            view: prepare.view,
-            attempt: prepare.attempt,
-            index: prepare.entry.index,
-        });
+        let write = self.remember_write(AfterWrite::Vote(prepare.clone()));
         out.storage(StorageRequest::WriteLog { write, record });
         self.apply_committed(out);
     }
 
     /// Votes now that the entry and its attempt are durable, unless the slot or the view has changed. Votes no if a
     /// next view was accepted.
-    pub(super) fn on_logged(
-        &mut self,
-        to: &Address,
-        view: ViewNumber,
-        attempt: Attempt,
-        index: Index,
-        out: &mut Effects,
-    ) {
-        if view != self.number() || self.adopting.is_some() {
+    pub(super) fn on_logged(&mut self, prepare: &Prepare, out: &mut Effects) {
+        if prepare.view != self.number() || self.adopting.is_some() {
             return;
         }
-        let slot = self.slots.slot_mut(index).filter(|slot| slot.stamp == (view, attempt));
+        let slot =
+            self.slots.slot_mut(prepare.entry.index).filter(|slot| slot.stamp == (prepare.view, prepare.attempt));
         let Some(slot) = slot else { return };
         slot.durable = true;
         let refusal = self.accepted.as_ref().map(|(ballot, _)| Refusal::Accepted(*ballot));
-        out.send(to, PeerMessage::Vote { view, attempt, index, refusal });
+        vote(prepare, refusal, out);
     }
 
     pub(super) fn on_granted(&mut self, owner: LockOwner, out: &mut Effects) {
@@ -168,16 +158,12 @@ impl Replica {
         let Some(LockWait { prepare, lock, .. }) = waited else { return }; // Already in the log.
         if let Some(refusal) = self.refusal(&prepare) {
             out.tell(Note::Release { owner });
-            vote(&prepare, Some(refusal), out);
-            return;
+            return vote(&prepare, Some(refusal), out);
         }
-        match self.slots.judge(prepare.view, prepare.attempt, &prepare.entry) {
-            Judgement::Put => self.put(prepare, Some(lock), out),
-            Judgement::Refuse(_) | Judgement::Committed | Judgement::Repeated | Judgement::Restamp => {
-                // Something else took the slot meanwhile.
-                out.tell(Note::Release { owner });
-            }
+        if self.slots.judge(prepare.view, prepare.attempt, &prepare.entry) != Judgement::Put {
+            return out.tell(Note::Release { owner }); // Another entry took the slot meanwhile.
         }
+        self.put(prepare, Some(lock), out)
     }
 
     /// Applies committed entries. A `Prepare` that came with the commit has arrived by now.
@@ -217,7 +203,7 @@ impl Replica {
     pub(super) fn reset_locks(&mut self, view: &View, out: &mut Effects) {
         self.stop_waiting(out);
         self.unlock_from(Index(0), out);
-        if !view.lists_replica(&self.me) || self.leads(view) {
+        if !view.lists_replica(&self.me) || view.is_primary(&self.me) {
             return;
         }
         for slot in self.slots.tail_mut() {
@@ -230,27 +216,13 @@ impl Replica {
         }
     }
 
-    fn new_lock(&mut self) -> u64 {
-        self.last_lock += 1;
-        self.last_lock
-    }
-
-    /// a commit is final, but applies only if the hash matches. The commit of an unknown entry is not
-    /// acknowledged.
-    pub(super) fn on_commit(
-        &mut self,
-        now: Now,
-        to: &Address,
-        asked: (ViewNumber, Attempt, Index),
-        hash: Hash,
-        out: &mut Effects,
-    ) {
-        let (view, attempt, index) = asked;
-        if self.slots.hash_at(index) != Some(hash) {
-            return;
+    /// a commit is final, but applies only if the hash matches. Returns whether to acknowledge it.
+    pub(super) fn on_commit(&mut self, now: Now, index: Index, hash: Hash, out: &mut Effects) -> bool {
+        let is_known = self.slots.hash_at(index) == Some(hash);
+        if is_known {
+            self.commit_through(now, index, out);
         }
-        self.commit_through(now, index, out);
-        out.send(to, PeerMessage::Committed { view, attempt, index });
+        is_known
     }
 
     /// the primary's commit index, in an answer to a heartbeat.
@@ -274,7 +246,7 @@ impl Replica {
         let Some(last) = committed.last().map(|slot| slot.entry.index) else { return };
         self.unapplied.extend(committed.iter().map(|slot| slot.entry.clone()));
         self.apply_at.get_or_insert(now.elapsed);
-        let leads = self.view.as_ref().is_some_and(|view| self.leads(view));
+        let leads = self.view.as_ref().is_some_and(|view| view.is_primary(&self.me));
         if leads {
             self.apply_committed(out);
         }
