@@ -292,9 +292,7 @@ impl Heartbeats {
 
     /// R-11, on the primary: reports voters that were silent too long.
     fn report_silent(&mut self, now: Now, out: &mut Effects) {
-        let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.grace_until) else {
-            return;
-        };
+        let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.grace_until) else { return };
         let timeout_ms = self.timing.heartbeat_timeout_ms;
         for (voter, status) in &mut self.heard {
             if now.elapsed >= status.heard_at.plus(timeout_ms) {

@@ -139,8 +139,7 @@ impl Coordinator {
         }
         for (attempt, entry) in missing {
             let commit_index = entry.index.before();
-            let peer_message = PeerMessage::Prepare { view: view.number, attempt, entry, commit_index };
-            out.send(&seat.address, peer_message);
+            out.send(&seat.address, PeerMessage::Prepare { view: view.number, attempt, entry, commit_index });
         }
         if let Some(peer_message) = self.flight.as_ref().and_then(|flight| flight.peer_message(view.number, self.end.0))
         {

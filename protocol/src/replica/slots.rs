@@ -109,9 +109,7 @@ impl Slots {
         if self.hash_at(entry.index.before()) != Some(entry.prev_hash) {
             return Judgement::Refuse(Refusal::Gap(entry.index.before().before()));
         }
-        let Some(slot) = self.tail.iter().find(|slot| slot.entry.index == entry.index) else {
-            return Judgement::Put;
-        };
+        let Some(slot) = self.tail.iter().find(|slot| slot.entry.index == entry.index) else { return Judgement::Put };
         let same = slot.entry.hash == entry.hash;
         let voted = if slot.stamp.0 == view { Some(slot.stamp.1) } else { None };
         match voted {

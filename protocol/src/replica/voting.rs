@@ -181,9 +181,7 @@ impl Replica {
 
     /// a lock timeout leaves the log unchanged.
     pub(super) fn on_lock_deadline(&mut self, now: Now, out: &mut Effects) {
-        let Some(waiting) = self.waiting.take_if(|waiting| waiting.until <= now.elapsed) else {
-            return;
-        };
+        let Some(waiting) = self.waiting.take_if(|waiting| waiting.until <= now.elapsed) else { return };
         out.tell(Note::Release { owner: LockOwner::Slot(waiting.lock) });
         vote(&waiting.prepare, Some(Refusal::LockTimeout), out);
     }

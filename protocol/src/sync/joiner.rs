@@ -91,11 +91,8 @@ enum State {
     /// Listed by the view, or knows none, or is a witness.
     Idle,
     /// Asks for a session.
-    Seeking {
-        nonce: u64,
-        ask_at: Millis,
-        tries: u64,
-    },
+    Seeking { nonce: u64, ask_at: Millis, is_retry: bool },
+    /// Receives a snapshot or entries.
     Receiving(Box<Session>),
 }
 
@@ -120,7 +117,7 @@ pub(super) struct Joiner {
     flaps: u32,
     /// This node is drained, and stays out of the view.
     draining: bool,
-    members: Members,
+    pub members: Members,
     /// The status text that says why this node waits.
     obstacle: String,
 }
@@ -186,14 +183,8 @@ impl Joiner {
                     Phase::Ending => "ending",
                 };
                 let Some(node) = self.setup.me.voter.node() else { return };
-                status.sync = Some(SyncStatus {
-                    session: session.id,
-                    node,
-                    phase: phase.to_owned(),
-                    bytes: session.bytes,
-                    bytes_total: 0,
-                    index: self.position.0,
-                });
+                let (phase, bytes, index) = (phase.to_owned(), session.bytes, self.position.0);
+                status.sync = Some(SyncStatus { session: session.id, node, phase, bytes, bytes_total: 0, index });
             }
         }
     }
@@ -206,8 +197,7 @@ impl Joiner {
 
     /// Nothing happens until a view leaves this node out, because its log and its vote still count.
     pub fn on_diverged(&mut self, now: Now, out: &mut Effects) {
-        if matches!(&self.state, State::Receiving(session) if matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. }))
-        {
+        if self.needs_snapshot && self.session().is_some() {
             return; // Already joining from scratch.
         }
         self.needs_snapshot = true;
@@ -228,16 +218,12 @@ impl Joiner {
             self.on_listed(now, view.number, out);
         } else if self.draining {
             self.stay_out(out);
-        } else if !self.is_source_primary(view) {
+        } else if !self.session().is_some_and(|session| view.is_primary(&session.source)) {
+            // a session survives only a view change that keeps its source as primary.
             let delay_ms = self.backoff_ms(now);
             let reason = format!("not listed in view {}", view.number);
             self.seek(now, delay_ms, &reason, out);
         }
-    }
-
-    /// the session goes on when another view of the same primary was decided.
-    fn is_source_primary(&self, view: &View) -> bool {
-        matches!(&self.state, State::Receiving(session) if view.is_primary(&session.source))
     }
 
     fn on_listed(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
@@ -287,7 +273,7 @@ impl Joiner {
 
     /// Starts over with a new nonce, so answers to earlier requests no longer count.
     fn seek(&mut self, now: Now, delay_ms: u64, why: &str, out: &mut Effects) {
-        self.state = State::Seeking { nonce: self.rng.u64(..), ask_at: now.elapsed.plus(delay_ms), tries: 0 };
+        self.state = State::Seeking { nonce: self.rng.u64(..), ask_at: now.elapsed.plus(delay_ms), is_retry: false };
         let wait = if delay_ms > 0 { format!(", in {delay_ms} ms") } else { String::new() };
         self.say(format!("{why}: asks to join{wait}"), out);
         if delay_ms == 0 {
@@ -312,28 +298,21 @@ impl Joiner {
     /// for a later view.
     fn ask_to_join(&mut self, now: Now, out: &mut Effects) {
         let (commit_index, hash) = self.base();
-        let State::Seeking { nonce, ask_at, tries } = &mut self.state else { return };
+        let State::Seeking { nonce, ask_at, is_retry } = &mut self.state else { return };
         *ask_at = now.elapsed.plus(self.setup.timing.seek_interval_ms);
-        *tries += 1;
-        let is_first = *tries == 1;
         let primary = self.view.as_ref().and_then(|view| view.primary_peer()).map(|peer| peer.address);
         if let Some(primary) = primary.filter(|address| *address != self.setup.me.address) {
             out.send(&primary, PeerMessage::BeginSync { nonce: *nonce, commit_index, hash });
         }
-        if !is_first {
+        if std::mem::replace(is_retry, true) {
             self.ask_for_view(None, out);
         }
-    }
-
-    pub fn on_members(&mut self, members: Members) {
-        self.members = members;
     }
 
     /// Asks the next node among the last view's replicas, the seeds, and all data members that were not removed.
     /// `except` has just refused a connection, and asking it again at once would loop.
     fn ask_for_view(&mut self, except: Option<&Address>, out: &mut Effects) {
-        let replicas =
-            self.view.iter().flat_map(|view| view.replica_peers().map(|peer| peer.address).collect::<Vec<_>>());
+        let replicas = self.view.iter().flat_map(|view| view.replica_peers()).map(|peer| peer.address);
         let members = self.members.data_addresses();
         let all = replicas.chain(self.setup.seeds.iter().cloned()).chain(members);
         let is_other = |address: &Address| *address != self.setup.me.address && Some(address) != except;
@@ -360,32 +339,17 @@ impl Joiner {
         }
     }
 
-    pub fn on_sync_ok(
-        &mut self,
-        now: Now,
-        from: Peer,
-        answered: u64,
-        view: ViewNumber,
-        (id, start): (SessionId, SyncFrom),
-        out: &mut Effects,
-    ) {
-        let State::Seeking { nonce, .. } = &self.state else { return };
-        let is_primary = self.view.as_ref().is_some_and(|known| known.number == view && known.is_primary(&from));
-        if *nonce != answered || !is_primary {
-            return;
-        }
-        let is_usable = match start {
-            SyncFrom::Log(index) => !self.needs_snapshot && index <= self.position.0,
-            SyncFrom::Snapshot { .. } => true,
-        };
-        if !is_usable {
-            return self.seek(now, 0, "the offered entries no longer fit this log", out);
-        }
-        self.begin(now, from, answered, (id, start), out);
+    /// Whether a `SyncOk` answers the latest `BeginSync`, and comes from the primary of the known view.
+    pub fn awaits(&self, from: &Peer, answered: u64, view: ViewNumber) -> bool {
+        let is_primary = self.view.as_ref().is_some_and(|known| known.number == view && known.is_primary(from));
+        is_primary && matches!(self.state, State::Seeking { nonce, .. } if nonce == answered)
     }
 
-    /// The only place where local data is dropped.
-    fn begin(&mut self, now: Now, source: Peer, nonce: u64, (id, start): (SessionId, SyncFrom), out: &mut Effects) {
+    /// Handles the awaited `SyncOk`. This is the only place where local data is dropped.
+    pub fn begin(&mut self, now: Now, source: Peer, nonce: u64, id: SessionId, start: SyncFrom, out: &mut Effects) {
+        if matches!(start, SyncFrom::Log(index) if self.needs_snapshot || index > self.position.0) {
+            return self.seek(now, 0, "the offered entries no longer fit this log", out);
+        }
         out.tell(Note::SyncBegan { from: start });
         self.owns_position = true;
         self.obstacle.clear();
@@ -457,15 +421,14 @@ impl Joiner {
         out.send(&session.source.address, peer_message);
     }
 
-    /// Changes the phase. A phase that writes schedules the next keep-alive.
-    fn set_phase(&mut self, now: Now, phase: Phase) {
-        let keepalive_ms = self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT;
-        if let Some(session) = self.session() {
-            session.phase = phase;
-            if session.is_writing() {
-                session.repeat_at = now.elapsed.plus(keepalive_ms);
-            }
+    /// Enters a phase and sends its request. A phase that writes only schedules the next keep-alive.
+    fn enter(&mut self, now: Now, phase: Phase, out: &mut Effects) {
+        let State::Receiving(session) = &mut self.state else { return };
+        session.phase = phase;
+        if !session.is_writing() {
+            return self.send_again(now, out);
         }
+        session.repeat_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT);
     }
 
     fn next_write(&mut self) -> WriteId {
@@ -497,7 +460,7 @@ impl Joiner {
         if chunk.last {
             let write = self.next_write();
             out.storage(StorageRequest::InstallEnd { write, index: target.0, hash: target.1 });
-            self.set_phase(now, Phase::Installing { write, target });
+            self.enter(now, Phase::Installing { write, target }, out);
         } else if is_asking {
             self.send_again(now, out);
         }
@@ -515,24 +478,17 @@ impl Joiner {
                 }
             }
             Phase::Installing { write, target } if *write == durable => {
-                let (index, hash) = *target;
                 session.heard_at = now.elapsed;
-                self.position = (index, hash);
+                self.position = *target;
                 self.needs_snapshot = false;
-                self.set_phase(now, Phase::Asking);
-                out.announce(format!("the snapshot at entry {index} is installed"));
-                self.send_again(now, out);
+                out.announce(format!("the snapshot at entry {} is installed", self.position.0));
+                self.enter(now, Phase::Asking, out);
             }
             Phase::Writing { write, end, last } if *write == durable => {
                 let (end, last) = (*end, *last);
                 session.heard_at = now.elapsed;
                 self.position = end;
-                if last {
-                    self.end(now, out);
-                } else {
-                    self.set_phase(now, Phase::Asking);
-                    self.send_again(now, out);
-                }
+                if last { self.end(now, out) } else { self.enter(now, Phase::Asking, out) }
             }
             // The write of a chunk, or of an earlier session.
             Phase::Installing { .. } | Phase::Asking | Phase::Writing { .. } | Phase::Ending => {}
@@ -582,7 +538,7 @@ impl Joiner {
         self.last_timestamp = self.last_timestamp.max(latest.unwrap_or_default());
         let write = self.next_write();
         out.storage(StorageRequest::WriteCommitted { write, entries: given.entries });
-        self.set_phase(now, Phase::Writing { write, end, last: given.last });
+        self.enter(now, Phase::Writing { write, end, last: given.last }, out);
     }
 
     /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
@@ -595,8 +551,7 @@ impl Joiner {
             let (bytes, entries) = (session.bytes, session.entries);
             out.announce(format!("all up to {index} is durable after {took} ms: {bytes} bytes, {entries} entries"));
         }
-        self.set_phase(now, Phase::Ending);
-        self.send_again(now, out);
+        self.enter(now, Phase::Ending, out);
     }
 
     // Time.
@@ -628,17 +583,11 @@ impl Joiner {
 
     pub fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         match &self.state {
-            State::Idle => {}
-            State::Seeking { ask_at, .. } => {
-                if *ask_at <= now.elapsed {
-                    self.ask_to_join(now, out);
-                }
-            }
+            State::Seeking { ask_at, .. } if *ask_at <= now.elapsed => self.ask_to_join(now, out),
+            State::Idle | State::Seeking { .. } => {}
             State::Receiving(session) => {
                 if self.silent_at(session) <= now.elapsed {
-                    let why = format!("{} is silent", session.source.voter);
-                    self.seek(now, 0, &why, out);
-                    return;
+                    return self.seek(now, 0, &format!("{} is silent", session.source.voter), out);
                 }
                 if session.repeat_at <= now.elapsed {
                     self.send_again(now, out);
@@ -664,8 +613,7 @@ impl Joiner {
 
 /// Whether the checksum matches and the chunk makes progress: its keys ascend from the cursor.
 fn is_sound(chunk: &Chunk) -> bool {
-    let keys: Vec<_> = chunk.cursor.iter().chain(chunk.pairs.iter().map(|(key, _)| key)).collect();
-    let is_ascending = keys.windows(2).all(|pair| pair[0] < pair[1]);
+    let is_ascending = chunk.cursor.iter().chain(chunk.pairs.iter().map(|(key, _)| key)).is_sorted_by(|a, b| a < b);
     chunk.checksum == chunk_checksum(&chunk.pairs) && is_ascending && (chunk.last || !chunk.pairs.is_empty())
 }
 

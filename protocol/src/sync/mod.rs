@@ -52,10 +52,10 @@ fn bytes_of(pairs: &[Pair]) -> u64 {
 
 #[derive(Clone, Debug)]
 pub struct Sync {
-    is_data_node: bool,
     /// The view found on disk, kept until the first tick.
     recovered: Option<Arc<View>>,
-    has_begun: bool,
+    /// A data node needs a first tick.
+    is_starting: bool,
     source: Source,
     joiner: Joiner,
 }
@@ -65,9 +65,8 @@ impl Sync {
     pub fn new(setup: &Setup, recovered: &Recovered) -> Self {
         let mut rng = fastrand::Rng::with_seed(setup.seed ^ SEED_SALT);
         Self {
-            is_data_node: setup.me.voter.node().is_some(),
             recovered: recovered.vote.as_ref().map(|vote| Arc::new(vote.view.clone())),
-            has_begun: false,
+            is_starting: setup.me.voter.node().is_some(),
             source: Source::new(setup, rng.fork()),
             joiner: Joiner::new(setup, recovered, rng),
         }
@@ -85,7 +84,9 @@ impl Machine for Sync {
         let Self { source, joiner, .. } = self;
         match input {
             Input::Peer(from, P::SyncOk { nonce, view, session, from: start }) => {
-                joiner.on_sync_ok(now, from, nonce, view, (session, start), out)
+                if joiner.awaits(&from, nonce, view) {
+                    joiner.begin(now, from, nonce, session, start, out);
+                }
             }
             Input::Peer(from, P::SyncRefused { session, reason }) => {
                 joiner.on_refused(now, &from, session, reason, out)
@@ -102,7 +103,7 @@ impl Machine for Sync {
             Input::Note(Note::Diverged) => joiner.on_diverged(now, out),
             Input::Note(Note::Draining { on }) => joiner.on_draining(now, on, out),
             Input::Note(Note::Members { members }) => {
-                joiner.on_members(members.clone());
+                joiner.members = members.clone();
                 self.source.on_members(members, out)
             }
             Input::Unreachable { address } => {
@@ -143,12 +144,12 @@ impl Machine for Sync {
     }
 
     fn deadline(&self) -> Option<Millis> {
-        let begin = (!self.has_begun && self.is_data_node).then_some(Millis(0));
+        let begin = self.is_starting.then_some(Millis(0));
         [begin, self.source.deadline(), self.joiner.deadline()].into_iter().flatten().min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut Effects) {
-        self.has_begun = true;
+        self.is_starting = false;
         if let Some(view) = self.recovered.take() {
             self.on_view(now, &view, out); // The same as `ViewChanged`, whichever comes first.
         }

@@ -132,7 +132,7 @@ struct Session {
 }
 
 /// Counters for the log and the status.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Progress {
     began_at: Millis,
     announced_at: Millis,
@@ -170,10 +170,6 @@ pub(super) struct Source {
 impl Session {
     fn owner(&self) -> LockOwner {
         LockOwner::Join(self.acquisition)
-    }
-
-    fn is(&self, from: &Peer, id: SessionId) -> bool {
-        self.id == id && self.peer == *from
     }
 
     fn is_open(&self) -> bool {
@@ -229,17 +225,7 @@ impl Session {
         self.slow_rounds = if now.elapsed.since(sent_at) > prompt_ms { self.slow_rounds + 1 } else { 0 };
     }
 
-    /// Whether the requested round was sent already, and it is too early to repeat it. Never true while writes wait for
-    /// the join.
-    fn is_round_in_flight(&mut self) -> bool {
-        self.is_too_early(self.sent.is_some() && matches!(self.lock, Lock::Free { .. }))
-    }
-
-    /// Like `is_round_in_flight`, for a chunk.
-    fn is_chunk_in_flight(&mut self, asked: &Fetch) -> bool {
-        self.is_too_early(self.given.as_ref() == Some(asked))
-    }
-
+    /// Counts a repeated request for a chunk or a round. Returns true if its answer may still be on its way.
     fn is_too_early(&mut self, is_repeated: bool) -> bool {
         self.repeats = if is_repeated { self.repeats + 1 } else { 0 };
         is_repeated && (self.repeats < REPEATS_MIN || !self.repeats.is_power_of_two())
@@ -251,11 +237,6 @@ impl Session {
 }
 
 impl Progress {
-    fn new(now: Now) -> Self {
-        let at = now.elapsed;
-        Self { began_at: at, announced_at: at, announced_tenths: 0, bytes: 0, bytes_total: 0, entries: 0 }
-    }
-
     /// Reports progress after each tenth of the snapshot, or after `ANNOUNCE_MS`.
     fn announce(&mut self, now: Now, node: &Peer, out: &mut Effects) {
         let tenths = (self.bytes * 10).checked_div(self.bytes_total).unwrap_or(0).min(10);
@@ -275,18 +256,10 @@ impl Progress {
     }
 }
 
-fn left_out_as_slow(reason: &Reason) -> Option<Voter> {
-    match reason {
-        Reason::SetOffline { voter, fault: Fault::Late { .. } } => Some(voter.clone()),
-        _ => None,
-    }
-}
-
 impl Source {
     pub fn new(setup: &Setup, rng: fastrand::Rng) -> Self {
-        let setup = setup.clone();
         Self {
-            setup,
+            setup: setup.clone(),
             rng,
             view: None,
             serving: None,
@@ -323,14 +296,9 @@ impl Source {
             (Phase::Open(_), _) => "entries",
             (Phase::Comparing { .. } | Phase::Pinning | Phase::Fencing(_), _) => "beginning",
         };
-        status.sync = Some(SyncStatus {
-            session: session.id,
-            node,
-            phase: phase.to_owned(),
-            bytes: session.progress.bytes,
-            bytes_total: session.progress.bytes_total,
-            index: session.after,
-        });
+        let Progress { bytes, bytes_total, .. } = session.progress;
+        let (phase, index) = (phase.to_owned(), session.after);
+        status.sync = Some(SyncStatus { session: session.id, node, phase, bytes, bytes_total, index });
     }
 
     /// a removed node may not join. If the campaign to list it has begun, the next view may still include it. The
@@ -353,20 +321,26 @@ impl Source {
         self.view = Some(view.clone());
         self.serving = None;
         self.slow.retain(|voter| view.seat(voter).is_none());
-        self.slow.extend(view.cause.reasons.iter().filter_map(left_out_as_slow));
+        self.slow.extend(view.cause.reasons.iter().filter_map(|reason| match reason {
+            Reason::SetOffline { voter, fault: Fault::Late { .. } } => Some(voter.clone()),
+            _ => None,
+        }));
         let released = self.adding.take().map(|adding| adding.owner);
-        if let Some(owner) = released {
-            out.tell(Note::Release { owner });
-        }
+        out.release(released);
         let Some(session) = &mut self.session else { return };
-        let owner = session.owner();
+        let (owner, locked_at) = (session.owner(), session.locked_at());
         let lock = std::mem::replace(&mut session.lock, Lock::Free { retry_at: now.elapsed });
         let is_locked = !matches!(lock, Lock::Free { .. });
         if is_locked && released != Some(owner) {
             out.tell(Note::Release { owner });
         }
         if view.lists(&session.peer) {
-            self.end_joined(now, view, lock, out);
+            let took = now.elapsed.since(session.progress.began_at);
+            let locked = locked_at.map_or(0, |at| now.elapsed.since(at));
+            let (node, sent) = (&session.peer.voter, session.progress.sum());
+            let line = format!("{node} has joined in view {}, after {took} ms: {sent}", view.number);
+            out.announce(format!("{line}; writes waited {locked} ms for it"));
+            self.drop_session(out);
         } else if view.seat(&session.peer.voter).is_some() {
             self.end("the view lists its id under another disk", Some(SyncRefusal::Listed), out);
         } else if !view.is_primary(&self.setup.me) {
@@ -374,19 +348,6 @@ impl Source {
         } else if !session.is_open() {
             self.end("the view has changed", None, out);
         }
-    }
-
-    fn end_joined(&mut self, now: Now, view: &View, lock: Lock, out: &mut Effects) {
-        let Some(session) = &self.session else { return };
-        let took = now.elapsed.since(session.progress.began_at);
-        let locked = match lock {
-            Lock::Held { since, .. } => now.elapsed.since(since),
-            Lock::Free { .. } | Lock::Waiting { .. } => 0,
-        };
-        let (node, sent) = (&session.peer.voter, session.progress.sum());
-        let line = format!("{node} has joined in view {}, after {took} ms: {sent}; writes waited", view.number);
-        out.announce(format!("{line} {locked} ms for it"));
-        self.drop_session(out);
     }
 
     pub fn on_serving(&mut self, now: Now, view: ViewNumber, out: &mut Effects) {
@@ -430,8 +391,7 @@ impl Source {
     fn end(&mut self, why: &str, refusal: Option<SyncRefusal>, out: &mut Effects) {
         let Some(session) = &self.session else { return };
         if let Some(reason) = refusal {
-            let refused = PeerMessage::SyncRefused { session: Some(session.id), reason };
-            out.send(&session.peer.address, refused);
+            out.send(&session.peer.address, PeerMessage::SyncRefused { session: Some(session.id), reason });
         }
         if session.is_open() {
             let (node, sent) = (&session.peer.voter, session.progress.sum());

@@ -64,7 +64,7 @@ impl Source {
             fewest_left: None,
             stalled_rounds: 0,
             counted: None,
-            progress: Progress::new(now),
+            progress: Progress { began_at: now.elapsed, announced_at: now.elapsed, ..Progress::default() },
         });
     }
 
@@ -127,7 +127,6 @@ impl Source {
             }
         };
         out.announce(format!("{} at {} joins: {begins}", session.peer.voter, session.peer.address));
-        let ok = PeerMessage::SyncOk { nonce: session.nonce, view, session: id, from: start };
-        out.send(&session.peer.address, ok);
+        out.send(&session.peer.address, PeerMessage::SyncOk { nonce: session.nonce, view, session: id, from: start });
     }
 }

@@ -57,9 +57,7 @@ impl Source {
     }
 
     pub fn on_add_failed(&mut self, now: Now, view: ViewNumber, peer: &Peer, out: &mut Effects) {
-        let Some(adding) = self.adding.take_if(|adding| adding.view == view && adding.peer == *peer) else {
-            return;
-        };
+        let Some(adding) = self.adding.take_if(|adding| adding.view == view && adding.peer == *peer) else { return };
         out.tell(Note::Release { owner: adding.owner });
         if let Some(session) = self.session.as_mut().filter(|session| session.owner() == adding.owner) {
             session.lock = Lock::Free { retry_at: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };

@@ -12,9 +12,9 @@ impl Source {
     /// Also returns `None` while this node does not serve: the joiner will retry.
     pub(super) fn heard(&mut self, now: Now, from: &Peer, id: SessionId, out: &mut Effects) -> Option<&mut Session> {
         let is_serving = self.serving.is_some();
-        let Some(session) = self.session.as_mut().filter(|session| session.is(from, id) && session.is_open()) else {
-            let refused = PeerMessage::SyncRefused { session: Some(id), reason: SyncRefusal::NoSession };
-            out.send(&from.address, refused);
+        let known = self.session.as_mut().filter(|session| session.id == id && session.peer == *from);
+        let Some(session) = known.filter(|session| session.is_open()) else {
+            out.send(&from.address, PeerMessage::SyncRefused { session: Some(id), reason: SyncRefusal::NoSession });
             return None;
         };
         (session.heard_at, session.asked_at) = (now.elapsed, now.elapsed);
@@ -26,7 +26,8 @@ impl Source {
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
         let asked = Fetch::Chunk(cursor);
-        if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_chunk_in_flight(&asked) {
+        let is_repeated = session.given.as_ref() == Some(&asked);
+        if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_too_early(is_repeated) {
             session.ask(asked, bytes_max, out);
         }
     }
@@ -51,8 +52,7 @@ impl Source {
         session.given = Some(Fetch::Chunk(cursor.clone()));
         session.progress.bytes += bytes_of(&pairs);
         let checksum = chunk_checksum(&pairs);
-        let peer_message = PeerMessage::Chunk { session: id, cursor, pairs, checksum, last };
-        out.send(&session.peer.address, peer_message);
+        out.send(&session.peer.address, PeerMessage::Chunk { session: id, cursor, pairs, checksum, last });
         session.progress.announce(now, &session.peer, out);
     }
 
@@ -62,7 +62,8 @@ impl Source {
         let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (after, true);
         session.measure_round(now, after, prompt_ms);
-        if session.is_round_in_flight() {
+        // While writes wait for the join, a round is repeated at once.
+        if session.is_too_early(session.sent.is_some() && matches!(session.lock, Lock::Free { .. })) {
             return;
         }
         let asked = Fetch::Entries(after);
