@@ -164,14 +164,14 @@ impl Cause {
         self.reasons.len().max(self.seen.len()).max(self.unheard.len()) <= LIST_MAX
     }
 
-    fn tell(&self, reason: &Reason) -> String {
+    fn describe(&self, reason: &Reason) -> String {
         match reason {
             Reason::Founded => format!("node {} founded the cluster", self.asked_by),
             Reason::Recovered { from, .. } => format!("an operator recovered node {} from view {from}", self.asked_by),
             Reason::Restored { backup, .. } => {
                 format!("an operator restored the backup of {} on node {}", minute(*backup), self.asked_by)
             }
-            Reason::PrimaryLost { primary } => self.tell_lost(*primary),
+            Reason::PrimaryLost { primary } => self.describe_lost(*primary),
             Reason::SetOffline { voter, fault } => format!("{voter} {fault}"),
             Reason::NodeJoined { node } => format!("node {node} joined"),
             Reason::WitnessJoined { name } => format!("witness {name} joined"),
@@ -186,7 +186,7 @@ impl Cause {
         }
     }
 
-    fn tell_lost(&self, primary: NodeId) -> String {
+    fn describe_lost(&self, primary: NodeId) -> String {
         let first = self.seen.iter().find(|(voter, _)| *voter == Voter::Replica(self.asked_by)).or(self.seen.first());
         let Some((_, first)) = first else { return format!("node {primary} was lost") };
         let mut kinds: Vec<Sign> = vec![*first];
@@ -196,8 +196,8 @@ impl Cause {
             }
         }
         let told = kinds.iter().map(|kind| {
-            let seers = self.seen.iter().filter(|(_, sign)| kind.is_like(sign)).map(|(voter, _)| short(voter));
-            format!("{kind}, seen by {}", list(seers))
+            let observers = self.seen.iter().filter(|(_, sign)| kind.is_like(sign)).map(|(voter, _)| short(voter));
+            format!("{kind}, seen by {}", list(observers))
         });
         format!("node {primary} {} ({})", first.verb(), told.collect::<Vec<_>>().join("; "))
     }
@@ -263,7 +263,7 @@ fn minute(at: Timestamp) -> String {
 
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut parts: Vec<String> = self.reasons.iter().map(|reason| self.tell(reason)).collect();
+        let mut parts: Vec<String> = self.reasons.iter().map(|reason| self.describe(reason)).collect();
         if parts.is_empty() {
             parts.push(format!("node {} stood for election", self.asked_by));
         }

@@ -428,8 +428,8 @@ impl Machine for Coordinator {
         let idle = self.is_idle();
         let locks = if idle { self.queue.deadline() } else { None };
         let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
-        let told = self.courses.deadline().filter(|_| self.may_log_timings());
-        let deadlines = [flight, locks, paced, told, self.campaign_until, self.leaving.again_at];
+        let told = self.courses.deadline().filter(|_| self.may_log_courses());
+        let deadlines = [flight, locks, paced, told, self.campaign_until, self.leaving.retry_at];
         deadlines.into_iter().flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
@@ -443,7 +443,7 @@ impl Machine for Coordinator {
             }
         }
         self.next(now, out);
-        if self.leaving.again_at.is_some_and(|at| at <= now.elapsed) {
+        if self.leaving.retry_at.is_some_and(|at| at <= now.elapsed) {
             self.evict_leavers(now, out);
         }
     }

@@ -189,13 +189,13 @@ impl Replica {
     fn on_heard(&self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
         let adopting = self.adopting.as_ref().map_or(ViewNumber(0), |view| view.number);
         match &self.view {
-            Some(view) if theirs < view.number => self.on_ask_view(from, out),
+            Some(view) if theirs < view.number => self.send_view(from, out),
             Some(_) if theirs > self.number() && theirs > adopting => out.send(&from.address, PeerMessage::AskView),
             Some(_) | None => {}
         }
     }
 
-    fn on_ask_view(&self, from: &Peer, out: &mut Effects) {
+    fn send_view(&self, from: &Peer, out: &mut Effects) {
         if let Some(view) = &self.view {
             out.send(&from.address, PeerMessage::ViewIs { view: view.as_ref().clone() });
         }
@@ -268,7 +268,7 @@ impl Machine for Replica {
             Input::Peer(from, P::Accept { view, ballot, proposal }) => {
                 self.on_accept(&from, view, ballot, proposal, out)
             }
-            Input::Peer(from, P::AskView) => self.on_ask_view(&from, out),
+            Input::Peer(from, P::AskView) => self.send_view(&from, out),
             Input::Heard { from, view } => self.on_heard(&from, view, out),
             Input::Note(Note::Learnt { view }) => self.on_learnt(view, out),
             Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write, out),

@@ -105,7 +105,7 @@ impl Coordinator {
         if now.elapsed < busy {
             self.form(now, out);
         }
-        if idle <= now.elapsed && self.may_log_timings() {
+        if idle <= now.elapsed && self.may_log_courses() {
             self.courses.due_at = None;
             self.courses.close();
             if !self.courses.waiting.is_empty() {
@@ -115,7 +115,7 @@ impl Coordinator {
     }
 
     /// Whether an entry may be sent that no client waits for.
-    pub(super) fn may_log_timings(&self) -> bool {
+    pub(super) fn may_log_courses(&self) -> bool {
         self.is_idle() && self.may_send()
     }
 

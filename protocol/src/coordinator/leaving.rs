@@ -37,14 +37,14 @@ pub(super) struct Leaving {
     /// This node itself is drained.
     draining: bool,
     /// When to retry the view change for voters that have not left yet.
-    pub again_at: Option<Millis>,
+    pub retry_at: Option<Millis>,
 }
 
 impl Leaving {
     /// Drained replicas must ask again in each view.
     pub fn view_changed(&mut self) {
         self.drained.clear();
-        self.again_at = None;
+        self.retry_at = None;
     }
 
     /// Whether a removal waits to be sent.
@@ -203,7 +203,7 @@ impl Coordinator {
     /// Requests a view without the leaving voters, as far as they can be spared. This node leaves last.
     pub(super) fn evict_leavers(&mut self, now: Now, out: &mut Effects) {
         let hands_over = matches!(self.phase, Phase::HandingOver { .. });
-        self.leaving.again_at = Some(now.elapsed.plus(self.timing.election_retry_ms)).filter(|_| hands_over);
+        self.leaving.retry_at = Some(now.elapsed.plus(self.timing.election_retry_ms)).filter(|_| hands_over);
         let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
         let mut spare = view.replicas.len().saturating_sub(self.copies_min());
         let mut reasons = Vec::new();
@@ -217,7 +217,7 @@ impl Coordinator {
         if reasons.is_empty() && own.is_none() {
             return;
         }
-        self.leaving.again_at = Some(now.elapsed.plus(self.timing.election_retry_ms));
+        self.leaving.retry_at = Some(now.elapsed.plus(self.timing.election_retry_ms));
         match own.filter(|_| reasons.is_empty()) {
             Some(why) => self.hand_over(now, None, Some(why), out),
             None => self.ask_next_view(now, reasons, out),

@@ -266,7 +266,7 @@ impl Joiner {
     /// Abandons a running session. The source notices the silence.
     fn stay_out(&mut self, out: &mut Effects) {
         self.state = State::Idle;
-        self.say("drained: stays out of the view".to_owned(), out);
+        self.report_wait("drained: stays out of the view".to_owned(), out);
     }
 
     // asking for a session.
@@ -275,14 +275,14 @@ impl Joiner {
     fn seek(&mut self, now: Now, delay_ms: u64, why: &str, out: &mut Effects) {
         self.state = State::Seeking { nonce: self.rng.u64(..), ask_at: now.elapsed.plus(delay_ms), is_retry: false };
         let wait = if delay_ms > 0 { format!(", in {delay_ms} ms") } else { String::new() };
-        self.say(format!("{why}: asks to join{wait}"), out);
+        self.report_wait(format!("{why}: asks to join{wait}"), out);
         if delay_ms == 0 {
             self.ask_to_join(now, out);
         }
     }
 
     /// Logs the reason for waiting, if it has changed.
-    fn say(&mut self, obstacle: String, out: &mut Effects) {
+    fn report_wait(&mut self, obstacle: String, out: &mut Effects) {
         if self.obstacle != obstacle {
             out.announce(obstacle.clone());
             self.obstacle = obstacle;
@@ -331,7 +331,7 @@ impl Joiner {
         let why = format!("{} says: {why}", from.voter);
         match &self.state {
             State::Idle => {}
-            State::Seeking { .. } => self.say(why, out), // It asks again in a while anyway.
+            State::Seeking { .. } => self.report_wait(why, out), // It asks again in a while anyway.
             State::Receiving(session) if Some(session.id) == id && session.source == *from => {
                 self.seek(now, self.setup.timing.seek_interval_ms, &why, out);
             }
@@ -381,7 +381,7 @@ impl Joiner {
             bytes: 0,
             entries: 0,
         }));
-        self.send_again(now, out);
+        self.send_request(now, out);
     }
 
     // In a session.
@@ -400,7 +400,7 @@ impl Joiner {
     }
 
     /// Sends the request of the current phase, or a keep-alive during a write.
-    fn send_again(&mut self, now: Now, out: &mut Effects) {
+    fn send_request(&mut self, now: Now, out: &mut Effects) {
         let (position, base) = (self.position, self.base());
         let (resend_ms, keepalive_ms) =
             (self.setup.timing.resend_ms, self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT);
@@ -426,7 +426,7 @@ impl Joiner {
         let State::Receiving(session) = &mut self.state else { return };
         session.phase = phase;
         if !session.is_writing() {
-            return self.send_again(now, out);
+            return self.send_request(now, out);
         }
         session.repeat_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT);
     }
@@ -444,7 +444,7 @@ impl Joiner {
         if !*is_asking || *cursor != chunk.cursor {
             return; // Repeated, or overtaken.
         }
-        if !is_sound(&chunk) {
+        if !is_valid(&chunk) {
             return out.announce(format!("a chunk from {} is broken: asks for it again", from.voter));
         }
         let target = *target;
@@ -462,7 +462,7 @@ impl Joiner {
             out.storage(StorageRequest::InstallEnd { write, index: target.0, hash: target.1 });
             self.enter(now, Phase::Installing { write, target }, out);
         } else if is_asking {
-            self.send_again(now, out);
+            self.send_request(now, out);
         }
     }
 
@@ -474,7 +474,7 @@ impl Joiner {
                 session.heard_at = now.elapsed;
                 if !*is_asking && in_flight.len() < CHUNKS_IN_FLIGHT_MAX {
                     *is_asking = true;
-                    self.send_again(now, out);
+                    self.send_request(now, out);
                 }
             }
             Phase::Installing { write, target } if *write == durable => {
@@ -527,7 +527,7 @@ impl Joiner {
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {
-                (true, true) => self.send_again(now, out), // Perhaps under a new lock. `Synced` was told.
+                (true, true) => self.send_request(now, out), // Perhaps under a new lock. `Synced` was told.
                 (true, false) => self.end(now, out),
                 (false, _) => {}
             }
@@ -590,7 +590,7 @@ impl Joiner {
                     return self.seek(now, 0, &format!("{} is silent", session.source.voter), out);
                 }
                 if session.repeat_at <= now.elapsed {
-                    self.send_again(now, out);
+                    self.send_request(now, out);
                 }
                 self.seek_when_silent(now, out);
             }
@@ -612,7 +612,7 @@ impl Joiner {
 }
 
 /// Whether the checksum matches and the chunk makes progress: its keys ascend from the cursor.
-fn is_sound(chunk: &Chunk) -> bool {
+fn is_valid(chunk: &Chunk) -> bool {
     let is_ascending = chunk.cursor.iter().chain(chunk.pairs.iter().map(|(key, _)| key)).is_sorted_by(|a, b| a < b);
     chunk.checksum == chunk_checksum(&chunk.pairs) && is_ascending && (chunk.last || !chunk.pairs.is_empty())
 }

@@ -118,13 +118,13 @@ struct Session {
     /// The end and the send time of the oldest round that the joiner may still lack.
     sent: Option<(Index, Millis)>,
     /// The chunk that was sent last.
-    given: Option<Fetch>,
+    last_chunk: Option<Fetch>,
     /// How often the last chunk or round was requested again.
     repeats: u32,
     /// Consecutive rounds in which the joiner was slow.
     slow_rounds: u32,
     /// the smallest backlog after a round. `stalled_rounds` counts the rounds since then.
-    fewest_left: Option<u64>,
+    backlog_min: Option<u64>,
     stalled_rounds: u32,
     /// The start of the last counted round, so that a repeated round counts only once.
     counted: Option<Index>,

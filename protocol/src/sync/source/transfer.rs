@@ -26,7 +26,7 @@ impl Source {
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
         let asked = Fetch::Chunk(cursor);
-        let is_repeated = session.given.as_ref() == Some(&asked);
+        let is_repeated = session.last_chunk.as_ref() == Some(&asked);
         if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_too_early(is_repeated) {
             session.ask(asked, bytes_max, out);
         }
@@ -49,7 +49,7 @@ impl Source {
         let Some((pairs, last)) = chunk else {
             return self.end("its snapshot is gone", Some(SyncRefusal::NoSession), out);
         };
-        session.given = Some(Fetch::Chunk(cursor.clone()));
+        session.last_chunk = Some(Fetch::Chunk(cursor.clone()));
         session.progress.bytes += bytes_of(&pairs);
         let checksum = chunk_checksum(&pairs);
         out.send(&session.peer.address, PeerMessage::Chunk { session: id, cursor, pairs, checksum, last });
@@ -125,8 +125,8 @@ impl Source {
 
     /// after `sync_rounds_max` rounds without progress, each further such round lengthens the pause.
     fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, out: &mut Effects) {
-        if session.fewest_left.is_none_or(|fewest| left < fewest) {
-            session.fewest_left = Some(left);
+        if session.backlog_min.is_none_or(|fewest| left < fewest) {
+            session.backlog_min = Some(left);
             session.stalled_rounds = 0;
             return;
         }
