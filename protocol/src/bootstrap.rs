@@ -156,14 +156,11 @@ impl Bootstrap {
     }
 
     fn not_a_seed(&self) -> Option<String> {
-        let seeds = || list(self.seeds.iter());
+        let (me, seeds) = (&self.setup.me.address, list(self.seeds.iter()));
         match self.setup.me.voter.node() {
-            None => Some(format!("a view from any of {}", seeds())),
-            Some(_) if !self.seeds.contains(&self.setup.me.address) => {
-                let me = &self.setup.me.address;
-                Some(format!("a view from any of {}; {me} is not among the seeds, and founds no cluster", seeds()))
-            }
-            Some(_) => None,
+            None => Some(format!("a view from any of {seeds}")),
+            Some(_) if self.seeds.contains(me) => None,
+            Some(_) => Some(format!("a view from any of {seeds}; {me} is not among the seeds, and founds no cluster")),
         }
     }
 

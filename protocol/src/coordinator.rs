@@ -379,8 +379,8 @@ impl Machine for Coordinator {
                 self.on_examined(now, round, verdicts, keys_at, out)
             }
             Input::Peer(from, P::Vote { view, attempt, index, refusal }) => {
-                let asked = |flight: &&Flight| (flight.attempt, flight.entry.index) == (attempt, index);
-                let is_asked = self.flight.iter().any(|flight| flight.stage == Stage::Voting && asked(&flight));
+                let voting = self.flight.as_ref().filter(|flight| flight.stage == Stage::Voting);
+                let is_asked = voting.is_some_and(|flight| (flight.attempt, flight.entry.index) == (attempt, index));
                 if let Some(id) = self.voting_replica(&from, view).filter(|_| is_asked) {
                     self.on_vote(now, id, refusal, out);
                 }

@@ -117,12 +117,10 @@ impl Election {
             self.timing.vote_timeout_ms.saturating_mul(2) + self.timing.gather_timeout_ms.saturating_mul(3);
         self.phase = Phase::Campaigning { until: now.elapsed.plus(patience_ms) };
         if self.failures == 0 || self.failures.is_power_of_two() {
-            let why = suspicion
-                .map_or("a node with a lower id began an election".to_owned(), |suspicion| suspicion.sign.to_string());
-            out.announce(format!(
-                "election in view {}: stands as primary; of node {}: {why}",
-                view.number, view.primary
-            ));
+            let sign = suspicion.map(|suspicion| suspicion.sign.to_string());
+            let why = sign.as_deref().unwrap_or("a node with a lower id began an election");
+            let (number, primary) = (view.number, view.primary);
+            out.announce(format!("election in view {number}: stands as primary; of node {primary}: {why}"));
         }
         out.tell(Note::Campaign { view: view.number, suspicion });
     }

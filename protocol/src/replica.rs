@@ -162,7 +162,7 @@ impl Replica {
         if view.is_primary(&self.me) {
             out.tell(Note::Lead {
                 view,
-                tail: self.slots.tail().map(|slot| slot.entry.clone()).collect(),
+                tail: self.slots.tail.iter().map(|slot| slot.entry.clone()).collect(),
                 committed: self.slots.committed,
                 last_timestamp: self.slots.last_timestamp,
             });
@@ -315,7 +315,7 @@ impl Machine for Replica {
         assert_eq!(self.unapplied.is_empty(), self.apply_at.is_none(), "committed entries are due to be applied");
         let (mut index, mut hash) = self.slots.committed;
         assert!(self.unapplied.last().is_none_or(|entry| entry.index == index), "only committed entries are applied");
-        for entry in self.slots.tail().map(|slot| &slot.entry) {
+        for entry in self.slots.tail.iter().map(|slot| &slot.entry) {
             assert_eq!((entry.index, entry.prev_hash), (index.next(), hash), "the log is one chain (section 4)");
             (index, hash) = (entry.index, entry.hash);
         }

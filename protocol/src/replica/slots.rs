@@ -49,7 +49,8 @@ pub(super) struct Slots {
     /// The highest timestamp in the log.
     pub last_timestamp: Timestamp,
     recent: VecDeque<(Index, Hash)>,
-    tail: VecDeque<Slot>,
+    /// The entries above the commit index, in order.
+    pub tail: VecDeque<Slot>,
 }
 
 impl Slots {
@@ -71,15 +72,6 @@ impl Slots {
 
     pub fn end(&self) -> (Index, Hash) {
         self.tail.back().map_or(self.committed, |slot| (slot.entry.index, slot.entry.hash))
-    }
-
-    /// The entries above the commit index, in order.
-    pub fn tail(&self) -> impl Iterator<Item = &Slot> {
-        self.tail.iter()
-    }
-
-    pub fn tail_mut(&mut self) -> impl Iterator<Item = &mut Slot> {
-        self.tail.iter_mut()
     }
 
     /// The slot in doubt at this index.
@@ -144,11 +136,6 @@ impl Slots {
             self.committed = (slot.entry.index, slot.entry.hash);
         }
         slots
-    }
-
-    /// Drops everything in doubt.
-    pub fn drop_tail(&mut self) {
-        self.tail.clear();
     }
 
     /// The log ends here now, all of it committed and applied.

@@ -71,16 +71,14 @@ impl Replica {
         match judgement {
             Judgement::Refuse(refusal) => vote(&prepare, Some(refusal), out),
             Judgement::Committed => vote(&prepare, None, out),
-            Judgement::Repeated => self.repeat_vote(&prepare, out),
+            Judgement::Repeated => {
+                // The first vote may have been lost. A slot that is being written votes after its flush.
+                if self.slots.slot_mut(prepare.entry.index).is_some_and(|slot| slot.durable) {
+                    vote(&prepare, None, out)
+                }
+            }
             Judgement::Restamp => self.restamp(&prepare, out),
             Judgement::Put => self.lock_then_put(now, prepare, out),
-        }
-    }
-
-    fn repeat_vote(&mut self, prepare: &Prepare, out: &mut Effects) {
-        match self.slots.slot_mut(prepare.entry.index) {
-            Some(slot) if slot.durable => vote(prepare, None, out), // The first vote may have been lost.
-            Some(_) | None => {}                                    // It is being written.
         }
     }
 
@@ -95,16 +93,13 @@ impl Replica {
     }
 
     fn lock_then_put(&mut self, now: Now, prepare: Prepare, out: &mut Effects) {
-        if let Some(waiting) = &self.waiting {
-            let (known, this) = (&waiting.prepare, &prepare);
-            if known.view == this.view && known.attempt >= this.attempt {
-                return; // A copy of a request that already waits or was given up.
-            }
+        let known = self.waiting.as_ref().map(|waiting| &waiting.prepare);
+        if known.is_some_and(|known| known.view == prepare.view && known.attempt >= prepare.attempt) {
+            return; // A copy of a request that already waits or was given up.
         }
-        let index = prepare.entry.index;
         self.stop_waiting(out);
         let locks = prepare.entry.locks();
-        self.unlock_from(index, out);
+        self.unlock_from(prepare.entry.index, out);
         if prepare.from == self.me || locks.is_empty() {
             return self.put(prepare, None, out);
         }
@@ -128,12 +123,9 @@ impl Replica {
         assert!(self.accepted.is_none(), "a replica logs no entry after it accepted the next view (R-14)");
         assert!(prepare.entry.index > self.slots.committed.0, "a committed entry is never replaced (S5)");
         assert!(!self.diverged, "a replica with a diverged history does not vote (R-11)");
-        let record = LogRecord {
-            entry: prepare.entry.clone(),
-            view: prepare.view,
-            attempt: prepare.attempt,
-            commit_index: prepare.commit_index.min(prepare.entry.index.before()),
-        };
+        let commit_index = prepare.commit_index.min(prepare.entry.index.before());
+        let record =
+            LogRecord { entry: prepare.entry.clone(), view: prepare.view, attempt: prepare.attempt, commit_index };
         let write = self.remember_write(AfterWrite::Vote(prepare.clone()));
         out.storage(StorageRequest::WriteLog { write, record });
         self.apply_committed(out);
@@ -192,7 +184,7 @@ impl Replica {
 
     /// releases the locks of the entries that are about to be replaced.
     fn unlock_from(&mut self, index: Index, out: &mut Effects) {
-        let behind = self.slots.tail_mut().filter(|slot| slot.entry.index >= index);
+        let behind = self.slots.tail.iter_mut().filter(|slot| slot.entry.index >= index);
         out.release(behind.filter_map(|slot| slot.lock.take()).map(LockOwner::Slot));
     }
 
@@ -204,7 +196,7 @@ impl Replica {
         if !view.lists_replica(&self.me) || view.is_primary(&self.me) {
             return;
         }
-        for slot in self.slots.tail_mut() {
+        for slot in &mut self.slots.tail {
             let locks = slot.entry.locks();
             if !locks.is_empty() {
                 self.last_lock += 1;
@@ -298,7 +290,7 @@ impl Replica {
         self.apply_committed(out);
         self.stop_waiting(out);
         self.unlock_from(Index(0), out);
-        self.slots.drop_tail();
+        self.slots.tail.clear();
         self.diverged = false;
         if let SyncFrom::Snapshot { .. } = from {
             self.slots.reset((Index(0), Hash::default()), Timestamp(0));

@@ -156,7 +156,7 @@ impl<K: Kv> Storage<K> {
     }
 
     fn recent(&self) -> Result<Vec<(Index, Hash)>, TableError> {
-        let oldest = Index(self.state.index.0.saturating_sub(RECENT_ENTRIES_MAX)).next().max(self.slots.first());
+        let oldest = Index(self.state.index.0.saturating_sub(RECENT_ENTRIES_MAX)).next().max(self.slots.first);
         let mut recent = Vec::new();
         for index in (oldest.0..=self.state.index.0).map(Index) {
             recent.extend(self.log_record(index)?.map(|record| (index, record.entry.hash)));

@@ -113,7 +113,7 @@ impl<K: Kv> Storage<K> {
 
     /// The first and the last index of the log. In an empty log, the last is below the first.
     pub fn log_span(&self) -> (Index, Index) {
-        (self.slots.first(), self.slots.end())
+        (self.slots.first, self.slots.end)
     }
 
     pub fn log_record(&self, index: Index) -> Result<Option<LogRecord>, TableError> {
@@ -138,14 +138,10 @@ impl<K: Kv> Storage<K> {
         let (applied, (first, end)) = (self.state.index, self.log_span());
         assert!(applied <= end, "the log reaches the last applied entry");
         assert!(first <= applied.next(), "there is no gap between the store and the log");
-        assert!(
-            self.pinned.is_none_or(|pinned| pinned.index <= applied),
-            "a pinned snapshot holds only applied entries"
-        );
-        assert!(
-            self.pinned.is_none_or(|pinned| first <= pinned.index.next()),
-            "the log after a pinned snapshot is kept"
-        );
+        if let Some(pinned) = self.pinned {
+            assert!(pinned.index <= applied, "a pinned snapshot holds only applied entries");
+            assert!(first <= pinned.index.next(), "the log after a pinned snapshot is kept");
+        }
         if self.installing {
             assert!(end == Index(0), "the log is empty while a snapshot is being installed");
             assert!(self.pinned.is_none(), "a partly installed store is never pinned");
@@ -224,7 +220,7 @@ impl<K: Kv> Storage<K> {
             return Ok(known.then(|| StorageEvent::Applied { index: entry.index, outcomes: Vec::new() }));
         }
         let mut batch = WriteBatch::default();
-        if self.slots.end() < entry.index {
+        if self.slots.end < entry.index {
             // Sync has dropped the tail meanwhile. A commit is final and the log must have no gaps, so log the entry
             // again.
             self.slots.put(&mut batch, &slots::committed(entry));
@@ -242,7 +238,7 @@ impl<K: Kv> Storage<K> {
             });
         }
         assert!(!self.installing, "entries are applied only to a complete store");
-        assert!(entry.index <= self.slots.end(), "an entry is logged before it is applied");
+        assert!(entry.index <= self.slots.end, "an entry is logged before it is applied");
         let applied = store::apply(&self.kv, &self.state, entry, &mut self.hints)?;
         batch.writes.extend(applied.changes.writes);
         self.kv.write(batch)?;

@@ -23,8 +23,8 @@ use std::sync::Arc;
 /// The filled slots are `first..=end`. In an empty log, `end` is directly before `first`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Slots {
-    first: Index,
-    end: Index,
+    pub first: Index,
+    pub end: Index,
     /// The hash of the last entry, if this process wrote it. The next entry is checked against it.
     end_hash: Option<Hash>,
     /// The size of each record in bytes, oldest first. `bytes` is their sum.
@@ -92,14 +92,6 @@ impl Slots {
         let size = u32::try_from(record.len()).unwrap_or(u32::MAX);
         self.sizes.push_back(size);
         self.bytes += u64::from(size);
-    }
-
-    pub(super) fn first(&self) -> Index {
-        self.first
-    }
-
-    pub(super) fn end(&self) -> Index {
-        self.end
     }
 
     /// Whether `index` is a filled slot, or directly follows the last one.

@@ -522,8 +522,7 @@ impl Joiner {
         let Some(end) = end_of_chain(position, &given.entries) else {
             self.needs_snapshot = true;
             let delay_ms = self.setup.timing.seek_interval_ms;
-            self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
-            return;
+            return self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {

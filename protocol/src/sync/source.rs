@@ -436,22 +436,17 @@ impl Source {
             self.end("it is silent", Some(SyncRefusal::NoSession), out);
         }
         if is_due(self.unlock_at()) {
-            self.on_lock_late(now, out);
+            // Writes have waited long enough. Send an ordinary round, and retry the lock later.
+            self.unlock(now, out);
+            if let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) {
+                session.ask(Fetch::Entries(session.after), self.setup.limits.chunk_bytes, out);
+            }
         }
         if let Some(adding) = self.adding.as_mut().filter(|adding| adding.nudge_at <= now.elapsed) {
             adding.nudge_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms);
             out.announce(format!("writes wait for the end of the join of {}", adding.peer.voter));
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
             out.tell(Note::SetOffline { view: adding.view, reasons });
-        }
-    }
-
-    /// Writes have waited long enough. Sends an ordinary round, and retries the lock later.
-    fn on_lock_late(&mut self, now: Now, out: &mut Effects) {
-        self.unlock(now, out);
-        let bytes_max = self.setup.limits.chunk_bytes;
-        if let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) {
-            session.ask(Fetch::Entries(session.after), bytes_max, out);
         }
     }
 }
