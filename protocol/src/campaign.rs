@@ -173,8 +173,8 @@ impl Campaign {
         }
     }
 
-    /// Whether this stage still needs the voter's answer. This node's own vote must be durable first. A primary needs no
-    /// permission to begin, so its trial only fetches its own last ballot.
+    /// Whether this stage still needs the voter's answer. This node's own vote must be durable first. A primary needs
+    /// no permission to begin, so its trial only fetches its own last ballot.
     fn is_awaited(&self, run: &Run, voter: &Voter) -> bool {
         match run.stage {
             _ if run.yes.contains(voter) || run.no.contains(voter) => false,

@@ -202,16 +202,9 @@ impl Reads {
         }
     }
 
-    fn on_confirmed(
-        &mut self,
-        now: Now,
-        from: &Peer,
-        asked: (ViewNumber, u64),
-        no: Option<Refusal>,
-        out: &mut Effects,
-    ) {
+    fn on_confirmed(&mut self, now: Now, from: &Peer, number: u64, no: Option<Refusal>, out: &mut Effects) {
         let (Some(view), Some(round)) = (self.serving_view().cloned(), &mut self.round) else { return };
-        if asked != (view.number, round.number) || !view.lists(from) {
+        if number != round.number || !view.lists(from) {
             return;
         }
         round.answered.insert(from.voter.clone());
@@ -386,7 +379,9 @@ impl Machine for Reads {
             }
             Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
             Input::Peer(from, P::Confirmed { view, round, refusal }) => {
-                self.on_confirmed(now, &from, (view, round), refusal, out)
+                if self.serving == Some(view) {
+                    self.on_confirmed(now, &from, round, refusal, out);
+                }
             }
             Input::Storage(StorageEvent::Queried { request, found, index }) => {
                 self.on_queried(request, found, index, out)
