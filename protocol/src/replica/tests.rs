@@ -1,7 +1,7 @@
 //! and section 2, at one voter.
 
 use super::*;
-use crate::ids::{ClusterId, Hash, NodeId, Timestamp};
+use crate::ids::{Attempt, ClusterId, Hash, Index, NodeId, Timestamp};
 use crate::lock::LockOwner;
 use crate::machine::Effect;
 use crate::message::{BallotAnswer, Refusal, SyncFrom};
@@ -108,7 +108,7 @@ fn r5_an_entry_that_differs_replaces_its_slot_and_all_after_it_and_nothing_befor
         let voted = vote(1, attempt, entry.index.0, None);
         assert_eq!(run(&mut replica, prepare(1, attempt, entry)), [("3".to_owned(), voted)]);
     }
-    assert!(replica.slots.tail().map(|slot| &slot.entry).eq([&e, &other]), "{:?}", replica.slots);
+    assert!(replica.slots.tail.iter().map(|slot| &slot.entry).eq([&e, &other]), "{:?}", replica.slots);
 }
 
 #[test]

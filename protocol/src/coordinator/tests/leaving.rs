@@ -284,7 +284,7 @@ fn r25_a_removal_by_an_earlier_primary_is_answered_without_an_entry() {
 fn r26_a_drained_replica_that_is_still_listed_is_seen_off_again() {
     let mut primary = primary_of(&[1, 2, 3], 1);
     let _ = primary.machine.step(at(10), Input::Peer(node(1), PeerMessage::LetMeGo { view: ViewNumber(1) }));
-    let again = primary.machine.leaving.deadline().expect("it is seen to");
+    let again = primary.machine.leaving.retry_at.expect("it is seen to");
     assert!(left_out(&primary.machine.tick(at(again.0 - 1))).is_empty());
     assert_eq!(left_out(&primary.machine.tick(at(again.0))), [(voter(1), Leave::Drained)]);
 }
