@@ -186,11 +186,10 @@ impl Operation for RemoveChannel {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel: name } = self;
-        // An operation before this one may have removed the channel, or posted to it.
+        // An operation before this one may have removed the channel or the caller, or posted to the channel.
+        let channel = conversations::require_visible(context.store, name, context.user)?;
         let is_used = context.messages.last(name).is_some() || messages::has_any(context.store.kv(), name)?;
-        let Some(channel) = channels::find(context.store, name)?.filter(|_| !is_used) else {
-            return Ok(Outcome::Aborted);
-        };
+        require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         context.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
         context.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
         context.hints.forget_channel(name);

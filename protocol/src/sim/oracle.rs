@@ -198,7 +198,7 @@ impl Oracle {
                 let channel = self.channels.get(channel)?.channel.clone();
                 Some(Outcome::Channel { channel, created })
             }
-            Action::RemoveChannel(RemoveChannel { channel }) => Some(self.remove_channel(index, channel)),
+            Action::RemoveChannel(RemoveChannel { channel }) => Some(self.remove_channel(index, channel, user)),
             Action::CloseCluster(_) => {
                 self.change = self.people.close(index).then_some(Change::Account(AccountChange::Closed));
                 Some(Outcome::Done(logged.at))
@@ -245,9 +245,9 @@ impl Oracle {
         }
     }
 
-    fn remove_channel(&mut self, index: Index, channel: &ChannelName) -> Outcome {
-        let is_used = self.has_messages(channel);
-        let known = self.channels.get_mut(channel).filter(|known| !is_used && known.is_there(index));
+    fn remove_channel(&mut self, index: Index, channel: &ChannelName, user: &UserName) -> Outcome {
+        let may = !self.has_messages(channel) && self.people.sees(channel, user, index);
+        let known = self.channels.get_mut(channel).filter(|known| may && known.is_there(index));
         let Some(known) = known else { return Outcome::Aborted };
         known.changes.push((index, false));
         self.people.forget(channel, index);

@@ -229,3 +229,12 @@ fn an_export_lists_more_members_than_a_page_holds() {
     let listed = crate::operation::export::list(&cluster.bench.disk, true).expect("readable");
     assert_eq!(listed[0].members.len(), 1_002);
 }
+
+#[test]
+fn rights_a_former_member_removes_no_channel_with_a_request_that_was_on_its_way() {
+    let (mut cluster, secret) = begin();
+    let late = cluster.operation("ada", by("ada"), crate::operation::RemoveChannel { channel: secret.clone() });
+    assert_eq!(cluster.bench.examine(std::slice::from_ref(&late)), [Verdict::Valid(secret.clone())]);
+    cluster.done("ada", by("ada"), RemoveMember { channel: secret, member: user("ada") });
+    assert_eq!(cluster.bench.run(cluster.at + 1, vec![late]), [Outcome::Aborted]);
+}
