@@ -274,12 +274,12 @@ impl Node {
     }
 
     /// Records the wall time of another process, in microseconds since 1970.
-    pub fn heard_clock(&self, name: &str, wall_us: u64) {
+    pub fn record_clock(&self, name: &str, wall_us: u64) {
         self.executor.clock.hear(name, wall_us);
     }
 
     /// Records a gateway's request, the highest cluster version that it knows, and its URL for browsers.
-    pub fn heard_caller(&self, name: &str, version: u16, url: Option<&str>) {
+    pub fn record_caller(&self, name: &str, version: u16, url: Option<&str>) {
         self.executor.heard.call(name, version, url);
     }
 

@@ -28,7 +28,7 @@ pub enum ChannelChange {
     /// An archived channel accepts no posts.
     Archived(bool),
     /// The retention period in microseconds. `None` keeps messages forever. Only operators may change it.
-    Kept(Option<u64>),
+    Retention(Option<u64>),
 }
 
 /// The changeable properties of a channel, stored apart from its record.

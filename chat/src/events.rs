@@ -214,7 +214,7 @@ impl<'k> Subjects<'k> {
             | Change::MessageEdited { channel, id }
             | Change::MessageDeleted { channel, id }
             | Change::MessageReacted { channel, id, .. } => {
-                let Ok(found) = export::see(self.kv, &Query::Message { id: *id })? else { return Ok(None) };
+                let Ok(found) = export::query(self.kv, &Query::Message { id: *id })? else { return Ok(None) };
                 let (found, mut notes) = found.split();
                 let Found::Message(message) = found else { return Err(gone(channel, *id)) };
                 Subject::Message(message, notes.remove(id).unwrap_or_default())
@@ -257,7 +257,7 @@ impl<'k> Subjects<'k> {
     fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>> {
         let after = id.0.checked_sub(1).map(Timestamp);
         let page = Page { limit: READ_AHEAD, before: None, after, ascending: true };
-        let found = export::see(self.kv, &Query::History { channel: channel.clone(), page })?;
+        let found = export::query(self.kv, &Query::History { channel: channel.clone(), page })?;
         let (found, mut notes) = found.map_err(|_| gone(channel, id))?.split();
         let Found::Messages { messages, .. } = found else { return Err(gone(channel, id)) };
         let all = messages.iter().map(|one| Ok((one.to_message()?, notes.remove(&one.id).unwrap_or_default())));

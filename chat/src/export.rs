@@ -17,7 +17,7 @@ pub struct Listed {
 }
 
 /// Answers a query about messages for somebody who may see all of them.
-pub fn see(kv: &dyn ReadKv, query: &Query) -> Result<Result<Found, Refusal>> {
+pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Result<Found, Refusal>> {
     Failure::split(find_all(kv, query, Reader::Gateway))
 }
 

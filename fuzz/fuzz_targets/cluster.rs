@@ -47,7 +47,7 @@ impl Run {
     /// Collects the sent messages. No fault of this target may make a node halt.
     fn gather(&mut self) {
         self.packets.extend(self.stage.take_packets());
-        for (place, happening) in self.stage.take_happened() {
+        for (place, happening) in self.stage.take_observations() {
             if let Observation::Halted(why) = happening {
                 panic!("node {place} halts: {why}");
             }
@@ -162,7 +162,7 @@ impl Run {
             let request = request.unwrap_or_else(|violation| panic!("{violation}"));
             let mut is_done = false;
             for _ in 0..8 {
-                for (_, happening) in self.stage.take_happened() {
+                for (_, happening) in self.stage.take_observations() {
                     is_done |= matches!(happening, Observation::Answered(id, Answer::Written(..)) if id == request);
                 }
                 let packets: Vec<_> = self.packets.drain(..).chain(self.stage.take_packets()).collect();

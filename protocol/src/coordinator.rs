@@ -414,10 +414,10 @@ impl Machine for Coordinator {
             Input::Peer(from, P::LetMeGo { view }) => self.on_let_me_go(now, &from, view, out),
             Input::Note(Note::Members { members }) => self.on_members(now, members, out),
             Input::Note(Note::Version { version }) => self.upgrade.version = version,
-            Input::Upgrade { request: None, speakers } => {
-                self.upgrade.founding = self.view.is_none() && self.behind(&speakers).is_empty()
+            Input::Upgrade { request: None, versions } => {
+                self.upgrade.founding = self.view.is_none() && self.behind(&versions).is_empty()
             }
-            Input::Upgrade { request: Some(request), speakers } => self.on_upgrade(now, request, &speakers, out),
+            Input::Upgrade { request: Some(request), versions } => self.on_upgrade(now, request, &versions, out),
             other => misrouted(&other),
         }
     }

@@ -67,9 +67,9 @@ pub enum Input {
     Read { request: RequestId, query: Query },
     /// a removal or a drain.
     Operator { request: RequestId, call: OperatorCall },
-    /// raise the cluster version. `speakers` are the processes that this node heard from recently. The founder of
+    /// raise the cluster version. `versions` are the processes that this node heard from recently. The founder of
     /// a new cluster has no `request`.
-    Upgrade { request: Option<RequestId>, speakers: KnownVersions },
+    Upgrade { request: Option<RequestId>, versions: KnownVersions },
     /// Section 11: the sender of a peer message knows another view than this node.
     Heard { from: Peer, view: ViewNumber },
     /// A connection to this address was refused or reset. A message that only timed out counts as lost instead.

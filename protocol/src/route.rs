@@ -262,8 +262,8 @@ pub fn operator(request: RequestId, call: OperatorCall) -> Delivery {
     Coordinator.gets(Input::Operator { request, call })
 }
 
-pub fn upgrade(request: Option<RequestId>, speakers: KnownVersions) -> Delivery {
-    Coordinator.gets(Input::Upgrade { request, speakers })
+pub fn upgrade(request: Option<RequestId>, versions: KnownVersions) -> Delivery {
+    Coordinator.gets(Input::Upgrade { request, versions })
 }
 
 pub fn unreachable(address: &Address) -> Vec<Delivery> {

@@ -187,7 +187,7 @@ pub(crate) fn is_of_replication(key: &[u8]) -> bool {
 }
 
 /// The last applied entry, if this pair is the `State` record.
-pub fn end_in(key: &[u8], value: &[u8]) -> Option<(Index, Hash)> {
+pub fn last_applied_in(key: &[u8], value: &[u8]) -> Option<(Index, Hash)> {
     let state: State = (key == keys::STATE).then(|| decode(key, value).ok())??;
     Some((state.index, state.hash))
 }

@@ -71,7 +71,7 @@ fn walk<K: ReadKv>(
 ) -> Result<(), ExportError> {
     let mut page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
     loop {
-        let Ok(found) = export::see(kv, &query(page))? else { return Ok(()) };
+        let Ok(found) = export::query(kv, &query(page))? else { return Ok(()) };
         let (Found::Messages { messages, has_more }, notes, looked) = layers(&found) else { return Ok(()) };
         for message in messages.iter() {
             let mut notes = notes_about(message.id, notes).to_vec();
@@ -206,7 +206,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), ExportError> {
         for (position, Attached { id, info }) in files.iter().enumerate() {
             let mut content = Vec::new();
-            while let Ok(Found::FilePart(part)) = export::see(self.kv, &Query::FilePart(*id, content.len() as u32))? {
+            while let Ok(Found::FilePart(part)) = export::query(self.kv, &Query::FilePart(*id, content.len() as u32))? {
                 content.extend(part.0);
             }
             // An interrupted import can leave a part of a file.

@@ -267,7 +267,7 @@ pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
     let Retain { channel, days, target } = arguments;
     let channel = ChannelName::new(channel)?;
     let retention_us = (*days > 0).then(|| days * DAY_US);
-    let change = ChannelChange::Kept(retention_us).into();
+    let change = ChannelChange::Retention(retention_us).into();
     target.write(ChangeChannel { channel: channel.clone(), change })?;
     let answer = json!({ "channel": channel.as_str(), "retention_days": retention_us.map(|_| days) });
     let said = match days {

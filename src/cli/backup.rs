@@ -17,7 +17,7 @@ use lockstep_lab::typed_path;
 use lockstep_protocol::backup::{Copied, CopyFrom, Head, Record};
 use lockstep_protocol::ids::{Address, Hash, Index};
 use lockstep_protocol::storage::scan::Content;
-use lockstep_protocol::store::end_in;
+use lockstep_protocol::store::last_applied_in;
 use lockstep_protocol::verify::FreezeAnswer;
 use lockstep_protocol::view::View;
 use serde_json::{Value, json};
@@ -184,7 +184,7 @@ impl Source {
             for (key, value) in pairs.iter() {
                 last = Some(key);
                 content.add(key, value);
-                end = end.or_else(|| end_in(key, value));
+                end = end.or_else(|| last_applied_in(key, value));
             }
             after = last.map(<[u8]>::to_vec);
             put(Record::Pairs(pairs))?;

@@ -7,7 +7,7 @@ use clap::Args;
 use lockstep_lab::output::{complain, say};
 use lockstep_protocol::sim::met::Totals;
 use lockstep_protocol::sim::plan::Shape;
-use lockstep_protocol::sim::story::Weight;
+use lockstep_protocol::sim::story::Verbosity;
 use lockstep_protocol::sim::{self, Report};
 use std::cell::Cell;
 use std::ops::Range;
@@ -92,9 +92,9 @@ fn name_the_seed_of_a_panic(is_lasting: bool) {
 
 fn run_traced(seed: u64, shape: Shape, trace: u8) -> ExitCode {
     let most = match trace {
-        0 | 1 => Weight::Call,
-        2 => Weight::Packet,
-        _ => Weight::Full,
+        0 | 1 => Verbosity::Call,
+        2 => Verbosity::Packet,
+        _ => Verbosity::Full,
     };
     RUNNING.set(Some(seed));
     let report = sim::run_traced(seed, shape, most, Box::new(|_, line| say(line)));

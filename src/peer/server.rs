@@ -270,7 +270,7 @@ struct Known {
 /// Gateways are not members, so a node learns of them only from their requests.
 fn hear_caller(api: &PeerApi, request: &HttpRequest) {
     if let (Some(node), Some(name)) = (api.node.get(), versions::sender(request.headers())) {
-        node.heard_caller(name, versions::spoken(request.headers()), versions::url(request.headers()));
+        node.record_caller(name, versions::spoken(request.headers()), versions::url(request.headers()));
         versions::hear_clock(node, request.headers());
     }
 }

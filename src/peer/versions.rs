@@ -23,7 +23,7 @@ pub const CLOCK_HEADER: &str = "lockstep-clock";
 pub fn hear_clock(node: &Node, headers: &HeaderMap) {
     let wall = headers.get(CLOCK_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
     if let (Some(name), Some(wall)) = (sender(headers), wall) {
-        node.heard_clock(name, wall);
+        node.record_clock(name, wall);
     }
 }
 

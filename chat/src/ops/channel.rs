@@ -112,7 +112,7 @@ pub struct ChangeChannel {
 impl ChangeChannel {
     /// Whether the change needs an operator. An operator need not be a member.
     fn needs_operator(&self) -> bool {
-        matches!(*self.change, ChannelChange::Kept(_))
+        matches!(*self.change, ChannelChange::Retention(_))
     }
 }
 
@@ -149,7 +149,7 @@ impl Operation for ChangeChannel {
             ChannelChange::Title(title) => details.title.clone_from(title),
             ChannelChange::Topic(topic) => details.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
-            ChannelChange::Kept(retention_us) => details.retention_us = *retention_us,
+            ChannelChange::Retention(retention_us) => details.retention_us = *retention_us,
         }
         conversations::put_details(context.store, &self.channel, &details);
         context.hints.forget_channel(&self.channel); // The channel may be archived now.

@@ -93,7 +93,7 @@ fn post(rng: &mut Rng, scene: &Scene<'_>) -> Option<Post> {
 
 fn change_channel(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
     let retention_us = (rng.u8(0..4) > 0).then(|| rng.u64(0..2_000_000));
-    Some(ChangeChannel { channel: scene.channel.clone(), change: ChannelChange::Kept(retention_us).into() }.into())
+    Some(ChangeChannel { channel: scene.channel.clone(), change: ChannelChange::Retention(retention_us).into() }.into())
 }
 
 fn edit_message(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {

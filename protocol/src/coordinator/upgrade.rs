@@ -50,22 +50,22 @@ impl Upgrade {
 impl Coordinator {
     /// The processes that do not know the next version, each with its own version. `None` means not heard from
     /// recently.
-    pub(super) fn behind(&self, speakers: &KnownVersions) -> BTreeMap<String, Option<u16>> {
+    pub(super) fn behind(&self, versions: &KnownVersions) -> BTreeMap<String, Option<u16>> {
         let members =
             self.leaving.members.iter().filter(|member| !member.removed).map(|member| member.peer.voter.clone());
         let listed = self.view.iter().flat_map(|view| view.voters()).map(|peer| peer.voter);
         let voters = members.chain(listed).filter(|voter| *voter != self.me.voter).map(|voter| voter.process_name());
-        let voters = voters.map(|name| (speakers.get(&name).copied(), name)).map(|(known, name)| (name, known));
-        let others = speakers.iter().map(|(name, known)| (name.clone(), Some(*known)));
+        let voters = voters.map(|name| (versions.get(&name).copied(), name)).map(|(known, name)| (name, known));
+        let others = versions.iter().map(|(name, known)| (name.clone(), Some(*known)));
         voters.chain(others).filter(|(_, known)| known.is_none_or(|known| known < NEWEST)).collect()
     }
 
     /// Raises the version, or says why not.
-    pub(super) fn on_upgrade(&mut self, now: Now, request: RequestId, speakers: &KnownVersions, out: &mut Effects) {
+    pub(super) fn on_upgrade(&mut self, now: Now, request: RequestId, versions: &KnownVersions, out: &mut Effects) {
         if self.phase != Phase::Serving {
             return out.answer(request, Answer::Failed(self.not_primary()));
         }
-        let behind = self.behind(speakers);
+        let behind = self.behind(versions);
         let known = match self.upgrade.version {
             version if version >= NEWEST => Some(OperatorAnswer::Upgraded { version }),
             _ if behind.is_empty() => None,

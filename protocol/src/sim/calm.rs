@@ -9,7 +9,7 @@
 
 use super::met::Met;
 use super::plan::{Ending, MS, SECOND};
-use super::story::Weight;
+use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Hash, RequestId, Voter};
 use crate::invariant::{Checked, Rule, Violation, require};
@@ -98,7 +98,7 @@ impl World {
 
     fn writes_resume(&mut self, waited: u64, next: Phase) -> Checked {
         if self.calm.is_answered {
-            self.trace.say(self.now, Weight::Story, || format!("a write is answered after {} ms", waited / MS));
+            self.trace.say(self.now, Verbosity::Story, || format!("a write is answered after {} ms", waited / MS));
             self.calm.enter(next, self.now);
             return Ok(());
         }

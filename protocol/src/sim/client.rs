@@ -12,7 +12,7 @@ use super::node::{Request, WALL_AT_START};
 use super::oracle::Oracle;
 use super::people::{self, draw_channel};
 use super::plan::{MS, Plan};
-use super::story::Weight;
+use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::feed::Position;
 use crate::ids::{RequestId, Timestamp, ViewNumber, Voter};
@@ -246,7 +246,7 @@ impl World {
         let (attempt, node, gateway) = (open.attempt, open.target, open.gateway);
         open.gateway = gateway.map(|gateway| Gateway { has_heard: false, ..gateway });
         let (voter, want) = (&self.nodes[node].me.voter, &open.want);
-        self.trace.say(self.now, Weight::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {want:?}"));
+        self.trace.say(self.now, Verbosity::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {want:?}"));
         let is_lost = happens(&mut self.rng, self.conditions.loss_ppm);
         if let Some(wait) = self.delay_us(gateway, node, false).filter(|_| !is_lost) {
             self.after(wait, Event::Ask { call, attempt, node });

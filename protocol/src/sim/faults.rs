@@ -16,7 +16,7 @@ use super::checker::Asked;
 use super::met::Met;
 use super::node::{Node, Request};
 use super::plan::{Conditions, CrashPoint, Fault, MessageKind};
-use super::story::Weight;
+use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
 use crate::invariant::{Checked, Rule, Violation, require};
@@ -40,7 +40,7 @@ const HOUR_US: u64 = 3_600 * super::plan::SECOND;
 
 impl World {
     pub(super) fn fault(&mut self, fault: Fault) -> Checked {
-        self.trace.say(self.now, Weight::Story, || format!("fault: {fault:?}"));
+        self.trace.say(self.now, Verbosity::Story, || format!("fault: {fault:?}"));
         match fault {
             Fault::Crash { node, effects, away_us, torn } => self.nodes[node].dies = Some((effects, torn, away_us)),
             Fault::CrashPrimary { effects, away_us, torn } => {
@@ -130,7 +130,7 @@ impl World {
 
     pub(super) fn heal(&mut self, links: Vec<(usize, usize)>) {
         links.into_iter().for_each(|(from, to)| self.network.heal(from, to));
-        self.trace.say(self.now, Weight::Story, || "a cut is healed".to_owned());
+        self.trace.say(self.now, Verbosity::Story, || "a cut is healed".to_owned());
     }
 
     /// A start on a full disk ends at once; it is tried again later.
@@ -139,7 +139,7 @@ impl World {
         let known = &mut self.nodes[node];
         known.life += 1;
         known.disk.crash(&mut self.rng);
-        self.observer().say(node, Weight::Story, || "does not start: its disk is full".to_owned());
+        self.observer().say(node, Verbosity::Story, || "does not start: its disk is full".to_owned());
         self.after(self.plan.beat_us() / 4, Event::Start { node });
     }
 
@@ -278,9 +278,9 @@ impl World {
         self.after(self.plan.beat_us(), Event::Upgrade { times: times - 1 });
         let Some(primary) = self.primary() else { return };
         let heard = self.nodes.iter().filter(|node| node.process.is_some());
-        let speakers = heard.map(|node| (node.me.voter.process_name(), NEWEST)).collect();
+        let versions = heard.map(|node| (node.me.voter.process_name(), NEWEST)).collect();
         let request = Request { call: None, asked: Asked::Operator(OperatorCall::Upgrade) };
-        self.submit(primary, request, |id| route::upgrade(Some(id), speakers));
+        self.submit(primary, request, |id| route::upgrade(Some(id), versions));
     }
 
     /// Ends a removed node. It restarts on the same disk and is refused again, or restarts empty as a new node, or
@@ -288,7 +288,7 @@ impl World {
     pub(super) fn retire(&mut self, node: usize, why: &str) -> Checked {
         let me = &self.nodes[node].me;
         require(self.checker.is_removed(me), Rule::Stopped, || format!("{} retires: {why}", me.voter))?;
-        self.observer().say(node, Weight::Story, || "retires".to_owned());
+        self.observer().say(node, Verbosity::Story, || "retires".to_owned());
         let away_us = self.rng.u64(0..self.plan.beat_us());
         self.nodes[node].retired += 1;
         let is_tried = self.nodes[node].retired < 3 && self.rng.bool();
@@ -344,7 +344,7 @@ impl World {
         let kept = self.rng.usize(0..=unflushed);
         known.disk.crash_keeping(kept);
         self.met.add_if(kept < unflushed, Met::LostUnflushed);
-        self.observer().say(node, Weight::Story, || "dies".to_owned());
+        self.observer().say(node, Verbosity::Story, || "dies".to_owned());
         for request in process.requests.into_values() {
             if let Some((call, attempt)) = request.call.filter(|_| self.rng.bool()) {
                 self.after(300, Event::Answered { call, attempt, answer: None });
@@ -361,7 +361,7 @@ impl World {
     /// Takes a node's disk away, where that is allowed.
     fn lose_disk(&mut self, node: usize, away_us: u64) {
         if !self.may_lose_disk(node) {
-            self.trace.say(self.now, Weight::Story, || "fault skipped: the cluster needs this disk".to_owned());
+            self.trace.say(self.now, Verbosity::Story, || "fault skipped: the cluster needs this disk".to_owned());
             return;
         }
         self.kill(node, false, away_us);
@@ -406,7 +406,7 @@ impl World {
 
     fn wipe(&mut self, node: usize) {
         self.nodes[node].wipe(Incarnation(self.rng.u64(..)));
-        self.observer().say(node, Weight::Story, || "loses its disk".to_owned());
+        self.observer().say(node, Verbosity::Story, || "loses its disk".to_owned());
     }
 
     fn may_lose_disk(&self, node: usize) -> bool {
@@ -465,7 +465,7 @@ impl World {
             self.schedule_disk(node);
             self.after(self.now % 1_000, Event::Start { node });
         }
-        self.trace.say(self.now, Weight::Story, || "the faults end".to_owned());
+        self.trace.say(self.now, Verbosity::Story, || "the faults end".to_owned());
     }
 }
 

@@ -10,7 +10,7 @@
 use super::met::Met;
 use super::people::private_channels;
 use super::plan::{MS, Plan};
-use super::story::Weight;
+use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::feed::{Buffer, BufferLimits, Change, Feed, FeedEvent, Follower, Position, Private, Step};
 use crate::ids::{Index, Millis, ViewNumber};
@@ -172,7 +172,7 @@ impl World {
                 Step::Event(_, told) => {
                     self.met.add(Met::Events);
                     let told = Rc::clone(told);
-                    self.trace.say(self.now, Weight::Call, || format!("client {client} is told {told:?}"));
+                    self.trace.say(self.now, Verbosity::Call, || format!("client {client} is told {told:?}"));
                     self.checker.told_event(before, &told)?;
                     self.show(client, &told)?;
                 }

@@ -19,7 +19,7 @@
 use super::faults::HUNDREDFOLD;
 use super::met::Met;
 use super::plan::{Ending, Lasting, MS, Outage, SECOND};
-use super::story::Weight;
+use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, ViewNumber, Voter};
 use crate::invariant::{Checked, Rule, Violation, require};
@@ -76,7 +76,8 @@ impl World {
         };
         self.met.add(Met::CoresChosen);
         let names: Vec<String> = core.iter().map(|place| self.nodes[*place].me.voter.to_string()).collect();
-        self.trace.say(self.now, Weight::Story, || format!("permanent faults begin; the core is {}", names.join(", ")));
+        self.trace
+            .say(self.now, Verbosity::Story, || format!("permanent faults begin; the core is {}", names.join(", ")));
         let (choices, is_last) = (self.liveness.choices, self.liveness.is_last);
         let ill =
             among.difference(&core).chain(&self.liveness.ill).copied().filter(|place| !core.contains(place)).collect();
@@ -150,7 +151,7 @@ impl World {
 
     fn begin_outage(&mut self, place: usize, ill: Outage, rng: &mut Rng) {
         let voter = &self.nodes[place].me.voter;
-        self.trace.say(self.now, Weight::Story, || format!("permanent fault: {voter} {ill:?}"));
+        self.trace.say(self.now, Verbosity::Story, || format!("permanent fault: {voter} {ill:?}"));
         let core: Vec<usize> = self.liveness.core.iter().copied().collect();
         let to = |mask: u8| core.iter().filter(move |other| mask >> **other & 1 == 1).map(move |other| (place, *other));
         let from = |mask: u8| to(mask).map(|(place, other)| (other, place));
@@ -260,7 +261,7 @@ impl World {
         self.counts.longest_wait_us = self.counts.longest_wait_us.max(self.now - self.liveness.asked_at);
         if self.liveness.waiting.is_empty() {
             let took_ms = (self.now - self.liveness.asked_at) / MS;
-            self.trace.say(self.now, Weight::Story, || format!("the core answered all probes in {took_ms} ms"));
+            self.trace.say(self.now, Verbosity::Story, || format!("the core answered all probes in {took_ms} ms"));
             self.liveness.next_round_at = self.now + self.rng.u64(0..=3 * self.plan.beat_us());
         }
     }

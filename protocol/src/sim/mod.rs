@@ -46,7 +46,7 @@ use met::Coverage;
 use plan::{Outage, Plan, Shape};
 use std::cell::RefCell;
 use std::rc::Rc;
-use story::{Sink, Trace, Weight};
+use story::{Sink, Trace, Verbosity};
 use world::World;
 
 pub use world::Counts;
@@ -75,7 +75,7 @@ pub fn run(seed: u64, shape: Shape) -> Report {
 }
 
 /// Runs one seed, and writes its trace to `sink`.
-pub fn run_traced(seed: u64, shape: Shape, most: Weight, sink: Sink) -> Report {
+pub fn run_traced(seed: u64, shape: Shape, most: Verbosity, sink: Sink) -> Report {
     run_plan(Plan::new(seed, shape), Trace::To(most, sink))
 }
 
@@ -87,8 +87,10 @@ pub fn shrunk_trace(seed: u64, shape: Shape) -> Vec<String> {
     let (data, witnesses, faults, calls) = (plan.data, plan.witnesses, plan.faults.len(), plan.calls.len());
     let story = Rc::new(RefCell::new(Vec::new()));
     let sink = Rc::clone(&story);
-    let trace =
-        Trace::To(Weight::Packet, Box::new(move |weight, line| sink.borrow_mut().push((weight, line.to_owned()))));
+    let trace = Trace::To(
+        Verbosity::Packet,
+        Box::new(move |verbosity, line| sink.borrow_mut().push((verbosity, line.to_owned()))),
+    );
     let ill = plan.lasting.iter().flat_map(|lasting| &lasting.outages).filter(|ill| **ill != Outage::Well).count();
     let kept =
         format!("{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, up to {ill} faulty nodes");

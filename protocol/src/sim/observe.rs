@@ -11,7 +11,7 @@
 
 use super::checker::Checker;
 use super::node::{Mirror, Node, Request};
-use super::story::{Trace, Weight};
+use super::story::{Trace, Verbosity};
 use crate::ids::{Attempt, Hash, Index, RequestId, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::machine::{Note, Timing};
@@ -32,10 +32,10 @@ pub(super) struct Observer<'a> {
 }
 
 impl Observer<'_> {
-    pub(super) fn say(&mut self, node: usize, weight: Weight, text: impl FnOnce() -> String) {
+    pub(super) fn say(&mut self, node: usize, verbosity: Verbosity, text: impl FnOnce() -> String) {
         if let Some(trace) = self.trace.as_deref_mut() {
             let voter = &self.nodes[node].me.voter;
-            trace.say(self.now, weight, || format!("{voter} {}", text()));
+            trace.say(self.now, verbosity, || format!("{voter} {}", text()));
         }
     }
 
@@ -92,7 +92,7 @@ impl Observer<'_> {
         if !self.checker.decided((view, attempt), index, hash)? {
             return Ok(());
         }
-        self.say(node, Weight::Story, || format!("decides slot {index} {hash} in view {view}"));
+        self.say(node, Verbosity::Story, || format!("decides slot {index} {hash} in view {view}"));
         for known in self.nodes.iter().filter(|known| known.is_data()) {
             let acts_in = known.mirror.vote.as_ref().map(|vote| &vote.view).filter(|theirs| theirs.number > view);
             let concerns = acts_in.or(self.checker.views.get(view)).is_some_and(|view| view.lists_replica(&known.me));
@@ -110,7 +110,7 @@ impl Observer<'_> {
             Note::ViewChanged { view } => self.acts_in(node, view),
             Note::Serving { view } => {
                 process.serving = Some(*view);
-                self.say(node, Weight::Story, || format!("serves in view {view}"));
+                self.say(node, Verbosity::Story, || format!("serves in view {view}"));
                 // The coordinator may learn last that its view is over. No quorum confirms that view any more. The node
                 // may already have dropped its log for a snapshot.
                 let is_over = self.nodes[node].mirror.view() > *view;
@@ -118,7 +118,7 @@ impl Observer<'_> {
             }
             Note::NotServing { view, .. } => {
                 process.serving = None;
-                self.say(node, Weight::Story, || format!("stops serving in view {view}"));
+                self.say(node, Verbosity::Story, || format!("stops serving in view {view}"));
                 Ok(())
             }
             // The other notes are checked when they lead to a peer message or a write.
@@ -137,7 +137,7 @@ impl Observer<'_> {
         require(known.mirror.view() >= view.number, Rule::NotDurable, || {
             format!("{voter} acts in view {}, which is not on its disk", view.number)
         })?;
-        self.say(node, Weight::Story, || format!("acts in view {}", brief(view)));
+        self.say(node, Verbosity::Story, || format!("acts in view {}", brief(view)));
         let is_listed = view.lists_replica(&self.nodes[node].me);
         if is_listed { self.lacks_nothing(node, view.number, Rule::Lacks) } else { Ok(()) }
     }
@@ -171,7 +171,7 @@ impl Observer<'_> {
             let what = format!("{} answers request {id}, which is not pending: {answer:?}", known.me.voter);
             return Err(Violation::new(Rule::Unasked, what));
         };
-        self.say(node, Weight::Call, || format!("answers call {:?}: {answer:?}", request.call));
+        self.say(node, Verbosity::Call, || format!("answers call {:?}: {answer:?}", request.call));
         self.checker.answered(&request.asked, answer)?;
         Ok(request)
     }

@@ -317,7 +317,7 @@ impl Oracle {
 
     fn change_channel(&mut self, index: Index, logged: &LoggedOperation, asked: &ChangeChannel) -> Outcome {
         let (ChangeChannel { channel, change }, user) = (asked, &logged.operation.owner.user);
-        let needs_operator = matches!(**change, ChannelChange::Kept(_));
+        let needs_operator = matches!(**change, ChannelChange::Retention(_));
         let may = self.people.sees(channel, user, index) && self.people.manages(user, index);
         let is_possible = self.has_channel(channel, index) && (needs_operator || may);
         if !is_possible {
@@ -328,7 +328,7 @@ impl Oracle {
             ChannelChange::Title(title) => details.title.clone_from(title),
             ChannelChange::Topic(topic) => details.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
-            ChannelChange::Kept(retention_us) => details.retention_us = *retention_us,
+            ChannelChange::Retention(retention_us) => details.retention_us = *retention_us,
         }
         self.people.describe(channel, index, details);
         self.change = Some(Change::ChannelChanged { channel: channel.clone() });

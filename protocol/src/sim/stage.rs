@@ -131,7 +131,7 @@ impl Stage {
     }
 
     /// The actions of all nodes since the last call, in order.
-    pub fn take_happened(&mut self) -> Vec<(usize, Observation)> {
+    pub fn take_observations(&mut self) -> Vec<(usize, Observation)> {
         std::mem::take(&mut self.happened)
     }
 
@@ -246,10 +246,10 @@ impl Stage {
         self.ask(node, Asked::Operator(call.clone()), |id| route::operator(id, call))
     }
 
-    /// Asks a node to raise the cluster version. `speakers` lists the processes and versions that the node has
+    /// Asks a node to raise the cluster version. `versions` lists the processes and versions that the node has
     /// heard.
-    pub fn upgrade(&mut self, node: usize, speakers: KnownVersions) -> Result<RequestId, Violation> {
-        self.ask(node, Asked::Operator(OperatorCall::Upgrade), |id| route::upgrade(Some(id), speakers))
+    pub fn upgrade(&mut self, node: usize, versions: KnownVersions) -> Result<RequestId, Violation> {
+        self.ask(node, Asked::Operator(OperatorCall::Upgrade), |id| route::upgrade(Some(id), versions))
     }
 
     fn ask(

@@ -13,7 +13,7 @@ use crate::message::PeerMessage;
 
 /// The verbosity level of a trace line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Weight {
+pub enum Verbosity {
     /// Views, faults and decisions.
     Story,
     /// Calls and their answers.
@@ -25,29 +25,29 @@ pub enum Weight {
 }
 
 /// Receives the lines of a trace.
-pub type Sink = Box<dyn FnMut(Weight, &str)>;
+pub type Sink = Box<dyn FnMut(Verbosity, &str)>;
 
 /// The trace of a run. Lines are formatted only if their level is on.
 pub enum Trace {
     Off,
     /// All lines up to this level go to the sink.
-    To(Weight, Sink),
+    To(Verbosity, Sink),
 }
 
 impl Trace {
-    pub fn say(&mut self, now_us: u64, weight: Weight, text: impl FnOnce() -> String) {
+    pub fn say(&mut self, now_us: u64, verbosity: Verbosity, text: impl FnOnce() -> String) {
         if let Self::To(most, sink) = self
-            && weight <= *most
+            && verbosity <= *most
         {
-            sink(weight, &format!("{:>5}.{:06} {}", now_us / 1_000_000, now_us % 1_000_000, text()));
+            sink(verbosity, &format!("{:>5}.{:06} {}", now_us / 1_000_000, now_us % 1_000_000, text()));
         }
     }
 
     /// Traces a sent peer message.
     pub fn peer_message(&mut self, now_us: u64, from: &Voter, to: &Address, message: &PeerMessage) {
         let beats = matches!(message, PeerMessage::Heartbeat { .. } | PeerMessage::HeartbeatAnswer { .. });
-        let weight = if beats { Weight::Full } else { Weight::Packet };
-        self.say(now_us, weight, || format!("{from} -> {to}: {}", peer_message(message)));
+        let verbosity = if beats { Verbosity::Full } else { Verbosity::Packet };
+        self.say(now_us, verbosity, || format!("{from} -> {to}: {}", peer_message(message)));
     }
 }
 
@@ -85,11 +85,11 @@ const LINE_BYTES_MAX: usize = 300;
 const PACKETS_KEPT: usize = 40;
 
 /// The lines of a trace in order, with only the last `PACKETS_KEPT` peer messages.
-pub(super) fn abridge(lines: Vec<(Weight, String)>) -> Vec<String> {
-    let mut packets = lines.iter().filter(|(weight, _)| *weight >= Weight::Packet).count();
-    let is_kept = |(weight, _): &(Weight, String)| {
-        packets -= usize::from(*weight >= Weight::Packet);
-        *weight < Weight::Packet || packets < PACKETS_KEPT
+pub(super) fn abridge(lines: Vec<(Verbosity, String)>) -> Vec<String> {
+    let mut packets = lines.iter().filter(|(verbosity, _)| *verbosity >= Verbosity::Packet).count();
+    let is_kept = |(verbosity, _): &(Verbosity, String)| {
+        packets -= usize::from(*verbosity >= Verbosity::Packet);
+        *verbosity < Verbosity::Packet || packets < PACKETS_KEPT
     };
     lines.into_iter().filter(is_kept).map(|(_, line)| line).collect()
 }
@@ -206,9 +206,9 @@ mod tests {
 
     #[test]
     fn a_story_drops_only_early_peer_messages() {
-        let mut lines = vec![(Weight::Story, "a view".to_owned())];
-        lines.extend((0..100).map(|packet| (Weight::Packet, packet.to_string())));
-        lines.push((Weight::Call, "an answer".to_owned()));
+        let mut lines = vec![(Verbosity::Story, "a view".to_owned())];
+        lines.extend((0..100).map(|packet| (Verbosity::Packet, packet.to_string())));
+        lines.push((Verbosity::Call, "an answer".to_owned()));
         let told = abridge(lines);
         assert_eq!(told.len(), PACKETS_KEPT + 2);
         assert_eq!(

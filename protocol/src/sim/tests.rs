@@ -3,7 +3,7 @@
 use super::checker::{Asked, Checker};
 use super::met::Met;
 use super::plan::{Fault, Plan, Shape};
-use super::story::{Trace, Weight};
+use super::story::{Trace, Verbosity};
 use super::world::World;
 use crate::change::Cause;
 use crate::ids::{Address, Attempt, ClusterId, Hash, Incarnation, Index, NodeId, Timestamp, ViewNumber};
@@ -274,7 +274,7 @@ fn an_answer_says_what_the_write_did() {
 fn told(seed: u64) -> (super::Report, Vec<String>) {
     let lines = Rc::new(RefCell::new(Vec::new()));
     let sink = Rc::clone(&lines);
-    let trace = Trace::To(Weight::Full, Box::new(move |_, line| sink.borrow_mut().push(line.to_owned())));
+    let trace = Trace::To(Verbosity::Full, Box::new(move |_, line| sink.borrow_mut().push(line.to_owned())));
     let report = super::run_plan(Plan::new(seed, Shape::default()), trace);
     (report, lines.take())
 }

@@ -15,7 +15,7 @@ use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, bootstrap, when_shows};
 use super::observe::Observer;
 use super::plan::{Conditions, CrashPoint, Plan, ids_go_up};
-use super::story::{Trace, Weight};
+use super::story::{Trace, Verbosity};
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, ViewNumber, Voter, WitnessName};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::lock::LockOwner;
@@ -247,7 +247,7 @@ impl World {
         };
         self.nodes[node].process = Some(Box::new(Process::new(&setup, storage, &recovered, self.now)));
         self.nodes[node].dies = None;
-        self.observer().say(node, Weight::Story, || {
+        self.observer().say(node, Verbosity::Story, || {
             format!("starts, committed {}, tail {}", recovered.committed.0, recovered.tail.len())
         });
         self.schedule_turn(node);
@@ -286,7 +286,7 @@ impl World {
 
     fn turn(&mut self, node: usize) -> Checked {
         let now = self.nodes[node].now(self.now);
-        let copies_input = matches!(self.trace, Trace::To(Weight::Full, _));
+        let copies_input = matches!(self.trace, Trace::To(Verbosity::Full, _));
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.turn_pending = false;
         require(process.waiting() < WAITING_MAX, Rule::Liveness, || "a node is in an endless loop".to_owned())?;
@@ -294,7 +294,7 @@ impl World {
         if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, copies_input) {
             if let Some((name, input)) = step {
                 self.counts.turns += 1;
-                self.observer().say(node, Weight::Full, || format!("{name:?} hears {input:?}"));
+                self.observer().say(node, Verbosity::Full, || format!("{name:?} hears {input:?}"));
             }
             self.carry_out(node, executor)?;
         }
@@ -382,7 +382,7 @@ impl World {
             }
             Effect::Answer { request, answer } => self.answer(node, request, answer)?,
             Effect::Watch(address) => self.watch(node, address),
-            Effect::Announce(text) => self.trace.say(self.now, Weight::Story, || format!("{}: {text}", me.voter)),
+            Effect::Announce(text) => self.trace.say(self.now, Verbosity::Story, || format!("{}: {text}", me.voter)),
             Effect::Retire(why) => self.retire(node, &why)?,
             Effect::Halt(why) => return Err(Violation::new(Rule::Stopped, format!("{} halts: {why}", me.voter))),
         }
@@ -473,7 +473,7 @@ impl World {
         let known = &self.nodes[node];
         let Some(process) = known.process.as_ref() else { return Vec::new() };
         route::peer_message(&process.known, envelope).unwrap_or_else(|why| {
-            self.trace.say(self.now, Weight::Full, || format!("{} refuses a message: {why}", known.me.voter));
+            self.trace.say(self.now, Verbosity::Full, || format!("{} refuses a message: {why}", known.me.voter));
             Vec::new()
         })
     }

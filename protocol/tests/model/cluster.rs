@@ -197,7 +197,7 @@ impl State {
             let print = print(|to| write!(to, "{} {:?}", packet.life, packet.envelope));
             self.mail.entry(link).or_default().push_back(Posted { packet, print });
         }
-        for (node, happening) in self.stage.take_happened() {
+        for (node, happening) in self.stage.take_observations() {
             match happening {
                 Observation::Answered(_, Answer::Written(Outcome::Message(_), _)) => self.has_written = true,
                 Observation::Answered(_, Answer::Read(..)) => self.has_read = true,

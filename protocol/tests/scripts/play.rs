@@ -290,8 +290,8 @@ impl Play {
         let (node, old) = (self.place(name)?, old.iter().map(|name| self.place(name)).collect::<Result<Vec<_>, _>>()?);
         let heard = self.stage.nodes().iter().enumerate().filter(|(_, node)| node.process.is_some());
         let speaks = |place| if old.contains(&place) { version::FIRST } else { version::NEWEST };
-        let speakers = heard.map(|(place, node)| (node.me.voter.process_name(), speaks(place))).collect();
-        self.asks("upgrade", |stage| stage.upgrade(node, speakers))
+        let versions = heard.map(|(place, node)| (node.me.voter.process_name(), speaks(place))).collect();
+        self.asks("upgrade", |stage| stage.upgrade(node, versions))
     }
 
     fn write(&mut self, key: &str, action: Action, name: &str) -> Told {
@@ -367,7 +367,7 @@ impl Play {
     /// Runs an action, and adds its results to the transcript.
     fn acts(&mut self, act: impl FnOnce(&mut Stage) -> Result<(), Violation>) -> Told {
         let done = act(&mut self.stage);
-        for (node, happening) in self.stage.take_happened() {
+        for (node, happening) in self.stage.take_observations() {
             self.tell(node, happening);
         }
         self.stage.take_packets();

@@ -16,16 +16,16 @@ fn primary() -> Primary {
     primary
 }
 
-fn speakers(known: &[(&str, u16)]) -> KnownVersions {
+fn versions(known: &[(&str, u16)]) -> KnownVersions {
     known.iter().map(|(name, version)| ((*name).to_owned(), *version)).collect()
 }
 
 fn all() -> KnownVersions {
-    speakers(&[("node-1", NEWEST), ("node-2", NEWEST), ("w1", NEWEST), ("gateway-9", NEWEST)])
+    versions(&[("node-1", NEWEST), ("node-2", NEWEST), ("w1", NEWEST), ("gateway-9", NEWEST)])
 }
 
-fn upgrade(primary: &mut Primary, request: u64, speakers: KnownVersions) -> Effects {
-    primary.machine.step(at(10), Input::Upgrade { request: Some(RequestId(request)), speakers })
+fn upgrade(primary: &mut Primary, request: u64, versions: KnownVersions) -> Effects {
+    primary.machine.step(at(10), Input::Upgrade { request: Some(RequestId(request)), versions })
 }
 
 /// The answer that waits for a confirmation.
@@ -73,8 +73,8 @@ fn r27_every_process_that_is_missing_or_older_is_named() {
 fn r27_a_new_cluster_has_the_newest_version_before_it_serves() {
     for (known, newest_first) in [(NEWEST, true), (FIRST, false)] {
         let mut machine = Coordinator::new(&setup(&node(3)));
-        let speakers = speakers(&[("node-1", NEWEST), ("node-2", known)]);
-        let _ = machine.step(at(0), Input::Upgrade { request: None, speakers });
+        let versions = versions(&[("node-1", NEWEST), ("node-2", known)]);
+        let _ = machine.step(at(0), Input::Upgrade { request: None, versions });
         let alone = view(1, 3, &[3], 0);
         let mut primary = Primary::leading(machine, alone, Vec::new(), (Index(0), Hash::default()));
         let _ = primary.complete();

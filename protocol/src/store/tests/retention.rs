@@ -35,7 +35,7 @@ impl Cluster {
 
     /// Keeps the messages of `general` for a second, and removes the older ones.
     pub(super) fn expires(&mut self) {
-        let change = ChannelChange::Kept(Some(KEPT_US)).into();
+        let change = ChannelChange::Retention(Some(KEPT_US)).into();
         self.done("operator", Proof::Operator, ChangeChannel { channel: channel("general"), change });
         self.done("operator", Proof::Operator, Expire { channel: channel("general") });
     }
