@@ -68,7 +68,7 @@ pub(crate) fn details(store: &Changes<'_>, channel: &ChannelName) -> Result<Deta
     Ok(store.read(&keys::details(channel))?.unwrap_or_default())
 }
 
-/// Adds titles and topics to a result with the channels from `first` to `last`. Most channels have none.
+/// Adds the [`Details`] of the channels from `first` to `last` to a result. Most channels have none.
 pub(crate) fn with_details(kv: &dyn ReadKv, found: Found, first: &ChannelName, last: &ChannelName) -> Result<Found> {
     let known = scan::all(kv, &keys::details_between(first, last), |key, details| {
         Ok((keys::name_of(key, 1, ChannelName::new)?, decode(key, details)?))

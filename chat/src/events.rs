@@ -1,6 +1,6 @@
 //! Events tell clients about the changes that a log entry made.
 //!
-//! A stored event names the change and holds no text. Its subject is read when the event is sent. So the record stays
+//! A stored event names the change and holds no text. Its [`Subject`] is read on sending. So the record stays
 //! small, and a client never sees a text that was deleted meanwhile.
 //!
 //! The crate `protocol` decides the order of events, and how long they are kept.

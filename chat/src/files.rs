@@ -102,7 +102,7 @@ pub(crate) fn begin(
     Ok(())
 }
 
-/// Some of the files that have waited for their message for a day.
+/// Up to `REMOVED_MAX` files that are still unattached after one day.
 fn abandoned(store: &Changes<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
     let late = store.pairs(&keys::unattached_files(Timestamp(now.0.saturating_sub(UNATTACHED_US))))?.into_keys();
     late.take(REMOVED_MAX).map(|key| keys::id_of(&key)).collect()

@@ -22,7 +22,7 @@
 //! | `r` `j`, user, channel | the same, by user |
 //! | `s` channel, id | the bitmap of current stars (`stars.rs`); absent if empty |
 //! | `u` channel, user, id | nothing: this user stars it |
-//! | `w` channel, id, part | some of the users who ever starred it, by place |
+//! | `w` channel, id, part | some of the users who ever starred it, by place (`places.rs`) |
 //! | `R` channel, id | the message's reactions: a bitmap of users for each name |
 //! | `W` channel, id, part | some of the users who ever reacted to it, by place |
 //! | `T` channel, id | the message's text after an edit |

@@ -54,7 +54,7 @@ impl Segment {
 }
 
 /// For each channel and each of its blocks, the ages of the messages, oldest first. An age is the number of
-/// microseconds before the id in the key.
+/// microseconds before the entry's newest message id.
 type EntryIndex<'a> = Vec<(&'a str, Vec<Vec<u64>>)>;
 
 /// The channel and the id of a message. The keys of its records consist of them.

@@ -156,7 +156,7 @@ pub fn is_visible_ascii(text: &str, bytes_max: usize) -> bool {
 pub const PRIVATE_KEY_DIGITS: usize = 20;
 const BASE_32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-/// Whether the text has the form of a private conversation's name.
+/// Whether the text has the form of a private conversation's name. This "key" is not a cryptographic key.
 pub fn is_private_key(text: &str) -> bool {
     let digits = text.strip_prefix(['G', 'D']).unwrap_or_default();
     digits.len() == PRIVATE_KEY_DIGITS && digits.bytes().all(|byte| BASE_32.contains(&byte))

@@ -1,4 +1,4 @@
-//! Answers queries: checks the caller, and chooses the reader for each kind. `history.rs` reads pages of messages.
+//! Answers queries: checks the caller, and calls the module for each kind. `history.rs` reads pages of messages.
 //!
 //! `protocol/src/read.rs` ensures that a query sees the last committed state.
 

@@ -26,7 +26,7 @@ const NAME_BYTES: usize = 16;
 pub struct Reaction {
     pub name: Emoji,
     pub count: u32,
-    /// May hold only the first of the `count` users.
+    /// May list fewer than `count` users.
     pub users: Vec<UserName>,
 }
 

@@ -72,7 +72,7 @@ enum Phase {
 /// How many decided entries may wait for acknowledgements before the next one is sent for votes.
 const COMMITTING_MAX: usize = 4;
 
-/// An id that is further ahead of the clock no longer gives the time of its message.
+/// A post also stores its true time if its id is more than this ahead of the wall clock.
 const AHEAD_US_MAX: u64 = 1_000_000;
 
 /// How many entries of this view are remembered for a replica with a gap.

@@ -247,7 +247,7 @@ impl Election {
         }
     }
 
-    /// Waits for the new view to settle, and for `takeover_backoff` after the join or the last attempt.
+    /// Waits for the new view to settle, and for `takeover_backoff_ms` after the join or the last attempt.
     fn plan_take_over(&mut self, now: Now) {
         let settled = now.elapsed.plus(self.timing.election_victory_timeout_ms);
         let backoff_ms = self.timing.takeover_backoff_ms;

@@ -33,9 +33,9 @@ pub enum Resource {
 /// The classic multi-granularity modes (Gray 1976).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Mode {
-    /// IS: will read below.
+    /// IS: the owner will read a part of the store.
     IntentShared,
-    /// IX: will write below.
+    /// IX: the owner will write a part of the store.
     IntentExclusive,
     /// S: reads all of it.
     Shared,

@@ -3,7 +3,7 @@
 //! An entry's hash covers only the previous hash, the index and the batch. So equal hashes mean equal histories. The
 //! record also stores the entry's last vote, and the primary's commit index at that time.
 //!
-//! Not here: which entry may replace which (`replica.rs`), and where records are stored (`storage.rs`).
+//! Not here: which entry may replace which (`replica/slots.rs`), and where records are stored (`storage/slots.rs`).
 
 use crate::change::Course;
 use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, Voter};

@@ -116,7 +116,7 @@ pub enum Note {
     Lead { view: Arc<View>, tail: Vec<Arc<Entry>>, committed: (Index, Hash), last_timestamp: Timestamp },
     /// Coordinator to others: the view entry is committed, this primary serves.
     Serving { view: ViewNumber },
-    /// Coordinator to others: this node is no longer the primary of `view`, or stops. `can_lead` says
+    /// Coordinator or replica to others: this node is no longer the primary of `view`. `can_lead` says
     /// whether it may stand again at once: true after a restart, false after a step-down.
     NotServing { view: ViewNumber, can_lead: bool },
     /// Heartbeat to election and replica: the primary of this view is suspected.
@@ -139,8 +139,7 @@ pub enum Note {
     AddFailed { view: ViewNumber, peer: Peer },
     /// Heartbeat to campaign: add this witness to the next view, if there is room.
     AddWitness { view: ViewNumber, peer: Peer },
-    /// The shell (SIGTERM) or a higher replica, to coordinator: hand over. `None` means the highest
-    /// other replica.
+    /// The shell (SIGTERM) to coordinator: hand over. `None` means the highest other replica.
     HandOver { to: Option<NodeId> },
     /// Coordinator to campaign, when nothing is in flight: make `to` the next primary. With `leaves`, the view
     /// omits this node, so that no vote of it is awaited. Writes are stopped from `since` on.
@@ -150,7 +149,7 @@ pub enum Note {
     /// Campaign to election and coordinator: no view was decided. Unless `no_quorum` is set, the campaign was outbid or
     /// refused. `reason` is for operators.
     CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
-    /// Campaign, election, bootstrap or a peer message, to replica: this view is decided.
+    /// Campaign, bootstrap or a peer message, to replica: this view is decided.
     Learnt { view: View },
     /// Owner to lock table: take these locks, and wait if necessary. Each owner asks once.
     Acquire { owner: LockOwner, locks: Vec<(Resource, Mode)> },
@@ -286,7 +285,7 @@ pub struct Timing {
     pub slow_replica_window_ms: u64,
     /// The retry interval for unanswered peer messages.
     pub resend_ms: u64,
-    /// Section 6.
+    /// How long a read, a write or a join waits for its locks (section 6).
     pub lock_timeout_ms: u64,
     /// How long a candidate waits for `Alive`.
     pub election_answer_timeout_ms: u64,

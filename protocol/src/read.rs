@@ -14,7 +14,7 @@
 //!   `heartbeat.timeout` without a confirmation.
 //! - A new view or a step-down fails every read with `not_primary`, even if this node leads again. The caller retries.
 //!
-//! Not here: running a query (`storage.rs`), and a voter's answer (`replica.rs`).
+//! Not here: running a query (`store.rs`), and a voter's answer (`replica.rs`).
 
 use crate::change::Reason;
 use crate::ids::{Index, Millis, Now, Peer, RequestId, ViewNumber, Voter};

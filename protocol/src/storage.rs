@@ -3,7 +3,7 @@
 //! Requests are served in order. All waiting writes share one flush, and are answered after it. A failed write or flush
 //! is never retried: the node shuts down, and recovery reads the disk (section 9).
 //!
-//! `replica.rs` and `sync.rs` decide which writes are allowed. `store.rs` applies entries.
+//! `replica.rs` and `sync/` decide which writes are allowed. `store.rs` applies entries.
 //!
 //! - `recover` opens the disk at startup.
 //! - [`scan`] reads all data.
@@ -175,7 +175,7 @@ pub enum StorageEvent {
     Members { members: Members },
     /// the cluster version has changed.
     Version { version: u16 },
-    /// the snapshot did not end at the announced entry; begin again from scratch.
+    /// the snapshot did not end at the announced entry, or entries do not follow the store. Start over.
     Mismatch { write: WriteId },
 }
 

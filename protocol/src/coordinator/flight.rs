@@ -1,6 +1,6 @@
 //! An entry that is out for votes, or decided and not yet acknowledged by all (R-4..R-9).
 //!
-//! Not here: what follows from a vote (`coordinator.rs`).
+//! Not here: what follows from a vote (`sending.rs`).
 
 use super::queue::Clients;
 use crate::ids::{Attempt, Index, Millis, NodeId, Now, ViewNumber};
@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
-    /// An inherited entry waits for its locks.
+    /// Not sent in this view yet: the entry waits for its locks or for its turn.
     Locking,
     Voting,
     /// Decided; acknowledgements of the commit come in.
@@ -34,7 +34,7 @@ pub(super) struct Flight {
     pub applied: bool,
     /// Every replica of some view voted yes: it can never be aborted any more.
     pub decided: bool,
-    /// Locks that the coordinator took for an inherited entry.
+    /// Locks that the coordinator took for an inherited entry, or for an entry without client operations.
     pub entry_lock: Option<LockOwner>,
     /// Whether `entry_lock` is granted.
     pub lock_held: bool,

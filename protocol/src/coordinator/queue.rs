@@ -8,7 +8,7 @@
 //! - New operations join a waiting ticket. While its batch is in flight, they share the next ticket, which queues
 //!   behind it.
 //!
-//! Not here: sending (`coordinator.rs`), and the lock table (`lock.rs`).
+//! Not here: sending (`sending.rs`), and the lock table (`lock.rs`).
 
 use crate::ids::{Millis, RequestId};
 use crate::lock::{LockOwner, Mode, Resource};

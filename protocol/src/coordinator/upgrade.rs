@@ -1,9 +1,9 @@
 //! Raising the cluster version: the primary's side.
 //!
-//! The version is an entry of the log, committed like any other. A process that does not know the next version could not read that entry,
-//! so the primary first checks that all of them do.
+//! The version is an entry of the log, committed like any other. A process that does not know the next version
+//! could not read that entry. So the primary first checks that all of them do.
 //!
-//! Not here: what the version allows (`version.rs`), and how processes say what they know (their peer ports).
+//! Not here: what the version allows (`version.rs`), and how processes report their versions (`src/peer`).
 
 use super::{Coordinator, Phase};
 use crate::ids::{Now, RequestId};

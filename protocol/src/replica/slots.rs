@@ -13,7 +13,7 @@ use std::sync::Arc;
 /// no answer, because their senders have moved on.
 const RECENT_MAX: usize = 64;
 
-/// A slot in doubt.
+/// A slot in doubt: its entry is in the log, but this node does not know yet whether it is committed.
 #[derive(Clone, Debug)]
 pub(super) struct Slot {
     pub entry: Arc<Entry>,

@@ -4,7 +4,7 @@
 //! `InstallBegin` until `InstallEnd`, and is flushed before any data is dropped. A restart in between finds an empty
 //! log and store, and keeps the vote.
 //!
-//! `sync.rs` handles sessions, checksums and retries.
+//! `sync/` handles sessions, checksums and retries.
 
 use crate::ids::{Hash, Index, SessionId, WriteId};
 use crate::log::seal;

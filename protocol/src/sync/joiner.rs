@@ -33,7 +33,7 @@ const BACKOFF_MAX_MS: u64 = 30_000;
 const CHUNKS_IN_FLIGHT_MAX: usize = 2;
 /// Keep-alives per `sync.timeout` while the joiner writes.
 const KEEPALIVES_PER_TIMEOUT: u64 = 4;
-/// The joiner asks other nodes for the view after the source was silent for this number of `seek_interval`s.
+/// The joiner asks other nodes for the view after the source was silent for this multiple of `seek_interval_ms`.
 const SILENT_SEEKS: u64 = 2;
 
 /// The status text of a drained node.

@@ -40,8 +40,8 @@ const PACE_FIRST_MS: u64 = 5;
 const PACE_MAX_MS: u64 = 50;
 /// The longest interval between progress reports.
 const ANNOUNCE_MS: u64 = 5_000;
-/// The store is locked only for a joiner that finishes a round within this multiple of `slow_replica_limit`. A slower
-/// joiner is still busy with earlier data, or would be too slow as a replica.
+/// The store is locked only for a joiner that finishes a round within this multiple of `slow_replica_limit_ms`. A
+/// slower joiner is still busy with earlier data, or would be too slow as a replica.
 const PROMPT_LIMITS: u64 = 2;
 /// Below this number of copies, a slow replica is better than none. The store is then locked after `sync_rounds_max`
 /// slow rounds.
@@ -49,10 +49,10 @@ const COPIES_MIN: usize = 2;
 /// A chunk or round is sent again only at this repetition of its request, and then at each doubling. The answer may be
 /// on its way, and copies make a slow link slower.
 const REPEATS_MIN: u32 = 4;
-/// A joiner may spend this number of `sync_timeout`s on one write. A joiner with a hung disk must not keep others out,
+/// A joiner may spend this multiple of `sync_timeout_ms` on one write. A hung joiner must not keep others out,
 /// or keep its snapshot pinned.
 const WRITE_TIMEOUTS: u64 = 6;
-/// The lock is released if `EndSync` does not come within this number of `vote_timeout`s.
+/// The lock is released if `EndSync` does not come within this multiple of `vote_timeout_ms`.
 const LOCK_VOTE_TIMEOUTS: u64 = 2;
 
 /// The storage's answer to `ReadLog`.
