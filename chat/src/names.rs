@@ -153,13 +153,13 @@ pub fn is_visible_ascii(text: &str, bytes_max: usize) -> bool {
 }
 
 /// How many characters follow the first one in the name of a private conversation.
-pub const PRIVATE_KEY_DIGITS: usize = 20;
+pub const PRIVATE_ID_DIGITS: usize = 20;
 const BASE_32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
 /// Whether the text has the form of a private conversation's name. This "key" is not a cryptographic key.
-pub fn is_private_key(text: &str) -> bool {
+pub fn is_private_id(text: &str) -> bool {
     let digits = text.strip_prefix(['G', 'D']).unwrap_or_default();
-    digits.len() == PRIVATE_KEY_DIGITS && digits.bytes().all(|byte| BASE_32.contains(&byte))
+    digits.len() == PRIVATE_ID_DIGITS && digits.bytes().all(|byte| BASE_32.contains(&byte))
 }
 
 /// No real channel can have this name.
@@ -181,16 +181,16 @@ impl ChannelName {
     }
 
     /// The name of a private channel, from random bytes.
-    pub fn of_private(random: [u8; PRIVATE_KEY_DIGITS]) -> Self {
+    pub fn of_private(random: [u8; PRIVATE_ID_DIGITS]) -> Self {
         Self::private('G', random)
     }
 
     /// The name of a direct conversation. `hash` is a hash of the members' sorted names.
-    pub fn of_direct(hash: [u8; PRIVATE_KEY_DIGITS]) -> Self {
+    pub fn of_direct(hash: [u8; PRIVATE_ID_DIGITS]) -> Self {
         Self::private('D', hash)
     }
 
-    fn private(kind: char, bytes: [u8; PRIVATE_KEY_DIGITS]) -> Self {
+    fn private(kind: char, bytes: [u8; PRIVATE_ID_DIGITS]) -> Self {
         let digits = bytes.iter().map(|byte| char::from(BASE_32[usize::from(byte % 32)]));
         Self(std::iter::once(kind).chain(digits).collect::<String>().into())
     }
@@ -206,7 +206,7 @@ impl ChannelName {
     }
 
     pub fn new(text: &str) -> Result<Self, Invalid> {
-        let fits = is_slug(text, CHANNEL_BYTES_MAX, b"_-") || is_private_key(text);
+        let fits = is_slug(text, CHANNEL_BYTES_MAX, b"_-") || is_private_id(text);
         let reason = "a channel's name is 1 to 80 of a-z, 0-9, _ and -, and begins with a letter or digit";
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("channel", reason))
     }

@@ -5,7 +5,7 @@
 //! pads short ids, because some clients mistake a short id for a name. The name of a private conversation is an id
 //! already.
 
-use crate::names::is_private_key;
+use crate::names::is_private_id;
 use crate::{ChannelName, UserName};
 use std::fmt::Write as _;
 
@@ -55,7 +55,7 @@ pub fn channel_id(channel: &ChannelName) -> String {
 }
 
 pub fn channel_of(id: &str) -> Option<ChannelName> {
-    if is_private_key(id) {
+    if is_private_id(id) {
         return ChannelName::new(id).ok();
     }
     ChannelName::new(&name('C', id)?).ok()

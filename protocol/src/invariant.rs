@@ -42,7 +42,7 @@ pub enum Rule {
     /// Section 2: a replica of an active view lacks a committed entry.
     Lacks,
     /// Section 12: the record of a view change is missing or wrong.
-    Untold,
+    BadRecord,
     /// a removed node is back.
     Returned,
     /// a message was sent before its state was durable.
@@ -71,7 +71,7 @@ impl Rule {
             Self::TwoViews => "two views",
             Self::TwoContents => "two contents",
             Self::Lacks => "lacks a committed entry",
-            Self::Untold => "not told",
+            Self::BadRecord => "not told",
             Self::Returned => "returned",
             Self::NotDurable => "not durable",
             Self::Unasked => "unasked answer",

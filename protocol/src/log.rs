@@ -40,7 +40,7 @@ const REST_BYTES: usize = 256;
 
 impl Batch {
     /// An estimate of the encoded size in bytes, to avoid growing the buffer.
-    fn room(&self) -> usize {
+    fn size_hint(&self) -> usize {
         let operations = if let Self::Operations { operations, .. } = self { operations.as_slice() } else { &[] };
         let bytes = operations.iter().map(|logged| OPERATION_BYTES + logged.operation.action.text_bytes());
         bytes.sum::<usize>() + REST_BYTES
@@ -71,8 +71,8 @@ impl Entry {
     }
 
     /// An estimate of the encoded size in bytes.
-    pub fn room(&self) -> usize {
-        self.batch.room() + REST_BYTES
+    pub fn size_hint(&self) -> usize {
+        self.batch.size_hint() + REST_BYTES
     }
 
     /// The locks that the entry holds while in doubt, in canonical order (section 6). Aborts and views take none. All
@@ -113,7 +113,7 @@ fn chain_hash(index: Index, prev_hash: Hash, batch: &Batch) -> Hash {
     hasher.update(&prev_hash.0);
     hasher.update(&index.0.to_be_bytes());
     // Postcard has one encoding for one value, and its wire format is fixed since 1.0: the chain can be recomputed for ever.
-    hasher.update(&postcard::to_extend(batch, Vec::with_capacity(batch.room())).expect("a batch always encodes"));
+    hasher.update(&postcard::to_extend(batch, Vec::with_capacity(batch.size_hint())).expect("a batch always encodes"));
     Hash(*hasher.finalize().as_bytes())
 }
 
@@ -157,7 +157,7 @@ pub fn seal<T: Serialize>(value: &T) -> Vec<u8> {
 
 /// Like `seal`, with a buffer sized for the record.
 pub(crate) fn seal_record(record: &LogRecord) -> Vec<u8> {
-    seal_in(Vec::with_capacity(record.entry.room()), record)
+    seal_in(Vec::with_capacity(record.entry.size_hint()), record)
 }
 
 fn seal_in<T: Serialize>(mut bytes: Vec<u8>, value: &T) -> Vec<u8> {

@@ -171,8 +171,8 @@ pub enum PeerMessage {
 
 impl Envelope {
     /// An estimate of the encoded size of a `Prepare` in bytes; 0 for other messages.
-    pub fn room(&self) -> usize {
-        if let PeerMessage::Prepare { entry, .. } = &self.message { entry.room() } else { 0 }
+    pub fn size_hint(&self) -> usize {
+        if let PeerMessage::Prepare { entry, .. } = &self.message { entry.size_hint() } else { 0 }
     }
 }
 

@@ -14,7 +14,7 @@ pub use lockstep_chat::model::*;
 use lockstep_chat::names::is_visible_ascii;
 pub use lockstep_chat::names::{
     CHANNEL_BYTES_MAX, ChannelName, EXTRAS_BYTES_MAX, Emoji, Extras, FILE_NAME_BYTES_MAX, FileKind, FileName,
-    HANDLE_BYTES_MAX, Invalid, LABEL_CHARS_MAX, Label, PRIVATE_KEY_DIGITS, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX,
+    HANDLE_BYTES_MAX, Invalid, LABEL_CHARS_MAX, Label, PRIVATE_ID_DIGITS, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX,
     Text, Topic, USER_BYTES_MAX, UserName,
 };
 pub use lockstep_chat::notes::{Note, Notes};

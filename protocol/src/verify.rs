@@ -97,22 +97,22 @@ pub enum Standing {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
     /// The reference replica. `None` if no replica was scanned.
-    pub measure: Option<NodeId>,
+    pub reference: Option<NodeId>,
     pub standings: BTreeMap<NodeId, Standing>,
 }
 
 impl Verdict {
     /// Whether all were compared, and are equal.
     pub fn is_good(&self) -> bool {
-        self.measure.is_some() && self.standings.values().all(|standing| *standing == Standing::Equal)
+        self.reference.is_some() && self.standings.values().all(|standing| *standing == Standing::Equal)
     }
 }
 
 pub fn judge(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Verdict {
-    let measure = measure(held, primary);
-    let against = measure.and_then(|id| scan_of(held, id));
+    let reference = reference(held, primary);
+    let against = reference.and_then(|id| scan_of(held, id));
     let standings = held.iter().map(|(id, held)| (*id, standing(held, against))).collect();
-    Verdict { measure, standings }
+    Verdict { reference, standings }
 }
 
 fn scan_of(held: &BTreeMap<NodeId, Held>, id: NodeId) -> Option<&Scan> {
@@ -123,7 +123,7 @@ fn scan_of(held: &BTreeMap<NodeId, Held>, id: NodeId) -> Option<&Scan> {
 }
 
 /// A replica with the most common contents. Ties go to the primary, then to the highest id, which is the next primary.
-fn measure(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Option<NodeId> {
+fn reference(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Option<NodeId> {
     let contents = |scan: &Scan| (scan.index, scan.hash, scan.digest);
     let scans: Vec<_> = held.keys().filter_map(|id| Some((*id, contents(scan_of(held, *id)?)))).collect();
     let alike = |own| scans.iter().filter(|(_, other)| *other == own).count();
@@ -257,7 +257,7 @@ mod tests {
     fn judged(held: &[Held], primary: u32) -> (Option<u32>, Vec<Standing>) {
         let held = held.iter().enumerate().map(|(at, held)| (NodeId(at as u32 + 1), held.clone())).collect();
         let verdict = judge(&held, Some(NodeId(primary)));
-        (verdict.measure.map(|id| id.0), verdict.standings.into_values().collect())
+        (verdict.reference.map(|id| id.0), verdict.standings.into_values().collect())
     }
 
     #[test]
@@ -282,7 +282,7 @@ mod tests {
         assert_eq!(standings[2], NotCompared("it was read at entry 8, not 9".into()));
         for nobody in [BTreeMap::new(), [(NodeId(1), rotten)].into(), [(NodeId(1), away)].into()] {
             let verdict = judge(&nobody, Some(NodeId(1)));
-            assert!(!verdict.is_good() && verdict.measure.is_none(), "{verdict:?}");
+            assert!(!verdict.is_good() && verdict.reference.is_none(), "{verdict:?}");
         }
         let good = |held: [Held; 2]| judge(&(1..).map(NodeId).zip(held).collect(), None).is_good();
         let a = || scan(9, 1, 1);

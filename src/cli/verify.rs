@@ -132,11 +132,11 @@ impl Run {
         index: Index,
     ) -> BTreeMap<NodeId, Since> {
         let mut found = BTreeMap::new();
-        let Some(measure) = verdict.measure else { return found };
+        let Some(reference) = verdict.reference else { return found };
         let differing = verdict.standings.iter().filter(|(_, standing)| **standing == Standing::OtherHistory);
         for (id, _) in differing {
-            let (Some(Ok(here)), Some(Ok(there))) = (places.get(id), places.get(&measure)) else { continue };
-            let (Some(Held::Scanned(one)), Some(Held::Scanned(other))) = (held.get(id), held.get(&measure)) else {
+            let (Some(Ok(here)), Some(Ok(there))) = (places.get(id), places.get(&reference)) else { continue };
+            let (Some(Held::Scanned(one)), Some(Held::Scanned(other))) = (held.get(id), held.get(&reference)) else {
                 continue;
             };
             let mut bisect = Bisect::new(index, one.log_first, other.log_first);
@@ -194,11 +194,11 @@ impl Report {
     fn lines(&self) -> Vec<String> {
         let count = self.verdict.standings.len();
         let (index, view) = (self.index, self.view.number);
-        let head = match (self.verdict.is_good(), self.verdict.measure) {
+        let head = match (self.verdict.is_good(), self.verdict.reference) {
             (true, _) if count == 1 => format!("One replica, whole and readable at entry {index}, view {view}."),
             (true, _) => format!("All {count} replicas hold the same at entry {index}, view {view}."),
-            (false, Some(measure)) => {
-                format!("NOT ALL EQUAL at entry {index}, view {view}; the reference is node {measure}.")
+            (false, Some(reference)) => {
+                format!("NOT ALL EQUAL at entry {index}, view {view}; the reference is node {reference}.")
             }
             (false, None) => format!("Nothing could be read, view {view}."),
         };
@@ -263,7 +263,7 @@ impl Report {
             "equal": self.verdict.is_good(),
             "index": self.index,
             "view": self.view.number,
-            "measure": self.verdict.measure,
+            "measure": self.verdict.reference,
             "nodes": nodes.collect::<Vec<_>>(),
             "next": self.advice(),
         })

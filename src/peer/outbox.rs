@@ -176,7 +176,7 @@ impl Bundle {
     /// Appends a message. A message that is too large for any request is logged and dropped.
     fn push(&mut self, envelope: &Envelope) {
         let start = self.encoded.len();
-        self.encoded.reserve(envelope.room());
+        self.encoded.reserve(envelope.size_hint());
         let encoded = postcard::to_extend(envelope, std::mem::take(&mut self.encoded));
         match encoded {
             Ok(encoded) if encoded.len() - start < crate::peer::server::BODY_BYTES_MAX => {

@@ -258,7 +258,7 @@ async fn calls(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload
     hear_caller(&api, &request);
     let CallRequest { known, calls } = parse(&read(&request, body).await?)?;
     let replies = api.node()?.calls(known, calls).await;
-    Ok(encoded_in(Vec::with_capacity(replies.room()), &replies)?)
+    Ok(encoded_in(Vec::with_capacity(replies.size_hint()), &replies)?)
 }
 
 #[derive(Deserialize)]

@@ -99,7 +99,7 @@ const ANSWER_BYTES: usize = 512;
 
 impl CallReplies {
     /// Estimates the encoded size in bytes. A buffer that must grow during encoding costs an extra copy.
-    pub fn room(&self) -> usize {
+    pub fn size_hint(&self) -> usize {
         let pages = self.answers.iter().map(|answer| match answer {
             Answer::Read(Found::Messages { messages, .. }, _) => messages.bytes(),
             _ => 0,

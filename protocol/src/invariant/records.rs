@@ -19,7 +19,7 @@ impl Records {
     /// Records a decided view entry. Each view has only one.
     pub fn begun(&mut self, view: &View) -> Checked {
         let before = self.0.insert(view.number, Change::new(view));
-        require(before.is_none(), Rule::Untold, || format!("view {} begins twice", view.number))
+        require(before.is_none(), Rule::BadRecord, || format!("view {} begins twice", view.number))
     }
 
     /// Records how a view was decided. The view must have served, and its votes must be a quorum of the view `before`,
@@ -27,13 +27,13 @@ impl Records {
     pub fn told(&mut self, course: &Course, before: Option<&View>) -> Checked {
         let view = course.view;
         let Some(change) = self.0.get_mut(&view) else {
-            return require(false, Rule::Untold, || format!("view {view} has a record, but never served"));
+            return require(false, Rule::BadRecord, || format!("view {view} has a record, but never served"));
         };
         change.course.get_or_insert_with(|| course.clone());
         let (Some(before), Some(decision)) = (before, &course.decision) else { return Ok(()) };
         let votes = before.voters().count();
         let decides = before.is_quorum(&decision.accepted) && before.is_quorum(&decision.promised);
-        require(decides && decision.votes as usize == votes, Rule::Untold, || {
+        require(decides && decision.votes as usize == votes, Rule::BadRecord, || {
             format!("view {view} is said to be decided by {decision:?}, out of {votes} votes")
         })
     }
@@ -45,7 +45,7 @@ impl Records {
 
     /// Checks that a store keeps exactly these records.
     pub fn are(&self, who: &Voter, kept: &[Change]) -> Checked {
-        require(self.last().eq(kept), Rule::Untold, || {
+        require(self.last().eq(kept), Rule::BadRecord, || {
             let expected: Vec<_> = self.last().collect();
             format!("{who} keeps the records {kept:?}, and should keep {expected:?}")
         })
@@ -59,7 +59,7 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
     let is_full = after.witnesses.len() + 1 == after.replicas.len();
     for peer in before.voters().filter(|peer| !after.lists(peer)) {
         let crowded = peer.voter.node().is_none() && is_full;
-        require(crowded || names_left(cause, &peer.voter), Rule::Untold, || {
+        require(crowded || names_left(cause, &peer.voter), Rule::BadRecord, || {
             wrong("missing the reason why a voter left")
         })?;
     }
@@ -69,12 +69,12 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
             Reason::WitnessJoined { name } => Voter::Witness(name.clone()) == peer.voter,
             _ => false,
         });
-        require(joined, Rule::Untold, || wrong("missing the reason why a voter joined"))?;
+        require(joined, Rule::BadRecord, || wrong("missing the reason why a voter joined"))?;
     }
     let is_true = cause.reasons.iter().all(|reason| can_be(reason, before, after, timing));
     let silent = |(_, sign): &(Voter, Sign)| !matches!(sign, Sign::Silent { ms } if *ms < timing.heartbeat_timeout_ms);
     let seers = cause.seen.iter().all(|(voter, _)| before.seat(voter).is_some());
-    require(is_true && seers && cause.seen.iter().all(silent), Rule::Untold, || {
+    require(is_true && seers && cause.seen.iter().all(silent), Rule::BadRecord, || {
         wrong("recorded with an impossible cause")
     })
 }

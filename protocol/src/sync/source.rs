@@ -42,7 +42,7 @@ const PACE_MAX_MS: u64 = 50;
 const ANNOUNCE_MS: u64 = 5_000;
 /// The store is locked only for a joiner that finishes a round within this multiple of `slow_replica_limit_ms`. A
 /// slower joiner is still busy with earlier data, or would be too slow as a replica.
-const PROMPT_LIMITS: u64 = 2;
+const ROUND_TIME_FACTOR: u64 = 2;
 /// Below this number of copies, a slow replica is better than none. The store is then locked after `sync_rounds_max`
 /// slow rounds.
 const COPIES_MIN: usize = 2;

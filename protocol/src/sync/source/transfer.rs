@@ -1,6 +1,6 @@
 //! The source sends the snapshot in chunks, and then the entries in rounds.
 
-use super::{COPIES_MIN, Fetch, Lock, LogRange, PACE_FIRST_MS, PACE_MAX_MS, PROMPT_LIMITS, Phase, Session, Source};
+use super::{COPIES_MIN, Fetch, Lock, LogRange, PACE_FIRST_MS, PACE_MAX_MS, Phase, ROUND_TIME_FACTOR, Session, Source};
 use crate::ids::{Index, Now, Peer, SessionId};
 use crate::lock::{Mode, Resource};
 use crate::machine::{Effects, Note};
@@ -57,7 +57,7 @@ impl Source {
     }
 
     pub fn on_give_entries(&mut self, now: Now, from: &Peer, id: SessionId, after: Index, out: &mut Effects) {
-        let prompt_ms = self.setup.timing.slow_replica_limit_ms.saturating_mul(PROMPT_LIMITS);
+        let prompt_ms = self.setup.timing.slow_replica_limit_ms.saturating_mul(ROUND_TIME_FACTOR);
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (after, true);
