@@ -31,7 +31,7 @@ pub struct Context<'t, 'k, 'e> {
     /// The cluster version.
     pub version: u16,
     /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id.
-    pub follows: bool,
+    pub is_newest: bool,
 }
 
 impl Context<'_, '_, '_> {
@@ -72,10 +72,10 @@ impl<'e> Applier<'e> {
         action: &'e Action,
     ) -> Result<Outcome> {
         let first = Timestamp(at.0.saturating_sub(action.ids() - 1));
-        let (version, follows) = (self.version, first > self.last);
+        let (version, is_newest) = (self.version, first > self.last);
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
-        let applied = action.apply(&mut Context { store, messages, hints, events, user, at, version, follows });
+        let applied = action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest });
         Ok(Failure::split(applied)?.unwrap_or(Outcome::Aborted))
     }
 

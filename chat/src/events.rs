@@ -161,7 +161,7 @@ pub enum Subject {
     Channel(Channel),
     /// The event itself holds all data of an account change.
     Account,
-    Described(Channel, Details),
+    WithDetails(Channel, Details),
     User(Account),
 }
 
@@ -232,7 +232,7 @@ impl<'k> Subjects<'k> {
                 // A removed member may still read this event, and must not see a newer title.
                 let details = if channel.is_private() { None } else { store.read(&keys::details(channel))? };
                 match details {
-                    Some(details) => Subject::Described(found, details),
+                    Some(details) => Subject::WithDetails(found, details),
                     None => Subject::Channel(found),
                 }
             }

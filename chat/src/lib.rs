@@ -76,7 +76,7 @@ pub use names::{ChannelName, Emoji, Extras, Invalid, Label, Password, Text, User
 pub use notes::{Note, Notes};
 pub use ops::Action;
 pub use places::Places;
-pub use query::{nothing, query};
+pub use query::{query, query_empty};
 pub use recall::{StoredOutcome, recall};
 pub use rights::Authorizer;
 pub use search::Term;

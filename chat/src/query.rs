@@ -144,7 +144,7 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
 }
 
 /// The answer of an empty store.
-pub fn nothing(query: &Query) -> Result<Found, Refusal> {
+pub fn query_empty(query: &Query) -> Result<Found, Refusal> {
     Failure::split(answer(&Empty, query, Reader::Gateway)).expect("an empty table has no engine and no damaged record")
 }
 

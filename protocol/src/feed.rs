@@ -96,7 +96,7 @@ impl FeedEvent {
                 let notes: usize = notes.iter().map(Note::bytes).sum();
                 BESIDE_THE_TEXT + message.text.as_str().len() + NAME_BYTES * message.starred_by.len() + notes
             }
-            Subject::Described(_, details) => BESIDE_THE_TEXT + details.bytes(),
+            Subject::WithDetails(_, details) => BESIDE_THE_TEXT + details.bytes(),
             Subject::Channel(_) | Subject::Account | Subject::User(_) => BESIDE_THE_TEXT,
         }
     }

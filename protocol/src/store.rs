@@ -167,8 +167,8 @@ pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, Operation
 }
 
 /// The answer to a query when nothing at all is stored.
-pub(crate) fn nothing(query: &Query) -> Result<Found, OperationError> {
-    lockstep_chat::nothing(query).map_err(Into::into)
+pub(crate) fn query_empty(query: &Query) -> Result<Found, OperationError> {
+    lockstep_chat::query_empty(query).map_err(Into::into)
 }
 
 /// Reads and hashes the whole store table. The result is equal on replicas that applied the same entries.

@@ -169,7 +169,7 @@ impl Operation for Import {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !context.follows {
+        if !context.is_newest {
             return Ok(Outcome::Aborted);
         }
         self.examine(context.store, context.user)?;

@@ -82,7 +82,7 @@ impl Operation for ImportFile {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, part } = self;
         let (id, mut notes) = self.check(context.store)?;
-        if !context.follows {
+        if !context.is_newest {
             return Ok(Outcome::Aborted);
         }
         let mut files = notes::files(&notes).to_vec();

@@ -50,7 +50,7 @@ impl Operation for Post {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !context.follows {
+        if !context.is_newest {
             return Ok(Outcome::Aborted);
         }
         let Self { channel, text, create_channel } = self;

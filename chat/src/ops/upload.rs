@@ -43,7 +43,7 @@ impl Operation for BeginFile {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !context.follows || context.store.has(&keys::file(context.at))? {
+        if !context.is_newest || context.store.has(&keys::file(context.at))? {
             return Ok(Outcome::Aborted);
         }
         self.examine(context.store, context.user)?;

@@ -143,7 +143,7 @@ impl Checker {
             };
             let shown = match &told.subject {
                 Subject::Channel(channel) => Found::Channel(channel.clone()),
-                Subject::Described(channel, details) => {
+                Subject::WithDetails(channel, details) => {
                     let details = BTreeMap::from([(channel.name.clone(), details.clone())]);
                     Found::WithDetails(Found::Channel(channel.clone()).into(), details)
                 }

@@ -165,7 +165,7 @@ impl<K: Kv> Storage<K> {
                 Ok(Some(StorageEvent::Examined { round, verdicts, keys_at: self.state.keys_at }))
             }
             StorageRequest::Query { request, query } => {
-                let found = if self.installing { store::nothing(&query) } else { store::query(&self.kv, &query)? };
+                let found = if self.installing { store::query_empty(&query) } else { store::query(&self.kv, &query)? };
                 Ok(Some(StorageEvent::Queried { request, found, index: self.state.index }))
             }
             StorageRequest::Pin { session } => self.pin(session),

@@ -104,7 +104,7 @@ impl Frame {
                     + message.text.as_str().len()
                     + message.starred_by.iter().map(|name| name.as_str().len() + 16).sum::<usize>()
             }
-            Subject::Described(_, details) => details.bytes(),
+            Subject::WithDetails(_, details) => details.bytes(),
             Subject::Channel(_) | Subject::Account | Subject::User(_) => 0,
         };
         OVERHEAD_BYTES + 2 * text
@@ -116,7 +116,7 @@ impl Encoded {
         let (message, channel) = match &told.subject {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
             Subject::Channel(channel) => (None, Some(channel.into())),
-            Subject::Described(channel, details) => (None, Some(ChannelJson::of(channel, Some(details)))),
+            Subject::WithDetails(channel, details) => (None, Some(ChannelJson::of(channel, Some(details)))),
             Subject::Account | Subject::User(_) => (None, None),
         };
         let (id, change) = (told.id.to_string(), &told.event.change);

@@ -12,7 +12,7 @@ const SECOND_US: u64 = 1_000_000;
 fn channel_of(subject: &Subject) -> Option<(&Channel, Option<&Details>)> {
     match subject {
         Subject::Channel(channel) => Some((channel, None)),
-        Subject::Described(channel, details) => Some((channel, Some(details))),
+        Subject::WithDetails(channel, details) => Some((channel, Some(details))),
         Subject::Message(..) | Subject::Account | Subject::User(_) => None,
     }
 }
