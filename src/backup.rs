@@ -16,7 +16,7 @@ use tempfile::NamedTempFile;
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
 /// The title line, with the format version.
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
-/// The fastest levels are about as fast as a disk.
+/// The zstd compression level. The fastest levels are about as fast as a disk.
 const LEVEL: i32 = 1;
 /// One large flush at the end would stall a data node on the same disk.
 const UNFLUSHED_BYTES_MAX: usize = 16 << 20;

@@ -200,6 +200,7 @@ impl UserRequest<'_> {
     }
 }
 
+/// Whether the cluster has this token. Also false if the lookup fails.
 async fn is_stored(api: &ClientApi, hash: TokenHash) -> bool {
     api.service.token(hash).await.is_ok()
 }

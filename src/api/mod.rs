@@ -1,5 +1,7 @@
 //! The client port: the HTTP API, version 1.
 //!
+//! An open cluster believes the name that a caller claims. A closed cluster requires a proof, such as a token.
+//!
 //! In reading order:
 //!
 //! - Calls: [`routes`] (the table of all calls), [`calls`] (one function for each), [`service`] (typed reads and
@@ -14,6 +16,8 @@
 //! - Slack's Web API and webhooks: [`slack`].
 //! - Events: [`events`] (the feed and the streams), [`socket`] (a web socket, for requests too).
 //! - The web page: [`web`].
+//! - Others: `files` (uploads and downloads), [`post_options`] (the fields beside a post's text), [`proxies`] (single
+//!   sign-on), [`retention`] (expired messages), [`hex`].
 
 pub mod accounts;
 pub mod body;

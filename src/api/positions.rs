@@ -69,7 +69,7 @@ impl ClientService {
             sleep(PAUSE).await;
             while let Some(waiting) = service.positions.take(&reader) {
                 for (channel, id) in waiting {
-                    let _ = service.store_position(&reader, channel, id).await; // The page keeps it, too.
+                    let _ = service.store_position(&reader, channel, id).await; // The browser has a copy.
                 }
                 sleep(PAUSE).await;
             }

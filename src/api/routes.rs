@@ -95,7 +95,7 @@ impl Call {
         )
     }
 
-    /// Whether the call is about accounts or members.
+    /// Whether the call is about sessions, accounts, conversations, or a channel's members and details.
     pub fn is_of_accounts(self) -> bool {
         match self {
             Self::Session

@@ -199,7 +199,7 @@ impl ClientService {
         let Found::Token(token) = &reading.found else {
             return Err(Failure::Internal("unexpected answer type for a token query"));
         };
-        self.is_closed_by_now().await; // The caller needs this state, too.
+        self.is_closed_by_now().await; // Refreshes `is_closed`, which turns on the default rate limit.
         Ok(token.clone())
     }
 

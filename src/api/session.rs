@@ -85,6 +85,7 @@ async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, 
     }
 }
 
+/// Answers `GET /v1/session`.
 async fn shown(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
     let (caller, access) = match known(api, request).await {
         // The token is invalid, so the browser must sign in again.

@@ -48,6 +48,7 @@ pub struct ClientApi {
     pub(super) service: ClientService,
     pub(super) limits: ClientLimits,
     pub(super) stop_delay: Duration,
+    /// Whether the client port has closed for a stop. This is unrelated to a closed cluster.
     pub(super) is_closed: Arc<AtomicBool>,
     pub(super) clients: Connections,
     gateway: Arc<dyn GatewayHandle>,

@@ -51,7 +51,8 @@ pub fn read(walk: &mut Walk) -> Vec<Source> {
 
 fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<Source> {
     let (id, name) = (Some(text(channel, "id")).filter(|id| !id.is_empty())?, text(channel, "name"));
-    // Our own ids are the same in every cluster, so the instant of the creation identifies our channels.
+    // In Lockstep's exports, channels with the same name have the same id in every cluster. So the creation time
+    // identifies a channel instead.
     let source = label(&format!("{}/{}", walk.report.workspace, channel[OURS]["created_at"].as_str().unwrap_or(id)))?;
     let listed = strings(&channel["members"])
         .chain(channel["user"].as_str())

@@ -56,7 +56,7 @@ pub struct Files {
     place: Place,
     /// By path. If two files have the same name, both are read.
     all: BTreeMap<String, Vec<Where>>,
-    /// Files that lie outside, or have the same name as another one in the zip.
+    /// The number of files outside the folder of `channels.json`, plus 1 if the zip has duplicate names.
     pub passed_over: usize,
 }
 

@@ -1,4 +1,4 @@
-//! Slack's markup in texts. It stays as it is, because pages and clients here read the same. Only ids become ours.
+//! Slack's markup in texts. Lockstep uses the same markup, so an import translates only the ids in it.
 
 use lockstep_protocol::operation::{ChannelName, UserName, slack};
 use serde_json::Value;

@@ -23,7 +23,8 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 const DAY_US: u64 = 24 * 3_600 * 1_000_000;
-/// Importers read a day file whole. A longer day continues under the next date, which no importer takes for a time.
+/// Importers read a day file whole. A larger day continues in the next date's file. Importers take a message's time
+/// from its `ts`, not from the file name.
 const DAY_BYTES_MAX: usize = 8 << 20;
 
 /// Why an archive could not be written.
@@ -55,7 +56,7 @@ pub struct Writer<'k, K> {
 /// The messages of one day, and the threads whose replies are still to come.
 struct Channel<'c> {
     name: &'c ChannelName,
-    /// Only grows, because a zip takes no name twice.
+    /// The date of the current file, in days since 1970. It only grows, because file names in a zip must be unique.
     day: u64,
     /// The JSON list of this day, without its end.
     messages: Vec<u8>,

@@ -1,4 +1,4 @@
-//! `lockstep auth`, `user`, `token` and `audit`: accounts, for operators.
+//! `lockstep auth`, `user`, `token`, `audit` and `retain`: accounts and retention, for operators.
 //!
 //! These commands use the peer ports and the cluster's secret, as `operator.rs` does. So they also work before there is
 //! any admin, and after the last password was lost.

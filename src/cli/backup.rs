@@ -128,6 +128,7 @@ impl Source {
         let other = there.clone().find(|(id, _)| *id != view.primary);
         let address = other.or(there.next()).map(|(_, address)| address.clone());
         let address = address.ok_or_else(|| Failure::new("no data node of the view answers"))?;
+        // The second try names an index that no node can have passed, so the node freezes at its current entry.
         for (at, wait) in [(last_applied(&cluster), FREEZE_WAIT), (Index(u64::MAX), Duration::ZERO)] {
             let answer = operator.port.freeze(&address, at, wait).await;
             match answer.map_err(|failed| Failure::new(format!("{address}: {failed}")))? {
@@ -173,7 +174,7 @@ impl Source {
         Ok((Summary { head, end }, bytes))
     }
 
-    /// Copies all pairs. Returns the last applied entry, and the digest of the user data.
+    /// Copies all key-value pairs. Returns the last applied entry, and the digest of the user data.
     pub async fn pairs(&self, put: Put<'_>) -> Result<((Index, Hash), Hash), Failure> {
         let (mut after, mut end, mut content) = (None, None, Content::default());
         loop {
@@ -209,6 +210,7 @@ impl Source {
     }
 }
 
+/// The error for an answer of an unexpected type.
 fn another() -> Failure {
     Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
 }

@@ -112,11 +112,12 @@ fn listed_user(walk: &Walk, handle: &str) -> Result<UserName, Failure> {
     user.cloned().ok_or_else(unknown)
 }
 
+/// A random name for a private channel.
 fn private_key() -> Result<ChannelName, Failure> {
     Ok(ChannelName::of_private(caller::random().map_err(|error| Failure::new(error.to_string()))?))
 }
 
-/// Finds or creates the conversation for one of the archive. None if it is left out.
+/// Finds or creates the cluster's conversation for `source`. None if it is left out.
 async fn begin(
     cluster: &Cluster,
     source: &Source,

@@ -1,5 +1,5 @@
-//! `lockstep recover`: the last resort (section 9) if the disks or the quorum of the last view are lost. It turns one
-//! stopped data node into a cluster: view `n+1000`, with that node alone.
+//! `lockstep recover`: the last resort (`docs/protocol.md`, section 9) if the disks or the quorum of the last view are
+//! lost. It turns one stopped data node into a cluster: view `n+1000`, with that node alone.
 //!
 //! The command first prints the node's state and the writes that may be missing. It changes nothing until the operator
 //! types the cluster's id.
@@ -85,7 +85,7 @@ fn refuse_empty(data_dir: &Path) -> Result<(), Failure> {
     entries.next().map(|_| ()).ok_or_else(|| Failure::new(format!("{shown} is empty: there is nothing to recover")))
 }
 
-/// A random incarnation. Only an empty directory adopts it, and `open` refuses empty directories.
+/// A random incarnation. Only an empty directory adopts it, as in a restore.
 pub(super) fn fresh_incarnation() -> Result<Incarnation, Failure> {
     let digits = random_hex(8)?;
     u64::from_str_radix(&digits, 16).map(Incarnation).map_err(|e| Failure::new(e.to_string()))

@@ -6,7 +6,7 @@
 //! A call that needs a newer cluster version is not sent until the cluster has this version. A node that cannot decode
 //! one call cannot decode its batch either.
 //!
-//! Not here: choosing the node, and retries (`gateway/actor.rs`).
+//! Not here: choosing the node, and retries (`lockstep_actors::gateway`).
 
 use crate::api::hex;
 use crate::peer::certificates::{CERTIFICATES_HEADER, Certificates};
@@ -65,6 +65,7 @@ type Reply = Result<CallReply, CallFailed>;
 
 struct Waiting {
     call: ClientCall,
+    /// The newest view that the caller knows.
     known: ViewNumber,
     reply: oneshot::Sender<Reply>,
 }
@@ -308,6 +309,7 @@ impl Route {
         (!replies.is_empty()).then_some((request, replies))
     }
 
+    /// Sends one batch, and gives each caller its reply.
     async fn take(&self, request: CallRequest, mut replies: Vec<oneshot::Sender<Reply>>) {
         let Ok(body) = postcard::to_stdvec(&request) else { return };
         let url = peer_http::url(&self.to, "calls");
@@ -331,6 +333,7 @@ impl Route {
         }
     }
 
+    /// Splits the answer to a batch into one reply for each of its `count` calls.
     fn each(&self, answered: Result<Bytes, PostFailed>, count: usize) -> Vec<Reply> {
         let answers = match answered {
             Ok(body) => postcard::from_bytes::<CallReplies>(&body).map_err(|_| CallFailed::Lost),

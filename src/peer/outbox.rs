@@ -207,6 +207,7 @@ struct LaneTask {
     to: Address,
     lane: Lane,
     client: awc::Client,
+    /// The client for the retry after a broken connection. It has a short connect timeout.
     again: awc::Client,
     envelopes: mpsc::Receiver<Envelope>,
 }

@@ -1,9 +1,9 @@
-//! The peer port: serves the requests of other nodes and of gateways (section 11).
+//! The peer port: serves the requests of other nodes and of gateways (`docs/protocol.md`, section 11).
 //!
 //! | call | body | answer |
 //! | --- | --- | --- |
-//! | `POST /peer/v1/envelopes` | postcard, `Vec<Envelope>` | 204; replies are separate peer messages |
-//! | `GET /peer/v1/stream` | a web socket; each binary frame is a body of `envelopes` | none; a refusal closes it |
+//! | `POST /peer/v1/letters` | postcard, `Vec<Envelope>` | 204; replies are separate peer messages |
+//! | `GET /peer/v1/stream` | a web socket; each binary frame is a `Vec<Envelope>` | none; a refusal closes it |
 //! | `POST /peer/v1/calls` | postcard, `CallRequest` | postcard, `CallReplies` |
 //! | `GET /peer/v1/leading?known=` | | postcard, `Leading` |
 //! | `GET /peer/v1/status` | | JSON, `NodeReport` |
@@ -57,8 +57,8 @@ use tokio::sync::watch;
 pub const SECRET_HEADER: &str = "lockstep-secret";
 /// The header with the protocol's version.
 pub const VERSION_HEADER: &str = "lockstep-version";
-/// Names the sending process, for people who inspect the traffic. The protocol does not use it, because a peer message
-/// names its sender.
+/// Names the sender. A node records the sender's clock, and a gateway's version, URL and certificates, under this name.
+/// Delivery does not use the header, because a peer message names its sender.
 pub const FROM_HEADER: &str = "lockstep-from";
 
 /// Fits the largest batch that the settings allow, including all overhead.

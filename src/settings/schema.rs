@@ -11,7 +11,7 @@ pub(super) const PREFIX: &str = "LOCKSTEP__";
 
 pub(super) struct Schema {
     forms: BTreeMap<String, Form>,
-    /// Keys whose default is an empty text. Only those may be empty.
+    /// Keys whose default is an empty text. They accept an empty text, whatever their form.
     optional: BTreeSet<String>,
 }
 

@@ -85,7 +85,7 @@ pub struct BatchSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct QueueSettings {
-    /// The most writes, and the most reads, that may wait.
+    /// The most writes, and the most reads, that may wait at the primary. A gateway counts both together.
     pub max_ops: usize,
 }
 
@@ -103,7 +103,7 @@ pub struct LockSettings {
 pub struct ElectionSettings {
     /// How long a candidate waits for `Alive`.
     pub answer_timeout_ms: u64,
-    /// How long the candidate then waits for `Victory`. Longer than `answer_timeout_ms`.
+    /// How long the candidate then waits for `Victory`. At least twice `answer_timeout_ms`.
     pub victory_timeout_ms: u64,
     /// The longest random wait before the next try.
     pub retry_ms: u64,
@@ -120,7 +120,7 @@ pub struct SyncSettings {
     /// How long the other side may be silent.
     pub timeout_ms: u64,
     pub chunk_bytes: usize,
-    /// Rounds of entries before the primary paces its writes.
+    /// After this many rounds of new entries, the primary slows its writes, so that the joiner catches up.
     pub rounds_max: u32,
 }
 

@@ -82,6 +82,7 @@ impl Frame {
         self.0.0.event.change.channel()
     }
 
+    /// The event as the data node sent it.
     pub fn told(&self) -> &FeedEvent {
         &self.0.0
     }

@@ -236,6 +236,7 @@ impl Shared {
         }
     }
 
+    /// Adds a data node's answer to the buffer. `Heard::More` means that clients must be woken.
     fn hear(&self, feed: Feed) -> Heard {
         let now = self.now();
         let mut state = self.state();

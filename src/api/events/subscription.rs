@@ -39,6 +39,7 @@ pub struct Subscription {
     place: StreamSlot,
     follower: Follower,
     caller: Caller<'static>,
+    /// The private conversations whose events the caller may see.
     private: Private,
     /// This entry may have changed the caller's rights. They must be checked before the caller gets more events.
     recheck_at: Option<Index>,

@@ -54,7 +54,8 @@ impl SlackRequest<'_> {
         Ok((channel.clone(), details.unwrap_or_default()))
     }
 
-    /// The caller's private channels with this title. The gateway vouches for the read, because a token may only post.
+    /// The caller's private channels with this title. The read uses `Proof::Gateway`, because the caller's token may
+    /// lack the right to read.
     async fn titled(&self, title: &str) -> Result<Vec<ChannelName>, SlackError> {
         if self.caller.proof == Proof::Claimed {
             return Ok(Vec::new());

@@ -1,7 +1,8 @@
 //! A ticket authenticates a web socket through its URL, because Slack's clients send no token there.
 //!
 //! A ticket names its caller and lasts 30 s. All gateways sign with the same key, which they derive from the cluster's
-//! secret. So every gateway accepts a ticket, but only once.
+//! secret. So any gateway accepts a ticket. Gateways do not share the used tickets, so a ticket works once at each
+//! gateway.
 
 use crate::api::hex;
 use blake3::{Hash, OUT_LEN, derive_key, keyed_hash};

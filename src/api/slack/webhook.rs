@@ -43,7 +43,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     // Many senders always name a channel. A public channel of that name must not get a private one's messages.
     let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
     let post = posted((to, sent.text("thread_ts")), sent.has("reply_broadcast"), Content::of(&sent)?)?;
-    // Webhooks share their user, and must not share its keys.
+    // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
     let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
     write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
 }
