@@ -2,6 +2,7 @@
 
 use crate::tls::{Reloadable, TlsFiles};
 use std::io::{self, ErrorKind};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::AsyncWriteExt;
@@ -59,7 +60,7 @@ impl Tls {
             if stream.peek(&mut first).await? == 1 && first[0] != HANDSHAKE {
                 let is_allowed = match self.plain {
                     Plain::Never => false,
-                    Plain::FromHere => stream.peer_addr()?.ip().is_loopback(),
+                    Plain::FromHere => is_local(stream.peer_addr()?.ip(), stream.local_addr()?.ip()),
                     Plain::Always => true,
                 };
                 if is_allowed {
@@ -71,5 +72,21 @@ impl Tls {
             Ok(Either::Right(Box::new(TlsAcceptor::from(self.made.get().config.clone()).accept(stream).await?)))
         };
         tokio::time::timeout(patience, agreed).await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into()))
+    }
+}
+
+/// A connection to one of the machine's own addresses comes from that address, and never reaches the network.
+fn is_local(client: IpAddr, server: IpAddr) -> bool {
+    client.is_loopback() || client == server
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_clients_on_this_machine_are_local() {
+        let clients = [[127, 0, 0, 1], [10, 0, 0, 1], [10, 0, 0, 2]];
+        assert_eq!(clients.map(|client| is_local(client.into(), [10, 0, 0, 1].into())), [true, true, false]);
     }
 }

@@ -40,7 +40,11 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
         Ok(settings) => block_on(gateway(settings.gateway.listen)),
         Err(_) => {
             let settings = Settings::load(Some(&arguments.config), Role::Node)?;
-            block_on(node(settings.node.listen, peer_key(&settings)?))
+            let address = match settings.cluster_tls() {
+                Some(_) => settings.node_address(), // The certificate names only this host.
+                None => Address::new(&here(settings.node.listen).to_string()),
+            };
+            block_on(node(address, peer_key(&settings)?))
         }
     }?;
     say(said);
@@ -53,8 +57,7 @@ async fn gateway(listen: SocketAddr) -> Result<String, Failure> {
     Ok("ready".to_owned())
 }
 
-async fn node(listen: SocketAddr, key: PeerKey) -> Result<String, Failure> {
-    let address = Address::new(&here(listen).to_string());
+async fn node(address: Address, key: PeerKey) -> Result<String, Failure> {
     let asked = CallClient::new(&key, "health", None).leading(&address, ViewNumber(u64::MAX));
     let answer = tokio::time::timeout(PATIENCE, asked).await;
     let answer = answer.map_err(|_| Failure::new(format!("{address}: no answer in {} s", PATIENCE.as_secs())))?;

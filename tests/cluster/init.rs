@@ -26,6 +26,7 @@ fn a_new_cluster_has_tls_and_is_closed_by_the_commands_that_init_prints() {
         let places: Vec<_> = (0..count).map(|_| gate::free_address().to_string()).collect();
         places.join(",")
     });
+    let nodes = nodes.replacen("127.0.0.1", "localhost", 1); // Its certificate then has no IP address.
     let authority = dir.join("authority/authority.pem");
     let text = dir.to_string_lossy().into_owned();
     let init = ["init", &text, "--nodes", &nodes, "--gateways", &gateways];
@@ -53,6 +54,9 @@ fn a_new_cluster_has_tls_and_is_closed_by_the_commands_that_init_prints() {
     eventually("a post", || lockstep(&post, token.trim(), &authority).status.success().then_some(()));
     let history = said(&lockstep(&["history", "general", "--gateway", &url], token.trim(), &authority));
     assert!(history.contains("admin") && history.contains("hush"), "{history}");
+    eventually("a healthy node", || {
+        lockstep(&["health", "--config", &config], "", &authority).status.success().then_some(())
+    });
     let config = dir.join("gateway-1/lockstep.toml").to_string_lossy().into_owned();
     let health = ["health", "--config", &config];
     said(&lockstep(&health, "", &authority));
