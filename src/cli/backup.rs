@@ -179,7 +179,7 @@ impl Source {
         let (mut after, mut end, mut content) = (None, None, Content::default());
         loop {
             let Some(Copied::Pairs(pairs, is_last)) = self.part(CopyFrom::Pair(after)).await? else {
-                return Err(another());
+                return Err(unexpected_answer());
             };
             let mut last = None;
             for (key, value) in pairs.iter() {
@@ -198,7 +198,7 @@ impl Source {
     /// Copies all entries after an earlier backup. Returns the last one.
     async fn entries(&self, mut part: Copied, mut end: (Index, Hash), put: Put<'_>) -> Result<(Index, Hash), Failure> {
         loop {
-            let Copied::Entries(entries, is_last) = part else { return Err(another()) };
+            let Copied::Entries(entries, is_last) = part else { return Err(unexpected_answer()) };
             end = entries.last().map_or(end, |last| (last.index, last.hash));
             put(Record::Entries(entries))?;
             if is_last {
@@ -211,7 +211,7 @@ impl Source {
 }
 
 /// The error for an answer of an unexpected type.
-fn another() -> Failure {
+fn unexpected_answer() -> Failure {
     Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
 }
 

@@ -113,7 +113,7 @@ fn listed_user(walk: &Walk, handle: &str) -> Result<UserName, Failure> {
 }
 
 /// A random name for a private channel.
-fn private_key() -> Result<ChannelName, Failure> {
+fn private_name() -> Result<ChannelName, Failure> {
     Ok(ChannelName::of_private(caller::random().map_err(|error| Failure::new(error.to_string()))?))
 }
 
@@ -128,7 +128,7 @@ async fn begin(
     let mut channel = match source.kind {
         Kind::Public => names.channel(&source.folder, &source.id)?,
         Kind::Direct => direct_name(&origin.members),
-        Kind::Private => private_key()?,
+        Kind::Private => private_name()?,
     };
     let channel = loop {
         if !channel.is_direct() && channel.as_str() != source.folder && origin.details.title.is_none() {
@@ -137,7 +137,7 @@ async fn begin(
         match cluster.write(BeginImport { channel: channel.clone(), origin: origin.clone().into() }).await? {
             Ok(Some(Outcome::Channel { channel, .. })) => break channel.name,
             Ok(_) => break channel,
-            Err(Refusal::ChannelTaken(_)) if channel.is_private() => channel = private_key()?,
+            Err(Refusal::ChannelTaken(_)) if channel.is_private() => channel = private_name()?,
             Err(Refusal::ChannelTaken(_)) => channel = names.channel(&source.folder, &source.id)?,
             Err(refusal) => {
                 report.lose(&format!("conversation that is left out: {refusal}"), &source.folder);

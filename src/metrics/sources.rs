@@ -118,7 +118,7 @@ impl Sources {
             }
             add_view_changes(&mut page, &source.node);
             add_storage(&mut page, source.node.storage_figures(), disk);
-            add_letters(&mut page, &source.envelopes);
+            add_envelopes(&mut page, &source.envelopes);
         }
         if let Some(source) = &self.gateway {
             add_gateway(&mut page, source, source.handle.ready().await);
@@ -226,7 +226,7 @@ fn add_storage(page: &mut Page, figures: &StorageFigures, disk: Option<DiskFigur
     page.one(names::DISK_FREE, disk.map(|disk| disk.free_bytes as f64));
 }
 
-fn add_letters(page: &mut Page, envelopes: &LaneFigures) {
+fn add_envelopes(page: &mut Page, envelopes: &LaneFigures) {
     let by_lane =
         |outcome, counters| LANES.into_iter().zip(counters).map(move |(lane, counter)| (lane, outcome, counter));
     let all = by_lane("sent", &envelopes.sent).chain(by_lane("failed", &envelopes.failed));

@@ -215,7 +215,7 @@ async fn envelopes(
     if let Some(node) = api.node.get() {
         versions::hear_clock(node, request.headers());
     }
-    take_letters(&api, &read(&request, body).await?, versions::spoken(request.headers()))?;
+    take_envelopes(&api, &read(&request, body).await?, versions::spoken(request.headers()))?;
     Ok(HttpResponse::NoContent().finish())
 }
 
@@ -233,7 +233,7 @@ async fn stream(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payloa
 async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session, mut frames: MessageStream) {
     while let Ok(Some(Ok(frame))) = timeout(STREAM_QUIET, frames.next()).await {
         let taken = match frame {
-            Frame::Binary(body) => take_letters(&api, &body, version),
+            Frame::Binary(body) => take_envelopes(&api, &body, version),
             Frame::Ping(asked) => match session.pong(&asked).await {
                 Ok(()) => Ok(()),
                 Err(_) => break,
@@ -249,7 +249,7 @@ async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session
     let _ = session.close(None).await; // The other end may have gone.
 }
 
-fn take_letters(api: &PeerApi, body: &[u8], version: u16) -> Result<(), PeerRefused> {
+fn take_envelopes(api: &PeerApi, body: &[u8], version: u16) -> Result<(), PeerRefused> {
     let envelopes: Vec<Envelope> = parse(body)?;
     Ok(api.node()?.deliver_envelopes(envelopes, version)?)
 }

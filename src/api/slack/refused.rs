@@ -25,10 +25,10 @@ impl SlackError {
         Self { detail: Some(detail.into()), ..Self::new(code) }
     }
 
-    /// Replaces the code `code` with `unexpected_answer`. Some of Slack's codes depend on the method.
+    /// Replaces the code `code` with `replacement`. Some of Slack's codes depend on the method.
     #[must_use]
-    pub fn or(self, code: &str, unexpected_answer: &'static str) -> Self {
-        if self.code == code { Self { code: unexpected_answer, ..self } } else { self }
+    pub fn or(self, code: &str, replacement: &'static str) -> Self {
+        if self.code == code { Self { code: replacement, ..self } } else { self }
     }
 
     pub fn response(&self) -> HttpResponse {
