@@ -82,7 +82,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     answer["bytes"] = json!(bytes);
     let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, describe(&summary))];
     if since.is_some() && summary.head.since.is_none() {
-        lines.push("The log does not reach back to the earlier backup, so this is a full backup.".into());
+        lines.push("This cluster's log does not continue the earlier backup, so this is a full backup.".into());
     }
     print(*json, &answer, lines);
     Ok(ExitCode::SUCCESS)

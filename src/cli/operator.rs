@@ -40,7 +40,7 @@ struct Target {
     /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: PathBuf,
-    /// How long to wait until the node is out of the view
+    /// How long to wait for the result
     #[arg(long, value_name = "SECONDS", default_value_t = 60)]
     patience: u64,
 }

@@ -67,7 +67,7 @@ thread_local! {
 
 /// Runs the command. The exit code is 1 when a promise was broken.
 pub fn run(args: &SimArgs) -> ExitCode {
-    name_the_seed_of_a_panic(args.liveness);
+    name_the_seed_of_a_panic();
     let shape =
         Shape { data: args.data, witnesses: args.witnesses, is_lasting: args.liveness, has_people: args.people };
     match args.seed {
@@ -77,13 +77,12 @@ pub fn run(args: &SimArgs) -> ExitCode {
     }
 }
 
-fn name_the_seed_of_a_panic(is_lasting: bool) {
-    let mode = if is_lasting { " --liveness" } else { "" };
+fn name_the_seed_of_a_panic() {
     let before = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
         if let Some(seed) = RUNNING.get() {
             complain(format_args!(
-                "seed {seed} failed: a machine panicked. See it again with: lockstep sim{mode} --seed {seed} --trace"
+                "seed {seed} failed: a machine panicked. To see it, repeat the command with --seed {seed} --trace"
             ));
         }
         before(info);
