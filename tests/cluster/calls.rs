@@ -18,7 +18,6 @@ fn the_four_calls_work_through_either_gateway() {
 fn a_key_gets_the_first_answer_through_another_gateway_and_after_a_failover() {
     // S3, R-2: the same key means the same write, with any primary and any gateway.
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     let request = Request::post("/v1/channels/general/messages", "once-000001").with("Idempotency-Key", "k1");
     let first = cluster.client(0).send(&request).expect("an answer");
     assert_eq!(first.status, 201);

@@ -16,7 +16,6 @@ const SOME: u64 = 50;
 /// A cluster under load. The flushes of node N fail while the file `fail-N` exists.
 fn busy_cluster() -> (Cluster, Load) {
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     for id in 1..=3 {
         let file = cluster.path(&format!("fail-{id}"));
         cluster.node(id).kill();

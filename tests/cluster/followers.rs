@@ -76,7 +76,6 @@ fn start_followers(gateways: &[SocketAddr], after: &str, is_over: &Arc<AtomicBoo
 #[test]
 fn s6_followers_miss_and_double_nothing_while_servers_die() {
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     // Followers begin at a position before all messages.
     let after = eventually("a read", || position(&cluster.client(0).get("/v1/channels").ok()?));
     let is_over = Arc::new(AtomicBool::new(false));

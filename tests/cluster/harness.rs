@@ -41,7 +41,6 @@ pub const SOME: u64 = 50;
 /// The demo cluster with both witnesses, and active writers on the channel `busy`.
 pub fn busy_cluster() -> (Cluster, Load) {
     let cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     let load = Load::start(&cluster.client_ports, "busy", 4);
     load.wait_for_more(SOME);
     (cluster, load)
@@ -99,9 +98,10 @@ impl Cluster {
         cluster
     }
 
-    /// Starts all processes, and waits until all data nodes are in the view.
+    /// Starts all processes, and waits until the view lists all data nodes, and all witnesses that fit.
     pub fn ready(plan: Plan) -> Self {
         let mut cluster = Self::start(plan);
+        cluster.wait_for_witnesses(plan.witnesses.min(plan.gateways).min(plan.nodes as usize - 1));
         cluster.wait_for_all();
         cluster
     }

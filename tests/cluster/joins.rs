@@ -80,7 +80,6 @@ fn a_wiped_node_takes_a_snapshot() {
 fn a_wiped_highest_node_founds_no_second_cluster() {
     // Section 9: the node would bootstrap a cluster if all seeds were empty.
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     let load = Load::start(&cluster.client_ports, "busy", 2);
     load.wait_for_more(SOME);
     let before = cluster.status().expect("a status")["cluster_id"].clone();
@@ -98,7 +97,6 @@ fn a_wiped_highest_node_founds_no_second_cluster() {
 fn a_gateway_is_added() {
     // its witness waits, since a view of three lists two.
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     let load = Load::start(&cluster.client_ports, "busy", 2);
     cluster.add_gateway(true);
     super::gate::eventually("the new gateway serves", || {

@@ -238,7 +238,6 @@ fn moves_an_import_goes_on_after_the_primary_and_the_command_were_killed() {
     const DAYS: u64 = 100;
     const A_DAY: u64 = 1_000;
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     let path = large_archive(cluster.path("archive"), DAYS, A_DAY);
     let config = cluster.path("gateway-1.toml").to_string_lossy().into_owned();
     let folder = cluster.path("");

@@ -84,7 +84,6 @@ fn faults(browser: &mut Browser) -> Vec<String> {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn two_browsers_at_two_gateways_while_servers_die() {
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     assert_eq!(cluster.post("general", "welcome").status, 201);
     let [first, second] = [cluster.client_ports[0], cluster.client_ports[1]];
     let (mut ada, mut grace) = (Browser::start(LAPTOP), Browser::start(LAPTOP));
@@ -248,7 +247,6 @@ fn fill(cluster: &Cluster) {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn every_screen_fits_its_window_and_asks_nobody_else() {
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     fill(&cluster);
     let (_, primary) = cluster.primary();
     cluster.node(primary).kill();

@@ -115,7 +115,6 @@ async fn the_requests_and_frames_of_nodes_clients_are_answered() {
 #[test]
 fn an_election_is_a_slow_answer_and_doubles_no_post() {
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     call(&cluster, ANN, "conversations.create", json!({ "name": "plans" }));
     let post = json!({ "channel": "#plans", "text": "once", "client_msg_id": "m-1" });
     let first = call(&cluster, ANN, "chat.postMessage", post.clone());

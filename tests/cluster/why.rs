@@ -47,7 +47,6 @@ fn is_whole(change: &Value) {
 #[test]
 fn kill_9_of_the_primary_is_a_reset_that_the_others_saw() {
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     let (view, primary) = cluster.primary();
     cluster.node(primary).kill();
     let change = after(&cluster, view, "primary_lost");
@@ -70,7 +69,6 @@ fn kill_9_of_the_primary_is_a_reset_that_the_others_saw() {
 #[test]
 fn each_other_fault_is_named_and_all_of_it_survives_a_restart_of_everything() {
     let mut cluster = Cluster::ready(DEMO);
-    cluster.wait_for_witnesses(2);
     for (kind, who) in
         [("founded", Value::Null), ("node_joined", json!("1")), ("witness_joined", json!(gateway_name(0)))]
     {
