@@ -142,7 +142,7 @@ class Swallow(threading.Thread):
     def __init__(self):
         super().__init__(daemon=True)
         self.listener = socket.create_server(("127.0.0.1", 0))
-        self.swallowed = 0
+        self.requests = 0
 
     def run(self):
         host, port = ONE.removeprefix("http://").split(":")
@@ -151,9 +151,9 @@ class Swallow(threading.Thread):
             far = socket.create_connection((host, int(port)))
             far.sendall(self.request(near))
             answer = far.recv(65_536)
-            if self.swallowed:
+            self.requests += 1  # Before the answer, because the client reads the count right after it.
+            if self.requests > 1:
                 near.sendall(answer)
-            self.swallowed += 1
             near.close()
             far.close()
 
@@ -173,7 +173,7 @@ def lost_reply(ann, plans):
     port = proxy.listener.getsockname()[1]
     unlucky = WebClient(token="open-ann", base_url=f"http://127.0.0.1:{port}/api/")
     posted = unlucky.chat_postMessage(channel=plans, text="only once", client_msg_id="m-1")
-    assert proxy.swallowed == 2, "the client has sent it twice"
+    assert proxy.requests == 2, "the client has sent it twice"
     found = [message["ts"] for message in ann.conversations_history(channel=plans)["messages"] if message["text"] == "only once"]
     assert found == [posted["ts"]], found
 
