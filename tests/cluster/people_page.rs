@@ -228,6 +228,26 @@ fn a_second_browser_shows_the_channels_that_the_first_one_joined() {
     click(&mut first, "the details", &button("Details"));
     click(&mut first, "the way out", &button("Leave"));
     wait_for_sidebar(&mut second, &["# plans", "# random"]);
+
+    // The second browser joins a channel while an older list of its channels is on the way.
+    second.run(
+        r#"const [real, gate] = [fetch, new Promise((open) => (window.release = open))];
+        window.fetch = async (path, options) => {
+          const answer = await real(path, options);
+          if (path === "/v1/me") { window.isHeld = true; await gate; }
+          return answer;
+        }"#,
+    );
+    second.run(r#"fetch("/v1/channels/random/members?user=ada", { method: "DELETE" })"#);
+    second.until("the older list", "return window.isHeld === true");
+    second.run(r#"history.pushState(null, "", "/c/general"); dispatchEvent(new Event("popstate"))"#);
+    wait_for_sidebar(&mut first, &["# general", "# plans"]);
+    // Events come in order, so this message shows that the event of the join has arrived.
+    first.open(&url("/c/general"));
+    say(&mut first, "joined");
+    wait_for(&mut second, &["general", "joined"]);
+    second.run("release()");
+    wait_for_sidebar(&mut second, &["# general", "# plans"]);
 }
 
 #[test]

@@ -156,7 +156,8 @@ export class Channels {
       this.arrange();
     }
     else if (type === "conversation_opened") this.loadJoined();
-    else if (this.isShared && member === this.app.user && this.joined.has(name) !== (type === "member_added")) {
+    // A list that is on its way may be older than this event, even if the sidebar agrees with the event now.
+    else if (this.isShared && member === this.app.user && (this.loading || this.joined.has(name) !== (type === "member_added"))) {
       await this.loadJoined();
       if (isPrivate(name) && !this.joined.has(name) && this.app.view?.channel === name) this.app.missing();
     }
