@@ -129,7 +129,8 @@ async fn a_message_is_edited_and_deleted_by_its_author() {
         .await
         .is_problem(400, "invalid_argument");
     let reply = server.will_answer(answer()).send("DELETE", path, &[], b"").await;
-    assert_eq!((reply.status, operation(server.calls().last().expect("one")).action.name()), (200, "delete_message"));
+    assert_eq!(reply.status, 200);
+    assert!(matches!(operation(server.calls().last().expect("one")).action, Action::DeleteMessage(_)));
     let reply = server.will_answer(written()).post(br#"{"text": "x", "edited_at": null}"#).await;
     assert_eq!(reply.header("lockstep-ignored"), "edited_at", "a post has no such field");
 }
@@ -163,7 +164,8 @@ async fn a_reply_names_the_message_that_it_answers() {
         send(kind, body).await.is_problem(400, "invalid_argument");
     }
     let plain = server.will_answer(written()).post(br#"{"text": "x", "thread": null, "broadcast": false}"#).await;
-    assert_eq!((plain.status, operation(server.calls().last().expect("one")).action.name()), (201, "post"));
+    assert_eq!(plain.status, 201);
+    assert!(matches!(operation(server.calls().last().expect("one")).action, Action::Post(_)));
 }
 
 #[actix_rt::test]

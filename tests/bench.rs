@@ -80,7 +80,7 @@ impl Liar {
             Action::CreateChannel(CreateChannel { channel }) => {
                 Outcome::Channel { channel: created(channel), created: true }
             }
-            other => panic!("the load has no {}", other.name()),
+            other => panic!("the load has no {:?}", other),
         };
         Answer::Written(outcome, RECEIPT)
     }

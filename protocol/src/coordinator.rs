@@ -49,7 +49,6 @@ use crate::view::View;
 use course::Courses;
 use flight::{Flight, Stage};
 use leaving::Leaving;
-use lockstep_chat::ops::Operation as _;
 use lockstep_chat::unread::mentioned;
 use queue::{Clients, Pending, Queue};
 use slow::Laggard;

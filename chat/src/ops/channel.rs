@@ -16,9 +16,6 @@ pub struct CreateChannel {
 }
 
 impl Operation for CreateChannel {
-    const NAME: &'static str = "create_channel";
-    const SINCE: u16 = 8;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"c", &self.channel, "")
     }
@@ -60,9 +57,6 @@ pub struct OpenConversation {
 }
 
 impl Operation for OpenConversation {
-    const NAME: &'static str = "open_conversation";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         let title = self.opening.title.as_ref().map_or("", Label::as_str);
         let members: Vec<_> = self.opening.members.iter().map(UserName::as_str).collect();
@@ -117,9 +111,6 @@ impl ChangeChannel {
 }
 
 impl Operation for ChangeChannel {
-    const NAME: &'static str = "change_channel";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [&b"h"[..], self.channel.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
     }
@@ -166,9 +157,6 @@ pub struct RemoveChannel {
 }
 
 impl Operation for RemoveChannel {
-    const NAME: &'static str = "remove_channel";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"r", &self.channel, "")
     }

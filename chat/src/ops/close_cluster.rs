@@ -9,9 +9,6 @@ use serde::{Deserialize, Serialize};
 pub struct CloseCluster {}
 
 impl Operation for CloseCluster {
-    const NAME: &'static str = "close_cluster";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         b"k".to_vec()
     }

@@ -1,6 +1,5 @@
 //! Random operations, for the simulator's clients.
 
-use super::Operation as _;
 use super::{
     AddPart, BeginFile, ChangeChannel, ChangeStar, CreateChannel, DeleteMessage, EditMessage, Expire, MarkRead, Post,
     PostPart, React, RemoveChannel, RichPost, Star, Unstar,

@@ -65,9 +65,6 @@ impl EditMessage {
 }
 
 impl Operation for EditMessage {
-    const NAME: &'static str = "edit_message";
-    const SINCE: u16 = 9;
-
     fn text_bytes(&self) -> usize {
         let extras = self.extras.as_deref().and_then(Option::as_ref);
         self.text.as_str().len() + extras.map_or(0, |extras| extras.as_str().len())
@@ -119,9 +116,6 @@ impl DeleteMessage {
 }
 
 impl Operation for DeleteMessage {
-    const NAME: &'static str = "delete_message";
-    const SINCE: u16 = 9;
-
     fn weight(&self) -> usize {
         MESSAGE_WEIGHT
     }
@@ -179,9 +173,6 @@ impl React {
 }
 
 impl Operation for React {
-    const NAME: &'static str = "react";
-    const SINCE: u16 = 9;
-
     fn weight(&self) -> usize {
         MESSAGE_WEIGHT
     }

@@ -12,9 +12,6 @@ pub struct Expire {
 }
 
 impl Operation for Expire {
-    const NAME: &'static str = "expire";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"K", &self.channel, "")
     }

@@ -31,9 +31,6 @@ pub struct BeginImport {
 }
 
 impl Operation for BeginImport {
-    const NAME: &'static str = "begin_import";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"q", &self.channel, self.origin.source.as_str())
     }
@@ -138,9 +135,6 @@ pub struct Import {
 }
 
 impl Operation for Import {
-    const NAME: &'static str = "import";
-    const SINCE: u16 = 9;
-
     fn text_bytes(&self) -> usize {
         self.messages.iter().map(Imported::bytes).sum()
     }

@@ -56,9 +56,6 @@ impl ImportFile {
 }
 
 impl Operation for ImportFile {
-    const NAME: &'static str = "import_file";
-    const SINCE: u16 = 9;
-
     fn text_bytes(&self) -> usize {
         self.part.content.0.len()
     }

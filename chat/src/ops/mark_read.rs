@@ -15,9 +15,6 @@ pub struct MarkRead {
 }
 
 impl Operation for MarkRead {
-    const NAME: &'static str = "mark_read";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"f", &self.channel, &self.id.to_string())
     }

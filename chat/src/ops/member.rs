@@ -15,9 +15,6 @@ pub struct AddMember {
 }
 
 impl Operation for AddMember {
-    const NAME: &'static str = "add_member";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"m", &self.channel, self.member.as_str())
     }
@@ -50,9 +47,6 @@ pub struct AdmitMember {
 }
 
 impl Operation for AdmitMember {
-    const NAME: &'static str = "admit_member";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"g", &self.channel, self.member.as_str())
     }
@@ -87,9 +81,6 @@ pub struct RemoveMember {
 }
 
 impl Operation for RemoveMember {
-    const NAME: &'static str = "remove_member";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         channel_request(b"n", &self.channel, self.member.as_str())
     }

@@ -1,7 +1,7 @@
 //! All operations, grouped by topic, and one list that names them.
 //!
-//! To add an operation, implement [`Operation`], and add a line to the list with the next free number. The number is
-//! its encoding in the log, on the wire and in backups, so it never changes and is never reused.
+//! To add an operation, implement [`Operation`], and add a line at the end of the list. The position in the list is
+//! the operation's number in the log, on the wire and in backups. So never move or remove a line.
 
 mod channel;
 mod close_cluster;
@@ -36,9 +36,7 @@ pub use upload::{AddPart, BeginFile};
 pub use user::{AddUser, ChangeUser, DisableUser, LinkUser, SetPassword};
 
 use crate::{Changes, ChannelName, Context, Failure, Outcome, Result, Right, UserName};
-use serde::de::{EnumAccess, Error, VariantAccess, Visitor};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use std::fmt;
+use serde::{Deserialize, Serialize};
 
 /// The assumed batch weight, in bytes, of an operation whose answer is a stored message of unknown size.
 const MESSAGE_WEIGHT: usize = 4 << 10;
@@ -48,12 +46,6 @@ type Examined = Result<ChannelName, Failure>;
 
 /// One kind of write.
 pub trait Operation {
-    /// Its name in metrics and logs.
-    const NAME: &'static str;
-
-    /// The cluster version that introduced the operation. The first release has version 8.
-    const SINCE: u16;
-
     fn text_bytes(&self) -> usize {
         0
     }
@@ -90,21 +82,14 @@ pub trait Operation {
 }
 
 macro_rules! operations {
-    ($($number:literal => $operation:ident,)*) => {
+    ($($operation:ident since $version:literal,)*) => {
         /// A write of any kind.
-        #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub enum Action {
             $(#[doc = concat!("See [`", stringify!($operation), "`].")] $operation($operation),)*
         }
 
         impl Action {
-            /// The number and name of each operation.
-            pub const ALL: &[(u32, &str)] = &[$(($number, $operation::NAME)),*];
-
-            pub fn name(&self) -> &'static str {
-                match self { $(Self::$operation(_) => $operation::NAME),* }
-            }
-
             /// The lowest cluster version that knows this operation and its kind of channel.
             pub fn since(&self) -> u16 {
                 let since = match self { $(Self::$operation(_) => $operation::SINCE),* };
@@ -150,76 +135,48 @@ macro_rules! operations {
             }
         })*
 
-        impl Serialize for Action {
-            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                match self {
-                    $(Self::$operation(operation) => {
-                        serializer.serialize_newtype_variant("Action", $number, stringify!($operation), operation)
-                    })*
-                }
-            }
-        }
+        $(impl $operation {
+            /// The cluster version that introduced the operation. The first release has version 8.
+            pub const SINCE: u16 = $version;
+        })*
 
-        impl<'de> Visitor<'de> for ActionVisitor {
-            type Value = Action;
-
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("an operation")
-            }
-
-            fn visit_enum<A: EnumAccess<'de>>(self, data: A) -> Result<Action, A::Error> {
-                let (number, content) = data.variant::<u32>()?;
-                match number {
-                    $($number => content.newtype_variant().map(Action::$operation),)*
-                    _ => Err(A::Error::custom(format!("there is no operation {number}"))),
-                }
-            }
-        }
-
+        #[cfg(test)]
         const NAMES: &[&str] = &[$(stringify!($operation)),*];
     };
 }
 
 operations! {
-    0 => Post,
-    1 => Star,
-    2 => Unstar,
-    3 => CreateChannel,
-    4 => RemoveChannel,
-    5 => RichPost,
-    6 => CloseCluster,
-    7 => AddUser,
-    8 => LinkUser,
-    9 => DisableUser,
-    10 => SetPassword,
-    11 => CreateToken,
-    12 => RevokeToken,
-    13 => OpenConversation,
-    14 => AddMember,
-    15 => RemoveMember,
-    16 => ChangeChannel,
-    17 => ChangeUser,
-    18 => NoteUse,
-    19 => AdmitMember,
-    20 => EditMessage,
-    21 => DeleteMessage,
-    22 => React,
-    23 => MarkRead,
-    24 => BeginFile,
-    25 => AddPart,
-    26 => Expire,
-    27 => ChangeStar,
-    28 => BeginImport,
-    29 => Import,
-    30 => ImportFile,
-}
-
-struct ActionVisitor;
-
-impl<'de> Deserialize<'de> for Action {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_enum("Action", NAMES, ActionVisitor)
-    }
+    Post since 8,
+    Star since 8,
+    Unstar since 8,
+    CreateChannel since 8,
+    RemoveChannel since 9,
+    RichPost since 9,
+    CloseCluster since 9,
+    AddUser since 9,
+    LinkUser since 9,
+    DisableUser since 9,
+    SetPassword since 9,
+    CreateToken since 9,
+    RevokeToken since 9,
+    OpenConversation since 9,
+    AddMember since 9,
+    RemoveMember since 9,
+    ChangeChannel since 9,
+    ChangeUser since 9,
+    NoteUse since 9,
+    AdmitMember since 9,
+    EditMessage since 9,
+    DeleteMessage since 9,
+    React since 9,
+    MarkRead since 9,
+    BeginFile since 9,
+    AddPart since 9,
+    Expire since 9,
+    ChangeStar since 9,
+    BeginImport since 9,
+    Import since 9,
+    ImportFile since 9,
 }
 
 impl Action {
@@ -263,39 +220,39 @@ mod tests {
     #[test]
     fn an_operation_keeps_its_number_for_ever() {
         let pinned = [
-            (0, "post"),
-            (1, "star"),
-            (2, "unstar"),
-            (3, "create_channel"),
-            (4, "remove_channel"),
-            (5, "rich_post"),
-            (6, "close_cluster"),
-            (7, "add_user"),
-            (8, "link_user"),
-            (9, "disable_user"),
-            (10, "set_password"),
-            (11, "create_token"),
-            (12, "revoke_token"),
-            (13, "open_conversation"),
-            (14, "add_member"),
-            (15, "remove_member"),
-            (16, "change_channel"),
-            (17, "change_user"),
-            (18, "note_use"),
-            (19, "admit_member"),
-            (20, "edit_message"),
-            (21, "delete_message"),
-            (22, "react"),
-            (23, "mark_read"),
-            (24, "begin_file"),
-            (25, "add_part"),
-            (26, "expire"),
-            (27, "change_star"),
-            (28, "begin_import"),
-            (29, "import"),
-            (30, "import_file"),
+            (0, "Post"),
+            (1, "Star"),
+            (2, "Unstar"),
+            (3, "CreateChannel"),
+            (4, "RemoveChannel"),
+            (5, "RichPost"),
+            (6, "CloseCluster"),
+            (7, "AddUser"),
+            (8, "LinkUser"),
+            (9, "DisableUser"),
+            (10, "SetPassword"),
+            (11, "CreateToken"),
+            (12, "RevokeToken"),
+            (13, "OpenConversation"),
+            (14, "AddMember"),
+            (15, "RemoveMember"),
+            (16, "ChangeChannel"),
+            (17, "ChangeUser"),
+            (18, "NoteUse"),
+            (19, "AdmitMember"),
+            (20, "EditMessage"),
+            (21, "DeleteMessage"),
+            (22, "React"),
+            (23, "MarkRead"),
+            (24, "BeginFile"),
+            (25, "AddPart"),
+            (26, "Expire"),
+            (27, "ChangeStar"),
+            (28, "BeginImport"),
+            (29, "Import"),
+            (30, "ImportFile"),
         ];
-        assert_eq!(Action::ALL, pinned);
+        assert_eq!(Vec::from_iter(NAMES.iter().copied().enumerate()), pinned);
         let first_release = [post("hi", true), Star { id: Timestamp(1) }.into(), Unstar { id: Timestamp(1) }.into()];
         assert!(first_release.iter().all(|action| action.since() == 8), "nodes of the first release know them");
     }

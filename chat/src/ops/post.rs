@@ -21,9 +21,6 @@ pub struct Post {
 }
 
 impl Operation for Post {
-    const NAME: &'static str = "post";
-    const SINCE: u16 = 8;
-
     fn text_bytes(&self) -> usize {
         self.text.as_str().len()
     }

@@ -78,9 +78,6 @@ impl RichPost {
 }
 
 impl Operation for RichPost {
-    const NAME: &'static str = "rich_post";
-    const SINCE: u16 = 9;
-
     fn text_bytes(&self) -> usize {
         self.post.text_bytes() + self.extras().map_or(0, |extras| extras.as_str().len())
     }

@@ -14,9 +14,6 @@ pub struct Star {
 }
 
 impl Operation for Star {
-    const NAME: &'static str = "star";
-    const SINCE: u16 = 8;
-
     fn weight(&self) -> usize {
         MESSAGE_WEIGHT
     }
@@ -43,9 +40,6 @@ pub struct Unstar {
 }
 
 impl Operation for Unstar {
-    const NAME: &'static str = "unstar";
-    const SINCE: u16 = 8;
-
     fn weight(&self) -> usize {
         MESSAGE_WEIGHT
     }
@@ -71,9 +65,6 @@ pub struct ChangeStar {
 }
 
 impl Operation for ChangeStar {
-    const NAME: &'static str = "change_star";
-    const SINCE: u16 = 9;
-
     fn weight(&self) -> usize {
         MESSAGE_WEIGHT
     }

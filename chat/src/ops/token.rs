@@ -23,9 +23,6 @@ pub struct CreateToken {
 }
 
 impl Operation for CreateToken {
-    const NAME: &'static str = "create_token";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [b"t", self.user.as_str().as_bytes(), b"\0", &encode(&self.kind)].concat()
     }
@@ -68,9 +65,6 @@ pub struct NoteUse {
 }
 
 impl Operation for NoteUse {
-    const NAME: &'static str = "note_use";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [&b"y"[..], &self.token.0].concat()
     }
@@ -104,9 +98,6 @@ pub struct RevokeToken {
 }
 
 impl Operation for RevokeToken {
-    const NAME: &'static str = "revoke_token";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [b"v", &self.id.0.to_be_bytes()[..], self.user.as_str().as_bytes()].concat()
     }

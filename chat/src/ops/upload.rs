@@ -21,9 +21,6 @@ pub struct BeginFile {
 }
 
 impl Operation for BeginFile {
-    const NAME: &'static str = "begin_file";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [&channel_request(b"G", &self.channel, "")[..], &encode(&self.info)].concat()
     }
@@ -75,9 +72,6 @@ impl AddPart {
 }
 
 impl Operation for AddPart {
-    const NAME: &'static str = "add_part";
-    const SINCE: u16 = 9;
-
     fn text_bytes(&self) -> usize {
         self.part.0.len()
     }

@@ -19,9 +19,6 @@ pub struct AddUser {
 }
 
 impl Operation for AddUser {
-    const NAME: &'static str = "add_user";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [&b"a"[..], &[u8::from(self.is_admin)], self.user.as_str().as_bytes()].concat()
     }
@@ -53,9 +50,6 @@ pub struct LinkUser {
 }
 
 impl Operation for LinkUser {
-    const NAME: &'static str = "link_user";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [b"l", self.user.as_str().as_bytes()].concat()
     }
@@ -88,9 +82,6 @@ pub struct SetPassword {
 }
 
 impl Operation for SetPassword {
-    const NAME: &'static str = "set_password";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         b"w".to_vec()
     }
@@ -121,9 +112,6 @@ pub struct ChangeUser {
 }
 
 impl Operation for ChangeUser {
-    const NAME: &'static str = "change_user";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [&b"e"[..], self.user.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
     }
@@ -171,9 +159,6 @@ pub struct DisableUser {
 }
 
 impl Operation for DisableUser {
-    const NAME: &'static str = "disable_user";
-    const SINCE: u16 = 9;
-
     fn request(&self) -> Vec<u8> {
         [b"d", self.user.as_str().as_bytes()].concat()
     }

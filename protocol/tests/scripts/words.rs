@@ -41,7 +41,7 @@ fn batch(batch: &Batch) -> String {
                     Action::Star(_) => format!("star {key}"),
                     Action::Unstar(_) => format!("unstar {key}"),
                     Action::CreateChannel(CreateChannel { channel }) => format!("channel {key} {channel}"),
-                    other => other.name().to_owned(),
+                    other => format!("{other:?}"),
                 }
             });
             words.collect::<Vec<_>>().join(" + ")
