@@ -20,10 +20,6 @@ impl Operation for CreateChannel {
         channel_request(b"c", &self.channel, "")
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
         let channel = self.channel.clone();
         if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
@@ -61,10 +57,6 @@ impl Operation for OpenConversation {
         let title = self.opening.title.as_ref().map_or("", Label::as_str);
         let members: Vec<_> = self.opening.members.iter().map(UserName::as_str).collect();
         [&b"o"[..], title.as_bytes(), b"\0", members.join("\0").as_bytes()].concat()
-    }
-
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
@@ -119,10 +111,6 @@ impl Operation for ChangeChannel {
         if self.needs_operator() { Right::Secret } else { Right::Write }
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         if self.needs_operator() {
             channels::require_known(store, &self.channel)?;
@@ -159,10 +147,6 @@ pub struct RemoveChannel {
 impl Operation for RemoveChannel {
     fn request(&self) -> Vec<u8> {
         channel_request(b"r", &self.channel, "")
-    }
-
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {

@@ -3,7 +3,7 @@
 //! A deleted message keeps its id, author and stars, because answers to repeated requests refer to them. Its text is
 //! removed from the table at once. Logs and old files of the engine keep the text for longer.
 
-use super::{Examined, MESSAGE_WEIGHT, Operation};
+use super::{Examined, Operation};
 use crate::changes::encode;
 use crate::messages::BlockRef;
 use crate::reactions::Update;
@@ -65,13 +65,11 @@ impl EditMessage {
 }
 
 impl Operation for EditMessage {
+    const RETURNS_STORED_MESSAGE: bool = true;
+
     fn text_bytes(&self) -> usize {
         let extras = self.extras.as_deref().and_then(Option::as_ref);
         self.text.as_str().len() + extras.map_or(0, |extras| extras.as_str().len())
-    }
-
-    fn weight(&self) -> usize {
-        self.text_bytes() + MESSAGE_WEIGHT
     }
 
     fn request(&self) -> Vec<u8> {
@@ -116,9 +114,7 @@ impl DeleteMessage {
 }
 
 impl Operation for DeleteMessage {
-    fn weight(&self) -> usize {
-        MESSAGE_WEIGHT
-    }
+    const RETURNS_STORED_MESSAGE: bool = true;
 
     fn request(&self) -> Vec<u8> {
         [&b"z"[..], &self.id.0.to_be_bytes()].concat()
@@ -173,9 +169,7 @@ impl React {
 }
 
 impl Operation for React {
-    fn weight(&self) -> usize {
-        MESSAGE_WEIGHT
-    }
+    const RETURNS_STORED_MESSAGE: bool = true;
 
     fn request(&self) -> Vec<u8> {
         let kind = u8::from(self.on) + 2 * u8::from(self.is_strict);

@@ -20,10 +20,6 @@ impl Operation for Expire {
         Right::Secret
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     /// The channel need not exist: a removed channel can have an abandoned upload.
     fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
         Ok(self.channel.clone())

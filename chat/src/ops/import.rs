@@ -39,10 +39,6 @@ impl Operation for BeginImport {
         Right::Secret
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         if let Some(known) = store.read(&keys::import_of(&self.origin.source))? {
             return Ok(known);
@@ -150,10 +146,6 @@ impl Operation for Import {
 
     fn right(&self) -> Right<'_> {
         Right::Secret
-    }
-
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
     }
 
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {

@@ -68,10 +68,6 @@ impl Operation for ImportFile {
         Right::Secret
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         self.check(store).map(|_| self.channel.clone())
     }

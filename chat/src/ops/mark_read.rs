@@ -19,10 +19,6 @@ impl Operation for MarkRead {
         channel_request(b"f", &self.channel, &self.id.to_string())
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     /// Locks the accounts instead of the conversation, so that writes to the conversation need not wait.
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         conversations::require_visible(store, &self.channel, user)?;

@@ -19,10 +19,6 @@ impl Operation for AddMember {
         channel_request(b"m", &self.channel, self.member.as_str())
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         conversations::require_visible(store, &self.channel, user)?;
         require(!self.channel.is_direct(), Refusal::MembersFixed)?;
@@ -55,10 +51,6 @@ impl Operation for AdmitMember {
         Right::Secret
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
         channels::require_known(store, &self.channel)?;
         require(!self.channel.is_direct(), Refusal::MembersFixed)?;
@@ -83,10 +75,6 @@ pub struct RemoveMember {
 impl Operation for RemoveMember {
     fn request(&self) -> Vec<u8> {
         channel_request(b"n", &self.channel, self.member.as_str())
-    }
-
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {

@@ -46,13 +46,11 @@ type Examined = Result<ChannelName, Failure>;
 
 /// One kind of write.
 pub trait Operation {
+    /// Whether the answer is a stored message. Its size is unknown, so it adds `MESSAGE_WEIGHT` to the batch.
+    const RETURNS_STORED_MESSAGE: bool = false;
+
     fn text_bytes(&self) -> usize {
         0
-    }
-
-    /// The bytes that count towards the size limit of a batch.
-    fn weight(&self) -> usize {
-        self.text_bytes()
     }
 
     /// How many message ids the operation uses: its own timestamp and those directly before it.
@@ -67,10 +65,6 @@ pub trait Operation {
     /// The permission that the caller needs.
     fn right(&self) -> Right<'_> {
         Right::Write
-    }
-
-    fn channel(&self) -> Option<&ChannelName> {
-        None
     }
 
     /// Validates the operation before it is logged, and returns the channel to lock. Only committed data counts,
@@ -93,19 +87,22 @@ macro_rules! operations {
             /// The lowest cluster version that knows this operation and its kind of channel.
             pub fn since(&self) -> u16 {
                 let since = match self { $(Self::$operation(_) => $operation::SINCE),* };
-                self.channel().map_or(since, |name| since.max(name.since()))
-            }
-
-            pub fn channel(&self) -> Option<&ChannelName> {
-                match self { $(Self::$operation(operation) => operation.channel()),* }
+                match self {
+                    Self::Post(Post { channel, .. }) | Self::CreateChannel(CreateChannel { channel }) => {
+                        since.max(channel.since())
+                    }
+                    _ => since, // No other operation with a channel is older than private conversations.
+                }
             }
 
             pub fn text_bytes(&self) -> usize {
                 match self { $(Self::$operation(operation) => operation.text_bytes()),* }
             }
 
+            /// The bytes that count towards the size limit of a batch.
             pub fn weight(&self) -> usize {
-                match self { $(Self::$operation(operation) => operation.weight()),* }
+                let returns_message = match self { $(Self::$operation(_) => $operation::RETURNS_STORED_MESSAGE),* };
+                self.text_bytes() + if returns_message { MESSAGE_WEIGHT } else { 0 }
             }
 
             pub fn ids(&self) -> u64 {

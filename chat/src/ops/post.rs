@@ -33,10 +33,6 @@ impl Operation for Post {
         Right::Post(&self.channel)
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         // A public channel need not exist if the post creates it.
         if !self.create_channel || self.channel.is_private() {

@@ -4,8 +4,8 @@ use super::{Examined, Operation, Post};
 use crate::changes::encode;
 use crate::files::File;
 use crate::{
-    Changes, ChannelName, Context, Extras, Failure, Note, Outcome, Result, Right, Timestamp, UserName, files, keys,
-    notes, threads, unread,
+    Changes, Context, Extras, Failure, Note, Outcome, Result, Right, Timestamp, UserName, files, keys, notes, threads,
+    unread,
 };
 use serde::{Deserialize, Serialize};
 
@@ -89,10 +89,6 @@ impl Operation for RichPost {
 
     fn right(&self) -> Right<'_> {
         Right::Post(&self.post.channel)
-    }
-
-    fn channel(&self) -> Option<&ChannelName> {
-        self.post.channel()
     }
 
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {

@@ -1,6 +1,6 @@
 //! Star and unstar a message.
 
-use super::{Examined, MESSAGE_WEIGHT, Operation};
+use super::{Examined, Operation};
 use crate::{
     Change, Changes, Context, Failure, Message, Outcome, Refusal, Result, Timestamp, UserName, keys, messages, notes,
     stars,
@@ -14,9 +14,7 @@ pub struct Star {
 }
 
 impl Operation for Star {
-    fn weight(&self) -> usize {
-        MESSAGE_WEIGHT
-    }
+    const RETURNS_STORED_MESSAGE: bool = true;
 
     fn request(&self) -> Vec<u8> {
         [&b"s"[..], &self.id.0.to_be_bytes()].concat()
@@ -40,9 +38,7 @@ pub struct Unstar {
 }
 
 impl Operation for Unstar {
-    fn weight(&self) -> usize {
-        MESSAGE_WEIGHT
-    }
+    const RETURNS_STORED_MESSAGE: bool = true;
 
     fn request(&self) -> Vec<u8> {
         [&b"u"[..], &self.id.0.to_be_bytes()].concat()
@@ -65,9 +61,7 @@ pub struct ChangeStar {
 }
 
 impl Operation for ChangeStar {
-    fn weight(&self) -> usize {
-        MESSAGE_WEIGHT
-    }
+    const RETURNS_STORED_MESSAGE: bool = true;
 
     fn request(&self) -> Vec<u8> {
         [&b"j"[..], &self.id.0.to_be_bytes(), &[u8::from(self.on)]].concat()

@@ -29,10 +29,6 @@ impl Operation for BeginFile {
         Right::Post(&self.channel)
     }
 
-    fn channel(&self) -> Option<&ChannelName> {
-        Some(&self.channel)
-    }
-
     fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
         conversations::require_writable(store, &self.channel, user)?;
         require(files::has_room(store, &self.info, self.bytes_max)?, Refusal::FilesFull)?;

@@ -338,7 +338,7 @@ impl Checker {
                 // Accounts need a proof in open clusters, too.
                 Refusal::Unauthenticated
                     if matches!(action, Action::ChangeUser(_)) && !oracle.people.has_account(&caller.user, floor) => {}
-                Refusal::MembersFixed => justified(action.channel().is_some_and(ChannelName::is_direct))?,
+                Refusal::MembersFixed => justified(changed_members(action).is_some_and(ChannelName::is_direct))?,
                 Refusal::NotAuthor(_)
                 | Refusal::MessageDeleted(_)
                 | Refusal::EditedMeanwhile(_)
@@ -411,5 +411,15 @@ impl Checker {
         })?;
         self.floor = self.floor.max(receipt.index);
         Ok(())
+    }
+}
+
+/// The conversation whose members the action changes.
+fn changed_members(action: &Action) -> Option<&ChannelName> {
+    match action {
+        Action::AddMember(add) => Some(&add.channel),
+        Action::AdmitMember(add) => Some(&add.channel),
+        Action::RemoveMember(remove) => Some(&remove.channel),
+        _ => None,
     }
 }
