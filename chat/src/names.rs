@@ -26,11 +26,21 @@ impl Invalid {
     }
 }
 
-/// Defines a string type that its function `new` validates.
+/// Defines a string type that its function `new` validates. With `valid` and `error`, also defines `new`.
 ///
 /// The type is serialized as a plain string. Deserializing validates it again, with `new` or with the given function.
 #[macro_export]
 macro_rules! checked_text {
+    ($(#[$doc:meta])* $name:ident, valid: $is_valid:expr, error: ($field:literal, $reason:literal),) => {
+        $crate::checked_text! { $(#[$doc])* $name }
+
+        impl $name {
+            pub fn new(text: &str) -> Result<Self, $crate::Invalid> {
+                let is_valid: fn(&str) -> bool = $is_valid;
+                if is_valid(text) { Ok(Self(text.into())) } else { Err($crate::Invalid::new($field, $reason)) }
+            }
+        }
+    };
     ($(#[$doc:meta])* $name:ident) => { $crate::checked_text! { $(#[$doc])* $name, new } };
     ($(#[$doc:meta])* $name:ident, $check:ident) => {
         $(#[$doc])*
@@ -98,33 +108,48 @@ checked_text! {
 
 checked_text! {
     /// A reaction name in Slack's form: `tada`, `+1`, `clap::skin-tone-3`. It need not be a known emoji.
-    Emoji
+    Emoji,
+    valid: |text| text.len() <= EMOJI_BYTES_MAX && text.splitn(2, "::").all(is_emoji_part),
+    error: ("name", "a reaction is a name such as tada or +1: at most 80 of a-z, 0-9, _, - and +"),
 }
 
 checked_text! {
     /// A name that a user chooses, for example for a token: 1 to 80 characters, no control characters.
-    Label
+    Label,
+    valid: |text| is_line_in_chars(text, LABEL_CHARS_MAX),
+    error: ("name", "a name has 1 to 80 characters, and no line breaks"),
 }
 checked_text! {
     /// The topic of a channel: 1 to 250 characters, none of them a control character.
-    Topic
+    Topic,
+    valid: |text| is_line_in_chars(text, TOPIC_CHARS_MAX),
+    error: ("topic", "a topic has 1 to 250 characters, and no line breaks"),
 }
 checked_text! {
     /// The argon2 hash of a password in the PHC format, which is visible ASCII.
-    Password
+    Password,
+    valid: |text| text.starts_with("$argon2") && is_visible_ascii(text, 255),
+    error: ("password", "must be an argon2 hash in the PHC format"),
 }
 
 checked_text! {
     /// The extras of a message, for programs: a JSON object on one line, at most 32 KiB. The gateway checks the syntax.
-    Extras
+    Extras,
+    valid: |text| text.starts_with('{') && text.ends_with('}') && is_line_in_bytes(text, EXTRAS_BYTES_MAX),
+    error: ("extras", "must be one JSON object, at most 32 KiB long"),
 }
 checked_text! {
     /// The name of a file, without a folder: 1 to 255 bytes, and no control character.
-    FileName
+    FileName,
+    valid: |text| is_line_in_bytes(text, FILE_NAME_BYTES_MAX)
+        && !matches!(text, "." | "..") && !text.contains(['/', '\\']),
+    error: ("name", "must be the name of a file, such as plan.pdf: 1 to 255 bytes, without a folder"),
 }
 checked_text! {
     /// The type of a file, such as `image/png`: 1 to 100 bytes of visible ASCII.
-    FileKind
+    FileKind,
+    valid: |text| is_visible_ascii(text, FILE_KIND_BYTES_MAX),
+    error: ("type", "must be a type such as image/png"),
 }
 
 pub const EXTRAS_BYTES_MAX: usize = 32 << 10;
@@ -143,8 +168,16 @@ fn is_slug(text: &str, bytes_max: usize, signs: &[u8]) -> bool {
         && text.bytes().all(|b| is_plain(b) || signs.contains(&b))
 }
 
-fn is_line(text: &str, chars_max: usize) -> bool {
+fn is_line_in_chars(text: &str, chars_max: usize) -> bool {
     (1..=chars_max).contains(&text.chars().count()) && !text.chars().any(char::is_control)
+}
+
+fn is_line_in_bytes(text: &str, bytes_max: usize) -> bool {
+    (1..=bytes_max).contains(&text.len()) && !text.contains(char::is_control)
+}
+
+fn is_emoji_part(part: &str) -> bool {
+    !part.is_empty() && part.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b"_-+'".contains(&b))
 }
 
 /// Whether a text has 1 to `bytes_max` bytes, all of them visible ASCII.
@@ -232,65 +265,6 @@ impl UserName {
     pub(crate) fn check(text: &str) -> Result<(), Invalid> {
         let reason = "a user's name is 1 to 80 visible ASCII characters without spaces";
         is_visible_ascii(text, USER_BYTES_MAX).then_some(()).ok_or_else(|| Invalid::new("user", reason))
-    }
-}
-
-impl Label {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let reason = "a name has 1 to 80 characters, and no line breaks";
-        is_line(text, LABEL_CHARS_MAX).then(|| Self(text.into())).ok_or_else(|| Invalid::new("name", reason))
-    }
-}
-
-impl Emoji {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || matches!(b, b'_' | b'-' | b'+' | b'\'');
-        let (name, tone) = text.split_once("::").unwrap_or((text, "x"));
-        let fits = |part: &str| !part.is_empty() && part.bytes().all(allowed);
-        let reason = "a reaction is a name such as tada or +1: at most 80 of a-z, 0-9, _, - and +";
-        let is_name = fits(name) && fits(tone) && text.len() <= EMOJI_BYTES_MAX;
-        is_name.then(|| Self(text.into())).ok_or_else(|| Invalid::new("name", reason))
-    }
-}
-
-impl Topic {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let reason = "a topic has 1 to 250 characters, and no line breaks";
-        is_line(text, TOPIC_CHARS_MAX).then(|| Self(text.into())).ok_or_else(|| Invalid::new("topic", reason))
-    }
-}
-
-impl Extras {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let is_object = text.starts_with('{') && text.ends_with('}') && !text.contains(char::is_control);
-        let fits = is_object && text.len() <= EXTRAS_BYTES_MAX;
-        let reason = "must be one JSON object, at most 32 KiB long";
-        fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("extras", reason))
-    }
-}
-
-impl FileName {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let is_name = !matches!(text, "." | "..") && !text.contains(|c: char| c.is_control() || c == '/' || c == '\\');
-        let fits = is_name && (1..=FILE_NAME_BYTES_MAX).contains(&text.len());
-        let reason = "must be the name of a file, such as plan.pdf: 1 to 255 bytes, without a folder";
-        fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("name", reason))
-    }
-}
-
-impl FileKind {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let reason = "must be a type such as image/png";
-        is_visible_ascii(text, FILE_KIND_BYTES_MAX)
-            .then(|| Self(text.into()))
-            .ok_or_else(|| Invalid::new("type", reason))
-    }
-}
-
-impl Password {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let fits = text.starts_with("$argon2") && is_visible_ascii(text, 255);
-        fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("password", "is no hash of a password"))
     }
 }
 

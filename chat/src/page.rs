@@ -234,7 +234,7 @@ mod tests {
         use serde::de::{IntoDeserializer, value};
         let number: value::U64Deserializer<value::Error> = 7_u64.into_deserializer();
         let told = Packed::deserialize(number).expect_err("refused").to_string();
-        assert!(told.ends_with("expected bytes"), "{told}");
+        assert!(told.ends_with("expected a borrowed byte array"), "{told}");
     }
 
     #[test]

@@ -29,16 +29,12 @@ pub const KEY_BYTES_MAX: usize = 255;
 
 lockstep_chat::checked_text! {
     /// The name that a client gives one write, so that a repeated request has no second effect: 1 to 255 bytes of visible ASCII.
-    IdempotencyKey
+    IdempotencyKey,
+    valid: |text| is_visible_ascii(text, KEY_BYTES_MAX),
+    error: ("Idempotency-Key", "an idempotency key is 1 to 255 visible ASCII characters without spaces"),
 }
 
 impl IdempotencyKey {
-    pub fn new(text: &str) -> Result<Self, Invalid> {
-        let reason = "an idempotency key is 1 to 255 visible ASCII characters without spaces";
-        let field = "Idempotency-Key";
-        is_visible_ascii(text, KEY_BYTES_MAX).then(|| Self(text.into())).ok_or_else(|| Invalid::new(field, reason))
-    }
-
     /// The key without its quotation marks, if it has them. The standard writes the header's value in quotes.
     #[must_use]
     pub fn unquoted(&self) -> Option<Self> {
