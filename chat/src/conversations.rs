@@ -8,6 +8,7 @@ use crate::changes::{decode, encode};
 use crate::kv::Direction;
 use crate::model::PAGE_MAX;
 use crate::names::Topic;
+use crate::query::Reader;
 use crate::{
     Changes, Channel, ChannelName, Failure, Found, Label, ReadKv, Refusal, Result, Timestamp, UserName, channels, keys,
     scan, threads, unread,
@@ -91,8 +92,7 @@ pub(crate) fn may_see(store: &Changes<'_>, channel: &ChannelName, user: &UserNam
 
 /// The conversation, if it exists and the user may see it.
 pub(crate) fn require_visible(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<Channel, Failure> {
-    let found = if may_see(store, channel, user)? { channels::find(store, channel)? } else { None };
-    found.ok_or_else(|| Refusal::ChannelNotFound(channel.clone()).into())
+    Reader::Is(Some(user)).require_visible(store, channel)
 }
 
 pub(crate) fn require_unarchived(store: &Changes<'_>, channel: &ChannelName) -> Result<(), Failure> {
@@ -121,9 +121,7 @@ pub(crate) fn members(
     limit: u32,
     after: Option<&UserName>,
 ) -> Result<(Vec<UserName>, bool)> {
-    scan::page(kv, &keys::members(channel, after), (limit, Direction::Forward), |key, _| {
-        keys::name_of(key, 2, UserName::new)
-    })
+    scan::page(kv, &keys::members(channel, after), (limit, Direction::Forward), |key, _| keys::member_of(key))
 }
 
 /// The conversations that a user is in.

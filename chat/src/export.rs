@@ -28,7 +28,7 @@ pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<Listed>> {
     for name in scan::all(kv, &range, |key, _| keys::name_of(key, 0, ChannelName::new))? {
         if let Some(channel) = channels::find(&store, &name)? {
             let details = conversations::details(&store, &name)?;
-            let members = scan::all(kv, &keys::members(&name, None), |key, _| keys::name_of(key, 2, UserName::new))?;
+            let members = scan::all(kv, &keys::members(&name, None), |key, _| keys::member_of(key))?;
             listed.push(Listed { channel, details, members });
         }
     }

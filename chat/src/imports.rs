@@ -4,6 +4,7 @@
 
 use crate::changes::encode;
 use crate::ops::{Imported, ImportedDetail};
+use crate::threads::Visibility;
 use crate::{Changes, ChannelName, Context, Note, ReadKv, Result, Timestamp, keys, notes, reactions, stars, threads};
 
 /// The local id of the message that has the id `posted_at` at its source.
@@ -45,8 +46,11 @@ pub(crate) fn add<'e>(
                 if let Some(first) = id_if_kept(context.store, channel, *first)? {
                     own.push(Note::Thread { first, is_shown: *is_shown });
                     // Read this first, because the reply itself becomes the last message.
-                    let hidden_after = if *is_shown { None } else { Some(context.last_message(channel)?) };
-                    thread = Some((first, hidden_after));
+                    let visibility = match is_shown {
+                        true => Visibility::Shown,
+                        false => Visibility::Hidden { previous: context.last_message(channel)? },
+                    };
+                    thread = Some((first, visibility));
                 }
             }
             ImportedDetail::EditedAt(at) => own.push(Note::EditedAt(*at)),
@@ -70,8 +74,8 @@ pub(crate) fn add<'e>(
     }
     context.messages.add(channel, (id, message.user.as_str(), message.text.as_str()));
     notes::put(context.store, channel, id, own);
-    if let Some((first, hidden_after)) = thread {
-        threads::join(context.store, (channel, first), (id, message.posted_at), hidden_after)?;
+    if let Some((first, visibility)) = thread {
+        threads::join(context.store, (channel, first), (id, message.posted_at), visibility)?;
     }
     Ok(true)
 }

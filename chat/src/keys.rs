@@ -68,6 +68,14 @@ pub fn compose(kind: u8, names: &[&str], last: Option<u64>) -> Vec<u8> {
     key
 }
 
+fn message_key(kind: u8, channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    compose(kind, &[channel.as_str()], Some(newest_first(id)))
+}
+
+fn inclusive(first: Vec<u8>, last: &[u8]) -> KeyRange {
+    KeyRange { from: first, to: Some(KeyRange::after(last).from) }
+}
+
 /// The keys with this prefix. With `after`, only the keys that follow it.
 fn under(prefix: &[u8], after: Option<Vec<u8>>) -> KeyRange {
     KeyRange { from: after.map_or_else(|| prefix.to_vec(), |key| KeyRange::after(&key).from), to: Some(end_of(prefix)) }
@@ -93,7 +101,7 @@ pub(crate) fn details(name: &ChannelName) -> Vec<u8> {
 
 /// The titles and topics from the first name to the last, both included. Both are public, or both are private.
 pub(crate) fn details_between(first: &ChannelName, last: &ChannelName) -> KeyRange {
-    KeyRange { from: details(first), to: Some(KeyRange::after(&details(last)).from) }
+    inclusive(details(first), &details(last))
 }
 
 /// Covers both public and private conversations.
@@ -108,6 +116,11 @@ pub(crate) fn member(channel: &ChannelName, user: &UserName) -> Vec<u8> {
 /// The members of a channel after this one, by name.
 pub(crate) fn members(channel: &ChannelName, after: Option<&UserName>) -> KeyRange {
     under(&compose(b'r', &["m", channel.as_str()], None), after.map(|user| member(channel, user)))
+}
+
+/// The user in the key of [`member`].
+pub(crate) fn member_of(key: &[u8]) -> Result<UserName> {
+    name_of(key, 2, UserName::new)
 }
 
 pub(crate) fn joined(user: &UserName, channel: &ChannelName) -> Vec<u8> {
@@ -162,7 +175,7 @@ pub(crate) fn newest_of_entry(key: &[u8]) -> Result<Timestamp> {
 
 /// Marks that a channel has messages in a segment.
 pub(crate) fn segment(channel: &ChannelName, begins: Timestamp) -> Vec<u8> {
-    compose(b'h', &[channel.as_str()], Some(newest_first(begins)))
+    message_key(b'h', channel, begins)
 }
 
 /// A channel's segments that begin with this message or an older one.
@@ -187,16 +200,16 @@ pub(crate) fn blocks(segment: Timestamp, channel: &ChannelName, newest: Timestam
 }
 
 pub(crate) fn notes(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'o', &[channel.as_str()], Some(newest_first(id)))
+    message_key(b'o', channel, id)
 }
 
 /// The notes of messages from the oldest to the newest, both included.
 pub(crate) fn notes_between(channel: &ChannelName, oldest: Timestamp, newest: Timestamp) -> KeyRange {
-    KeyRange { from: notes(channel, newest), to: Some(KeyRange::after(&notes(channel, oldest)).from) }
+    inclusive(notes(channel, newest), &notes(channel, oldest))
 }
 
 pub(crate) fn extras(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'E', &[channel.as_str()], Some(newest_first(id)))
+    message_key(b'E', channel, id)
 }
 
 /// Maps the source of an import to its local channel.
@@ -238,7 +251,7 @@ pub(crate) fn unattached_files(newest: Timestamp) -> KeyRange {
 }
 
 pub(crate) fn text(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'T', &[channel.as_str()], Some(newest_first(id)))
+    message_key(b'T', channel, id)
 }
 
 pub(crate) fn reply(channel: &ChannelName, first: Timestamp, id: Timestamp) -> Vec<u8> {
@@ -248,7 +261,7 @@ pub(crate) fn reply(channel: &ChannelName, first: Timestamp, id: Timestamp) -> V
 }
 
 fn thread(channel: &ChannelName, first: Timestamp) -> Vec<u8> {
-    compose(b'A', &[channel.as_str()], Some(newest_first(first)))
+    message_key(b'A', channel, first)
 }
 
 pub(crate) fn replies(channel: &ChannelName, first: Timestamp, page: &Page) -> KeyRange {
@@ -257,12 +270,12 @@ pub(crate) fn replies(channel: &ChannelName, first: Timestamp, page: &Page) -> K
 
 /// Holds the newest reply of the hidden run that begins at `oldest`.
 pub(crate) fn run(channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
-    compose(b'B', &[channel.as_str()], Some(newest_first(oldest)))
+    message_key(b'B', channel, oldest)
 }
 
 /// Marks a reply that the channel does not show.
 pub(crate) fn hidden(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'H', &[channel.as_str()], Some(newest_first(id)))
+    message_key(b'H', channel, id)
 }
 
 pub(crate) fn all_hidden(channel: &ChannelName, page: &Page) -> KeyRange {
@@ -270,18 +283,18 @@ pub(crate) fn all_hidden(channel: &ChannelName, page: &Page) -> KeyRange {
 }
 
 pub(crate) fn stars(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b's', &[channel.as_str()], Some(newest_first(id)))
+    message_key(b's', channel, id)
 }
 
 /// One part of a message's user list (`places.rs`).
 pub(crate) fn user_list(letter: u8, channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
-    let mut key = compose(letter, &[channel.as_str()], Some(newest_first(id)));
+    let mut key = message_key(letter, channel, id);
     key.push(part);
     key
 }
 
 pub(crate) fn reactions(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
-    compose(b'R', &[channel.as_str()], Some(newest_first(id)))
+    message_key(b'R', channel, id)
 }
 
 pub(crate) fn starred(channel: &ChannelName, page: &Page) -> KeyRange {
@@ -290,7 +303,7 @@ pub(crate) fn starred(channel: &ChannelName, page: &Page) -> KeyRange {
 
 /// The stars of messages from the first to the last, both included.
 pub(crate) fn starred_between(channel: &ChannelName, first: Timestamp, last: Timestamp) -> KeyRange {
-    KeyRange { from: stars(channel, last), to: Some(KeyRange::after(&stars(channel, first)).from) }
+    inclusive(stars(channel, last), &stars(channel, first))
 }
 
 pub(crate) fn user_star(channel: &ChannelName, user: &UserName, id: Timestamp) -> Vec<u8> {

@@ -117,15 +117,10 @@ pub(crate) fn of_outcome(store: &Changes<'_>, outcome: Outcome) -> Result<Outcom
 
 /// Adds the notes of all messages to a query result. `is_sparse` means that the page skips messages of its channel.
 pub(crate) fn of_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result<Found> {
-    if let Found::Until(found, last) = found {
-        let (found, is_cut) = with_notes(kv, *found, is_sparse)?;
-        return Ok(if is_cut { found } else { Found::Until(found.into(), last) });
-    }
-    Ok(with_notes(kv, found, is_sparse)?.0)
-}
-
-/// Adds the notes. Also returns whether the page became too long and was truncated.
-fn with_notes(kv: &dyn ReadKv, mut found: Found, is_sparse: bool) -> Result<(Found, bool)> {
+    let (mut found, mut stopped_at) = match found {
+        Found::Until(found, last) => (*found, Some(last)),
+        found => (found, None),
+    };
     let store = Changes::new(kv);
     let (notes, full_at) = match &found {
         Found::Message(message) => {
@@ -135,7 +130,7 @@ fn with_notes(kv: &dyn ReadKv, mut found: Found, is_sparse: bool) -> Result<(Fou
             // Avoid a range scan: a year of other messages can lie between two starred ones.
             let known = if is_sparse { None } else { of_page(kv, messages)? };
             if known.as_ref().is_some_and(Notes::is_empty) {
-                return Ok((found, false));
+                return Ok(found);
             }
             of_each(&store, messages.iter().map(|message| (message.channel, message.id)), known, PAGE_BYTES_MAX)?
         }
@@ -162,9 +157,10 @@ fn with_notes(kv: &dyn ReadKv, mut found: Found, is_sparse: bool) -> Result<(Fou
     };
     if let Some(id) = full_at {
         end_before(&mut found, id);
+        stopped_at = None; // A truncated page continues after its last message.
     }
     let found = if notes.is_empty() { found } else { Found::WithNotes(Box::new(found), notes) };
-    Ok((found, full_at.is_some()))
+    Ok(if let Some(last) = stopped_at { Found::Until(found.into(), last) } else { found })
 }
 
 fn end_before(found: &mut Found, id: Timestamp) {

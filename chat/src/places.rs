@@ -100,7 +100,7 @@ impl UserList<'_> {
 
     pub(crate) fn clear(&self, store: &mut Changes<'_>) -> Result<()> {
         for part in 0..PARTS_MAX {
-            if store.get(&self.key(part))?.is_none() {
+            if !store.has(&self.key(part))? {
                 break;
             }
             store.delete(self.key(part));

@@ -48,9 +48,9 @@ impl Reader<'_> {
         Ok(place)
     }
 
-    fn require_visible(self, store: &Changes<'_>, name: &ChannelName) -> Result<Channel, Failure> {
-        let channel = channels::require_known(store, name)?;
-        if self.may_see(store, name)? { Ok(channel) } else { Err(Refusal::ChannelNotFound(name.clone()).into()) }
+    pub(crate) fn require_visible(self, store: &Changes<'_>, name: &ChannelName) -> Result<Channel, Failure> {
+        require(self.may_see(store, name)?, Refusal::ChannelNotFound(name.clone()))?;
+        channels::require_known(store, name)
     }
 }
 

@@ -19,7 +19,7 @@ pub const USERS_BYTES_MAX: usize = 8 << 10;
 /// The maximum size of one message's reaction names.
 pub const NAMES_BYTES_MAX: usize = NAMES_MAX * (EMOJI_BYTES_MAX + NAME_BYTES);
 /// The overhead of one name, in memory and on the wire.
-const NAME_BYTES: usize = 16;
+pub(crate) const NAME_BYTES: usize = 16;
 
 /// A reaction, as clients see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

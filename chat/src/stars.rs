@@ -5,15 +5,13 @@
 
 use crate::changes::encode;
 use crate::places::UserList;
+use crate::reactions::NAME_BYTES;
 use crate::{Changes, ChannelName, MessageKey, Places, Result, Timestamp, UserName, keys};
 
 /// The current stars of a message.
 pub(crate) fn current(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Places> {
     Ok(store.read(&keys::stars(channel, id))?.unwrap_or_default())
 }
-
-/// The overhead of reading, keeping and sending one name.
-const NAME_BYTES: usize = 16;
 
 /// Everybody who ever starred a message.
 pub(crate) fn user_list(message: MessageKey<'_>) -> UserList<'_> {

@@ -33,15 +33,21 @@ pub(crate) fn first(
     Ok(first)
 }
 
-/// Adds a reply to a thread. `hidden_after` is `Some` for a hidden reply, and holds the channel's previous message.
+/// Whether the channel shows a reply. `previous` is the channel's last message before the reply.
+pub(crate) enum Visibility {
+    Shown,
+    Hidden { previous: Option<Timestamp> },
+}
+
+/// Adds a reply to a thread.
 pub(crate) fn join(
     store: &mut Changes<'_>,
     (channel, first): MessageKey<'_>,
     (id, posted_at): (Timestamp, Timestamp),
-    hidden_after: Option<Option<Timestamp>>,
+    visibility: Visibility,
 ) -> Result<()> {
     store.put(keys::reply(channel, first, id), Vec::new());
-    if let Some(previous) = hidden_after {
+    if let Visibility::Hidden { previous } = visibility {
         hide(store, channel, (id, previous))?;
     }
     let mut notes = notes::of(store, channel, first)?;

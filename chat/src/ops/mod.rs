@@ -53,7 +53,7 @@ pub trait Operation {
         0
     }
 
-    /// How many message ids the operation uses: its own timestamp and those directly before it.
+    /// How many message ids the operation uses, at least one: its own timestamp and those directly before it.
     fn ids(&self) -> u64 {
         1
     }
@@ -106,7 +106,7 @@ macro_rules! operations {
             }
 
             pub fn ids(&self) -> u64 {
-                match self { $(Self::$operation(operation) => operation.ids().max(1)),* }
+                match self { $(Self::$operation(operation) => operation.ids()),* }
             }
 
             pub fn request(&self) -> Vec<u8> {

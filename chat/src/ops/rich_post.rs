@@ -3,6 +3,7 @@
 use super::{Examined, Operation, Post};
 use crate::changes::encode;
 use crate::files::File;
+use crate::threads::Visibility;
 use crate::{
     Changes, Context, Extras, Failure, Note, Outcome, Result, Right, Timestamp, UserName, files, keys, notes, threads,
     unread,
@@ -100,9 +101,9 @@ impl Operation for RichPost {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Resolved { thread, files } = self.resolve(context.store, context.user)?;
         // Read this first, because the post itself becomes the last message.
-        let hidden_after = match thread {
-            Some((_, false)) => Some(context.last_message(&self.post.channel)?),
-            Some(_) | None => None,
+        let visibility = match thread {
+            Some((_, false)) => Visibility::Hidden { previous: context.last_message(&self.post.channel)? },
+            Some(_) | None => Visibility::Shown,
         };
         let outcome = self.post.apply(context)?;
         if outcome.message().is_none() {
@@ -113,7 +114,7 @@ impl Operation for RichPost {
         if let Some((first, is_shown)) = thread {
             own.push(Note::Thread { first, is_shown });
             let reply = (context.at, posted_at.unwrap_or(context.at));
-            threads::join(context.store, (channel, first), reply, hidden_after)?;
+            threads::join(context.store, (channel, first), reply, visibility)?;
         }
         if let Some(extras) = self.extras() {
             own.push(Note::HasExtras);
