@@ -4,11 +4,11 @@
 //!
 //! | actor | machines | arbiter |
 //! | --- | --- | --- |
-//! | [`transaction_coordinator`] | replica, coordinator, reads | work |
-//! | [`lock_manager`] | lock table | work |
-//! | [`election`] | election, campaign, bootstrap | vital |
-//! | [`heartbeat`] | heartbeats | vital |
-//! | [`sync`] | synchronisation | bulk |
+//! | [`hosted::TransactionCoordinator`] | replica, coordinator, reads | work |
+//! | [`hosted::LockManager`] | lock table | work |
+//! | [`hosted::ElectionActor`] | election, campaign, bootstrap | vital |
+//! | [`hosted::HeartbeatActor`] | heartbeats | vital |
+//! | [`hosted::SyncActor`] | synchronisation | bulk |
 //! | [`storage`] | log, store and vote, in the [`engine`] | a thread of its own, not an actor |
 //!
 //! Each of the five actors is a [`shell::Shell`] around different machines. [`executor`] carries out their effects,
@@ -19,23 +19,19 @@
 //! are in `lockstep_protocol`.
 
 pub mod clock;
-pub mod election;
 pub mod engine;
 pub mod executor;
 pub mod figures;
 pub mod gateway;
 pub mod heard;
-pub mod heartbeat;
-pub mod lock_manager;
+pub mod hosted;
 pub mod mailboxes;
 pub mod node;
 pub mod observe;
 pub mod shell;
 pub mod storage;
-pub mod sync;
 #[cfg(test)]
 mod testing;
-pub mod transaction_coordinator;
 
 pub use node::{Arbiters, Node, NodeConfig, Opened, open};
 

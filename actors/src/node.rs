@@ -5,19 +5,15 @@
 //!
 //! A witness runs the same actors. The machines that it does not need stay idle.
 
-use crate::election::ElectionActor;
 use crate::engine::{FaultPlan, Frozen};
 use crate::executor::{End, Executor, OnEnd, Outbox};
 use crate::figures::StorageFigures;
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
-use crate::heartbeat::HeartbeatActor;
+use crate::hosted::{ElectionActor, HeartbeatActor, LockManager, SyncActor, TransactionCoordinator};
 use crate::lock;
-use crate::lock_manager::LockManager;
 use crate::mailboxes::Mailboxes;
 use crate::shell::{Observe, Unstarted};
 use crate::storage::{self, Freeze, StorageHandle};
-use crate::sync::SyncActor;
-use crate::transaction_coordinator::TransactionCoordinator;
 use actix::Recipient;
 use actix_rt::ArbiterHandle;
 use lockstep_protocol::backup::{Copied, CopyFrom};
