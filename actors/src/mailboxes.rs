@@ -61,8 +61,8 @@ impl Mailboxes {
     /// Keeps state updates until the next message to their actor. Only the latest for each machine is kept.
     pub fn deliver_with_next(&self, deliveries: Vec<Delivery>) {
         for delivery in deliveries {
-            let mut states = lock(&self.states[ActorName::hosting(delivery.machine()) as usize]);
-            states.retain(|earlier| earlier.machine() != delivery.machine());
+            let mut states = lock(&self.states[ActorName::hosting(delivery.to) as usize]);
+            states.retain(|earlier| earlier.to != delivery.to);
             states.push(delivery);
         }
     }

@@ -289,6 +289,33 @@ impl Query {
         }
     }
 
+    /// The one channel that the query reads, if the query names it.
+    pub fn channel(&self) -> Option<&ChannelName> {
+        match self {
+            Self::History { channel, .. }
+            | Self::WithoutReplies { channel, .. }
+            | Self::Stars { channel, .. }
+            | Self::Members { channel, .. }
+            | Self::Channel { channel } => Some(channel),
+            Self::By(_, query) => query.channel(),
+            Self::Message { .. }
+            | Self::Replies { .. }
+            | Self::StarsOf { .. }
+            | Self::Search { .. }
+            | Self::Channels { .. }
+            | Self::Access
+            | Self::Token(_)
+            | Self::Password(_)
+            | Self::Accounts { .. }
+            | Self::Tokens(_)
+            | Self::Joined(_)
+            | Self::File(_)
+            | Self::FilePart(..)
+            | Self::Expired(_)
+            | Self::Audit { .. } => None,
+        }
+    }
+
     /// The cluster version that introduced this query.
     pub fn since(&self) -> u16 {
         match self {

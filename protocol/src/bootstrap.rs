@@ -14,7 +14,7 @@
 //! Not here: joining (`sync/`), and the durable view (`replica.rs`). A restarted node that cannot reach its peers knows
 //! a view, so it takes part in that view's elections.
 
-use crate::change::{Cause, Reason};
+use crate::change::{Cause, Reason, join};
 use crate::ids::{Address, ClusterId, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
 use crate::message::{PeerMessage, PeerMessage as P};
@@ -151,12 +151,12 @@ impl Bootstrap {
     fn seed_mismatch(&self) -> Option<String> {
         self.setup.me.voter.node()?; // A gateway's settings need not list all seeds.
         let (seed, answer) = self.answers.iter().find(|(_, answer)| answer.seeds != self.seeds)?;
-        let [ours, theirs] = [&self.seeds, &answer.seeds].map(|seeds| list(seeds.iter()));
+        let [ours, theirs] = [&self.seeds, &answer.seeds].map(|seeds| join(seeds, ", "));
         Some(format!("{seed} was told other seeds ({theirs}) than this node ({ours}): they must be the same"))
     }
 
     fn not_a_seed(&self) -> Option<String> {
-        let (me, seeds) = (&self.setup.me.address, list(self.seeds.iter()));
+        let (me, seeds) = (&self.setup.me.address, join(&self.seeds, ", "));
         match self.setup.me.voter.node() {
             None => Some(format!("a view from any of {seeds}")),
             Some(_) if self.seeds.contains(me) => None,
@@ -166,7 +166,7 @@ impl Bootstrap {
 
     fn unheard(&self) -> Option<String> {
         let missing: Vec<_> = self.other_seeds().filter(|seed| !self.answers.contains_key(*seed)).collect();
-        (!missing.is_empty()).then(|| format!("an answer from {}", list(missing.into_iter())))
+        (!missing.is_empty()).then(|| format!("an answer from {}", join(missing, ", ")))
     }
 
     fn outranked(&self) -> Option<String> {
@@ -205,10 +205,6 @@ impl Bootstrap {
         }
         self.judge(now, out);
     }
-}
-
-fn list<'a>(addresses: impl Iterator<Item = &'a Address>) -> String {
-    addresses.map(Address::as_str).collect::<Vec<_>>().join(", ")
 }
 
 impl Machine for Bootstrap {
@@ -315,10 +311,10 @@ mod tests {
             .into_iter()
             .map(|effect| match effect {
                 Effect::Send { to, message: PeerMessage::Hello { seeds, .. } } => {
-                    format!("hello {to} {}", list(seeds.iter()))
+                    format!("hello {to} {}", join(seeds, ", "))
                 }
                 Effect::Send { to, message: PeerMessage::HelloAnswer { seeds, view, .. } } => {
-                    format!("answer {to} {} {:?}", list(seeds.iter()), view.map(|view| view.number.0))
+                    format!("answer {to} {} {:?}", join(seeds, ", "), view.map(|view| view.number.0))
                 }
                 Effect::Tell(Note::Learnt { view }) => {
                     let ids: Vec<_> = view.replicas.keys().map(|id| id.0).collect();

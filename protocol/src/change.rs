@@ -197,9 +197,9 @@ impl Cause {
         }
         let told = kinds.iter().map(|kind| {
             let observers = self.seen.iter().filter(|(_, sign)| kind.is_like(sign)).map(|(voter, _)| short(voter));
-            format!("{kind}, seen by {}", list(observers))
+            format!("{kind}, seen by {}", join(observers, ", "))
         });
-        format!("node {primary} {} ({})", first.verb(), told.collect::<Vec<_>>().join("; "))
+        format!("node {primary} {} ({})", first.verb(), join(told, "; "))
     }
 }
 
@@ -268,7 +268,7 @@ impl fmt::Display for Cause {
             parts.push(format!("node {} stood for election", self.asked_by));
         }
         if !self.unheard.is_empty() {
-            parts.push(format!("no answer from {}", list(self.unheard.iter().map(ToString::to_string))));
+            parts.push(format!("no answer from {}", join(&self.unheard, ", ")));
         }
         f.write_str(&parts.join("; "))
     }
@@ -379,8 +379,8 @@ fn short(voter: &Voter) -> String {
     }
 }
 
-fn list(names: impl Iterator<Item = String>) -> String {
-    names.collect::<Vec<_>>().join(", ")
+pub(crate) fn join(items: impl IntoIterator<Item: ToString>, separator: &str) -> String {
+    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(separator)
 }
 
 #[cfg(test)]

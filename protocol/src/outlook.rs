@@ -5,6 +5,7 @@
 //!
 //! Not here: finding out which voters answer (the gateway does), and whether a primary serves.
 
+use crate::change::join;
 use crate::ids::{NodeId, Voter};
 use crate::view::View;
 use std::collections::BTreeSet;
@@ -162,10 +163,6 @@ fn name_of(voter: &Voter) -> String {
         Voter::Replica(id) => format!("node {id}"),
         Voter::Witness(name) => name.to_string(),
     }
-}
-
-fn join(parts: impl Iterator<Item = String>, between: &str) -> String {
-    parts.collect::<Vec<_>>().join(between)
 }
 
 fn number(count: usize) -> String {

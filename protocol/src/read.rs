@@ -341,27 +341,10 @@ impl Reads {
 /// - Private conversations. Otherwise the response time would show strangers when somebody writes there.
 fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
     let (_, query) = query.split();
-    let channel = match query {
-        Query::History { channel, .. }
-        | Query::WithoutReplies { channel, .. }
-        | Query::Stars { channel, .. }
-        | Query::Members { channel, .. }
-        | Query::Channel { channel } => Some(channel.clone()),
-        Query::Message { .. } | Query::Replies { .. } => located,
-        Query::StarsOf { .. }
-        | Query::Search { .. }
-        | Query::Access
-        | Query::Token(_)
-        | Query::Password(_)
-        | Query::Accounts { .. }
-        | Query::Tokens(_)
-        | Query::Joined(_)
-        | Query::File(_)
-        | Query::FilePart(..)
-        | Query::Expired(_)
-        | Query::Audit { .. } => None,
-        Query::Channels { .. } | Query::By(..) => return vec![(Resource::Store, Mode::Shared)],
-    };
+    if let Query::Channels { .. } = query {
+        return vec![(Resource::Store, Mode::Shared)];
+    }
+    let channel = query.channel().cloned().or(located);
     match channel.filter(|channel| !channel.is_private()) {
         Some(channel) => vec![(Resource::Store, Mode::IntentShared), (Resource::Channel(channel), Mode::Shared)],
         None => vec![(Resource::Store, Mode::IntentShared)],

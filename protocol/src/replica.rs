@@ -17,7 +17,7 @@ mod slots;
 mod tests;
 mod voting;
 
-use crate::change::Sign;
+use crate::change::{Sign, join};
 use crate::ids::{Address, Ballot, Millis, Now, Peer, SessionId, ViewNumber, WriteId};
 use crate::log::Entry;
 use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
@@ -239,10 +239,8 @@ impl Replica {
 }
 
 fn describe(view: &View) -> String {
-    let list = |names: Vec<String>| names.join(", ");
-    let replicas = list(view.replicas.keys().map(ToString::to_string).collect());
-    let witnesses = list(view.witnesses.keys().map(ToString::to_string).collect());
-    let witnesses = if witnesses.is_empty() { "none".to_owned() } else { witnesses };
+    let replicas = join(view.replicas.keys(), ", ");
+    let witnesses = if view.witnesses.is_empty() { "none".to_owned() } else { join(view.witnesses.keys(), ", ") };
     format!("primary {}, replicas {replicas}, witnesses {witnesses}: {}", view.primary, view.cause)
 }
 

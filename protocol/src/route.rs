@@ -70,17 +70,11 @@ impl ActorName {
     }
 }
 
-impl Delivery {
-    pub fn machine(&self) -> MachineName {
-        self.to
-    }
-}
-
 /// Groups deliveries into one message per actor, so that they arrive together and in order.
 pub fn by_actor(deliveries: Vec<Delivery>) -> Vec<(ActorName, Vec<Delivery>)> {
     let mut groups: Vec<(ActorName, Vec<Delivery>)> = Vec::with_capacity(1);
     for delivery in deliveries {
-        let actor = ActorName::hosting(delivery.machine());
+        let actor = ActorName::hosting(delivery.to);
         match groups.iter_mut().find(|(name, _)| *name == actor) {
             Some((_, group)) => group.push(delivery),
             None => groups.push((actor, vec![delivery])),
@@ -288,7 +282,7 @@ mod tests {
         let view = Arc::new(view(2, 3, &[1, 2, 3], 1));
         let stops = Note::NotServing { view: view.number, can_lead: false };
         for told in [Note::ViewChanged { view }, stops] {
-            let order: Vec<MachineName> = note(told).iter().map(Delivery::machine).collect();
+            let order: Vec<MachineName> = note(told).iter().map(|delivery| delivery.to).collect();
             let place = |machine| order.iter().position(|name| *name == machine);
             assert!(place(MachineName::Election) < place(MachineName::Heartbeat), "{order:?}");
             assert!(place(MachineName::Campaign) < place(MachineName::Heartbeat), "of the same actor: {order:?}");
@@ -303,7 +297,7 @@ mod tests {
         let each = [ActorName::TransactionCoordinator, ActorName::Election, ActorName::Heartbeat, ActorName::Sync];
         assert_eq!(actors, each, "one message to each");
         for (actor, heard) in groups {
-            let is_its = |delivery: &&Delivery| ActorName::hosting(delivery.machine()) == actor;
+            let is_its = |delivery: &&Delivery| ActorName::hosting(delivery.to) == actor;
             assert_eq!(heard, told.iter().filter(is_its).cloned().collect::<Vec<_>>());
         }
     }

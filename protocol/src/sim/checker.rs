@@ -202,26 +202,9 @@ impl Checker {
     /// A copy of a query reached a node.
     pub fn read_came(&mut self, query: &Query) -> Asked {
         let channel = match query.split().1 {
-            Query::History { channel, .. }
-            | Query::WithoutReplies { channel, .. }
-            | Query::Stars { channel, .. }
-            | Query::Channel { channel } => Some(channel),
             Query::Message { id } | Query::Replies { id, .. } => self.oracle.channel_of(*id),
-            Query::StarsOf { .. }
-            | Query::Search { .. }
-            | Query::File(_)
-            | Query::FilePart(..)
-            | Query::Expired(_)
-            | Query::Channels { .. }
-            | Query::By(..)
-            | Query::Access
-            | Query::Token(_)
-            | Query::Password(_)
-            | Query::Accounts { .. }
-            | Query::Tokens(_)
-            | Query::Joined(_)
-            | Query::Members { .. }
-            | Query::Audit { .. } => None,
+            Query::Members { .. } => None,
+            query => query.channel(),
         };
         let lacks_message = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
         let told = if lacks_message { Index(0) } else { self.events.known(channel) };

@@ -57,10 +57,7 @@ impl fmt::Debug for SimDisk {
         let disk = self.disk();
         let mut hasher = blake3::Hasher::new();
         for (key, value) in disk.tables.iter().flat_map(|pairs| pairs.iter()) {
-            for bytes in [key, value] {
-                hasher.update(&(bytes.len() as u64).to_be_bytes());
-                hasher.update(bytes);
-            }
+            crate::store::digest_pair(&mut hasher, key, value);
         }
         let Disk { undo, retired, fault, failed, full, .. } = &*disk;
         hasher.update(format!("{undo:?} {retired:?} {fault:?} {failed} {full}").as_bytes());

@@ -159,15 +159,15 @@ impl Process {
 
     /// Puts an input into its machine's queue.
     pub fn queue(&mut self, delivery: Delivery) {
-        self.queue_states(ActorName::hosting(delivery.machine()));
-        self.queues[delivery.machine() as usize].push_back(delivery);
+        self.queue_states(ActorName::hosting(delivery.to));
+        self.queues[delivery.to as usize].push_back(delivery);
     }
 
     /// Keeps updates of the log state until the next input. Only the latest for each machine is kept.
     pub fn keep_states(&mut self, deliveries: Vec<Delivery>) {
         for delivery in deliveries {
-            let states = &mut self.states[ActorName::hosting(delivery.machine()) as usize];
-            states.retain(|earlier| earlier.machine() != delivery.machine());
+            let states = &mut self.states[ActorName::hosting(delivery.to) as usize];
+            states.retain(|earlier| earlier.to != delivery.to);
             states.push(delivery);
         }
     }
@@ -176,7 +176,7 @@ impl Process {
     fn queue_states(&mut self, actor: ActorName) -> bool {
         let states = std::mem::take(&mut self.states[actor as usize]);
         let is_any = !states.is_empty();
-        states.into_iter().for_each(|delivery| self.queues[delivery.machine() as usize].push_back(delivery));
+        states.into_iter().for_each(|delivery| self.queues[delivery.to as usize].push_back(delivery));
         is_any
     }
 

@@ -39,10 +39,7 @@ const SEED_SALT: u64 = 0x7379_6e63_0000;
 /// the checksum covers keys and values with their lengths.
 pub fn chunk_checksum(pairs: &[Pair]) -> Hash {
     let mut hasher = blake3::Hasher::new();
-    for part in pairs.iter().flat_map(|(key, value)| [key, value]) {
-        hasher.update(&(part.len() as u64).to_be_bytes());
-        hasher.update(part);
-    }
+    pairs.iter().for_each(|(key, value)| crate::store::digest_pair(&mut hasher, key, value));
     Hash(*hasher.finalize().as_bytes())
 }
 
