@@ -51,7 +51,6 @@ fn run_all(seeds: Range<u64>, shape: Shape) -> Seeds {
 }
 
 fn run_some(seeds: &Seeds) {
-    let mut met = Totals::default();
     loop {
         let seed = seeds.next.fetch_add(1, Ordering::Relaxed);
         if seed >= seeds.end {
@@ -59,12 +58,11 @@ fn run_some(seeds: &Seeds) {
         }
         let run = catch_unwind(AssertUnwindSafe(|| sim::run(seed, seeds.shape)));
         let report = run.unwrap_or_else(|_| panic!("seed {seed}: a machine panicked"));
-        met.add(&report.met);
+        seeds.met.lock().expect("nobody panics while holding it").add(&report.met);
         seeds.acknowledged.fetch_add(report.acknowledged, Ordering::Relaxed);
         seeds.views.fetch_add(report.views, Ordering::Relaxed);
         keeps_every_promise(&report, seeds.shape);
     }
-    seeds.met.lock().expect("nobody panics while holding it").merge(&met);
 }
 
 fn keeps_every_promise(report: &Report, shape: Shape) {

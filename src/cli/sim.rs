@@ -164,7 +164,6 @@ fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
 }
 
 fn run_thread(shared: &Shared, end: u64, shape: Shape, keep_going: bool) {
-    let mut met = Totals::default();
     while !shared.stop.load(Ordering::Relaxed) {
         let seed = shared.next.fetch_add(1, Ordering::Relaxed);
         if seed >= end {
@@ -173,7 +172,7 @@ fn run_thread(shared: &Shared, end: u64, shape: Shape, keep_going: bool) {
         RUNNING.set(Some(seed));
         let report = sim::run(seed, shape);
         RUNNING.set(None);
-        met.add(&report.met);
+        whole(&shared.met).add(&report.met);
         shared.done.fetch_add(1, Ordering::Relaxed);
         shared.turns.fetch_add(report.counts.turns, Ordering::Relaxed);
         shared.acknowledged.fetch_add(report.acknowledged, Ordering::Relaxed);
@@ -184,7 +183,6 @@ fn run_thread(shared: &Shared, end: u64, shape: Shape, keep_going: bool) {
             whole(&shared.failed).push(report);
         }
     }
-    whole(&shared.met).merge(&met);
 }
 
 /// Ignores poisoning, because no thread panics while it holds the lock.

@@ -168,9 +168,7 @@ impl Generator<'_> {
     }
 
     fn crash_point(&mut self) -> Fault {
-        use MessageKind::{Accept, Commit, EndSync, Entries, Prepare, Promise, SyncOk, Victory};
-        let moments = [Prepare, Commit, Promise, Accept, Victory, SyncOk, Entries, EndSync];
-        let (at, receiver) = (pick(self.rng, &moments), self.rng.bool());
+        let (at, receiver) = (pick(self.rng, MessageKind::ALL), self.rng.bool());
         Fault::CrashPoint(CrashPoint { at, receiver, effects: self.rng.u32(0..12), away_us: self.span_us() })
     }
 

@@ -15,7 +15,7 @@
 use super::checker::Asked;
 use super::met::Met;
 use super::node::{Node, Request};
-use super::plan::{Conditions, CrashPoint, Fault, MessageKind};
+use super::plan::{Conditions, CrashPoint, Fault};
 use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
@@ -98,7 +98,7 @@ impl World {
             Fault::Drain { node, lasts_us } => {
                 self.met.add(Met::Drains);
                 let life = self.nodes[node].life;
-                self.drain(node, life, true);
+                self.operate(node, life, OperatorCall::Drain { on: true });
                 self.after(lasts_us, Event::EndDrain { node, life });
             }
         }
@@ -163,7 +163,7 @@ impl World {
 
     /// Triggers the first crash point that waits for this kind of message.
     pub(super) fn trigger_crash_point(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
-        let found = self.crash_points.iter().position(|crash_point| is_at(crash_point.at, message));
+        let found = self.crash_points.iter().position(|crash_point| crash_point.at.matches(message));
         let Some(place) = found.filter(|_| sender != receiver) else { return };
         let CrashPoint { receiver: dies_there, effects, away_us, .. } = self.crash_points.remove(place);
         let victim = if dies_there { receiver } else { sender };
@@ -245,10 +245,6 @@ impl World {
         let life = self.nodes[node].life;
         self.deliver(node, life, route::note(Note::HandOver { to: None }));
         self.after(grace_us, Event::Die { node, life, away_us });
-    }
-
-    pub(super) fn drain(&mut self, node: usize, life: u32, on: bool) {
-        self.operate(node, life, OperatorCall::Drain { on });
     }
 
     /// The operator asks the primary to remove a node, `times` times.
@@ -447,10 +443,10 @@ impl World {
         }
         for node in 0..self.nodes.len() {
             let life = self.nodes[node].life;
-            self.drain(node, life, false);
-            self.network.slowness[node] = 1;
+            self.operate(node, life, OperatorCall::Drain { on: false });
+            self.restore_speed(node);
             let known = &mut self.nodes[node];
-            (known.turn_us, known.disk_us, known.dies, known.garble) = (None, None, None, 0);
+            (known.dies, known.garble) = (None, 0);
             known.flapping += 1;
             known.disk.fill(false);
             if let Some(process) = known.process.as_mut() {
@@ -466,18 +462,5 @@ impl World {
             self.after(self.now % 1_000, Event::Start { node });
         }
         self.trace.say(self.now, Verbosity::Story, || "the faults end".to_owned());
-    }
-}
-
-fn is_at(moment: MessageKind, message: &PeerMessage) -> bool {
-    match moment {
-        MessageKind::Prepare => matches!(message, PeerMessage::Prepare { .. }),
-        MessageKind::Commit => matches!(message, PeerMessage::Commit { .. }),
-        MessageKind::Promise => matches!(message, PeerMessage::Promise { .. }),
-        MessageKind::Accept => matches!(message, PeerMessage::Accept { .. }),
-        MessageKind::Victory => matches!(message, PeerMessage::Victory { .. }),
-        MessageKind::SyncOk => matches!(message, PeerMessage::SyncOk { .. }),
-        MessageKind::Entries => matches!(message, PeerMessage::Entries { .. }),
-        MessageKind::EndSync => matches!(message, PeerMessage::EndSync { .. }),
     }
 }

@@ -114,7 +114,7 @@ impl Met {
 
 /// The counters of one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Coverage([u32; Met::ALL.len()]);
+pub struct Coverage([u64; Met::ALL.len()]);
 
 impl Default for Coverage {
     fn default() -> Self {
@@ -124,7 +124,7 @@ impl Default for Coverage {
 
 impl Coverage {
     pub fn add(&mut self, met: Met) {
-        self.0[met as usize] = self.0[met as usize].saturating_add(1);
+        self.0[met as usize] += 1;
     }
 
     pub fn add_if(&mut self, is_met: bool, met: Met) {
@@ -133,46 +133,32 @@ impl Coverage {
         }
     }
 
-    pub fn count(&self, met: Met) -> u32 {
+    pub fn count(&self, met: Met) -> u64 {
         self.0[met as usize]
     }
 }
 
 /// The counters of many runs.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Totals {
     runs: u64,
-    /// In how many runs, and how often in all.
-    of: [(u64, u64); Met::ALL.len()],
-}
-
-impl Default for Totals {
-    fn default() -> Self {
-        Self { runs: 0, of: [(0, 0); Met::ALL.len()] }
-    }
+    /// The number of runs in which each case occurred.
+    runs_with: Coverage,
+    times: Coverage,
 }
 
 impl Totals {
     pub fn add(&mut self, run: &Coverage) {
         self.runs += 1;
         for met in Met::ALL {
-            let (runs, times) = &mut self.of[met as usize];
-            *runs += u64::from(run.count(met) > 0);
-            *times += u64::from(run.count(met));
-        }
-    }
-
-    pub fn merge(&mut self, other: &Self) {
-        self.runs += other.runs;
-        for ((runs, times), (more_runs, more_times)) in self.of.iter_mut().zip(other.of) {
-            *runs += more_runs;
-            *times += more_times;
+            self.runs_with.add_if(run.count(met) > 0, met);
+            self.times.0[met as usize] += run.count(met);
         }
     }
 
     /// In how many runs this was met.
     pub fn runs_with(&self, met: Met) -> u64 {
-        self.of[met as usize].0
+        self.runs_with.count(met)
     }
 
     /// One line for each counter: percentage of runs, total count, name.
@@ -183,7 +169,7 @@ impl Totals {
         };
         let met = Met::ALL.into_iter().filter(is_possible);
         let line = |met: Met| {
-            let (runs, times) = self.of[met as usize];
+            let (runs, times) = (self.runs_with(met), self.times.count(met));
             format!("{:>6.2} % {times:>9}  {}", 100.0 * runs as f64 / self.runs.max(1) as f64, met.name())
         };
         met.map(line).collect()

@@ -395,15 +395,12 @@ impl Node {
             .map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", self.me.voter)))
     }
 
-    /// A copy of the node with its own disk.
-    #[must_use]
-    pub fn duplicate(&self) -> Self {
-        let mut copy = self.clone();
-        copy.disk = self.disk.duplicate();
-        if let Some(process) = copy.process.as_mut() {
-            *process.storage.kv_mut() = copy.disk.clone();
+    /// Gives a cloned node its own copy of the disk.
+    pub(super) fn unshare_disk(&mut self) {
+        self.disk = self.disk.duplicate();
+        if let Some(process) = self.process.as_mut() {
+            *process.storage.kv_mut() = self.disk.clone();
         }
-        copy
     }
 
     /// Gives a dead node an empty disk. It becomes a new voter under the old name.

@@ -7,8 +7,8 @@
 use crate::ids::Index;
 use crate::operation::{
     Action, AddMember, AddUser, AdmitMember, Caller, ChangeChannel, ChangeUser, Channel, ChannelChange, ChannelName,
-    CloseCluster, Details, Found, Label, OpenConversation, Opening, OperationError, Post, Proof, Refusal, RemoveMember,
-    Text, TokenHash, UserChange, UserName,
+    CloseCluster, Details, Found, Label, OpenConversation, Opening, Post, Proof, Refusal, RemoveMember, Text,
+    TokenHash, UserChange, UserName,
 };
 use fastrand::Rng;
 use std::collections::BTreeMap;
@@ -200,11 +200,6 @@ pub fn private_channels() -> [ChannelName; 2] {
 pub fn draw_channel(rng: &mut Rng) -> ChannelName {
     let [channel, direct] = private_channels();
     if rng.u8(0..4) == 0 { direct } else { channel }
-}
-
-/// A hidden channel looks like a missing one.
-pub fn hidden(channel: &ChannelName) -> OperationError {
-    OperationError::ChannelNotFound { channel: channel.clone() }
 }
 
 /// Draws a caller, a proof and an action. While a setup step is missing, half of the draws pick that step.

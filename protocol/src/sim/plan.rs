@@ -8,6 +8,7 @@
 
 use super::deal::{self, Bounds};
 use crate::machine::{Limits, Timing};
+use crate::message::PeerMessage;
 use fastrand::Rng;
 
 /// Microseconds in a millisecond.
@@ -189,18 +190,23 @@ pub struct CrashPoint {
     pub away_us: u64,
 }
 
-/// A kind of peer message at which a crash leaves a protocol step half done.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MessageKind {
-    Prepare,
-    Commit,
-    Promise,
-    Accept,
-    Victory,
-    SyncOk,
-    Entries,
-    EndSync,
+macro_rules! message_kinds {
+    ($($kind:ident),*) => {
+        /// A kind of peer message at which a crash leaves a protocol step half done.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum MessageKind { $($kind),* }
+
+        impl MessageKind {
+            pub(super) const ALL: &[Self] = &[$(Self::$kind),*];
+
+            pub(super) fn matches(self, message: &PeerMessage) -> bool {
+                matches!((self, message), $((Self::$kind, PeerMessage::$kind { .. }))|*)
+            }
+        }
+    };
 }
+
+message_kinds!(Prepare, Commit, Promise, Accept, Victory, SyncOk, Entries, EndSync);
 
 /// The permanent fault of a node outside the healthy core.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

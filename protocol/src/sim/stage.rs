@@ -59,7 +59,8 @@ pub enum Observation {
 }
 
 /// The cluster. A node is named by its index in the list of peers.
-#[derive(Debug)]
+/// A clone shares the disks, unlike [`Stage::duplicate`].
+#[derive(Clone, Debug, Default)]
 pub struct Stage {
     nodes: Vec<Node>,
     /// For each node, whether its disk hangs at the next write.
@@ -87,19 +88,8 @@ impl Stage {
     pub fn new(peers: Vec<Peer>, seeds: usize, timing: Timing, limits: Limits) -> Self {
         let mut addresses: Vec<Address> = peers.iter().take(seeds).map(|peer| peer.address.clone()).collect();
         addresses.sort();
-        Self {
-            held_disks: vec![false; peers.len()],
-            nodes: peers.into_iter().map(Node::new).collect(),
-            timing,
-            limits,
-            seeds: addresses,
-            checker: Checker::default(),
-            now: 0,
-            packets: Vec::new(),
-            happened: Vec::new(),
-            last_packet: 0,
-            last_request: 0,
-        }
+        let (held_disks, nodes) = (vec![false; peers.len()], peers.into_iter().map(Node::new).collect());
+        Self { nodes, held_disks, timing, limits, seeds: addresses, ..Self::default() }
     }
 
     pub fn nodes(&self) -> &[Node] {
@@ -144,19 +134,9 @@ impl Stage {
     /// A copy of the cluster with its own disks.
     #[must_use]
     pub fn duplicate(&self) -> Self {
-        Self {
-            nodes: self.nodes.iter().map(Node::duplicate).collect(),
-            held_disks: self.held_disks.clone(),
-            timing: self.timing.clone(),
-            limits: self.limits.clone(),
-            seeds: self.seeds.clone(),
-            checker: self.checker.clone(),
-            now: self.now,
-            packets: self.packets.clone(),
-            happened: self.happened.clone(),
-            last_packet: self.last_packet,
-            last_request: self.last_request,
-        }
+        let mut copy = self.clone();
+        copy.nodes.iter_mut().for_each(Node::unshare_disk);
+        copy
     }
 
     /// Prints the whole state of one node: its machines and its disk, but not the clock.
@@ -447,21 +427,5 @@ impl Stage {
 
 /// Whether a disk that hangs at writes serves this.
 fn only_reads(request: &StorageRequest) -> bool {
-    match request {
-        StorageRequest::Locate { .. }
-        | StorageRequest::Examine { .. }
-        | StorageRequest::Query { .. }
-        | StorageRequest::Pin { .. }
-        | StorageRequest::ReadChunk { .. }
-        | StorageRequest::Unpin { .. }
-        | StorageRequest::ReadLog { .. } => true,
-        StorageRequest::WriteVote { .. }
-        | StorageRequest::WriteLog { .. }
-        | StorageRequest::Apply { .. }
-        | StorageRequest::DropTail
-        | StorageRequest::InstallBegin
-        | StorageRequest::InstallChunk { .. }
-        | StorageRequest::InstallEnd { .. }
-        | StorageRequest::WriteCommitted { .. } => false,
-    }
+    !request.needs_flush() && !matches!(request, StorageRequest::Apply { .. })
 }

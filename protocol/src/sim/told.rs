@@ -4,11 +4,10 @@
 
 use super::checker::Checker;
 use super::followers::Place;
-use super::people::hidden;
-use crate::feed::{Change, Event, FeedEvent, Page, Position, Subject};
+use crate::feed::{ACCOUNTS, Change, Event, FeedEvent, Page, Position, Subject};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
-use crate::operation::{Channel, ChannelName, Found, Note, Query, Text, UserName};
+use crate::operation::{Channel, ChannelName, Found, Note, OperationError, Query, Text, UserName};
 use std::collections::BTreeMap;
 
 /// The events of a run, and which view each entry belongs to.
@@ -91,19 +90,22 @@ fn without_later_changes(found: Found, at: Timestamp) -> Found {
     if notes.is_empty() { found } else { Found::WithNotes(found.into(), notes) }
 }
 
+fn message_of(event: &Event) -> Option<Timestamp> {
+    match event.change {
+        Change::MessagePosted { .. } => Some(event.at),
+        Change::MessageStarred { id, .. }
+        | Change::MessageUnstarred { id, .. }
+        | Change::MessageEdited { id, .. }
+        | Change::MessageDeleted { id, .. }
+        | Change::MessageReacted { id, .. } => Some(id),
+        _ => None,
+    }
+}
+
 impl Checker {
     /// Whether the event's message has expired. Clients may or may not get such an event.
     fn lacks_message(&self, event: &Event) -> bool {
-        let id = match &event.change {
-            Change::MessagePosted { .. } => event.at,
-            Change::MessageStarred { id, .. }
-            | Change::MessageUnstarred { id, .. }
-            | Change::MessageEdited { id, .. }
-            | Change::MessageDeleted { id, .. }
-            | Change::MessageReacted { id, .. } => *id,
-            _ => return false,
-        };
-        self.oracle.is_removed(id)
+        message_of(event).is_some_and(|id| self.oracle.is_removed(id))
     }
 
     /// Whether the position belongs to this history, and events were already recorded there.
@@ -115,30 +117,18 @@ impl Checker {
     /// Checks the events that a data node read in the state after `applied`.
     pub(super) fn read_events(&self, page: &Page, applied: Index) -> Checked {
         page.told.iter().try_for_each(|told| {
-            let expected = match &told.event.change {
-                Change::MessagePosted { .. } => self.oracle.query_all(&Query::Message { id: told.event.at }, applied),
-                Change::MessageStarred { id, .. }
-                | Change::MessageUnstarred { id, .. }
-                | Change::MessageEdited { id, .. }
-                | Change::MessageDeleted { id, .. }
-                | Change::MessageReacted { id, .. } => self.oracle.query_all(&Query::Message { id: *id }, applied),
-                // These events have no subject to compare, or the simulator does not draw them.
-                Change::Account(_) | Change::UserChanged { .. } => return Ok(()),
-                Change::ChannelCreated { channel }
-                | Change::ChannelRemoved { channel }
-                | Change::ConversationOpened { channel, .. }
-                | Change::MemberAdded { channel, .. }
-                | Change::MemberRemoved { channel, .. }
-                | Change::ChannelChanged { channel }
-                | Change::MessagesImported { channel }
-                | Change::ConversationRead { channel, .. } => {
+            let channel = told.event.change.channel();
+            let expected = match message_of(&told.event) {
+                Some(id) => self.oracle.query_all(&Query::Message { id }, applied),
+                None if *channel == *ACCOUNTS => return Ok(()), // The oracle does not model the subjects of accounts.
+                None => {
                     let known = self.oracle.channel_or_removed(channel).cloned();
                     // Events of private conversations show no titles.
                     let shown = |known: Channel| match channel.is_private() {
                         true => Found::Channel(known),
                         false => self.oracle.people.described(&known, applied),
                     };
-                    known.map(shown).ok_or_else(|| hidden(channel))
+                    known.map(shown).ok_or_else(|| OperationError::ChannelNotFound { channel: channel.clone() })
                 }
             };
             let shown = match &told.subject {

@@ -21,6 +21,7 @@ use crate::invariant::{Checked, Rule, Violation, require};
 use crate::lock::LockOwner;
 use crate::machine::{Effect, Note, Setup};
 use crate::message::{Envelope, PeerMessage};
+use crate::operator::OperatorCall;
 use crate::route;
 use crate::view::View;
 use fastrand::Rng;
@@ -198,7 +199,7 @@ impl World {
             Event::Retry { call, attempt } => self.retry(call, attempt),
             Event::Remove { node, times } => self.remove(node, times),
             Event::Upgrade { times } => self.upgrade(times),
-            Event::EndDrain { node, life } => self.drain(node, life, false),
+            Event::EndDrain { node, life } => self.operate(node, life, OperatorCall::Drain { on: false }),
         }
         Ok(())
     }

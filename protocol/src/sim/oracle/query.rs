@@ -7,15 +7,10 @@ use crate::operation::{
     UserName,
 };
 use crate::page::Messages;
-use crate::sim::people::{hidden, value_at};
+use crate::sim::people::value_at;
 
-/// For whom a query is answered.
-#[derive(Clone, Copy)]
-enum Reader<'a> {
-    /// A user; none for a caller without a proof.
-    Is(Option<&'a UserName>),
-    Gateway,
-}
+/// Whether the caller of a query may see a channel.
+type Sees<'a> = &'a dyn Fn(&ChannelName) -> bool;
 
 /// Whether a message matches all search terms. The simulator's texts are plain words with single spaces.
 fn has_all(message: &Message, terms: &[Term]) -> bool {
@@ -40,26 +35,18 @@ impl Oracle {
         if self.people.is_closed(at) && !is_known {
             return Err(Refusal::Unauthenticated.into());
         }
-        self.answer(query, Reader::Is(caller.map(|caller| &caller.user)), at)
+        let is_member = |channel: &_| caller.is_some_and(|caller| self.people.sees(channel, &caller.user, at));
+        self.answer(query, &|channel| !channel.is_private() || is_member(channel), at)
     }
 
     /// Like `query`, but without access checks. A gateway filters for each user itself.
     pub fn query_all(&self, query: &Query, at: Index) -> Result<Found, OperationError> {
-        self.answer(query, Reader::Gateway, at)
+        self.answer(query, &|_| true, at)
     }
 
-    fn sees(&self, reader: Reader<'_>, channel: &ChannelName, at: Index) -> bool {
-        match reader {
-            Reader::Is(Some(user)) => self.people.sees(channel, user, at),
-            Reader::Is(None) => !channel.is_private(),
-            Reader::Gateway => true,
-        }
-    }
-
-    fn answer(&self, query: &Query, reader: Reader<'_>, at: Index) -> Result<Found, OperationError> {
-        let sees = |channel: &ChannelName| self.sees(reader, channel, at);
+    fn answer(&self, query: &Query, sees: Sees<'_>, at: Index) -> Result<Found, OperationError> {
         let is_seen = |posted: &Posted| posted.is_there(at) && sees(&posted.message.channel);
-        let visible = |name| self.visible_channel(name, reader, at);
+        let visible = |name| self.visible_channel(name, sees, at);
         let message =
             |id| self.messages.get(&id).filter(|posted| is_seen(posted)).ok_or(OperationError::MessageNotFound { id });
         let file = |id, offset| self.uploads.find(id, offset, at, sees).ok_or(Refusal::FileNotFound(id));
@@ -95,7 +82,7 @@ impl Oracle {
             Query::FilePart(id, offset) => Ok(file(*id, Some(*offset))?),
             Query::Channels { limit, after } => Ok(self.list(*limit, after.as_ref(), at)),
             Query::Channel { channel } => Ok(self.people.described(visible(channel)?, at)),
-            Query::By(_, query) => self.answer(query, reader, at),
+            Query::By(_, query) => self.answer(query, sees, at),
             Query::Members { channel, .. } => {
                 visible(channel)?;
                 Ok(Found::Members { members: self.people.members(channel, at), has_more: false })
@@ -144,9 +131,9 @@ impl Oracle {
         if notes.is_empty() { found } else { Found::WithNotes(Box::new(found), notes) }
     }
 
-    fn visible_channel(&self, name: &ChannelName, reader: Reader<'_>, at: Index) -> Result<&Channel, OperationError> {
-        let known = self.channels.get(name).filter(|known| known.is_there(at) && self.sees(reader, name, at));
-        known.map(|known| &known.channel).ok_or_else(|| hidden(name))
+    fn visible_channel(&self, name: &ChannelName, sees: Sees<'_>, at: Index) -> Result<&Channel, OperationError> {
+        let known = self.channels.get(name).filter(|known| known.is_there(at) && sees(name));
+        known.map(|known| &known.channel).ok_or_else(|| Refusal::ChannelNotFound(name.clone()).into())
     }
 
     fn list(&self, limit: u32, after: Option<&ChannelName>, at: Index) -> Found {
