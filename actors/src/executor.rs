@@ -250,7 +250,7 @@ pub(crate) mod tests {
         let probe = Probe::default();
         let executor = executor(&probe);
         let view = crate::observe::tests::view(5, 3);
-        let mut effects = Effects::none();
+        let mut effects = Effects::default();
         effects.send(&Address::new("127.0.0.1:2"), PeerMessage::AskView);
         effects.tell(Note::ViewChanged { view });
         executor.perform(effects);
@@ -262,7 +262,7 @@ pub(crate) mod tests {
     fn nothing_is_done_after_a_halt() {
         let probe = Probe::default();
         let executor = executor(&probe);
-        let mut effects = Effects::none();
+        let mut effects = Effects::default();
         effects.storage(StorageRequest::DropTail);
         effects.halt("two views");
         effects.send(&Address::new("127.0.0.1:2"), PeerMessage::AskView);
@@ -274,7 +274,7 @@ pub(crate) mod tests {
     fn a_peer_message_to_oneself_does_not_leave_the_node() {
         let probe = Probe::default();
         let executor = executor(&probe);
-        let mut effects = Effects::none();
+        let mut effects = Effects::default();
         effects.send(&executor.me.address, PeerMessage::AskView);
         executor.perform(effects);
         assert!(probe.envelopes.lock().expect("no panic").is_empty());

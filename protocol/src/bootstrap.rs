@@ -179,12 +179,11 @@ impl Bootstrap {
         assert!(self.is_asking(), "a node that knows a view founds no cluster");
         self.founded = true;
         let mut rng = fastrand::Rng::with_seed(self.setup.seed ^ SEED_SALT ^ now.wall.0);
-        let seat = Seat { incarnation: self.setup.me.incarnation, address: self.setup.me.address.clone() };
         let view = View {
             cluster: ClusterId(rng.u128(..)),
             number: ViewNumber(1),
             primary: id,
-            replicas: BTreeMap::from([(id, seat)]),
+            replicas: BTreeMap::from([(id, Seat::of(&self.setup.me))]),
             witnesses: BTreeMap::new(),
             cause: Cause::new(now.wall, id, vec![Reason::Founded]).into(),
         };

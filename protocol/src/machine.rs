@@ -38,14 +38,14 @@ pub trait Machine {
     fn observe(&self, status: &mut NodeStatus);
 
     fn step(&mut self, now: Now, input: Input) -> Effects {
-        let mut out = Effects::none();
+        let mut out = Effects::default();
         self.on_input(now, input, &mut out);
         self.check();
         out
     }
 
     fn tick(&mut self, now: Now) -> Effects {
-        let mut out = Effects::none();
+        let mut out = Effects::default();
         self.on_deadline(now, &mut out);
         self.check();
         out
@@ -203,10 +203,6 @@ impl Note {
 pub struct Effects(Vec<Effect>);
 
 impl Effects {
-    pub fn none() -> Self {
-        Self::default()
-    }
-
     pub fn push(&mut self, effect: Effect) {
         self.0.push(effect);
     }

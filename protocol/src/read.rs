@@ -297,13 +297,12 @@ impl Reads {
     }
 
     fn give_up_late(&mut self, now: Now, out: &mut Effects) {
-        while let Some((until, request)) = self.timers.first().copied().filter(|(until, _)| *until <= now.elapsed) {
+        while let Some((_, request)) = self.timers.first().copied().filter(|(until, _)| *until <= now.elapsed) {
             let answer = match self.reads.get(&request).map(|read| &read.stage) {
                 Some(Stage::Locating(_) | Stage::Locking(_)) => Answer::Failed(OperationError::Overloaded),
                 Some(Stage::Query(_) | Stage::Answer(_) | Stage::Reading) | None => self.not_primary(),
             };
             self.give_up(request, answer, out);
-            self.timers.remove(&(until, request));
         }
         let reads = &self.reads;
         self.ready.retain(|request| reads.contains_key(request));

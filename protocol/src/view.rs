@@ -18,6 +18,12 @@ pub struct Seat {
     pub address: Address,
 }
 
+impl Seat {
+    pub(crate) fn of(peer: &Peer) -> Self {
+        Self { incarnation: peer.incarnation, address: peer.address.clone() }
+    }
+}
+
 /// The cluster's agreed configuration. A node stops if it meets two different views with the same number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct View {

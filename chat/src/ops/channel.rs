@@ -1,11 +1,11 @@
-//! Create, change and remove channels and private conversations.
+//! Create, change and remove channels and private conversations, and remove their expired messages.
 
 use super::{Examined, Operation, channel_request};
 use crate::changes::encode;
 use crate::conversations::DIRECT_MAX;
 use crate::{
     Change, Changes, ChannelChange, ChannelName, Context, Details, Failure, Label, Outcome, Refusal, Result, Right,
-    UserName, accounts, channels, conversations, keys, messages, require,
+    UserName, accounts, channels, conversations, files, keys, messages, require, retention,
 };
 use serde::{Deserialize, Serialize};
 
@@ -167,5 +167,33 @@ impl Operation for RemoveChannel {
         context.hints.forget_channel(name);
         context.emit(Change::ChannelRemoved { channel: name.clone() });
         Ok(Outcome::Channel { channel, created: false })
+    }
+}
+
+/// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
+/// It also removes abandoned uploads, in any channel.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Expire {
+    pub channel: ChannelName,
+}
+
+impl Operation for Expire {
+    fn request(&self) -> Vec<u8> {
+        channel_request(b"K", &self.channel, "")
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Secret
+    }
+
+    /// The channel need not exist: a removed channel can have an abandoned upload.
+    fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        files::remove_abandoned(context.store, context.at)?;
+        retention::remove_old(context.store, &self.channel, context.at)?;
+        Ok(Outcome::Done(context.at))
     }
 }

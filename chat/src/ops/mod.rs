@@ -4,11 +4,9 @@
 //! the operation's number in the log, on the wire and in backups. So never move or remove a line.
 
 mod channel;
-mod close_cluster;
 #[cfg(feature = "sim")]
 pub mod draw;
 mod edit;
-mod expire;
 mod import;
 mod import_file;
 mod mark_read;
@@ -20,10 +18,8 @@ mod token;
 mod upload;
 mod user;
 
-pub use channel::{ChangeChannel, CreateChannel, OpenConversation, Opening, RemoveChannel};
-pub use close_cluster::CloseCluster;
+pub use channel::{ChangeChannel, CreateChannel, Expire, OpenConversation, Opening, RemoveChannel};
 pub use edit::{DeleteMessage, EditMessage, React};
-pub use expire::Expire;
 pub use import::{BeginImport, Import, Imported, ImportedDetail, Origin};
 pub use import_file::{ImportFile, ImportedPart};
 pub use mark_read::MarkRead;
@@ -33,7 +29,7 @@ pub use rich_post::{PostPart, RichPost};
 pub use star::{ChangeStar, Star, Unstar};
 pub use token::{CreateToken, NoteUse, RevokeToken};
 pub use upload::{AddPart, BeginFile};
-pub use user::{AddUser, ChangeUser, DisableUser, LinkUser, SetPassword};
+pub use user::{AddUser, ChangeUser, CloseCluster, DisableUser, LinkUser, SetPassword};
 
 use crate::{Changes, ChannelName, Context, Failure, Outcome, Result, Right, UserName};
 use serde::{Deserialize, Serialize};
@@ -180,12 +176,6 @@ impl Action {
     /// Whether the operation may revoke the caller's own token.
     pub fn may_revoke_own_token(&self) -> bool {
         matches!(self, Self::SetPassword(_) | Self::RevokeToken(_) | Self::DisableUser(_))
-    }
-
-    /// Whether the operation needs the cluster's secret.
-    #[cfg(feature = "sim")]
-    pub fn needs_operator(&self) -> bool {
-        self.right() == Right::Secret
     }
 
     /// Compares the clients' requests, and ignores data that gateways added.

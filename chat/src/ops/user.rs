@@ -1,11 +1,11 @@
-//! Add, change and disable accounts.
+//! Add, change and disable accounts, and make the cluster require them.
 
 use super::{Examined, Operation};
 use crate::accounts::{Record, UserChange};
 use crate::changes::encode;
 use crate::{
     AccountChange, Change, Changes, ChannelName, Context, Failure, Outcome, Password, Refusal, Result, Right, Token,
-    TokenHash, TokenKind, UserName, accounts, require,
+    TokenHash, TokenKind, UserName, accounts, keys, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -181,5 +181,32 @@ impl Operation for DisableUser {
         accounts::put(context.store, &self.user, &account);
         accounts::revoke_all(context.store, &self.user, |_| true)?;
         context.audited(AccountChange::Disabled { user: self.user.clone() })
+    }
+}
+
+/// From now on, callers must authenticate.
+/// Cannot be undone, because an open cluster would expose its private conversations.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct CloseCluster {}
+
+impl Operation for CloseCluster {
+    fn request(&self) -> Vec<u8> {
+        b"k".to_vec()
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Secret
+    }
+
+    fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        if accounts::is_closed(context.store)? {
+            return Ok(Outcome::Done(context.at));
+        }
+        context.store.put(keys::CLOSED.to_vec(), Vec::new());
+        context.audited(AccountChange::Closed)
     }
 }

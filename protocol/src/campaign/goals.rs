@@ -120,7 +120,6 @@ impl Goals {
     /// The next view, with the voters that promised and should stay. `None` if the intended primary did not promise.
     pub fn proposal(&self, view: &View, me: &Peer, promised: &BTreeSet<Voter>, cause: Cause) -> Option<View> {
         let stays = |voter: &Voter| promised.contains(voter) && !self.offline.contains(voter);
-        let seat = |peer: &Peer| Seat { incarnation: peer.incarnation, address: peer.address.clone() };
         let mut replicas: BTreeMap<NodeId, Seat> = view.replicas.clone();
         replicas.retain(|id, _| match Voter::Replica(*id) {
             voter if voter == me.voter => !self.leaves,
@@ -134,10 +133,10 @@ impl Goals {
             return None;
         }
         if let Some((peer, id)) = self.replica.as_ref().and_then(|peer| Some((peer, peer.voter.node()?))) {
-            replicas.entry(id).or_insert_with(|| seat(peer));
+            replicas.entry(id).or_insert_with(|| Seat::of(peer));
         }
         for (name, peer) in &self.witnesses {
-            witnesses.entry(name.clone()).or_insert_with(|| seat(peer));
+            witnesses.entry(name.clone()).or_insert_with(|| Seat::of(peer));
         }
         while witnesses.len() >= replicas.len() {
             let spare = witnesses.keys().rev().find(|name| !view.witnesses.contains_key(*name));

@@ -65,7 +65,7 @@ impl Leaving {
 }
 
 impl Coordinator {
-    fn copies_min(&self) -> usize {
+    pub(super) fn copies_min(&self) -> usize {
         usize::try_from(self.limits.replicas_min).unwrap_or(usize::MAX).max(1)
     }
 

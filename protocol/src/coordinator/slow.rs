@@ -57,7 +57,7 @@ impl Coordinator {
     /// Called when all votes are in. Sets the last voter offline if it was too slow for too long.
     pub(super) fn judge_slowness(&mut self, now: Now, view: &View, last: NodeId, before: Millis, out: &mut Effects) {
         let behind_ms = now.elapsed.since(before);
-        let copies_min = COPIES_MIN.max(usize::try_from(self.limits.replicas_min).unwrap_or(usize::MAX));
+        let copies_min = COPIES_MIN.max(self.copies_min());
         let is_spared = Voter::Replica(last) == self.me.voter || view.replicas.len() <= copies_min;
         if !self.laggard.is_too_slow(now.elapsed, last, behind_ms, &self.timing) || is_spared {
             return;

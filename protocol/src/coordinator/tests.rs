@@ -100,7 +100,7 @@ impl Primary {
     }
 
     fn vote_all(&mut self) -> Effects {
-        let mut effects = Effects::none();
+        let mut effects = Effects::default();
         if let Some(owner) = self.machine.flight.as_ref().and_then(|flight| flight.entry_lock) {
             effects.append(self.machine.step(at(10), Input::Note(Note::Granted { owner })));
         }
@@ -174,7 +174,7 @@ impl Primary {
 
     /// Grants all locks and finds everything valid.
     fn settle(&mut self, effects: Effects) -> Effects {
-        let mut all = Effects::none();
+        let mut all = Effects::default();
         let mut queue: VecDeque<Effect> = effects.into_iter().collect();
         while let Some(effect) = queue.pop_front() {
             let input = match &effect {

@@ -55,7 +55,7 @@ impl Coordinator {
             self.leaving.members.iter().filter(|member| !member.removed).map(|member| member.peer.voter.clone());
         let listed = self.view.iter().flat_map(|view| view.voters()).map(|peer| peer.voter);
         let voters = members.chain(listed).filter(|voter| *voter != self.me.voter).map(|voter| voter.process_name());
-        let voters = voters.map(|name| (versions.get(&name).copied(), name)).map(|(known, name)| (name, known));
+        let voters = voters.map(|name| (name.clone(), versions.get(&name).copied()));
         let others = versions.iter().map(|(name, known)| (name.clone(), Some(*known)));
         voters.chain(others).filter(|(_, known)| known.is_none_or(|known| known < NEWEST)).collect()
     }

@@ -27,6 +27,7 @@ use crate::route::{self, Delivery};
 use crate::version::FIRST;
 use fastrand::Rng;
 use lockstep_chat::ops::draw::Scene;
+use lockstep_chat::rights::Right;
 
 #[derive(Clone, Debug, PartialEq)]
 enum Want {
@@ -128,7 +129,7 @@ impl Clients {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
             let action = self.draw_action(&mut rng, (version, oracle))?;
-            (user, if action.needs_operator() { Proof::Operator } else { proof }, action)
+            (user, if action.right() == Right::Secret { Proof::Operator } else { proof }, action)
         };
         // A reused key is certain to be refused only if no key expires in this run.
         if plan.limits.idempotency_retention_us >= Limits::default().idempotency_retention_us
@@ -315,8 +316,7 @@ impl World {
 
     /// An answer, or the end of a connection, reaches the client.
     pub(super) fn told(&mut self, call: usize, attempt: u32, answer: Option<Answer>) {
-        let is_open = self.clients.calls[call].as_ref().is_some_and(|open| !open.is_done);
-        if !is_open {
+        if self.clients.calls[call].as_ref().is_none_or(|open| open.is_done) {
             return;
         }
         match answer {

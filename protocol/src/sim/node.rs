@@ -416,10 +416,6 @@ impl Node {
         Some(Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message })
     }
 
-    pub fn seat(&self) -> Seat {
-        Seat { incarnation: self.me.incarnation, address: self.me.address.clone() }
-    }
-
     pub fn is_data(&self) -> bool {
         self.me.voter.node().is_some()
     }
@@ -448,8 +444,8 @@ pub(super) fn bootstrap(
     let (mut replicas, mut witnesses) = (BTreeMap::new(), BTreeMap::new());
     for node in voters {
         match &node.me.voter {
-            Voter::Replica(id) => replicas.insert(*id, node.seat()),
-            Voter::Witness(name) => witnesses.insert(name.clone(), node.seat()),
+            Voter::Replica(id) => replicas.insert(*id, Seat::of(&node.me)),
+            Voter::Witness(name) => witnesses.insert(name.clone(), Seat::of(&node.me)),
         };
     }
     let primary = *replicas.keys().next_back()?;

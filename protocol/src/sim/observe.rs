@@ -12,6 +12,7 @@
 use super::checker::Checker;
 use super::node::{Mirror, Node, Request};
 use super::story::{Trace, Verbosity};
+use crate::change::join;
 use crate::ids::{Attempt, Hash, Index, RequestId, ViewNumber};
 use crate::invariant::{Checked, Rule, Violation, require};
 use crate::machine::{Note, Timing};
@@ -193,8 +194,7 @@ impl Observer<'_> {
 
 /// A view on one line.
 pub(super) fn brief(view: &View) -> String {
-    let replicas: Vec<String> = view.replicas.keys().map(ToString::to_string).collect();
-    let witnesses: Vec<String> = view.witnesses.keys().map(ToString::to_string).collect();
+    let (replicas, witnesses) = (join(view.replicas.keys(), " "), join(view.witnesses.keys(), " "));
     let (number, primary, cause) = (view.number, view.primary, &view.cause);
-    format!("{number}: primary {primary}, replicas {}, witnesses {} ({cause})", replicas.join(" "), witnesses.join(" "))
+    format!("{number}: primary {primary}, replicas {replicas}, witnesses {witnesses} ({cause})")
 }

@@ -294,7 +294,8 @@ fn two_newcomers_that_lose_their_disks_cost_the_next_view_no_quorum() {
     // quorum. So only one unlisted node may lose its disk in each view.
     let drawn = Plan::new(2, Shape { data: Some(4), witnesses: Some(0), ..Shape::default() });
     let mut world = World::new(Plan { seeds: 2, has_view: true, ..drawn }, Trace::Off);
-    let replicas = (0..2).filter_map(|place| Some((world.nodes[place].me.voter.node()?, world.nodes[place].seat())));
+    let replicas = (0..2)
+        .filter_map(|place| Some((world.nodes[place].me.voter.node()?, crate::view::Seat::of(&world.nodes[place].me))));
     let replicas: BTreeMap<_, _> = replicas.collect();
     let cause = Cause::new(Timestamp(0), NodeId(2), Vec::new());
     let mut lost = Vec::new();

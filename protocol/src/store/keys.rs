@@ -97,7 +97,7 @@ pub(super) fn view_entries() -> KeyRange {
 }
 
 pub(super) fn view(number: ViewNumber) -> Vec<u8> {
-    [&b"v"[..], &number.0.to_be_bytes()].concat()
+    compose(b'v', &[], Some(number.0))
 }
 
 pub(super) fn views() -> KeyRange {

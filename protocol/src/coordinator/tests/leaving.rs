@@ -271,7 +271,7 @@ fn r25_a_removal_by_an_earlier_primary_is_answered_without_an_entry() {
     let _ = primary.machine.step(at(1), members(&[]));
     assert_eq!(answer(&remove(&mut primary, 1, voter(2))), None, "it does not serve yet");
     let _ = primary.machine.step(at(2), members(&[voter(2)]));
-    let mut effects = Effects::none();
+    let mut effects = Effects::default();
     while primary.machine.flight.is_some() {
         let is_removal = matches!(primary.flight().1.batch, Batch::Remove(_));
         assert!(!is_removal, "it is in the log already");
