@@ -177,6 +177,7 @@ impl Bootstrap {
     fn found(&mut self, now: Now, out: &mut Effects) {
         let Some(id) = self.setup.me.voter.node() else { return };
         assert!(self.is_asking(), "a node that knows a view founds no cluster");
+        assert!(self.seeds.contains(&self.setup.me.address), "only a seed founds a cluster (section 9)");
         self.founded = true;
         let mut rng = fastrand::Rng::with_seed(self.setup.seed ^ SEED_SALT ^ now.wall.0);
         let view = View {
@@ -237,6 +238,7 @@ impl Machine for Bootstrap {
 
     fn check(&self) {
         assert!(self.answers.keys().all(|seed| self.seeds.contains(seed)), "only answers of seeds count (section 9)");
+        assert!(!self.answers.contains_key(&self.setup.me.address), "a node's own answer does not count (section 9)");
         assert!(self.answers.values().all(|answer| answer.round <= self.rounds.1), "an answer follows its request");
     }
 

@@ -119,6 +119,7 @@ impl Campaign {
     }
 
     fn begin(&mut self, now: Now, out: &mut Effects) {
+        assert!(self.run.is_none(), "a new campaign never replaces a running one");
         let Some(view) = self.view.clone() else { return };
         self.retry_at = None;
         self.campaigns += 1;
@@ -222,6 +223,7 @@ impl Campaign {
     fn propose(&mut self, now: Now, view: &View, out: &mut Effects) {
         let Some(run) = &mut self.run else { return };
         assert!(view.is_quorum(&run.yes), "a quorum has promised before a proposal (R-14)");
+        assert!(run.proposal.is_none(), "a ballot has one proposal (R-14)");
         let accepted = run.accepted.clone().map(|(_, view)| view);
         if accepted.is_none()
             && self.goals.only_adds_witnesses()
@@ -243,6 +245,7 @@ impl Campaign {
         let Some(mut run) = self.run.take() else { return };
         let Some(next) = run.proposal.take() else { return };
         assert!(view.is_quorum(&run.yes), "only a quorum decides a view (R-14)");
+        assert_eq!(run.stage, Stage::Accept, "only acceptances decide a view (R-14)");
         let decision = &self.decided.insert(run.close(now.elapsed, self.goals.since, view)).decision;
         out.tell(Note::Learnt { view: next.clone() });
         let concerned: BTreeSet<Peer> = view.voters().chain(next.voters()).chain(self.goals.newcomers()).collect();
@@ -392,6 +395,8 @@ impl Machine for Campaign {
         let (Some(view), Some(run)) = (&self.view, &self.run) else { return };
         assert!(view.lists_replica(&self.me), "only a replica of the view campaigns (R-13)");
         assert!(self.retry_at.is_none() && self.decided.is_none(), "one campaign runs at a time");
+        assert_eq!(run.campaign, self.campaigns, "only answers to the latest trial count (R-13)");
+        assert_eq!(Voter::Replica(run.ballot.node), self.me.voter, "a candidate uses only its own ballots (R-13)");
         assert!(run.yes.iter().all(|voter| view.seat(voter).is_some()), "only the view's voters count (R-13)");
         assert!(run.stage == Stage::Trial || run.ballot.round == self.round, "a ballot has the highest known round");
         let asks_others = matches!(run.stage, Stage::Promise | Stage::Accept);

@@ -250,6 +250,8 @@ impl Coordinator {
         let until = now.elapsed.plus(self.timing.lock_timeout_ms);
         let own = self.queue.pick(&self.limits, until, out);
         assert!(!own.operations.is_empty(), "a batch has an operation (R-1)");
+        assert!(own.operations.len() <= self.limits.batch_ops_max.max(1), "a batch is within its limit (R-1)");
+        assert!(!own.tickets.is_empty(), "a batch holds the locks of its channels (section 6)");
         assert!(self.view_entry_done, "the view entry comes before the first batch (R-16)");
         let mut logged = Vec::with_capacity(own.operations.len());
         for (channel, pending) in &own.operations {
@@ -451,6 +453,8 @@ impl Machine for Coordinator {
         let is_primary = || self.view.as_ref().is_some_and(|view| Voter::Replica(view.primary) == self.me.voter);
         assert!(!self.is_leading() || is_primary(), "only the view's primary leads");
         assert!(self.committing.len() <= COMMITTING_MAX, "the pipeline is bounded");
+        assert!(self.led.is_none() || !self.is_leading(), "a primary pauses between two views (R-16)");
+        assert!(self.sent.len() <= SENT_ENTRIES_MAX, "the entries kept for gaps are bounded");
         assert!(self.committing.iter().all(|flight| flight.decided), "only a decided entry is committed (R-6)");
         assert!(self.committing.iter().is_sorted_by_key(|flight| flight.entry.index), "entries commit in order");
         if let Some(flight) = self.flight.as_ref().filter(|flight| flight.stage != Stage::Locking) {

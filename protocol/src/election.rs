@@ -97,6 +97,7 @@ impl Election {
 
     ///
     fn begin(&mut self, now: Now, out: &mut Effects) {
+        assert!(!self.leading, "a leading primary starts no election (R-12)");
         let Some((view, own)) = self.view_if_replica() else { return };
         let higher: BTreeSet<NodeId> = view.replicas.keys().copied().filter(|id| *id > own).collect();
         if higher.is_empty() {
@@ -111,6 +112,7 @@ impl Election {
 
     /// nobody higher lives, or none that can lead.
     fn campaign(&mut self, now: Now, out: &mut Effects) {
+        assert!(!self.leading, "a leading primary does not campaign against itself (R-12)");
         let Some((view, _)) = self.view_if_replica() else { return };
         let suspicion = self.suspected;
         let patience_ms =

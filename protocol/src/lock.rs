@@ -119,6 +119,7 @@ impl Queue {
     fn leave(&mut self, place: u64) -> LockOwner {
         let (owner, mode) = self.waiters.remove(&place).expect("a waiting owner has its place in the queue");
         self.waiting.take(mode);
+        assert_eq!(self.waiters.is_empty(), self.waiting == ModeCounts::default(), "each waiter is counted");
         owner
     }
 
@@ -180,6 +181,7 @@ impl LockTable {
     fn advance(&mut self, owner: LockOwner, out: &mut Effects) {
         let claim = self.claims.get_mut(&owner).expect("each waiter has a claim");
         claim.held += usize::from(claim.place.take().is_some());
+        assert!(claim.held <= claim.locks.len(), "an owner gets only the locks that it asked for");
         while let Some((resource, mode)) = claim.locks.get(claim.held) {
             claim.place = self.queues.entry(resource.clone()).or_default().request(owner, *mode);
             if claim.place.is_some() {
@@ -193,6 +195,7 @@ impl LockTable {
     /// Releases the owner's locks, and promotes the waiters of each resource in order.
     fn release(&mut self, owner: LockOwner, out: &mut Effects) {
         let Some(Claim { locks, held, place }) = self.claims.remove(&owner) else { return };
+        assert_eq!(place.is_some(), held < locks.len(), "an owner waits until it holds all its locks");
         for (resource, mode) in &locks[..held] {
             self.queue(resource).held.take(*mode);
         }

@@ -165,6 +165,7 @@ impl Reads {
         if self.round.is_some() || self.ready.is_empty() {
             return;
         }
+        assert!(self.serving.is_some(), "only a serving primary confirms its view (section 6)");
         self.round_count += 1;
         self.round = Some(Round {
             number: self.round_count,
@@ -235,6 +236,7 @@ impl Reads {
 
     fn finish_round(&mut self, now: Now, out: &mut Effects) {
         let Some(round) = self.round.take() else { return };
+        assert!(round.yes.contains(&self.setup.me.voter), "the primary has confirmed its own view too (S2)");
         if round.asked.is_none() {
             self.quickest = Some((round.yes, now.elapsed.plus(self.setup.timing.heartbeat_interval_ms)));
         }
@@ -321,7 +323,8 @@ impl Reads {
     fn take(&mut self, request: RequestId) -> Option<Stage> {
         let Read { stage, until } = self.reads.remove(&request)?;
         if let Some(until) = until {
-            self.timers.remove(&(until, request));
+            let was_set = self.timers.remove(&(until, request));
+            assert!(was_set, "each waiting read has its timer");
         }
         Some(stage)
     }
@@ -399,11 +402,14 @@ impl Machine for Reads {
     fn check(&self) {
         assert_eq!(self.serving.is_some(), self.serving_view().is_some(), "a primary serves only the view in force");
         assert!(self.serving.is_some() || self.reads.is_empty(), "no read outlives its view (S2)");
+        assert!(self.serving.is_some() || self.quickest.is_none(), "a quorum counts only in its view");
+        assert!(self.serving.is_some() || self.round.is_none(), "no confirmation outlives its view (S2)");
         assert!(self.timers.len() <= self.reads.len(), "a finished read has no timeout");
         assert!(self.ready.is_empty() || self.round.is_some(), "a read waits only for a running confirmation");
         if let Some(round) = &self.round {
             assert_eq!(round.number, self.round_count, "only the latest confirmation counts (S2)");
             assert!(!round.reads.is_empty(), "a confirmation serves a read");
+            assert!(round.yes.len() <= round.answered.len(), "only a voter that answered has confirmed");
         }
     }
 

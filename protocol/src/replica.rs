@@ -107,6 +107,7 @@ impl Replica {
     }
 
     fn write_vote(&mut self, vote: VoteRecord, after: AfterWrite, out: &mut Effects) {
+        assert!(vote.view.number >= self.number(), "the view on disk never goes back (section 2)");
         let write = self.remember_write(after);
         out.storage(StorageRequest::WriteVote { write, vote })
     }
@@ -160,6 +161,7 @@ impl Replica {
         out.tell(Note::ViewChanged { view: view.clone() });
         self.reset_locks(&view, out);
         if view.is_primary(&self.me) {
+            assert!(self.unapplied.is_empty(), "the store gets all committed entries before this node leads (R-16)");
             out.tell(Note::Lead {
                 view,
                 tail: self.slots.tail.iter().map(|slot| slot.entry.clone()).collect(),

@@ -30,7 +30,7 @@ impl Distribution {
 
     /// Wraps existing counts: one per bound, and one for larger values.
     pub fn of(bounds: &'static [u64], counts: Vec<u64>, sum: u64) -> Self {
-        debug_assert!(counts.len() == bounds.len() + 1, "one count more than bounds");
+        assert!(counts.len() == bounds.len() + 1, "one count more than bounds");
         Self { bounds, counts, sum }
     }
 

@@ -43,6 +43,7 @@ impl Since {
 impl Goals {
     /// this node as primary.
     pub fn stand(&mut self, now: Now, view: &View, me: &Peer, suspicion: Option<Suspicion>) {
+        assert!(!self.as_primary, "an election never replaces the goals of a primary");
         let since = suspicion.map_or(Since::at(now), |suspicion| {
             let ago_us = now.elapsed.since(suspicion.noticed_at).saturating_mul(1_000);
             let wall = Timestamp(now.wall.0.saturating_sub(ago_us));
@@ -152,6 +153,7 @@ impl Goals {
     pub fn cause(&self, view: &View, me: &Peer, promised: &BTreeSet<Voter>, seen: &BTreeMap<Voter, Sign>) -> Cause {
         let at = self.since.map_or(Timestamp(0), |since| since.noticed.wall);
         let asked_by = me.voter.node().unwrap_or(view.primary);
+        assert!(self.reasons.len() <= LIST_MAX, "a cause has no more reasons than other nodes accept");
         let mut cause = Cause::new(at, asked_by, self.reasons.clone());
         let was_lost = |primary| self.reasons.contains(&Reason::PrimaryLost { primary });
         let is_lost = |voter: &Voter| voter.node().is_some_and(was_lost);

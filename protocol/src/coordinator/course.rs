@@ -121,6 +121,8 @@ impl Coordinator {
 
     /// Requests the lock for an entry without client operations. The entry is sent once the lock is held.
     pub(super) fn lock_then_log(&mut self, now: Now, batch: Batch, out: &mut Effects) {
+        assert!(self.inherited.is_empty(), "new entries follow the inherited ones (R-16)");
+        assert!(self.flight.is_none(), "a new entry never replaces the one in flight (R-1)");
         let mut flight = Flight::new(Entry::new(self.end.0.next(), self.end.1, batch).into(), None);
         let owner = LockOwner::Ticket(self.queue.new_ticket());
         flight.entry_lock = Some(owner);

@@ -107,6 +107,7 @@ impl Flight {
 
     /// Returns the lock owners of a decided entry. Release them only after the store was asked to apply it.
     pub fn locks_to_release(&mut self) -> Vec<LockOwner> {
+        assert!(self.decided, "an entry keeps its locks until it is decided (section 6)");
         let tickets = self.own.as_mut().map(|own| std::mem::take(&mut own.tickets));
         tickets.into_iter().flatten().chain(self.entry_lock.take()).collect()
     }

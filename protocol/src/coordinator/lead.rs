@@ -95,6 +95,7 @@ impl Coordinator {
     /// sends the inherited entries, then the view entry, and then serves. A new cluster also raises its version
     /// before it serves.
     pub(super) fn recover(&mut self, now: Now, out: &mut Effects) {
+        assert!(self.flight.is_none() && self.committing.is_empty(), "inherited entries commit one by one (R-16)");
         if let Some(flight) = self.inherited.pop_front() {
             // Strict two-phase locking: an inherited entry is sent once its locks are held.
             if flight.entry_lock.is_none() || flight.lock_held {

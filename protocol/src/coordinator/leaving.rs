@@ -139,6 +139,7 @@ impl Coordinator {
 
     /// Starts the next removal. Its entry is sent once its lock is held.
     pub(super) fn form_removal(&mut self, now: Now, out: &mut Effects) {
+        assert!(self.committing.is_empty(), "a removal waits until all earlier entries are acknowledged (R-25)");
         while let Some((_, voter)) = self.leaving.waiting.first().cloned() {
             let refusal = self.view.as_ref().and_then(|view| self.removal_refusal(view, &voter));
             let answer = match refusal {

@@ -89,6 +89,7 @@ impl Coordinator {
 
     fn on_yes(&mut self, now: Now, from: NodeId, out: &mut Effects) {
         let (Some(view), Some(mut flight)) = (self.view.clone(), self.flight.take()) else { return };
+        assert!(view.replicas.contains_key(&from), "only replicas of the view vote (R-9)");
         let (is_new, before) = (flight.heard.insert(from), flight.heard_at);
         if is_new {
             self.tally.vote(None);
@@ -106,6 +107,7 @@ impl Coordinator {
     fn decide(&mut self, now: Now, mut flight: Flight, out: &mut Effects) {
         assert_eq!(flight.stage, Stage::Voting, "only votes decide an entry (R-6)");
         assert!(self.me.voter.node().is_some_and(|id| flight.heard.contains(&id)), "the primary has voted too (R-6)");
+        assert_eq!(flight.attempt, self.attempt, "only votes on the latest attempt decide (R-9)");
         flight.decided = true;
         self.end = (flight.entry.index, flight.entry.hash);
         self.sent.push_back((flight.attempt, flight.entry.clone()));

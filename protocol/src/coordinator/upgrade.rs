@@ -81,6 +81,7 @@ impl Coordinator {
 
     /// Sends the entry, once its lock is held.
     pub(super) fn form_upgrade(&mut self, now: Now, out: &mut Effects) {
+        assert!(self.committing.is_empty(), "an upgrade waits until all earlier entries are acknowledged (R-27)");
         if self.upgrade.version >= NEWEST {
             // An earlier primary's entry was in the log.
             self.upgrade.done(NEWEST, out);

@@ -60,6 +60,8 @@ impl Replica {
 
     /// A refusal waits for the flush too. A promise that a hung disk never stores must not block healthy nodes.
     fn reply_when_durable(&mut self, view: &View, to: &Peer, message: PeerMessage, out: &mut Effects) {
+        assert!(self.promised.is_some(), "each answer to a ballot rests on a promise (R-13)");
+        assert!(self.adopting.is_none(), "a ballot never overwrites a later view on disk (section 2)");
         let after = AfterWrite::Reply { to: to.address.clone(), view: view.number, message };
         self.write_vote(self.vote_record(view), after, out)
     }

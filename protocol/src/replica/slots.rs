@@ -140,6 +140,7 @@ impl Slots {
 
     /// The log ends here now, all of it committed and applied.
     pub fn reset(&mut self, committed: (Index, Hash), last_timestamp: Timestamp) {
+        assert!(self.tail.back().is_none_or(|slot| slot.lock.is_none()), "a dropped entry has released its locks");
         self.tail.clear();
         self.recent.clear();
         self.committed = committed;

@@ -55,6 +55,7 @@ impl Replica {
     }
 
     pub(super) fn on_prepare(&mut self, now: Now, prepare: Prepare, out: &mut Effects) {
+        assert!(prepare.view <= self.number(), "a request of a later view waits for that view (R-5)");
         let Some(known) = &self.view else { return };
         let refusal = self.refusal(&prepare);
         // Only the view's primary gets a vote, but an earlier primary learns that it is behind.
@@ -86,6 +87,7 @@ impl Replica {
     /// the entry.
     fn restamp(&mut self, prepare: &Prepare, out: &mut Effects) {
         if let Some(slot) = self.slots.slot_mut(prepare.entry.index) {
+            assert_eq!(slot.entry.hash, prepare.entry.hash, "a new attempt is recorded only for the same entry (R-5)");
             slot.stamp = (prepare.view, prepare.attempt);
             slot.durable = false;
         }
@@ -111,6 +113,7 @@ impl Replica {
     }
 
     fn put(&mut self, prepare: Prepare, lock: Option<u64>, out: &mut Effects) {
+        assert!(self.waiting.is_none(), "an older request cannot overwrite this entry later (R-5)");
         let stamp = (prepare.view, prepare.attempt);
         let dropped = self.slots.put(Slot { entry: prepare.entry.clone(), stamp, durable: false, lock });
         assert!(dropped.iter().all(|slot| slot.lock.is_none()), "a replaced entry has released its locks (R-5)");
@@ -120,6 +123,8 @@ impl Replica {
 
     fn write(&mut self, prepare: &Prepare, out: &mut Effects) {
         assert_eq!(prepare.view, self.number(), "a replica votes only in the view in force (R-5)");
+        assert!(self.view.as_ref().is_some_and(|view| view.lists_replica(&self.me)), "only a replica votes (R-5)");
+        assert!(self.adopting.is_none(), "a replica logs no entry after it learnt a later view (R-5)");
         assert!(self.accepted.is_none(), "a replica logs no entry after it accepted the next view (R-14)");
         assert!(prepare.entry.index > self.slots.committed.0, "a committed entry is never replaced (S5)");
         assert!(!self.diverged, "a replica with a diverged history does not vote (R-11)");
@@ -148,6 +153,7 @@ impl Replica {
     pub(super) fn on_granted(&mut self, owner: LockOwner, out: &mut Effects) {
         let waited = self.waiting.take_if(|waiting| LockOwner::Slot(waiting.lock) == owner);
         let Some(LockWait { prepare, lock, .. }) = waited else { return }; // Already in the log.
+        assert_eq!(prepare.view, self.number(), "a wait for locks ends with its view (section 6)");
         if let Some(refusal) = self.refusal(&prepare) {
             out.tell(Note::Release { owner });
             return vote(&prepare, Some(refusal), out);

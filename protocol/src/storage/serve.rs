@@ -260,12 +260,17 @@ impl<K: Kv> Storage<K> {
             Some(_) => slots::entries(&self.kv, after, applied, bytes_max)?,
             None => Vec::new(),
         };
+        assert!(
+            entries.last().is_none_or(|entry| entry.index <= applied),
+            "a joiner gets only committed entries (R-20)"
+        );
         Ok(StorageEvent::LogRead { session, after, hash, entries, applied })
     }
 
     fn drop_tail(&mut self) -> Result<(), TableError> {
         let mut batch = WriteBatch::default();
         self.slots.cut(&mut batch, self.state.index);
+        assert_eq!(self.slots.end, self.state.index, "only unapplied entries are dropped (R-18)");
         self.kv.write(batch)?;
         self.is_dirty = true;
         Ok(())

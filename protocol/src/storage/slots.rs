@@ -145,6 +145,7 @@ impl Slots {
         }
         if self.first > first {
             assert!(self.first <= self.end, "the newest log record is never retired");
+            assert!(self.first <= applied, "only applied entries are retired (section 4)");
             kv.retire_log(key(self.first), bytes - self.bytes);
         }
     }

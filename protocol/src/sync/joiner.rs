@@ -159,8 +159,10 @@ impl Joiner {
         }
         assert!(self.view.as_ref().is_some_and(|view| !view.lists(&self.setup.me)), "only an unlisted node joins");
         assert!(!self.draining, "a drained node does not join (R-26)");
+        assert!(self.setup.me.voter.node().is_some(), "a witness copies no data (R-24)");
         let State::Receiving(session) = &self.state else { return };
         assert!(self.owns_position, "only the session advances a joiner's log");
+        assert!(self.view.as_ref().is_some_and(|view| view.is_primary(&session.source)), "the source is the primary");
         let installs = matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. });
         assert_eq!(installs, self.needs_snapshot, "entries are applied only to a whole store (R-19)");
         if let Phase::Snapshot { in_flight, .. } = &session.phase {
@@ -347,6 +349,7 @@ impl Joiner {
 
     /// Handles the awaited `SyncOk`. This is the only place where local data is dropped.
     pub fn begin(&mut self, now: Now, source: Peer, nonce: u64, id: SessionId, start: SyncFrom, out: &mut Effects) {
+        assert!(matches!(self.state, State::Seeking { .. }), "a node drops data only after it asked to join (R-18)");
         if matches!(start, SyncFrom::Log(index) if self.needs_snapshot || index > self.position.0) {
             return self.seek(now, 0, "the offered entries no longer fit this log", out);
         }

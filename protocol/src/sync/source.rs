@@ -202,6 +202,7 @@ impl Session {
 
     /// Asks the storage; an answer to an earlier question does not count any more.
     fn ask(&mut self, asked: Fetch, bytes_max: usize, out: &mut Effects) {
+        assert!(self.is_open(), "data is read for a joiner only after `SyncOk` (R-18)");
         let session = self.id;
         out.storage(match &asked {
             Fetch::Chunk(cursor) => StorageRequest::ReadChunk { session, cursor: cursor.clone(), bytes_max },
@@ -277,9 +278,12 @@ impl Source {
         assert!(self.serving.is_none_or(|serving| serving == view.number), "a primary serves only the view in force");
         assert!(self.adding.as_ref().is_none_or(|adding| adding.view == view.number), "a join ends in one view (R-22)");
         assert!(self.pace_ms == 0 || self.session.is_some(), "writes are paced only for a joiner (R-20)");
+        assert!(self.pace_ms <= PACE_MAX_MS, "the pause between batches is bounded (R-20)");
         let Some(session) = &self.session else { return };
         assert!(view.is_primary(&self.setup.me), "only the primary is a source (R-18)");
         assert!(view.seat(&session.peer.voter).is_none(), "a listed node does not join (R-18)");
+        assert!(self.adding.is_none() || session.holds(Some(view.number)), "a joiner is added under the lock (R-22)");
+        assert!(session.peer.voter.node().is_some(), "a witness gets no data (R-24)");
         assert_eq!(session.asked.is_some(), session.unanswered > 0, "the storage answers each request");
         if let Lock::Held { view: locked, .. } = session.lock {
             assert_eq!(locked, view.number, "the store's lock counts only in its view (R-22)");

@@ -43,6 +43,7 @@ impl Source {
         } else {
             StorageRequest::ReadLog { session: id, after: commit.0, bytes_max: 1 }
         });
+        assert!(self.session.is_none(), "a new session begins after the earlier one has ended (R-18)");
         self.session = Some(Session {
             id,
             peer: from,
@@ -103,6 +104,7 @@ impl Source {
 
     fn fence(&mut self, start: SyncFrom, out: &mut Effects) {
         let (Some(session), Some(view)) = (&mut self.session, self.serving) else { return };
+        assert!(!session.is_open(), "the start of a session is fixed once `SyncOk` is sent (R-18)");
         session.phase = Phase::Fencing(start);
         out.tell(Note::Fence { view, session: session.id });
     }

@@ -100,6 +100,7 @@ impl Source {
         let is_slow = session.slow_rounds > rounds_max;
         let is_prompt = session.slow_rounds == 0 || is_slow && is_needed || read.entries.is_empty();
         if left == 0 && is_prompt && session.may_lock(now) {
+            assert!(self.adding.is_none(), "one join locks the store at a time (R-21)");
             self.acquisitions += 1;
             session.acquisition = self.acquisitions;
             session.lock = Lock::Waiting { until: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
