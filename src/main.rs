@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
-/// A post allocates in every process that it passes through. With mimalloc, they need a tenth less time than with the
-/// system allocator.
+/// A post allocates in every process that it passes through. With mimalloc, these processes need 10 % less time than
+/// with the system allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -52,7 +52,7 @@ pub struct Running {
     server: Server,
     stop: watch::Sender<bool>,
     removed: watch::Receiver<bool>,
-    /// The vital and the bulk thread. `stop` ends them.
+    /// The threads `vital` (heartbeats, elections) and `bulk` (snapshots). `stop` ends them.
     arbiters: Vec<Arbiter>,
 }
 
@@ -193,7 +193,7 @@ impl Running {
         }
     }
 
-    /// Hands over, lets watches end, closes the port, and closes the disk.
+    /// Hands over the primary role, ends the watch requests of peers, and closes the port and the storage.
     pub async fn stop(self) {
         self.node.hand_over(HAND_OVER_PATIENCE).await;
         self.stop.send_replace(true);

@@ -57,7 +57,7 @@ impl Token {
         Self { user, id, kind, used_at: None }
     }
 
-    /// Only links expire.
+    /// Only links expire. The gateway checks this, because this crate has no clock.
     pub fn is_expired(&self, now: Timestamp) -> bool {
         self.kind == TokenKind::Link && now.0 > self.id.0.saturating_add(LINK_US)
     }

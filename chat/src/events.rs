@@ -154,7 +154,7 @@ impl Change {
     }
 }
 
-/// The object that an event refers to, in its state when the event was read.
+/// The object that an event refers to, in its state when the event was read. See [`Subject::as_of`] for exceptions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Subject {
     Message(Message, Vec<Note>),

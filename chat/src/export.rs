@@ -1,4 +1,4 @@
-//! Reads for an export, without a check of rights. Only operators can get the copy of the store that they need.
+//! Reads without a permission check, for exports and events. The caller must restrict access.
 
 use crate::query::{Reader, find_all};
 use crate::reactions::Reaction;

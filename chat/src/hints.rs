@@ -11,7 +11,7 @@ const CHANNELS_MAX: usize = 10_000;
 /// The cache of one store. It is empty when the store is opened.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hints {
-    /// Channels that are known to exist.
+    /// Public channels that exist and are not archived. A post to them is not validated again.
     channels: BTreeSet<ChannelName>,
     /// The last segment, and channels that are known to have messages in it.
     segment: (Timestamp, BTreeSet<ChannelName>),

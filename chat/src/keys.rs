@@ -1,8 +1,8 @@
 //! The key layout of this crate's records in the store table.
 //!
 //! A key consists of one letter for the kind, zero-terminated names, and timestamps as eight big-endian bytes. No name
-//! contains a zero byte. After a channel name, the bits of a timestamp are inverted, so the newest comes first. Reason:
-//! engines scan forward faster than backward.
+//! contains a zero byte. Keys that are scanned newest first store the timestamp with inverted bits, because engines
+//! scan forward faster than backward.
 //!
 //! | key | value |
 //! | --- | --- |
@@ -22,9 +22,9 @@
 //! | `r` `j`, user, channel | the same, by user |
 //! | `s` channel, id | the bitmap of current stars (`stars.rs`); absent if empty |
 //! | `u` channel, user, id | nothing: this user stars it |
-//! | `w` channel, id, part | some of the users who ever starred it, by place (`places.rs`) |
+//! | `w` channel, id, part | some of the users who ever starred it, in order (`places.rs`) |
 //! | `R` channel, id | the message's reactions: a bitmap of users for each name |
-//! | `W` channel, id, part | some of the users who ever reacted to it, by place |
+//! | `W` channel, id, part | some of the users who ever reacted to it, in order |
 //! | `T` channel, id | the message's text after an edit |
 //! | `A` channel, first id, id | nothing: this message is a reply in the thread of the first one |
 //! | `H` channel, id | for a hidden reply, the oldest reply of its run (`threads.rs`) |

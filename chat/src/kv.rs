@@ -4,8 +4,8 @@
 //!
 //! - A [`WriteBatch`] is atomic. It survives a crash only if all earlier batches survive.
 //! - Flushed data survives a power loss.
-//! - Data that is found on opening counts as just written, because a flush before the restart may have failed. The
-//!   first successful flush makes it durable.
+//! - After a restart, the first successful flush also makes the existing data durable. An earlier flush may have
+//!   failed.
 
 use std::ops::ControlFlow;
 

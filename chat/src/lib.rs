@@ -1,6 +1,7 @@
 //! The messaging domain: channels, messages, stars, and the operations on them.
 //!
-//! This crate knows nothing of nodes, views, the log or sockets. The crate `protocol` replicates its data, and calls:
+//! This crate has no replication and no I/O. Its data is in *the table*: the ordered key-value table `Store`. The crate
+//! `protocol` replicates its data, and calls:
 //!
 //! - [`Authorizer`] to check the caller's permission.
 //! - [`Action::examine`] to validate an operation before it is logged, and to find the channel to lock.
@@ -11,11 +12,16 @@
 //!
 //! # Reading order
 //!
-//! 1. Types: [`names`], [`time`], [`model`], [`page`].
-//! 2. Operations: [`ops`], grouped by topic.
-//! 3. The table: [`kv`], [`changes`], [`keys`], [`scan`].
-//! 4. Records: `messages`, `stars`, [`accounts`], [`events`].
-//! 5. Permissions: [`caller`], [`rights`].
+//! 1. Types: [`names`], [`time`], [`model`], [`page`], [`packed`], `failure`.
+//! 2. The table: [`kv`], [`changes`], [`keys`], [`scan`].
+//! 3. Permissions: [`caller`], [`accounts`], [`rights`], [`audit`].
+//! 4. Records: `channels`, [`conversations`], `messages`, [`notes`], `places`, `stars`, [`reactions`], `threads`,
+//!    [`files`], [`unread`], `imports`, `retention`.
+//! 5. Writes: [`apply`], `hints`, [`ops`], [`events`], `recall`.
+//! 6. Reads: `query`, `history`, `everywhere`, [`search`], [`export`], [`slack`].
+//!
+//! A *closed* cluster requires authentication, and an *open* one does not. The *cluster version* says which formats all
+//! processes can read: the first release has version 8. Rules such as R-3 are in `docs/protocol.md`.
 
 pub mod accounts;
 pub mod apply;

@@ -13,7 +13,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// How many users may ever star one message.
+/// The limit of distinct users for a message's stars, and for its reactions. A removed star still counts.
 pub const STARS_MAX: usize = 1_000;
 /// The maximum number of items on a page.
 pub const PAGE_MAX: u32 = 1_000;
@@ -50,7 +50,7 @@ pub enum Outcome {
     Aborted,
     /// A post that created its channel. Before cluster version 9, such a post returns `Message`.
     FirstMessage(Message),
-    /// Wraps an outcome with the notes of its message.
+    /// Wraps an outcome with the metadata of its message.
     WithNotes(Box<Self>, Vec<Note>),
     /// The timestamp of the write. If the write created something, this is its id.
     Done(Timestamp),
@@ -106,7 +106,7 @@ pub enum Refusal {
     TooManyTokens,
     #[error("channel {0} is archived; an admin can change that")]
     ChannelArchived(ChannelName),
-    /// Anybody could read private conversations in an open cluster.
+    /// The cluster requires no authentication, so anybody could read private conversations.
     #[error("private conversations need a closed cluster; an operator closes it with `lockstep auth on`")]
     ClusterOpen,
     #[error("the members of a direct conversation never change; begin another one")]
@@ -180,7 +180,7 @@ impl Refusal {
     }
 }
 
-/// The bounds and the order of a page.
+/// A request for one page of messages: its bounds and its order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Page {
     /// 1 to [`PAGE_MAX`].
@@ -205,32 +205,17 @@ impl Page {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Query {
     /// The messages of a channel.
-    History {
-        channel: ChannelName,
-        page: Page,
-    },
+    History { channel: ChannelName, page: Page },
     /// The starred messages of a channel. With `user`, only this user's stars count.
-    Stars {
-        channel: ChannelName,
-        user: Option<UserName>,
-        page: Page,
-    },
-    Message {
-        id: Timestamp,
-    },
+    Stars { channel: ChannelName, user: Option<UserName>, page: Page },
+    /// One message with its stars. The store finds its channel.
+    Message { id: Timestamp },
     /// The channels, by name.
-    Channels {
-        limit: u32,
-        after: Option<ChannelName>,
-    },
-    Channel {
-        channel: ChannelName,
-    },
+    Channels { limit: u32, after: Option<ChannelName> },
+    /// One channel with its title and topic.
+    Channel { channel: ChannelName },
     /// A user's starred messages in all channels. The first release does not know this query.
-    StarsOf {
-        user: UserName,
-        page: Page,
-    },
+    StarsOf { user: UserName, page: Page },
     /// Wraps a query with its caller.
     By(Caller, Box<Self>),
     /// Whether callers must authenticate. If the query has a caller, the caller is checked as for any other read.
@@ -240,38 +225,21 @@ pub enum Query {
     /// The stored password of a user. For gateways.
     Password(UserName),
     /// The accounts, by name.
-    Accounts {
-        limit: u32,
-        after: Option<UserName>,
-    },
+    Accounts { limit: u32, after: Option<UserName> },
     /// The conversations that a user is in.
     Joined(UserName),
     /// The members of a channel, by name.
-    Members {
-        channel: ChannelName,
-        limit: u32,
-        after: Option<UserName>,
-    },
+    Members { channel: ChannelName, limit: u32, after: Option<UserName> },
+    /// A user's tokens, without their secrets.
     Tokens(UserName),
     /// The audit trail, newest first. `before` is an entry number.
-    Audit {
-        limit: u32,
-        before: Option<u64>,
-    },
+    Audit { limit: u32, before: Option<u64> },
     /// The messages of a channel, without the replies that only their threads show.
-    WithoutReplies {
-        channel: ChannelName,
-        page: Page,
-    },
-    Replies {
-        id: Timestamp,
-        page: Page,
-    },
+    WithoutReplies { channel: ChannelName, page: Page },
+    /// The replies in the thread that begins with message `id`.
+    Replies { id: Timestamp, page: Page },
     /// The messages of all channels that match all terms, always newest first.
-    Search {
-        terms: Vec<Term>,
-        page: Page,
-    },
+    Search { terms: Vec<Term>, page: Page },
     /// The properties of a file.
     File(Timestamp),
     /// The part of a file that begins at this byte.
@@ -345,7 +313,8 @@ impl Query {
         matches!(self.split().1, Self::StarsOf { .. } | Self::Search { .. })
     }
 
-    /// Whether the answer is a list. Its size can then be slightly more than twice [`PAGE_BYTES_MAX`].
+    /// Whether the answer is a list or a part of a file. Its size can then be slightly more than twice
+    /// [`PAGE_BYTES_MAX`].
     pub fn is_page(&self) -> bool {
         match self.split().1 {
             Self::History { .. }

@@ -133,7 +133,8 @@ checked_text! {
 }
 
 checked_text! {
-    /// The extras of a message, for programs: a JSON object on one line, at most 32 KiB. The gateway checks the syntax.
+    /// Data that a program attaches to a message: a JSON object on one line, at most 32 KiB. The gateway checks the
+    /// syntax.
     Extras,
     valid: |text| text.starts_with('{') && text.ends_with('}') && is_line_in_bytes(text, EXTRAS_BYTES_MAX),
     error: ("extras", "must be one JSON object, at most 32 KiB long"),
@@ -189,7 +190,7 @@ pub fn is_visible_ascii(text: &str, bytes_max: usize) -> bool {
 pub const PRIVATE_ID_DIGITS: usize = 20;
 const BASE_32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-/// Whether the text has the form of a private conversation's name. This "key" is not a cryptographic key.
+/// Whether the text has the form of a private conversation's name.
 pub fn is_private_id(text: &str) -> bool {
     let digits = text.strip_prefix(['G', 'D']).unwrap_or_default();
     digits.len() == PRIVATE_ID_DIGITS && digits.bytes().all(|byte| BASE_32.contains(&byte))
@@ -255,7 +256,7 @@ impl UserName {
         Self("anonymous".into())
     }
 
-    /// Validates the handle of a new account. Names from the time before accounts may have another form.
+    /// Validates the user name (handle) of a new account. Names without an account follow the looser rule of `new`.
     pub fn handle(text: &str) -> Result<Self, Invalid> {
         let fits = is_slug(text, HANDLE_BYTES_MAX, b"._-");
         let reason = "a handle is 1 to 40 of a-z, 0-9, dot, _ and -, and begins with a letter or digit";

@@ -1,6 +1,6 @@
 //! A page of messages in one byte buffer. A data node builds it, and it stays packed until it is written as JSON.
 //!
-//! Otherwise 100 messages would cost hundreds of small allocations in each of three places, freed by other threads.
+//! One buffer avoids hundreds of small allocations for a page of 100 messages.
 //!
 //! The store uses the same encoding (`messages.rs`). `history.rs` selects the messages of a page.
 

@@ -1,8 +1,8 @@
 //! Compact sets of the users who starred a message or reacted to it.
 //!
-//! On the first star or reaction, a user gets a permanent index in a list of the message: a *place*. The current set is
-//! a bitmap over the places. So a change writes only a few names, however many users there are. A message has
-//! [`STARS_MAX`] places, which bounds the size of each write and answer.
+//! On the first star or reaction, a user gets a permanent index in a list of the message. The current set is a bitmap
+//! over these indexes. So a change writes only a few names, however many users there are. A list has at most
+//! [`STARS_MAX`] users, which bounds the size of each write and answer.
 
 use crate::changes::{damaged, encode};
 use crate::model::STARS_MAX;
@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 const PART_USERS: usize = 25;
 const PARTS_MAX: u8 = (STARS_MAX / PART_USERS) as u8;
 const _: () = assert!(PARTS_MAX as usize * PART_USERS == STARS_MAX, "STARS_MAX must be a multiple of PART_USERS");
-/// A bitmap of places. Place 0 is the lowest bit of the first byte. There are no trailing zero bytes, so equal sets
-/// have equal bytes.
+/// A subset of a `UserList`. Index 0 is the lowest bit of the first byte. There are no trailing zero bytes, so equal
+/// sets have equal bytes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Places(Vec<u8>);
 
@@ -82,14 +82,14 @@ impl UserList<'_> {
         Ok(users)
     }
 
-    /// Whether the user has a place already, or a place is free.
+    /// Whether the user is in the list already, or the list has room.
     pub(crate) fn has_place_for(&self, store: &Changes<'_>, user: &UserName) -> Result<bool> {
         let last: Option<Vec<UserName>> = store.read(&self.key(PARTS_MAX - 1))?;
         let is_full = last.is_some_and(|last| last.len() >= PART_USERS);
         Ok(!is_full || self.users(store, &Places::default())?.contains(user))
     }
 
-    /// Gives a new user the next place. Returns false if the list is full.
+    /// Appends a new user. Returns false if the list is full.
     pub(crate) fn add(&self, store: &mut Changes<'_>, users: &mut Vec<UserName>, user: &UserName) -> bool {
         let part = users.len() / PART_USERS;
         let Some(number) = u8::try_from(part).ok().filter(|part| *part < PARTS_MAX) else { return false };

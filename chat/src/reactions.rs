@@ -71,7 +71,6 @@ pub(crate) fn has_place_for(
 
 /// The result of `set`.
 pub(crate) struct Update {
-    /// Whether anything changed.
     pub(crate) is_changed: bool,
     /// Whether the message has any reaction now.
     pub(crate) has_any: bool,

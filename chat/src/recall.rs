@@ -26,39 +26,18 @@ fn fingerprint(action: &Action) -> Fingerprint {
 pub enum StoredOutcome {
     /// No request with this key will ever take effect.
     Aborted,
-    Posted {
-        request: Fingerprint,
-        channel: ChannelName,
-        id: Timestamp,
-    },
+    /// A post. The text is not stored here, but read again for each retry.
+    Posted { request: Fingerprint, channel: ChannelName, id: Timestamp },
     /// A star, an unstar, or any other change of a message. `starred_by` holds the stars after that change.
-    Starred {
-        request: Fingerprint,
-        channel: ChannelName,
-        id: Timestamp,
-        starred_by: Places,
-    },
+    Starred { request: Fingerprint, channel: ChannelName, id: Timestamp, starred_by: Places },
     /// The answer was a channel. `created` says whether it was new.
-    Created {
-        request: Fingerprint,
-        channel: ChannelName,
-        created: bool,
-    },
+    Created { request: Fingerprint, channel: ChannelName, created: bool },
     /// A post that created its channel. From cluster version 9 on.
-    PostedFirst {
-        request: Fingerprint,
-        channel: ChannelName,
-        id: Timestamp,
-    },
+    PostedFirst { request: Fingerprint, channel: ChannelName, id: Timestamp },
     /// `id` is the timestamp of the operation, and the id of anything that it created.
-    Done {
-        request: Fingerprint,
-        id: Timestamp,
-    },
-    Imported {
-        request: Fingerprint,
-        count: u32,
-    },
+    Done { request: Fingerprint, id: Timestamp },
+    /// `count` is the number of messages that were new.
+    Imported { request: Fingerprint, count: u32 },
 }
 
 impl StoredOutcome {

@@ -12,9 +12,9 @@ use std::collections::btree_map::{BTreeMap, Entry};
 /// The permission that an operation or a query needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Right<'a> {
-    /// Any user.
+    /// Any user, unless the token may only post.
     Read,
-    /// Any user.
+    /// Any user, unless the token may only read or only post.
     Write,
     /// Any user, also with a post-only token. A webhook may post only to its own channel or to a public one.
     Post(&'a ChannelName),

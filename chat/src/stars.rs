@@ -1,7 +1,7 @@
 //! The stars of messages. Pages of starred messages are in `history.rs`.
 //!
-//! Stars are a bitmap (`places.rs`). So an idempotency key needs only one bit per user to repeat its first answer
-//! exactly.
+//! Stars are a bitmap (`places.rs`). The stored answer for a retry (`recall.rs`) copies this bitmap instead of the
+//! names.
 
 use crate::changes::encode;
 use crate::places::UserList;
@@ -34,7 +34,8 @@ pub(crate) fn names(store: &Changes<'_>, message: MessageKey<'_>, places: &Place
     Ok((names_of(&users, places), bytes))
 }
 
-/// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if no place is free.
+/// Returns the sorted users who star the message afterwards, and whether anything changed. `None` if the user list is
+/// full.
 pub(crate) fn set(
     store: &mut Changes<'_>,
     (channel, id): MessageKey<'_>,

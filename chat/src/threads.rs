@@ -108,6 +108,7 @@ impl HiddenReplies {
     /// Reads all runs that the page can reach. A visible message separates any two runs, so the page limit bounds their
     /// number.
     pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
+        // The page reads one more message for `has_more`, and a run may lie at each end.
         let (most, mut runs, mut rest) = (page.limit.min(PAGE_MAX) as usize + 2, Vec::<Run>::new(), *page);
         loop {
             let range = keys::all_hidden(channel, &rest);
@@ -124,7 +125,7 @@ impl HiddenReplies {
             if page.ascending {
                 run.newest = store.read(&keys::run(channel, run.oldest))?.unwrap_or(run.newest);
             }
-            run.read += 1; // Marks the run as handled.
+            run.read += 1; // Above `LONG_RUN`, so that the next pass does not seek past this run again.
             rest = page.beyond(if page.ascending { run.newest } else { run.oldest });
         }
         runs.sort_unstable_by_key(|run| run.newest);

@@ -20,8 +20,8 @@ const LEADING: u64 = 1_000_000_000_000_000;
 impl Timestamp {
     /// Parses an id such as `"1700000000.000123"`. The error text is meant for clients.
     ///
-    /// Ids sort as text like their numbers. After `9999999999.999999` comes `a000000000.000000`, because a wrong clock
-    /// may have used up the digits.
+    /// Ids sort as text like their numbers. After `9999999999.999999` comes `a000000000.000000`. So ids keep growing
+    /// even after a wrong clock has jumped to the year 2286.
     pub fn parse(text: &str) -> Result<Self, String> {
         let wrong = || format!("{text:?} is no message id: expected ten digits, a point and six digits");
         let (seconds, micros) = text.split_once('.').ok_or_else(wrong)?;

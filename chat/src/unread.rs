@@ -1,4 +1,4 @@
-//! Read positions and mentions: how far a user has read a conversation, and which messages there mention the user.
+//! Finds the users whom a text mentions, stores these mentions, and counts the unread ones.
 
 use crate::{
     Changes, ChannelName, MessageKey, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys,

@@ -1,6 +1,6 @@
-//! The parts in which a data node gives a backup, and the records of the backup file.
+//! The parts in which a data node sends a backup, and the records of the backup file.
 //!
-//! - A whole backup is the store after one log entry: every pair, in order of key.
+//! - A full backup is the store after one log entry: every pair, in order of key.
 //! - An incremental backup holds the entries since an earlier backup, if the log still reaches back that far.
 //!
 //! Later releases must read these types, so new variants come at the end.
@@ -60,7 +60,7 @@ pub struct Head {
     pub cluster: ClusterId,
     pub view: ViewNumber,
     pub made_at: Timestamp,
-    /// The last entry of the earlier backup. None for a whole backup.
+    /// The last entry of the earlier backup. None for a full backup.
     pub since: Option<(Index, Hash)>,
 }
 
@@ -69,7 +69,7 @@ pub struct End {
     /// The last entry in the backup.
     pub index: Index,
     pub hash: Hash,
-    /// In a whole backup, the digest of the users' data that `verify` shows.
+    /// In a full backup, the digest of the users' data that `verify` shows.
     pub content: Option<Hash>,
     /// The digest of all earlier records, and of the other fields here.
     pub records: Hash,

@@ -8,7 +8,7 @@
 //!
 //! `goals.rs` builds the proposal, `answers.rs` handles answers, and `stats.rs` collects facts for the view's record.
 //!
-//! Not here: when to stand (`election.rs`), which voter to set offline (`coordinator.rs`), and the votes, including
+//! Not here: when to campaign (`election.rs`), which voter to set offline (`coordinator.rs`), and the votes, including
 //! this node's own (`replica.rs`).
 //!
 //! Source: Lamport, "Paxos Made Simple", 2001.
@@ -104,7 +104,7 @@ impl Campaign {
         }
     }
 
-    /// The view in force, if it is `view` and lists this node as a replica. Only replicas may stand.
+    /// The view in force, if it is `view` and lists this node as a replica. Only replicas may campaign.
     fn view_if_replica(&self, view: ViewNumber) -> Option<Arc<View>> {
         self.view.clone().filter(|known| known.number == view && known.lists_replica(&self.me))
     }
@@ -229,7 +229,8 @@ impl Campaign {
             && self.goals.only_adds_witnesses()
             && !view.voters().all(|peer| run.yes.contains(&peer.voter))
         {
-            return self.fail(view, false, "a witness is listed only when all voters answer", out); // It asks again.
+            // The witness asks again.
+            return self.fail(view, false, "a witness is listed only when all voters answer", out);
         }
         (run.stats.promised, run.stats.gathered_at) = (run.yes.clone(), now.elapsed);
         let cause = self.goals.cause(view, &self.me, &run.yes, &run.stats.seen);

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 
-/// The most reasons, sightings or voters that a record lists.
+/// The most reasons, observations or voters that a record lists.
 pub const LIST_MAX: usize = 64;
 
 /// Why a voter suspects the primary.
@@ -249,8 +249,9 @@ impl fmt::Display for Fault {
 /// `2023-11-14 22:13 UTC`. Days are counted from a 1 March, so that a leap day is the last one of its year.
 fn minute(at: Timestamp) -> String {
     const MINUTE_US: u64 = 60_000_000;
+    const DAYS_BEFORE_1970: u64 = 719_468;
     const DAYS_OF_400_YEARS: u64 = 146_097;
-    let (minutes, days) = (at.0 / MINUTE_US % (24 * 60), at.0 / MINUTE_US / (24 * 60) + 719_468);
+    let (minutes, days) = (at.0 / MINUTE_US % (24 * 60), at.0 / MINUTE_US / (24 * 60) + DAYS_BEFORE_1970);
     let (cycle, day) = (days / DAYS_OF_400_YEARS, days % DAYS_OF_400_YEARS);
     let year = (day - day / 1_460 + day / 36_524 - day / 146_096) / 365;
     let day = day - (365 * year + year / 4 - year / 100);
@@ -311,7 +312,7 @@ pub struct Course {
     pub decision: Option<Decision>,
     /// From the start of the view on this node until the log was finished.
     pub finish_ms: u64,
-    /// From there until this primary served.
+    /// From there until the view entry was committed, and this primary began to serve.
     pub serve_ms: u64,
     /// The time without service. `None` if its start is unknown.
     pub stall_ms: Option<u64>,

@@ -13,6 +13,8 @@
 //! - `lead.rs`: the start and the end of a view.
 //! - `leaving.rs`: hand-over, removal and drain.
 //! - `course.rs`: the record of a view change.
+//! - `slow.rs`: a replica that delays all writes.
+//! - `upgrade.rs`: raising the cluster version.
 //!
 //! Not here: this node's own vote, which is cast like any other (`replica.rs`), and deciding the next view
 //! (`campaign.rs`).
@@ -278,8 +280,8 @@ impl Coordinator {
 
     /// Adds to a post the facts that only the primary can log: the mentioned users and the true time.
     ///
-    /// Ids only grow, so they stay ahead for a while after a clock was fast. A message then stores its true time
-    /// beside its id.
+    /// Ids only grow, so they are later than the real time after a clock was set back. A message then stores its
+    /// true time beside its id.
     fn enrich_post(&self, action: &mut Action, at: Timestamp, wall: Timestamp) {
         let (text, is_dated) = match &*action {
             Action::Post(post) => (&post.text, false),

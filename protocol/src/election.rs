@@ -28,7 +28,7 @@ enum Phase {
     Asking { waiting: BTreeSet<NodeId>, until: Millis },
     /// a higher replica is alive and can lead.
     AwaitingVictory { until: Millis },
-    /// This node stands. The timeout only guards against a campaign that never reports.
+    /// This node is a candidate. The timeout only guards against a campaign that never reports.
     Campaigning { until: Millis },
     /// a random wait after a campaign that failed.
     BackingOff { until: Millis },
@@ -89,7 +89,7 @@ impl Election {
         }
     }
 
-    /// The view in force, if this node is a replica of it: no one else stands, and no one else answers `Alive`.
+    /// The view in force, if this node is a replica of it: only replicas campaign and answer `Alive`.
     fn view_if_replica(&self) -> Option<(Arc<View>, NodeId)> {
         let view = self.view.clone().filter(|view| view.lists_replica(&self.me))?;
         Some((view, self.me.voter.node()?))
@@ -216,7 +216,7 @@ impl Election {
         self.phase = Phase::BackingOff { until: now.elapsed.plus(self.rng.u64(most_ms / 2..=most_ms)) };
     }
 
-    /// Lets others stand first. Their next heartbeat tells them that no node leads.
+    /// Lets others campaign first. Their next heartbeat tells them that no node leads.
     fn defer_candidacy(&mut self, now: Now) {
         let ms = self.timing.heartbeat_interval_ms + self.timing.election_retry_ms;
         self.cannot_lead_until = now.elapsed.plus(ms);

@@ -39,7 +39,7 @@ pub struct Position {
 }
 
 impl Position {
-    /// The end of an entry. A client continues from here after it has read a page.
+    /// The end of an entry. A client continues from here after a query that was answered at this entry.
     pub fn after_entry(view: ViewNumber, index: Index) -> Self {
         Self { view, index, event: None }
     }

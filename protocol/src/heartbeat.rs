@@ -1,8 +1,8 @@
 //! Failure detection.
 //!
-//! Every other voter sends the primary a heartbeat each `heartbeat.interval`. It also keeps one request open there,
+//! Every other voter sends the primary a heartbeat each `heartbeat_interval_ms`. It also keeps one request open there,
 //! which the kernel ends when the primary's process dies. So a dead process is noticed at once, and a silent one after
-//! `heartbeat.timeout`.
+//! `heartbeat_timeout_ms`.
 //!
 //! A voter that is not listed, or has lost its primary, asks other nodes for the view. The primary sends its view to
 //! unlisted members, which may know no live node.
@@ -158,7 +158,7 @@ impl Heartbeats {
         }
     }
 
-    /// Whether the primary has said nothing for `heartbeat.timeout`.
+    /// Whether the primary has said nothing for `heartbeat_timeout_ms`.
     fn is_unanswered(&self, now: Now) -> bool {
         now.elapsed >= self.answered_at.plus(self.timing.heartbeat_timeout_ms)
     }
@@ -329,7 +329,7 @@ impl Machine for Heartbeats {
                 self.committed = committed;
             }
             Input::Note(Note::Serving { view }) => {
-                self.lost_at = None; // It leads since the view began.
+                self.lost_at = None; // The outage has ended.
                 self.serving = Some(view);
             }
             Input::Note(Note::NotServing { view, .. }) => {

@@ -1,6 +1,4 @@
 //! Newtypes for the protocol's numbers and names, so that a view is never mistaken for an index.
-//!
-//! Any check of outside text happens in the constructor, so a value needs no further check.
 
 pub use lockstep_chat::{DIGITS_MAX, TIMESTAMP_MAX, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -39,7 +37,7 @@ macro_rules! numbers {
 numbers! {
     /// The number of a view; the first decided one is 1, and 0 stands for "knows none".
     ViewNumber,
-    /// The place of an entry in the log; the first is 1, and 0 is the place before it.
+    /// The position of an entry in the log, from 1. An empty log ends at 0.
     Index,
     /// Counts the entries that the primary sends for votes, from 1 in each view (section 4).
     Attempt,
@@ -47,11 +45,11 @@ numbers! {
     Incarnation,
     /// One transfer to a joining node (section 8), drawn at random by the primary.
     SessionId,
-    /// A client's request at one node; chosen by the shell, and unique while the process lives.
+    /// A client's request at one node; chosen by the actors, and unique while the process lives.
     RequestId,
     /// A pending write to the disk; unique within the machine that asked.
     WriteId,
-    /// Milliseconds since the process started: monotonic, and never compared between processes.
+    /// An instant, in milliseconds since the process started: monotonic, and never compared between processes.
     Millis,
 }
 
@@ -68,7 +66,7 @@ impl Millis {
 }
 
 impl Index {
-    /// The place before this one; 0 stays 0.
+    /// The previous index; 0 stays 0.
     #[must_use]
     pub fn before(self) -> Self {
         Self(self.0.saturating_sub(1))
@@ -134,7 +132,7 @@ display_as_inner!(WitnessName);
 /// A voter on views. Replicas sort first, by id.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Voter {
-    /// A data node.
+    /// A data node, whether or not a view lists it.
     Replica(NodeId),
     /// A gateway's vote.
     Witness(WitnessName),

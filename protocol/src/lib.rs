@@ -15,7 +15,7 @@
 //! - S3: An idempotency key takes effect at most once.
 //! - S4: An operation that was reported as `aborted` never takes effect.
 //! - S5: Any two replicas have applied the same entries in the same order.
-//! - S6: A client that follows events gets each one once and in order, or is told to reload its pages.
+//! - S6: A client that follows events gets each one once and in order, or gets `reset` and reads the state again.
 //!
 //! # Reading order
 //!
@@ -25,8 +25,11 @@
 //! - Reads and events: [`read`], [`feed`].
 //! - Failures: [`heartbeat`], [`election`], [`campaign`].
 //! - New nodes: [`bootstrap`], [`sync`].
-//! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`].
-//! - The simulator: `sim`.
+//! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
+//! - The simulator: [`invariant`], `sim`.
+//!
+//! Rules such as R-5, and section numbers, refer to `docs/protocol.md`. A view is *in force* on a node once it is
+//! durable there. An entry is *in doubt* while it is logged, but not known to be committed.
 
 pub mod backup;
 pub mod bootstrap;

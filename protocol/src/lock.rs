@@ -177,7 +177,8 @@ impl LockTable {
         self.advance(owner, out);
     }
 
-    /// Takes one lock after the other, until the owner must wait. A waiting owner has just been promoted.
+    /// Takes one lock after the other, until the owner must wait. If the owner was waiting, `promote` has just granted
+    /// that lock.
     fn advance(&mut self, owner: LockOwner, out: &mut Effects) {
         let claim = self.claims.get_mut(&owner).expect("each waiter has a claim");
         claim.held += usize::from(claim.place.take().is_some());

@@ -16,8 +16,9 @@ use std::collections::BTreeSet;
 /// One distributed transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Batch {
-    /// One or more client operations, in order of arrival. `keys_at` dates their idempotency keys by the keys' clock
-    /// (section 4). Every replica drops the keys that are older than `expire_keys_before`.
+    /// One or more client operations, in order of arrival. `keys_at` is the creation time of their idempotency keys, on
+    /// the clock by which keys expire (section 4). Every replica drops the keys that are older than
+    /// `expire_keys_before`.
     Operations { operations: Vec<LoggedOperation>, keys_at: Timestamp, expire_keys_before: Timestamp },
     /// these keys took no effect and never will. Each keeps the timestamp from its batch. `keys_at` is as in
     /// `Operations`.
@@ -112,7 +113,7 @@ fn chain_hash(index: Index, prev_hash: Hash, batch: &Batch) -> Hash {
     let mut hasher = blake3::Hasher::new();
     hasher.update(&prev_hash.0);
     hasher.update(&index.0.to_be_bytes());
-    // Postcard has one encoding for one value, and its wire format is fixed since 1.0: the chain can be recomputed for ever.
+    // Postcard's encoding is deterministic and stable, so any later release computes the same hash.
     hasher.update(&postcard::to_extend(batch, Vec::with_capacity(batch.size_hint())).expect("a batch always encodes"));
     Hash(*hasher.finalize().as_bytes())
 }

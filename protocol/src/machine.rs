@@ -123,7 +123,7 @@ pub enum Note {
     Suspected { view: ViewNumber, suspicion: Suspicion },
     /// Heartbeat to election and replica: the primary answers and serves, so it is not suspected.
     Trusted { view: ViewNumber },
-    /// Heartbeat to coordinator: nothing came from this voter for `heartbeat.timeout`.
+    /// Heartbeat to coordinator: nothing came from this voter for `heartbeat_timeout_ms`.
     Silent { view: ViewNumber, voter: Voter, ms: u64 },
     /// Election to campaign: stand for primary of the next view. `suspicion` is `None` if only a lower node's
     /// election caused this.
@@ -139,7 +139,7 @@ pub enum Note {
     AddFailed { view: ViewNumber, peer: Peer },
     /// Heartbeat to campaign: add this witness to the next view, if there is room.
     AddWitness { view: ViewNumber, peer: Peer },
-    /// The shell (SIGTERM) to coordinator: hand over. `None` means the highest other replica.
+    /// A stopping process (SIGTERM) to coordinator: hand over. `None` means the highest other replica.
     HandOver { to: Option<NodeId> },
     /// Coordinator to campaign, when nothing is in flight: make `to` the next primary. With `leaves`, the view
     /// omits this node, so that no vote of it is awaited. Writes are stopped from `since` on.
@@ -172,7 +172,7 @@ pub enum Note {
     /// Sync to replica: `SyncOk` came. The entries above the commit index are dropped, or all entries for a
     /// snapshot.
     SyncBegan { from: SyncFrom },
-    /// Sync to replica: the log ends here now, committed and durable. Told before `EndSync` goes out.
+    /// Sync to replica: the log ends here now, committed and durable. Sent before `EndSync` goes out.
     Synced { index: Index, hash: Hash, last_timestamp: Timestamp },
     /// Sync to coordinator: pause between batches, so that a joiner catches up. 0 ends the pacing.
     Pace { delay_ms: u64 },
@@ -287,7 +287,8 @@ pub struct Timing {
     pub election_answer_timeout_ms: u64,
     /// How long a candidate that heard `Alive` waits for `Victory`.
     pub election_victory_timeout_ms: u64,
-    /// The longest random wait before the next try, and how long `can_lead` stays false.
+    /// The longest random wait before the next try. `can_lead` stays false for this time plus
+    /// `heartbeat_interval_ms`.
     pub election_retry_ms: u64,
     /// The minimum time between takeover requests, and after a join.
     pub takeover_backoff_ms: u64,
@@ -320,14 +321,14 @@ impl Default for Timing {
     }
 }
 
-/// The numbers of the protocol that are not times.
+/// Limits on sizes, counts and retention.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// The most operations in one batch.
     pub batch_ops_max: usize,
     /// The most bytes of text in one batch, unless one operation alone is larger.
     pub batch_bytes_max: usize,
-    /// The most operations, and the most reads, that may wait at a primary; one more is told `overloaded`.
+    /// The most operations, and the most reads, that may wait at a primary; one more gets `overloaded`.
     pub queue_ops_max: usize,
     /// Voting attempts per batch.
     pub attempts_max: u32,

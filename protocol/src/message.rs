@@ -37,7 +37,7 @@ pub enum Refusal {
     Accepted(Ballot),
     /// The replica voted in this slot under a higher attempt of this view.
     StaleAttempt,
-    /// The replica's log ends at this index, before the entry.
+    /// The replica needs the entries after this index.
     Gap(Index),
     /// The replica did not get the entry's locks in time.
     LockTimeout,
@@ -97,10 +97,10 @@ pub enum PeerMessage {
     Confirm { view: ViewNumber, round: u64 },
     /// Section 6, voter to primary. `refusal` is `None` for yes, or else `StaleView` or `Accepted`.
     Confirmed { view: ViewNumber, round: u64, refusal: Option<Refusal> },
-    /// R-11, replica or witness to primary, each `heartbeat.interval`. `beat` counts the sender's heartbeats. `hash`
+    /// R-11, replica or witness to primary, each `heartbeat_interval_ms`. `beat` counts the sender's heartbeats. `hash`
     /// belongs to `commit_index`. A witness sends 0 for both indexes.
     ///
-    /// `is_answered` says whether an answer came within `heartbeat.timeout`. If not, the sender counts as silent.
+    /// `is_answered` says whether an answer came within `heartbeat_timeout_ms`. If not, the sender counts as silent.
     Heartbeat { view: ViewNumber, beat: u64, log_end: Index, commit_index: Index, hash: Hash, is_answered: bool },
     /// R-11, the answer, with the answering node's view. `serving` is the primary's commit index and hash. `None` means
     /// `not_primary`.
@@ -129,7 +129,8 @@ pub enum PeerMessage {
     Accepted { view: ViewNumber, ballot: Ballot, answer: BallotAnswer },
     /// Section 11: the receiver seems to know a later view; please tell it.
     AskView,
-    /// Section 11: the last decided view that the sender knows. A late one is older than the receiver's and changes nothing.
+    /// Section 11: the last decided view that the sender knows. A late one is older than the receiver's and changes
+    /// nothing.
     ViewIs { view: View },
     /// R-18, joiner to primary. Repeated until answered. `nonce` is drawn at random for each requested session.
     /// `commit_index` is 0 if the joiner has no usable data. The hash `sync::SCRATCH_HASH` requests a snapshot.

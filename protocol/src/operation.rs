@@ -28,14 +28,16 @@ use serde::{Deserialize, Serialize};
 pub const KEY_BYTES_MAX: usize = 255;
 
 lockstep_chat::checked_text! {
-    /// The name that a client gives one write, so that a repeated request has no second effect: 1 to 255 bytes of visible ASCII.
+    /// The name that a client gives one write, so that a repeated request has no second effect: 1 to 255 bytes of
+    /// visible ASCII.
     IdempotencyKey,
     valid: |text| is_visible_ascii(text, KEY_BYTES_MAX),
     error: ("Idempotency-Key", "an idempotency key is 1 to 255 visible ASCII characters without spaces"),
 }
 
 impl IdempotencyKey {
-    /// The key without its quotation marks, if it has them. The standard writes the header's value in quotes.
+    /// The key without its quotation marks, if it has them. The IETF draft for `Idempotency-Key` writes the value in
+    /// quotes.
     #[must_use]
     pub fn unquoted(&self) -> Option<Self> {
         let inner = self.0.strip_prefix('"')?.strip_suffix('"')?;
@@ -43,7 +45,7 @@ impl IdempotencyKey {
     }
 }
 
-/// An idempotency key belongs to its caller.
+/// An idempotency key with its user. Different users may choose the same key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct KeyOwner {
     pub user: UserName,
@@ -67,7 +69,7 @@ pub struct Operation {
 }
 
 impl Operation {
-    /// An operation of a caller without a proof.
+    /// An unauthenticated operation.
     pub fn new(owner: KeyOwner, action: impl Into<Action>) -> Self {
         Self { owner, action: action.into(), proof: Proof::Claimed }
     }

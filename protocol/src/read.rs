@@ -7,11 +7,11 @@
 //!
 //! - "No such message" needs a confirmation too. So do answers that the coordinator read from the store.
 //! - The primary asks only the quorum that answered fastest in the last full round. It asks all voters if one of that
-//!   quorum is late or refuses, and once every `heartbeat.interval`.
+//!   quorum is late or refuses, and once every `heartbeat_interval_ms`.
 //! - An answer counts only for the view and round of its request. `accepted` never turns into a yes in this view. So
 //!   the campaign is asked periodically to finish the half-decided view.
-//! - A read fails with `overloaded` after `lock.timeout` without its locks, and with `not_primary` after
-//!   `heartbeat.timeout` without a confirmation.
+//! - A read fails with `overloaded` after `lock_timeout_ms` without its locks, and with `not_primary` after
+//!   `heartbeat_timeout_ms` without a confirmation.
 //! - A new view or a step-down fails every read with `not_primary`, even if this node leads again. The caller retries.
 //!
 //! Not here: running a query (`store.rs`), and a voter's answer (`replica.rs`).

@@ -1,7 +1,7 @@
 //! This node's promises: the end of its log, its votes (R-4..R-9) and its ballots. A witness has no log.
 //!
-//! A vote and a ballot exclude each other, so both live here and reach the disk through one queue. Every yes is
-//! durable before it is sent.
+//! After it accepts a next view, a replica must not vote on entries. So votes and ballots both live here, and
+//! reach the disk through one queue. Every yes is durable before it is sent.
 //!
 //! This file tracks the view in force, and holds back messages of a later view. `slots.rs` judges entries, `voting.rs`
 //! votes on them, and `ballots.rs` votes on next views.

@@ -195,7 +195,8 @@ fn receiver(message: &P) -> MachineName {
 /// Routes a note. The machines get it in the listed order.
 pub fn note(note: Note) -> Vec<Delivery> {
     let machines: &[MachineName] = match note {
-        // The election comes before the heartbeat. Otherwise it would still count as primary, and drop a suspicion.
+        // The election comes before the heartbeat. Otherwise the election still treats this node as primary, and drops
+        // the heartbeat's suspicion.
         Note::ViewChanged { .. } => &[Coordinator, Reads, Election, Campaign, Bootstrap, Heartbeat, Sync],
         Note::NotServing { .. } => &[Reads, Election, Campaign, Heartbeat, Sync],
         // The machines that admit nodes come first, so they never admit a node that the coordinator knows as removed.

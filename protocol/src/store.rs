@@ -7,7 +7,7 @@
 //! - [`examine`] keeps an operation out of the log if its key was already used or aborted. So no replica checks
 //!   keys again (S3, S4).
 //! - An operation that has become invalid since R-2 has no effect on any replica. For example, earlier operations may
-//!   have taken a message's last places for stars.
+//!   have reached a message's limit on stars.
 //!
 //! `replica.rs` decides which entries are committed, `lock.rs` manages locks, and `lockstep_chat` defines the
 //! operations.

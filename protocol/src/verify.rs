@@ -19,7 +19,7 @@ pub enum FreezeAnswer {
     /// The snapshot is kept until it is scanned, replaced by another freeze, or one minute old. `index` is its last
     /// entry, which is lower than requested if entries did not arrive in time.
     Frozen { ticket: u64, index: Index },
-    /// The node had already applied more entries, up to `index`.
+    /// Too late: the node had already applied more entries, up to `index`.
     Passed { index: Index },
     /// The node has no complete store: it is a joiner or a witness.
     NoStore,

@@ -20,7 +20,7 @@ pub const UNQUOTED_SINCE: u16 = 9;
 /// The layout of a data directory in the first release.
 pub const LAYOUT_FIRST: u16 = 4;
 
-/// The layout of a data directory with this cluster version. Older programs refuse to start on it.
+/// The layout of a data directory with this cluster version. A program refuses a layout that it does not know.
 pub fn layout(version: u16) -> u16 {
     LAYOUT_FIRST + version.saturating_sub(FIRST)
 }

@@ -138,7 +138,8 @@ impl<B: MessageBody> MessageBody for KeepAlive<B> {
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Bytes, Self::Error>>> {
         let next = self.0.as_mut().poll_next(context);
         if next.is_ready() {
-            let _ = CONNECTION.try_with(|connection| connection.activity.set(connection.activity.get() + 1)); // Not in tests.
+            // Tests have no connection.
+            let _ = CONNECTION.try_with(|connection| connection.activity.set(connection.activity.get() + 1));
         }
         next
     }

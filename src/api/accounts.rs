@@ -1,4 +1,5 @@
-//! The calls about accounts: users, their tokens, and the audit trail. They work over HTTP only, because some of them show a secret.
+//! The calls about accounts: users, their tokens, and the audit trail. They work over HTTP only, because some of them
+//! show a secret.
 //!
 //! Not here: who may do what (`lockstep_chat::rights`), and sign-in (`session.rs`).
 
@@ -27,7 +28,7 @@ struct NewUser {
     handle: String,
     #[serde(default)]
     admin: bool,
-    /// The handle was in use before the cluster had accounts, so it need not have the form of a handle.
+    /// Accepts any valid user name, for a user who posted before the cluster had accounts.
     #[serde(default)]
     earlier: bool,
 }

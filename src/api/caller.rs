@@ -39,8 +39,8 @@ impl Caller<'_> {
         Caller { user: self.user.map(|user| Cow::Owned(user.into_owned())), ..self }
     }
 
-    /// Attaches the caller to a query. Without a proof the query stays unchanged, so that such callers can share the
-    /// answer.
+    /// Attaches the caller to a query. Without a proof the query stays unchanged, so that unauthenticated callers can
+    /// share one read (`pages.rs`).
     pub fn asks(&self, query: Query) -> Result<Query, ApiError> {
         if self.proof == Proof::Claimed { Ok(query) } else { self.asks_as_itself(query) }
     }

@@ -77,7 +77,7 @@ impl<'a> KnownMembers<'a> {
         self.0.into_iter().flat_map(Members::iter)
     }
 
-    /// Whether the node was removed, or its address is silent and all members from there now vote from other addresses.
+    /// Whether to hide the node: it was removed, or it is the unreachable old address of a member that moved.
     /// The old address of a member may stay in `cluster.seeds`.
     fn has_left(&self, node: &NodeAnswer, view: Option<&View>) -> bool {
         let (Some(members), Some(view)) = (self.0, view) else { return false };

@@ -33,7 +33,7 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::json;
 use std::io;
 
-/// How often a part is sent while its outcome is unknown.
+/// The most attempts to store a part while its outcome is unknown.
 const TRIES_MAX: u32 = 5;
 /// The types that browsers may show inline. Other files are only downloaded, so that no file runs with the page's
 /// origin.
@@ -101,7 +101,8 @@ impl UserRequest<'_> {
         Ok(())
     }
 
-    /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two files.
+    /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
+    /// files.
     async fn compare(&self, (id, offset): (Timestamp, u32), part: &[u8]) -> Result<(), ApiError> {
         match &self.api.service.read(self.caller.asks(Query::FilePart(id, offset))?).await?.found {
             Found::FilePart(stored) if stored.0 == part => Ok(()),
@@ -205,7 +206,7 @@ pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(FileKind, Op
         return Ok((FileKind::new(image)?, Some(pixels)));
     }
     let said = said.essence();
-    // Programs that know no type send the type of a form.
+    // curl sends the form type by default, so that type is ignored.
     let is_type = !said.starts_with("image/") && said != "application/x-www-form-urlencoded";
     let kind = FileKind::new(said).ok().filter(|_| is_type);
     Ok((kind.map_or_else(|| FileKind::new("application/octet-stream"), Ok)?, None))

@@ -64,7 +64,7 @@ pub struct MessageJson<'a> {
     user: PlainStr<'a>,
     text: PlainStr<'a>,
     posted_at: Instant,
-    /// Events of private conversations have none.
+    /// Omitted in events of private conversations.
     #[serde(skip_serializing_if = "Option::is_none")]
     starred_by: Option<&'a [UserName]>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -84,7 +84,7 @@ pub struct MessageJson<'a> {
     last_reply_at: Option<Instant>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     files: Vec<FileJson<'a>>,
-    /// Extras for programs, as they were sent.
+    /// The JSON object that a program attached to the message, unchanged.
     #[serde(skip_serializing_if = "Option::is_none")]
     extras: Option<&'a RawValue>,
 }

@@ -34,7 +34,8 @@ const ANOTHER_SITE: &str = "a page of another website sent this, and may only se
 #[derive(Clone, Debug, Default)]
 pub struct Origins(Arc<[String]>);
 
-/// An origin as browsers write it: in lower case, without the usual port. None when the text is no origin, or has a path.
+/// An origin as browsers write it: in lower case, without the usual port. None when the text is no origin, or has a
+/// path.
 pub fn origin(text: &str) -> Option<String> {
     let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"))?;
     let is_bare = url.path() == "/" && url.query().is_none() && url.fragment().is_none();

@@ -6,7 +6,7 @@ use serde::{Serialize, Serializer};
 use serde_json::ser::{Formatter, Serializer as JsonSerializer};
 use std::io;
 
-/// A text for [`write()`]. Any other JSON serializer would write numbers in its place.
+/// A text for [`write()`]. Any other JSON serializer would write the text as an array of bytes.
 #[derive(Clone, Copy, Debug)]
 pub struct PlainStr<'a>(pub &'a str);
 

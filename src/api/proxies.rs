@@ -1,4 +1,5 @@
-//! Proxies that sign users in themselves, such as those of a company's single sign-on. They name the user in the header `Lockstep-User`.
+//! Proxies that sign users in themselves, such as those of a company's single sign-on. They name the user in the header
+//! `Lockstep-User`.
 //!
 //! Not here: what the user may do (`lockstep_chat::rights`).
 

@@ -168,7 +168,8 @@ async fn check(
     Ok(stored)
 }
 
-/// Begins the session of a user whose password was checked. A new password ends all sessions, also one that begins at this moment.
+/// Begins the session of a user whose password was checked. The password is read again after the token is created, so a
+/// concurrent password change also ends this session.
 async fn begin(api: &ClientApi, user: UserName, checked: Option<Password>) -> Result<HttpResponse, ApiError> {
     let token = caller::draw_token()?;
     let create =

@@ -2,7 +2,8 @@
 //!
 //! One handler serves all requests: it finds the route, has the call carried out, and turns the result into a response.
 //!
-//! Not here: the port (`listener.rs`), the calls (`calls.rs`, `accounts.rs`), events (`events`, `socket.rs`), the web page (`web.rs`).
+//! Not here: the port (`listener.rs`), the calls (`calls.rs`, `accounts.rs`), events (`events`, `socket.rs`), the web
+//! page (`web.rs`).
 
 use crate::acceptor::Serving;
 use crate::api::caller::{self, Caller};
@@ -234,8 +235,8 @@ fn no_route(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiE
     Err(ApiError::MethodNotAllowed { allow })
 }
 
-/// The caller of a request. A read without a token ignores the name, even an invalid one, unless the call depends on
-/// it.
+/// The caller of a request. A read without a token is anonymous, except for `/v1/stars` and requests from a trusted
+/// proxy.
 async fn caller<'a>(api: &ClientApi, request: &'a HttpRequest, found: &Match<'_>) -> Result<Caller<'a>, ApiError> {
     let (headers, is_read) = (request.headers(), found.route.method == Method::GET);
     let is_named = found.route.call == Call::OwnStars || api.proxies.trusts(request.peer_addr());

@@ -1,7 +1,7 @@
 //! The web page: the files of `web/`, compiled into every gateway.
 //!
-//! All screens have the same HTML, with or without a session, so that a reload, a bookmark or a second tab works on each of them. The other files
-//! have the page's version in their path, so that browsers may keep them.
+//! All screens have the same HTML, with or without a session, so that a reload, a bookmark or a second tab works on
+//! each of them. The other files have the page's version in their path, so that browsers may keep them.
 //!
 //! Not here: what the page shows. It is a client of the API like any other.
 

@@ -23,7 +23,7 @@ pub const LISTS: [(&str, Kind); 4] = [
 /// A conversation of the archive.
 #[derive(Clone, Debug)]
 pub struct Source {
-    /// The kind that it gets here.
+    /// The kind of the conversation in Lockstep.
     pub kind: Kind,
     /// Its id at Slack.
     pub id: String,

@@ -1,7 +1,7 @@
 //! The files of an archive: in a zip, or in a folder where somebody has unpacked it.
 //!
-//! People pack archives again: with a folder around everything, with files of their system, with backslashes, with names in another encoding. All of
-//! that is the same archive. Nothing is unpacked to the disk.
+//! People pack archives again: with a folder around everything, with files of their system, with backslashes, with
+//! names in another encoding. All of that is the same archive. Nothing is unpacked to the disk.
 
 use crate::api::plain_bytes::characters;
 use std::collections::BTreeMap;
@@ -184,7 +184,7 @@ fn list(folder: &Path, inner: &str, found: &mut Vec<(String, Where)>) -> std::io
         if entry.file_type()?.is_dir() {
             list(&entry.path(), &format!("{path}/"), found)?;
         } else if entry.file_type()?.is_file() {
-            // A symbolic link could bring any file of this machine into the cluster.
+            // Only regular files are listed: a symbolic link could point outside the archive.
             found.push((path, Where::Path(entry.path())));
         }
     }

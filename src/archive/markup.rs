@@ -58,7 +58,7 @@ impl Ids {
     }
 }
 
-/// Escapes each `&`, `<` and `>` that is not part of Slack's markup. People here type these signs as they are.
+/// Escapes each `&`, `<` and `>` that is not part of Slack's markup. Lockstep stores these characters unescaped.
 pub fn escaped(text: &str) -> String {
     let (mut escaped, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(at) = rest.find(['&', '<', '>']) {

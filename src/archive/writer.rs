@@ -120,7 +120,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 (.., true) => "mpims.json",
                 _ => "groups.json",
             };
-            // Titles may be in any script, and some readers cannot read such a folder.
+            // The folder uses the ASCII name, because some importers fail on a Unicode title.
             json["name"] = json!(channel.name);
             json[OURS] = json!({ "created_at": channel.created_at.to_string(), "title": details.title });
             json.as_object_mut().map(|fields| fields.remove("user")); // It depends on the caller.
@@ -213,7 +213,8 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             // An interrupted import can leave a part of a file.
             if content.len() == info.bytes as usize {
                 let name = info.name.as_str().replace(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.', "-");
-                // Importers take the name from the message. The prefix keeps a `channels.json` from looking like a list.
+                // Importers take the name from the message. The prefix keeps a `channels.json` from looking like a
+                // list.
                 let path = format!("{UPLOADS}/{}/file-{name}", super::text(&shown[position], "id"));
                 self.zip.start_file(path, SimpleFileOptions::default())?;
                 self.zip.write_all(&content)?;

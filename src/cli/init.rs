@@ -1,4 +1,5 @@
-//! `lockstep init`: writes all that a new cluster needs: settings, a secret, certificates of its own authority, and systemd units.
+//! `lockstep init`: writes all that a new cluster needs: settings, a secret, certificates of its own authority, and
+//! systemd units.
 //!
 //! Each process has a folder with all of its files. The folder has the same path on the machine where the process runs.
 

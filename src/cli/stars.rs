@@ -1,4 +1,5 @@
-//! `lockstep stars`: shows the starred messages of a channel, or those that the caller starred in all channels, the latest last.
+//! `lockstep stars`: shows the starred messages of a channel, or those that the caller starred in all channels, the
+//! latest last.
 
 use super::api::Target;
 use super::history::Page;

@@ -1,8 +1,10 @@
 //! Counts and times the requests at the client port, by call and by class of the answer's status.
 //!
-//! The time runs from when the request's header is read until the answer's header is ready. A request costs two atomic additions.
+//! The time runs from when the request's header is read until the answer's header is ready. A request costs two atomic
+//! additions.
 //!
-//! Not here: the names of the calls (`api/routes.rs`), and calls inside the gateway (`lockstep_actors::gateway::figures`).
+//! Not here: the names of the calls (`api/routes.rs`), and calls inside the gateway
+//! (`lockstep_actors::gateway::figures`).
 
 use crate::api::routes::ROUTES;
 use actix_web::http::StatusCode;

@@ -51,14 +51,14 @@ macro_rules! families {
 families! {
     BUILD = gauge("lockstep_build_info", "1; the labels say which version runs, and which peer protocol it speaks");
     RESIDENT = gauge("process_resident_memory_bytes", "Resident memory of the process");
-    CPU = counter("process_cpu_seconds_total", "Processor time of the process, its own and the kernel's for it");
+    CPU = counter("process_cpu_seconds_total", "User and system CPU time of the process");
     FILES = gauge("process_open_fds", "Open files and sockets of the process");
     STARTED = gauge("process_start_time_seconds", "When the process began, in seconds since 1970");
     CERTIFICATE_END = gauge("lockstep_certificate_end_seconds", "When the certificate of a port ends, or its authority's if that is earlier, in seconds since 1970");
     CONNECTIONS = gauge("lockstep_connections", "Open connections, by the port to which they lead");
 
     SERVING = gauge("lockstep_serving", "1 when this data node serves as primary, else 0");
-    ROLE = gauge("lockstep_role", "1 for what the node is in its cluster now, 0 for all else");
+    ROLE = gauge("lockstep_role", "1 for the node's current role, 0 for the other roles");
     VIEW = gauge("lockstep_view_number", "The last decided view that the node knows; 0 when none");
     VIEW_PRIMARY = gauge("lockstep_view_primary_node", "The id of that view's primary; 0 when the node knows no view");
     VIEW_REPLICAS = gauge("lockstep_view_replicas", "Data nodes that are replicas in that view");
@@ -67,33 +67,33 @@ families! {
     LOG_END = gauge("lockstep_log_end_index", "The last entry in the node's log");
     COMMITTED = gauge("lockstep_commit_index", "The last entry that the node knows to be committed");
     APPLIED = gauge("lockstep_applied_index", "The last entry that the node's store shows");
-    LAG = gauge("lockstep_replica_lag_entries", "Told by the primary: committed entries that a replica lacked at its last heartbeat");
-    SILENCE = gauge("lockstep_replica_silence_seconds", "Told by the primary: time since it last heard a replica");
+    LAG = gauge("lockstep_replica_lag_entries", "Reported by the primary: committed entries that a replica lacked at its last heartbeat");
+    SILENCE = gauge("lockstep_replica_silence_seconds", "Reported by the primary: time since it last heard a replica");
     SYNC_PHASE = gauge("lockstep_sync_phase", "1 for the phase of the transfer to a joining node, as source or joiner; all 0 when there is none");
     SYNC_BYTES = gauge("lockstep_sync_bytes", "Bytes of the snapshot that this transfer has moved");
-    SYNC_EXPECTED = gauge("lockstep_sync_expected_bytes", "Roughly how many there are; 0 when not known");
+    SYNC_EXPECTED = gauge("lockstep_sync_expected_bytes", "Estimated size of the snapshot; 0 if unknown");
     SYNC_INDEX = gauge("lockstep_sync_index", "The last entry that this transfer has moved");
     WRITES_WAITING = gauge("lockstep_writes_waiting", "Writes that wait or are in flight at the primary");
     READS_WAITING = gauge("lockstep_reads_waiting", "Reads that wait at the primary");
     LOCKS_HELD = gauge("lockstep_locks_held", "Locks that are held at this node");
     LOCKS_WAITING = gauge("lockstep_locks_waiting", "Requests for locks that wait at this node");
-    BATCHES = counter("lockstep_batches_total", "Batches of clients' writes whose clients were told, by how they ended");
+    BATCHES = counter("lockstep_batches_total", "Finished batches of writes, by outcome");
     BATCH_OPERATIONS = histogram("lockstep_batch_operations", "Writes in each committed batch");
     BATCH_BYTES = histogram("lockstep_batch_bytes", "Text in each committed batch");
     ENTRY_SECONDS = histogram("lockstep_entry_seconds", "From an entry's first sending until all replicas acknowledged its commit, to the millisecond");
     ATTEMPTS = counter("lockstep_voting_attempts_total", "Times that an entry was sent for votes under a new attempt");
-    VOTES = counter("lockstep_votes_total", "Votes that counted at the primary: yes, or why not");
+    VOTES = counter("lockstep_votes_total", "Votes counted by the primary, by result");
     FLUSHES = histogram("lockstep_flush_seconds", "How long each flush of the disk took, by the number of requests that it was for");
     GROUPS = histogram("lockstep_storage_group_requests", "Requests that the storage served together");
     DISK_SIZE = gauge("lockstep_disk_size_bytes", "The size of the disk on which the data directory lies");
     DISK_FREE = gauge("lockstep_disk_free_bytes", "What may still be written to that disk");
-    LETTERS = counter("lockstep_letters_total", "Letters to other nodes, by lane, and whether their receiver took them");
+    LETTERS = counter("lockstep_letters_total", "Peer messages, by lane and outcome");
 
     STREAMS = gauge("lockstep_event_streams", "Clients that follow events at this gateway");
     READY = gauge("lockstep_ready", "1 when this gateway knows a primary that serves, else 0");
     REQUESTS = histogram("lockstep_request_seconds", "Clients' requests, by call and class of the answer's status, and how long each took");
     UNDER_WAY = gauge("lockstep_calls_under_way", "Clients' reads and writes that wait for the cluster");
-    ON_HOLD = gauge("lockstep_calls_on_hold", "Those of them that wait because no primary is known");
+    ON_HOLD = gauge("lockstep_calls_on_hold", "Reads and writes that wait because no primary is known");
     HELD = counter("lockstep_calls_held_total", "Reads and writes that had to wait for a primary");
     RETRIES = counter("lockstep_call_retries_total", "Tries of reads and writes after the first of each");
     ANSWERS = counter("lockstep_answers_total", "Reads and writes, by what the cluster answered");

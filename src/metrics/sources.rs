@@ -34,7 +34,7 @@ pub struct LaneFigures {
 }
 
 impl LaneFigures {
-    /// `is_sent` says whether the receiver accepted the messages.
+    /// `is_sent` says whether the request succeeded, or the frame was written to the stream.
     pub fn add(&self, lane: Lane, is_sent: bool, count: u64) {
         let counters = if is_sent { &self.sent } else { &self.failed };
         counters[lane as usize].add(count);

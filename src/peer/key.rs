@@ -53,7 +53,8 @@ impl PeerKey {
         self.tls.as_ref().map(|tls| tls.server.clone())
     }
 
-    /// Speaks TLS over a new connection, if the cluster has it. `again` connects once more, to a peer that speaks no TLS yet.
+    /// Speaks TLS over a new connection, if the cluster has it. `again` connects once more, to a peer that speaks no
+    /// TLS yet.
     pub(super) async fn secured(
         &self,
         host: &str,

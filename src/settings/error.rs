@@ -1,4 +1,5 @@
-//! Why a process does not start with its settings. Each error names the file or the variable, the key, and the next step.
+//! Why a process does not start with its settings. Each error names the file or the variable, the key, and the next
+//! step.
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SettingsError {

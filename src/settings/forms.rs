@@ -132,7 +132,8 @@ fn flag(text: &str) -> Option<bool> {
     }
 }
 
-/// `15000`, `15_000` or `15000.0`. Three zeros after the point are refused: `10.000` means ten thousand in many countries.
+/// `15000`, `15_000` or `15000.0`. Three zeros after the point are refused: `10.000` means ten thousand in many
+/// countries.
 fn whole(text: &str) -> Option<i64> {
     let text = plain(text).replace('_', "");
     let (number, zeros) = text.split_once('.').unwrap_or((&text, "0"));

@@ -121,7 +121,7 @@ impl Layers {
         self.values.get(key).is_some_and(|placed| placed.origin.is_none())
     }
 
-    /// The error for an invalid or missing value of `key`. `blamed` is the key that the user must change.
+    /// The error for an invalid or missing value of `key`. It names the file or variable that set `blamed`.
     pub(super) fn refused(&self, key: &str, blamed: &str, allowed: &str) -> SettingsError {
         let origin = self.values.get(blamed).and_then(|placed| placed.origin.clone());
         let (key, allowed) = (key.to_owned(), allowed.to_owned());

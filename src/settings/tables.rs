@@ -1,6 +1,7 @@
 //! The settings as values: one struct for each table of `config/default.toml`, one field for each key.
 //!
-//! Not here: the range of a number (`bounds.rs`), the form of a text (`forms.rs`), and the default (`config/default.toml`).
+//! Not here: the range of a number (`bounds.rs`), the form of a text (`forms.rs`), and the default
+//! (`config/default.toml`).
 
 use serde::Deserialize;
 use std::net::SocketAddr;
@@ -10,7 +11,7 @@ use std::path::PathBuf;
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NodeSettings {
-    /// The node's id and rank. 0 means not set, and a data node refuses to start with it.
+    /// The node's id. Elections prefer higher ids. 0 means not set, and a data node refuses to start with it.
     pub id: u32,
     pub data_dir: PathBuf,
     /// The peer port.
@@ -148,7 +149,7 @@ pub struct LogSettings {
 pub struct ChannelSettings {
     /// Whether a post at this gateway creates an unknown channel.
     pub create_on_post: bool,
-    /// Whether this gateway allows edits and deletions in an open cluster, where anybody can claim any name.
+    /// Whether this gateway allows edits and deletions in an open cluster, which requires no authentication.
     pub edit: bool,
 }
 

@@ -43,7 +43,8 @@ mod tests {
         parameters
     }
 
-    /// An authority's certificates that end in these years, all with one key, and a chain of one certificate that it signed.
+    /// An authority's certificates that end in these years, all with one key, and a chain of one certificate that it
+    /// signed.
     fn signed(years: &[i32], own_year: i32) -> (Vec<CertificateDer<'static>>, Vec<CertificateDer<'static>>) {
         let key = KeyPair::generate().expect("a key");
         let authority = |year: &i32| {

@@ -40,7 +40,7 @@ fn updated(store: &Changes<'_>, place: &BlockRef, id: Timestamp) -> Result<Outco
     notes::of_outcome(store, Outcome::Message(message))
 }
 
-/// Only the author may edit a message.
+/// Only the author may edit a message. An edit does not change whom the message mentions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct EditMessage {
     pub id: Timestamp,

@@ -112,7 +112,6 @@ pub enum ImportedDetail {
     /// The time of the last edit.
     EditedAt(Timestamp),
     DeletedAt(Timestamp),
-    /// Extras for programs.
     Extras(Extras),
     /// A reaction, and the users who gave it.
     Reaction(Emoji, Vec<UserName>),
@@ -121,7 +120,7 @@ pub enum ImportedDetail {
 }
 
 /// Adds messages of another program to a channel, oldest first. Skips the messages that were imported before.
-/// Nobody is notified.
+/// Emits one `MessagesImported` event, and stores no mentions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Import {
     /// The channel, as [`super::BeginImport`] has made it.

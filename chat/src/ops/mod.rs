@@ -45,6 +45,7 @@ pub trait Operation {
     /// Whether the answer is a stored message. Its size is unknown, so it adds `MESSAGE_WEIGHT` to the batch.
     const RETURNS_STORED_MESSAGE: bool = false;
 
+    /// The size of the texts or file contents that the operation carries.
     fn text_bytes(&self) -> usize {
         0
     }
@@ -55,7 +56,7 @@ pub trait Operation {
     }
 
     /// Bytes that identify the client's request. Requests with the same idempotency key are compared by them, so they
-    /// omit data that a gateway added.
+    /// omit data that a gateway added. The first byte is a tag for the kind of operation: unique, and never changed.
     fn request(&self) -> Vec<u8>;
 
     /// The permission that the caller needs.
@@ -73,7 +74,7 @@ pub trait Operation {
 
 macro_rules! operations {
     ($($operation:ident since $version:literal,)*) => {
-        /// A write of any kind.
+        /// A write of any kind: one variant for each type that implements [`Operation`].
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub enum Action {
             $(#[doc = concat!("See [`", stringify!($operation), "`].")] $operation($operation),)*

@@ -21,8 +21,8 @@ pub struct RichPost {
 /// An additional part of a message. Stored in the log: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum PostPart {
-    /// The real time of posting, added by the primary. Ids only grow, so they stay ahead for a while after a clock was
-    /// fast.
+    /// The real time of posting, added by the primary. Ids never decrease, so they are later than the real time after a
+    /// clock was set back.
     PostedAt(Timestamp),
     /// A reply to message `to`, which may be a reply itself. With `is_shown`, the channel shows it, too.
     Reply {

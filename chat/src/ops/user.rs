@@ -9,7 +9,8 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
-/// Adds an account, with a link for its first password. Messages and stars that are stored under this name belong to it.
+/// Adds an account, with a link for its first password. Messages and stars that are stored under this name belong to
+/// it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AddUser {
     pub user: UserName,

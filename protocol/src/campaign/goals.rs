@@ -41,7 +41,7 @@ impl Since {
 }
 
 impl Goals {
-    /// this node as primary.
+    /// Sets the goal of electing this node.
     pub fn stand(&mut self, now: Now, view: &View, me: &Peer, suspicion: Option<Suspicion>) {
         assert!(!self.as_primary, "an election never replaces the goals of a primary");
         let since = suspicion.map_or(Since::at(now), |suspicion| {
@@ -54,7 +54,7 @@ impl Goals {
         let made = |reason: &&Reason| matches!(reason, Reason::Recovered { made, .. } | Reason::Restored { made, .. } if *made == view.number);
         let recovered = view.cause.reasons.iter().find(made).cloned();
         let reason = recovered.unwrap_or(Reason::PrimaryLost { primary: view.primary });
-        // A view's primary stands only after it restarted or stepped down.
+        // A view's primary is a candidate only after it restarted or stepped down.
         let sign = if view.is_primary(me) { Some(Sign::Restarted) } else { suspicion.map(|suspicion| suspicion.sign) };
         *self = Self { reasons: vec![reason], sign, since: Some(since), ..Self::default() };
     }

@@ -49,7 +49,8 @@ impl Coordinator {
         self.next(now, out);
     }
 
-    /// Queues the entries to commit again, in order. A flight of this node keeps its slot, or is settled already.
+    /// Queues the entries to commit again, in order. This node's uncommitted batches keep their clients. The clients of
+    /// its committed batches wait for the view entry.
     ///
     /// The locks of all inherited entries are requested at once. Clients get locks only when this primary serves, or
     /// they could deadlock with these entries.

@@ -17,7 +17,7 @@ const RESENDS_MIN: u64 = 4;
 const LATE_PART: u64 = 20;
 
 impl Coordinator {
-    /// Sends an entry for votes under the next attempt; the third failed attempt is followed by an abort.
+    /// Sends an entry for votes under the next attempt. Aborts a batch after `attempts_max` attempts.
     pub(super) fn send_for_votes(&mut self, now: Now, mut flight: Flight, out: &mut Effects) {
         assert!(self.is_leading(), "only the primary of the view in force asks for votes (R-4)");
         assert!(self.flight.is_none(), "one entry is out for votes at a time (R-1)");
@@ -66,8 +66,8 @@ impl Coordinator {
         let Some(refusal) = refusal else { return self.on_yes(now, from, out) };
         self.tally.vote(Some(&refusal));
         match refusal {
-            // The later view arrives in a separate message. A stale attempt answers a late copy, or else the vote times
-            // out.
+            // The later view arrives in a separate message. `StaleAttempt` is ignored: if no yes follows, the vote
+            // times out.
             Refusal::StaleView | Refusal::StaleAttempt => {}
             // finish the half-decided view, unless that was requested recently. No voter is left out.
             Refusal::Accepted(_) if self.campaign_until.is_some() => {}

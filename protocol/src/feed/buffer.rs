@@ -1,6 +1,6 @@
 //! The latest events, which a gateway keeps for all its clients.
 //!
-//! - Each event gets a sequence number that is never reused: its *place*. So a client notices any gap, whether it fell
+//! - Each event gets a sequence number that is never reused. So a client notices any gap, whether it fell
 //!   behind or the buffer restarted.
 //! - The buffer appends only events that follow its end.
 
@@ -26,7 +26,7 @@ impl Default for BufferLimits {
 pub enum Heard {
     /// The buffer has advanced.
     More,
-    /// Nothing has happened since.
+    /// The buffer has not advanced. Ask the same node again.
     Nothing,
     /// The node is behind, or follows another history: another node may know more.
     Elsewhere,

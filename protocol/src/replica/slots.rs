@@ -99,6 +99,7 @@ impl Slots {
             return Judgement::Refuse(Refusal::Gap(end));
         }
         if self.hash_at(entry.index.before()) != Some(entry.prev_hash) {
+            // The previous entry differs, so ask for it too.
             return Judgement::Refuse(Refusal::Gap(entry.index.before().before()));
         }
         let Some(slot) = self.tail.iter().find(|slot| slot.entry.index == entry.index) else { return Judgement::Put };

@@ -151,8 +151,9 @@ impl Replica {
     }
 
     pub(super) fn on_granted(&mut self, owner: LockOwner, out: &mut Effects) {
+        // Other grants are for a logged entry, or for a cancelled wait.
         let waited = self.waiting.take_if(|waiting| LockOwner::Slot(waiting.lock) == owner);
-        let Some(LockWait { prepare, lock, .. }) = waited else { return }; // Already in the log.
+        let Some(LockWait { prepare, lock, .. }) = waited else { return };
         assert_eq!(prepare.view, self.number(), "a wait for locks ends with its view (section 6)");
         if let Some(refusal) = self.refusal(&prepare) {
             out.tell(Note::Release { owner });
@@ -246,7 +247,7 @@ impl Replica {
         if leads {
             self.apply_committed(out);
         }
-        // Strict locking: no reader can reach the store before the request to apply these entries.
+        // Only the primary serves reads under locks, and it has asked the store to apply these entries.
         out.release(committed.iter().filter_map(|slot| slot.lock).map(LockOwner::Slot));
         if leads {
             out.tell(Note::Applying { index: last });

@@ -4,8 +4,8 @@
 //! only in two cases:
 //!
 //! - The latest adopted view does not list the node, and no other unlisted node was wiped in this view. A next view
-//!   that nobody knows yet may list the node, beside voters of this view. One lost newcomer never costs these voters
-//!   the quorum. Two could, because one view change may add several voters and drop one.
+//!   that nobody knows yet may list the node, beside voters of this view. That view keeps its quorum if one new voter
+//!   loses its disk. Two lost disks could be too many, because one view change may add several voters and drop one.
 //! - That view lists the node, not as primary, and is stable. Every voter runs and has adopted the view, and none has
 //!   asked for promises in it. The remaining voters are a quorum that includes the primary.
 //!

@@ -1,8 +1,8 @@
 //! The oracle's model of access at each log index: accounts, and the members of private channels. It shares no code
 //! with the store.
 //!
-//! In runs with `has_people`, the cluster is closed at some point. Members are added and removed while they read, write
-//! and retry.
+//! In runs with `has_people`, the cluster begins to require authentication at some point. Members are added and removed
+//! while they read, write and retry.
 
 use crate::ids::Index;
 use crate::operation::{
@@ -219,7 +219,7 @@ pub fn draw(rng: &mut Rng, users: &[UserName], people: &People) -> Option<(UserN
             (users[0].clone(), Proof::Gateway, OpenConversation { channel, opening: opening.into() }.into())
         }
         6 | 7 => (caller, Proof::Gateway, AddMember { channel, member: other }.into()),
-        // The creator, who stays, is seldom refused.
+        // The creator is the caller, so that most membership changes succeed.
         number @ 20..=27 => {
             let ([channel, _], member) = (private_channels(), users[rng.usize(1..users.len())].clone());
             let action: Action = match number {

@@ -213,6 +213,7 @@ message_kinds!(Prepare, Commit, Promise, Accept, Victory, SyncOk, Entries, EndSy
 pub enum Outage {
     /// No fault, but the core does not rely on the node.
     Well,
+    /// The process ends, and does not start again.
     Dead,
     /// All messages between the node and the core are lost.
     Cut,
@@ -221,25 +222,17 @@ pub enum Outage {
     /// Messages to the core are lost.
     Mute,
     /// Some links work. `hears` and `heard_by` are bit masks of core nodes.
-    Partial {
-        hears: u8,
-        heard_by: u8,
-    },
+    Partial { hears: u8, heard_by: u8 },
     /// The node's steps, messages and disk take 100 times as long.
     Hundredfold,
     /// The node repeatedly runs for `up_us`, and is down for `away_us`.
-    Flaps {
-        up_us: u64,
-        away_us: u64,
-    },
+    Flaps { up_us: u64, away_us: u64 },
+    /// Every write fails, even during a start.
     DiskFull,
     /// Half of the messages from and to the node are lost. Some others cause a connection reset.
     Lossy,
     /// The links to the core repeatedly work for `up_us`, and are cut for `away_us`.
-    Blinks {
-        up_us: u64,
-        away_us: u64,
-    },
+    Blinks { up_us: u64, away_us: u64 },
 }
 
 /// The permanent faults of a liveness run.

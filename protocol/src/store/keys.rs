@@ -13,7 +13,8 @@
 //! | `v` view | the record of the view change: [`crate::change::Change`] |
 //! | `x` timestamp, entry | the expiry index: the idempotency keys that the entry added, by the keys' clock |
 //!
-//! An idempotency key is stored as a cryptographic hash of at least 12 bytes, because engines keep short keys inline.
+//! An idempotency key is stored in 19 bytes, so that the engine keeps it inline. At least 12 of them are a
+//! cryptographic hash.
 //!
 //! Gateways generate UUIDs of version 7 (RFC 9562). Such keys are sorted by their time, so they arrive almost in key
 //! order. Their writes and lookups stay local, and the engine need not merge them as it does random keys.

@@ -5,13 +5,13 @@
 //!   knows. Any other `SyncOk` may be late, and a next view may already rely on this node's data.
 //! - After that, it writes only committed entries and a verified snapshot. It tells `Synced` before it sends `EndSync`,
 //!   because a view may list it at any time from then on.
-//! - A partly installed store is unusable, and needs a new snapshot (`needs_snapshot`). If a view lists the node in this
-//!   state, the node stops.
+//! - A partly installed store is unusable, and needs a new snapshot (`needs_snapshot`). If a view lists the node in
+//!   this state, the node stops.
 //!
 //! Liveness:
 //! - Each request is repeated until it is answered. During a long write, a repeated `BeginSync` is the keep-alive.
-//! - If the source is silent, the joiner asks other nodes for the view. It starts over after `sync.timeout`.
-//! - A node that is set offline soon after it joined waits longer each time.
+//! - If the source is silent, the joiner asks other nodes for the view. It starts over after `sync_timeout_ms`.
+//! - A node that is set offline soon after it joined waits longer each time.
 
 use super::{SCRATCH_HASH, bytes_of, chunk_checksum};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
@@ -31,7 +31,7 @@ const FLAP_MS: u64 = 60_000;
 const BACKOFF_MAX_MS: u64 = 30_000;
 /// Chunks that may be on their way to the disk while the next one is asked for.
 const CHUNKS_IN_FLIGHT_MAX: usize = 2;
-/// Keep-alives per `sync.timeout` while the joiner writes.
+/// Keep-alives per `sync_timeout_ms` while the joiner writes.
 const KEEPALIVES_PER_TIMEOUT: u64 = 4;
 /// The joiner asks other nodes for the view after the source was silent for this multiple of `seek_interval_ms`.
 const SILENT_SEEKS: u64 = 2;
@@ -240,7 +240,7 @@ impl Joiner {
         self.owns_position = false;
     }
 
-    /// the back-off doubles each time that the node is set offline soon after it joined.
+    /// the back-off doubles each time that the node is set offline soon after it joined.
     fn backoff_ms(&mut self, now: Now) -> u64 {
         let Some(joined_at) = self.joined_at.take() else { return 0 };
         if now.elapsed.since(joined_at) >= FLAP_MS {
@@ -529,7 +529,7 @@ impl Joiner {
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {
-                (true, true) => self.send_request(now, out), // Perhaps under a new lock. `Synced` was told.
+                (true, true) => self.send_request(now, out), // Perhaps under a new lock. `Synced` was sent.
                 (true, false) => self.end(now, out),
                 (false, _) => {}
             }

@@ -11,7 +11,7 @@
 //! Keeping the pause in writes short:
 //! - The source requests the lock only if less than one round is left, and the joiner made the last round durable
 //!   promptly.
-//! - It waits at most `lock.timeout` for the lock, and releases it if `EndSync` is late. In both cases it retries
+//! - It waits at most `lock_timeout_ms` for the lock, and releases it if `EndSync` is late. In both cases it retries
 //!   later.
 //! - If rounds bring the joiner no nearer, the primary paces its batches.
 //!
@@ -148,7 +148,7 @@ struct Adding {
     view: ViewNumber,
     peer: Peer,
     owner: LockOwner,
-    /// When the campaign is asked to bring the view to an end, so that writes do not wait for ever.
+    /// When to request the next view again, so that writes do not wait for ever.
     nudge_at: Millis,
 }
 
@@ -375,7 +375,8 @@ impl Source {
         }
     }
 
-    /// A crashed joiner need not be waited for with the store locked. The session stays: it may only have lost a connection.
+    /// A crashed joiner need not be waited for with the store locked. The session stays: it may only have lost a
+    /// connection.
     pub fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         if self.session.as_ref().is_some_and(|session| session.peer.address == *address) {
             self.unlock(now, out);

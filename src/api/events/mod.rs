@@ -34,7 +34,8 @@ use tokio::time::{sleep, timeout_at};
 const FEED_WAIT: Duration = Duration::from_secs(1);
 /// The pause before the next data node is asked.
 const RETRY: Duration = Duration::from_millis(50);
-/// How often all clients are woken while events come. An idle client must move on before the buffer drops its position.
+/// How often all clients are woken while events come. A client without events must advance its position before the
+/// buffer drops that position.
 const WAKE_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause between two deliveries of events.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
@@ -61,7 +62,7 @@ struct State {
     /// The newest buffered event of each channel. It lets a client skip the events of busy channels that it does not
     /// follow.
     newest: HashMap<ChannelName, Position>,
-    /// Whether the cluster has events. None while no data node has said so.
+    /// Whether the cluster version supports events. None while no data node has said so.
     has_events: Option<bool>,
     /// The clients that follow some channels only, by these channels. Events elsewhere do not wake them.
     groups: HashMap<BTreeSet<ChannelName>, watch::Sender<Wakeup>>,

@@ -123,7 +123,7 @@ fn beside_text(parameters: &Parameters) -> Map<String, Value> {
 /// The fields of the extras from which the text is made.
 const CONTENT: [&str; 3] = ["text", "blocks", "attachments"];
 
-/// The extras of a message. An edit through our own API changes only the text, which outdates the content in the extras.
+/// The extras of a message. Drops their text, blocks and attachments if an edit through `/v1` made them stale.
 pub fn current(extras: &Extras, text: &str, is_edited: bool) -> Map<String, Value> {
     let mut extras: Map<String, Value> = serde_json::from_str(extras.as_str()).unwrap_or_default();
     let part = |name: &str| extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);

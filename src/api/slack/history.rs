@@ -67,7 +67,8 @@ impl SlackRequest<'_> {
         Timestamp::parse(cursor).map(Some).map_err(wrong)
     }
 
-    /// Reads on until the page is full. Deleted messages are left out, so one read may not be enough. Returns the cursor of the next page, too.
+    /// Reads on until the page is full. Deleted messages are left out, so one read may not be enough. Returns the
+    /// cursor of the next page, too.
     async fn messages(
         &self,
         mut page: Page,

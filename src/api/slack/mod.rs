@@ -3,7 +3,7 @@
 //!
 //! Each method uses the operations and queries of our own API, so no rule is written twice. Only the format differs:
 //!
-//! - `parameters` come in any of four ways.
+//! - `parameters` come in the query, as a form, as JSON or as multipart/form-data.
 //! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`).
 //! - Channels and users have ids (`lockstep_chat::slack`).
 //!

@@ -1,4 +1,5 @@
-//! The parameters of a call. Each of Slack's clients sends them in another way: in the query, as a form, as JSON, or as multipart/form-data.
+//! The parameters of a call. Each of Slack's clients sends them in another way: in the query, as a form, as JSON, or as
+//! multipart/form-data.
 
 use super::refused::SlackError;
 use crate::api::body;

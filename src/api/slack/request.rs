@@ -21,7 +21,7 @@ use std::sync::Arc;
 /// Limits the tries of an aborted write. Each abort means that the write waited too long for its turn.
 const TRIES_MAX: u32 = 5;
 
-/// Replaces a token in an open cluster. `open-ada` claims to be ada, without a proof.
+/// The prefix of pseudo-tokens in an open cluster. `open-ada` claims to be ada, without a proof.
 const OPEN: &str = "open";
 
 pub struct SlackRequest<'a> {

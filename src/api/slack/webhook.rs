@@ -40,7 +40,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let mut sent = Parameters(discord::read(sent.0));
     // A name marks the message as a program's, so that bots do not answer it.
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
-    // Many senders always name a channel. A public channel of that name must not get a private one's messages.
+    // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
     let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
     let post = posted((to, sent.text("thread_ts")), sent.has("reply_broadcast"), Content::of(&sent)?)?;
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.

@@ -1,4 +1,5 @@
-//! The screen of `lockstep status`: the view, a line for each member, a sync, and the last changes. No line is wider than the terminal.
+//! The screen of `lockstep status`: the view, a line for each member, a sync, and the last changes. No line is wider
+//! than the terminal.
 
 use super::Health;
 use crate::cli::people::{field, moment, safe};
