@@ -189,10 +189,10 @@ async fn extras_are_one_object_that_is_kept_as_it_came() {
 #[actix_rt::test]
 async fn a_page_that_ended_early_names_the_next_one() {
     let (server, path) = (Server::start(), "/v1/search?q=deploy");
-    let found = Found::Until(Found::MessagesOfAll { messages: Vec::new(), has_more: true }.into(), ID);
+    let found = Found::ScanStoppedAt(Found::MessagesAcrossChannels { messages: Vec::new(), has_more: true }.into(), ID);
     let reply = server.will_answer(Answer::Read(found, READ_RECEIPT)).get(path).await;
     let next = reply.body["next"].as_str().expect("a cursor").to_owned();
-    let last = Answer::Read(Found::MessagesOfAll { messages: Vec::new(), has_more: false }, READ_RECEIPT);
+    let last = Answer::Read(Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false }, READ_RECEIPT);
     assert_eq!(server.will_answer(last).get(&format!("{path}&cursor={next}")).await.body["next"], json!(null));
     let calls = server.calls();
     let Some(ClientCall::Read(Query::Search { page, .. })) = calls.last() else { panic!("{calls:?}") };
@@ -294,7 +294,7 @@ async fn stars_of_one_user_oldest_first() {
 #[actix_rt::test]
 async fn the_callers_stars_of_all_channels() {
     let server = Server::start();
-    let found = Found::MessagesOfAll { messages: vec![stored(ID, "a")], has_more: true };
+    let found = Found::MessagesAcrossChannels { messages: vec![stored(ID, "a")], has_more: true };
     server.will_answer(Answer::Read(found.clone(), READ_RECEIPT)).will_answer(Answer::Read(found, READ_RECEIPT));
     let ask =
         async |query: &str| server.send("GET", &format!("/v1/stars{query}"), &[("Lockstep-User", "grace")], b"").await;
@@ -315,9 +315,9 @@ async fn the_callers_stars_of_all_channels() {
 #[actix_rt::test]
 async fn a_search_that_ended_early_goes_on_where_it_ended() {
     let server = Server::start();
-    let found = Found::MessagesOfAll { messages: vec![stored(ID, "a")], has_more: true };
+    let found = Found::MessagesAcrossChannels { messages: vec![stored(ID, "a")], has_more: true };
     let last = Timestamp(ID.0 - 1_000);
-    server.will_answer(Answer::Read(Found::Until(found.clone().into(), last), READ_RECEIPT));
+    server.will_answer(Answer::Read(Found::ScanStoppedAt(found.clone().into(), last), READ_RECEIPT));
     let reply = server.get("/v1/search?q=Out+of%20memory&limit=5").await;
     assert_eq!((reply.status, &reply.body["messages"][0]["id"]), (200, &ID.to_string().into()));
     let cursor = reply.body["next"].as_str().expect("a cursor").to_owned();

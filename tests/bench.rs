@@ -94,7 +94,7 @@ impl Liar {
                 None => return Answer::Failed(OperationError::MessageNotFound { id }),
             },
             Query::Channel { channel } => Found::Channel(created(channel)),
-            Query::StarsOf { .. } => Found::MessagesOfAll { messages: Vec::new(), has_more: false },
+            Query::StarsOf { .. } => Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false },
             Query::Stars { .. } | Query::Channels { .. } => Found::Channels { channels: Vec::new(), has_more: false },
             other => panic!("the load has no {other:?}"),
         };

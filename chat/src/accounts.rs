@@ -4,16 +4,16 @@
 //! - Only the hash of a token is stored. Password links and browser sessions are tokens, too.
 //! - A disabled account has no tokens. So most requests need only the token's record.
 
-use crate::changes::{decode, encode};
 use crate::kv::Direction;
+use crate::overlay::{decode, encode};
 use crate::{
-    Changes, ChannelName, Failure, Found, Label, Password, ReadKv, Refusal, Result, Timestamp, TokenHash, UserName,
+    ChannelName, Failure, Found, Label, Overlay, Password, ReadKv, Refusal, Result, Timestamp, TokenHash, UserName,
     keys, scan,
 };
 use serde::{Deserialize, Serialize};
 
 /// How long a password link is valid.
-const LINK_US: u64 = 7 * 24 * 3_600 * 1_000_000;
+const LINK_LIFETIME_US: u64 = 7 * 24 * 3_600 * 1_000_000;
 
 /// The permissions of a program's token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -59,7 +59,7 @@ impl Token {
 
     /// Only links expire. The gateway checks this, because this crate has no clock.
     pub fn is_expired(&self, now: Timestamp) -> bool {
-        self.kind == TokenKind::Link && now.0 > self.id.0.saturating_add(LINK_US)
+        self.kind == TokenKind::Link && now.0 > self.id.0.saturating_add(LINK_LIFETIME_US)
     }
 }
 
@@ -108,41 +108,41 @@ impl Record {
 }
 
 /// Whether callers must authenticate.
-pub(crate) fn is_closed(store: &Changes<'_>) -> Result<bool> {
+pub(crate) fn is_closed(store: &Overlay<'_>) -> Result<bool> {
     store.has(keys::CLOSED)
 }
 
-pub(crate) fn find(store: &Changes<'_>, user: &UserName) -> Result<Option<Record>> {
+pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Record>> {
     store.read(&keys::account(user))
 }
 
-pub(crate) fn find_active(store: &Changes<'_>, user: &UserName) -> Result<Option<Record>> {
+pub(crate) fn find_active(store: &Overlay<'_>, user: &UserName) -> Result<Option<Record>> {
     Ok(find(store, user)?.filter(|account| !account.is_disabled))
 }
 
-pub(crate) fn require_known(store: &Changes<'_>, user: &UserName) -> Result<Record, Failure> {
+pub(crate) fn require_known(store: &Overlay<'_>, user: &UserName) -> Result<Record, Failure> {
     find(store, user)?.ok_or_else(|| Refusal::UserNotFound(user.clone()).into())
 }
 
-pub(crate) fn require_active(store: &Changes<'_>, user: &UserName) -> Result<Record, Failure> {
+pub(crate) fn require_active(store: &Overlay<'_>, user: &UserName) -> Result<Record, Failure> {
     find_active(store, user)?.ok_or_else(|| Refusal::UserNotFound(user.clone()).into())
 }
 
-pub(crate) fn put(store: &mut Changes<'_>, user: &UserName, record: &Record) {
+pub(crate) fn put(store: &mut Overlay<'_>, user: &UserName, record: &Record) {
     store.put(keys::account(user), encode(record));
 }
 
 /// Whether a user may manage the channels of others. In an open cluster, every user may.
-pub(crate) fn may_manage(store: &Changes<'_>, user: &UserName) -> Result<bool> {
+pub(crate) fn may_manage(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(!is_closed(store)? || is_admin(store, user)?)
 }
 
-pub(crate) fn is_admin(store: &Changes<'_>, user: &UserName) -> Result<bool> {
+pub(crate) fn is_admin(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(find_active(store, user)?.is_some_and(|account| account.is_admin))
 }
 
 /// Disabled admins do not count.
-pub(crate) fn has_other_admin(store: &Changes<'_>, user: &UserName) -> Result<bool> {
+pub(crate) fn has_other_admin(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     for (key, value) in store.pairs(&keys::accounts(None))? {
         let record: Record = decode(&key, &value)?;
         if record.is_admin && !record.is_disabled && keys::account(user) != key {
@@ -152,17 +152,17 @@ pub(crate) fn has_other_admin(store: &Changes<'_>, user: &UserName) -> Result<bo
     Ok(false)
 }
 
-pub(crate) fn token(store: &Changes<'_>, hash: &TokenHash) -> Result<Option<Token>> {
+pub(crate) fn token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> {
     store.read(&keys::token(hash))
 }
 
-pub(crate) fn put_token(store: &mut Changes<'_>, hash: TokenHash, token: &Token) {
+pub(crate) fn put_token(store: &mut Overlay<'_>, hash: TokenHash, token: &Token) {
     store.put(keys::token(&hash), encode(token));
     store.put(keys::token_of(&token.user, token.id), encode(&hash));
 }
 
 /// Returns false if the token does not exist.
-pub(crate) fn revoke(store: &mut Changes<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
+pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
     let key = keys::token_of(user, id);
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
     store.delete(keys::token(&hash));
@@ -171,7 +171,7 @@ pub(crate) fn revoke(store: &mut Changes<'_>, user: &UserName, id: Timestamp) ->
 }
 
 pub(crate) fn revoke_all(
-    store: &mut Changes<'_>,
+    store: &mut Overlay<'_>,
     user: &UserName,
     is_chosen: impl Fn(&TokenKind) -> bool,
 ) -> Result<()> {
@@ -182,7 +182,7 @@ pub(crate) fn revoke_all(
 }
 
 /// A user's tokens, the newest first.
-pub(crate) fn tokens(store: &Changes<'_>, user: &UserName) -> Result<Vec<Token>> {
+pub(crate) fn tokens(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Token>> {
     let mut found = Vec::new();
     for (key, hash) in store.pairs(&keys::tokens_of(user))? {
         found.extend(token(store, &decode(&key, &hash)?)?);
@@ -199,6 +199,6 @@ pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&UserName>) -> Res
     Ok(Found::Accounts { accounts, has_more })
 }
 
-pub(crate) fn one(store: &Changes<'_>, user: &UserName) -> Result<Option<Account>> {
+pub(crate) fn find_account(store: &Overlay<'_>, user: &UserName) -> Result<Option<Account>> {
     Ok(find(store, user)?.map(|record| record.named(user.clone())))
 }

@@ -3,7 +3,7 @@
 
 use crate::messages::NewMessages;
 use crate::{
-    AccountChange, Action, Change, Changes, ChannelName, Event, Failure, Hints, Outcome, Result, Segment, Timestamp,
+    AccountChange, Action, Change, ChannelName, Event, Failure, Hints, Outcome, Overlay, Result, Segment, Timestamp,
     UserName, audit, events, messages,
 };
 
@@ -19,7 +19,7 @@ pub struct Applier<'e> {
 /// The context in which one operation is applied.
 pub struct Context<'t, 'k, 'e> {
     /// The table, with the changes of the operations before this one.
-    pub store: &'t mut Changes<'k>,
+    pub store: &'t mut Overlay<'k>,
     /// The new messages of this entry. They are written after its last operation.
     pub(crate) messages: &'t mut NewMessages<'e>,
     pub(crate) hints: &'t mut Hints,
@@ -51,7 +51,7 @@ impl Context<'_, '_, '_> {
     }
 
     /// Finishes an account operation: adds the change to the audit trail, and emits an event for gateways.
-    pub(crate) fn audited(&mut self, change: AccountChange) -> Result<Outcome, Failure> {
+    pub(crate) fn audit_and_emit(&mut self, change: AccountChange) -> Result<Outcome, Failure> {
         audit::add(self, change.clone())?;
         self.emit(Change::Account(change));
         Ok(Outcome::Done(self.at))
@@ -60,27 +60,27 @@ impl Context<'_, '_, '_> {
 
 impl<'e> Applier<'e> {
     /// Begins an entry. `last` is the highest timestamp of all earlier entries, and `version` is the cluster version.
-    pub fn after(last: Timestamp, version: u16) -> Self {
+    pub fn new(last: Timestamp, version: u16) -> Self {
         Self { version, last, messages: NewMessages::default(), events: Vec::new() }
     }
 
     pub fn apply(
         &mut self,
-        store: &mut Changes<'_>,
+        store: &mut Overlay<'_>,
         hints: &mut Hints,
         (user, at): (&'e UserName, Timestamp),
         action: &'e Action,
     ) -> Result<Outcome> {
-        let first = Timestamp(at.0.saturating_sub(action.ids() - 1));
+        let first = Timestamp(at.0.saturating_sub(action.id_count() - 1));
         let (version, is_newest) = (self.version, first > self.last);
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
         let applied = action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest });
-        Ok(Failure::split(applied)?.unwrap_or(Outcome::Aborted))
+        Ok(Failure::separate_fatal(applied)?.unwrap_or(Outcome::Aborted))
     }
 
     /// Writes the messages of the entry. Returns the segment for the next messages, and the events of the entry.
-    pub fn finish(self, store: &mut Changes<'_>, segment: Segment, hints: &mut Hints) -> (Segment, Vec<Event>) {
+    pub fn finish(self, store: &mut Overlay<'_>, segment: Segment, hints: &mut Hints) -> (Segment, Vec<Event>) {
         (self.messages.finish(store, segment, hints), self.events)
     }
 }

@@ -1,7 +1,7 @@
 //! Account changes. Gateways get them as events, and admins read them in the audit trail.
 
-use crate::changes::{decode, encode};
 use crate::kv::Direction;
+use crate::overlay::{decode, encode};
 use crate::{Context, Found, ReadKv, Result, Timestamp, TokenKind, UserName, keys, scan};
 use serde::{Deserialize, Serialize};
 
@@ -97,8 +97,8 @@ pub struct AuditEntry {
 /// Adds an entry, and drops the oldest one if the trail is full.
 pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> Result<()> {
     let Context { ref mut store, user: by, at, .. } = *context;
-    let number = store.read::<u64>(keys::AUDITED)?.unwrap_or_default() + 1;
-    store.put(keys::AUDITED.to_vec(), encode(&number));
+    let number = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default() + 1;
+    store.put(keys::LAST_AUDIT_NUMBER.to_vec(), encode(&number));
     store.put(keys::audit(number), encode(&AuditEntry { number, at, by: by.clone(), change }));
     if let Some(oldest) = number.checked_sub(ENTRIES_MAX) {
         store.delete(keys::audit(oldest));

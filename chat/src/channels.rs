@@ -1,10 +1,10 @@
 //! Channels: one record each, under its name.
 
-use crate::changes::{decode, encode};
 use crate::kv::{Direction, Table};
+use crate::overlay::{decode, encode};
 use crate::scan::Capacity;
 use crate::{
-    Changes, Channel, ChannelName, Failure, Found, ReadKv, Refusal, Result, Timestamp, UserName, conversations, keys,
+    Channel, ChannelName, Failure, Found, Overlay, ReadKv, Refusal, Result, Timestamp, UserName, conversations, keys,
     scan,
 };
 use std::collections::BTreeSet;
@@ -15,29 +15,29 @@ fn named(name: ChannelName, (created_at, created_by): (Timestamp, UserName)) -> 
     Channel { name, created_at, created_by }
 }
 
-pub(crate) fn find(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Channel>> {
-    let known = find_or_removed(store, name)?;
+pub(crate) fn find(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Channel>> {
+    let known = find_including_removed(store, name)?;
     let is_removed = known.is_some() && store.has(&keys::removed(name))?;
     Ok(known.filter(|_| !is_removed))
 }
 
-pub(crate) fn require_known(store: &Changes<'_>, name: &ChannelName) -> Result<Channel, Failure> {
+pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<Channel, Failure> {
     find(store, name)?.ok_or_else(|| Refusal::ChannelNotFound(name.clone()).into())
 }
 
 /// Also finds a removed channel, because the answer to a repeated request may refer to it.
-pub(crate) fn find_or_removed(store: &Changes<'_>, name: &ChannelName) -> Result<Option<Channel>> {
+pub(crate) fn find_including_removed(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Channel>> {
     Ok(store.read(&keys::channel(name))?.map(|record| named(name.clone(), record)))
 }
 
 /// Returns the channel, and whether it was missing. A removed channel is restored with its old record.
 pub(crate) fn find_or_create(
-    store: &mut Changes<'_>,
+    store: &mut Overlay<'_>,
     name: &ChannelName,
     user: &UserName,
     at: Timestamp,
 ) -> Result<(Channel, bool)> {
-    if let Some(channel) = find_or_removed(store, name)? {
+    if let Some(channel) = find_including_removed(store, name)? {
         let is_removed = store.has(&keys::removed(name))?;
         if is_removed {
             store.delete(keys::removed(name));

@@ -4,19 +4,19 @@
 //! - All users see a public channel. Membership only puts the channel into the user's list.
 //! - Each membership has two records: one by channel, one by user. No record grows with the number of members.
 
-use crate::changes::{decode, encode};
 use crate::kv::Direction;
 use crate::model::PAGE_MAX;
 use crate::names::Topic;
+use crate::overlay::{decode, encode};
 use crate::query::Reader;
 use crate::{
-    Changes, Channel, ChannelName, Failure, Found, Label, ReadKv, Refusal, Result, Timestamp, UserName, channels, keys,
-    scan, threads, unread,
+    Channel, ChannelName, Failure, Found, Label, Overlay, ReadKv, Refusal, Result, Timestamp, UserName, channels, keys,
+    mentions, scan, threads,
 };
 use serde::{Deserialize, Serialize};
 
 /// How many members a direct conversation has at most.
-pub const DIRECT_MAX: usize = 9;
+pub const DIRECT_MEMBERS_MAX: usize = 9;
 /// How many conversations of a user are listed.
 pub const JOINED_MAX: usize = 10_000;
 
@@ -65,7 +65,7 @@ pub struct Conversation {
     pub mentions: u32,
 }
 
-pub(crate) fn details(store: &Changes<'_>, channel: &ChannelName) -> Result<Details> {
+pub(crate) fn details(store: &Overlay<'_>, channel: &ChannelName) -> Result<Details> {
     Ok(store.read(&keys::details(channel))?.unwrap_or_default())
 }
 
@@ -77,39 +77,39 @@ pub(crate) fn with_details(kv: &dyn ReadKv, found: Found, first: &ChannelName, l
     Ok(if known.is_empty() { found } else { Found::WithDetails(Box::new(found), known.into_iter().collect()) })
 }
 
-pub(crate) fn put_details(store: &mut Changes<'_>, channel: &ChannelName, details: &Details) {
+pub(crate) fn put_details(store: &mut Overlay<'_>, channel: &ChannelName, details: &Details) {
     store.put(keys::details(channel), encode(details));
 }
 
-pub(crate) fn is_member(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
+pub(crate) fn is_member(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
     store.has(&keys::member(channel, user))
 }
 
 /// Whether the user may see a conversation. Does not check that it exists.
-pub(crate) fn may_see(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
+pub(crate) fn may_see(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
     Ok(!channel.is_private() || is_member(store, channel, user)?)
 }
 
 /// The conversation, if it exists and the user may see it.
-pub(crate) fn require_visible(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<Channel, Failure> {
-    Reader::Is(Some(user)).require_visible(store, channel)
+pub(crate) fn require_visible(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<Channel, Failure> {
+    Reader::User(Some(user)).require_visible(store, channel)
 }
 
-pub(crate) fn require_unarchived(store: &Changes<'_>, channel: &ChannelName) -> Result<(), Failure> {
+pub(crate) fn require_unarchived(store: &Overlay<'_>, channel: &ChannelName) -> Result<(), Failure> {
     if details(store, channel)?.is_archived { Err(Refusal::ChannelArchived(channel.clone()).into()) } else { Ok(()) }
 }
 
-pub(crate) fn require_writable(store: &Changes<'_>, channel: &ChannelName, user: &UserName) -> Result<(), Failure> {
+pub(crate) fn require_writable(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<(), Failure> {
     require_visible(store, channel, user)?;
     require_unarchived(store, channel)
 }
 
-pub(crate) fn add_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {
+pub(crate) fn add_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName) {
     store.put(keys::member(channel, user), Vec::new());
     store.put(keys::joined(user, channel), Vec::new());
 }
 
-pub(crate) fn remove_member(store: &mut Changes<'_>, channel: &ChannelName, user: &UserName) {
+pub(crate) fn remove_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName) {
     store.delete(keys::member(channel, user));
     store.delete(keys::joined(user, channel));
 }
@@ -125,15 +125,15 @@ pub(crate) fn members(
 }
 
 /// The conversations that a user is in.
-pub(crate) fn list(store: &Changes<'_>, user: &UserName) -> Result<Found> {
+pub(crate) fn list(store: &Overlay<'_>, user: &UserName) -> Result<Found> {
     let mut conversations = Vec::new();
     let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 2, ChannelName::new);
     for name in scan::take(store.kv(), &keys::all_joined(user), (JOINED_MAX, Direction::Forward), name_of)? {
         let Some(channel) = channels::find(store, &name)? else { continue };
         let members = if name.is_direct() { members(store.kv(), &name, PAGE_MAX, None)?.0 } else { Vec::new() };
         let (details, newest) = (details(store, &name)?, threads::newest_shown(store, &name)?);
-        let read = store.read(&keys::position(user, &name))?;
-        let mentions = unread::mentions(store.kv(), user, &name, read)?;
+        let read = store.read(&keys::read_position(user, &name))?;
+        let mentions = mentions::count_unread(store.kv(), user, &name, read)?;
         conversations.push(Conversation { channel, details, members, newest, read, mentions });
     }
     Ok(Found::Conversations(conversations))

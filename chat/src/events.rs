@@ -5,9 +5,9 @@
 //!
 //! The crate `protocol` decides the order of events, and how long they are kept.
 
-use crate::changes::damaged;
+use crate::overlay::damaged;
 use crate::{
-    Account, AccountChange, Changes, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Page, Query,
+    Account, AccountChange, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Overlay, Page, Query,
     ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, export, keys,
 };
 use serde::{Deserialize, Serialize};
@@ -205,7 +205,7 @@ impl<'k> Subjects<'k> {
     }
 
     fn read_now(&mut self, event: &Event) -> Result<Option<Subject>> {
-        let store = Changes::new(self.kv);
+        let store = Overlay::new(self.kv);
         let missing = |key: &[u8]| damaged(key, "an event needs this missing record");
         Ok(Some(match &event.change {
             Change::MessagePosted { channel, .. } => return self.posted(channel, event.at),
@@ -227,8 +227,8 @@ impl<'k> Subjects<'k> {
             | Change::ChannelChanged { channel }
             | Change::MessagesImported { channel }
             | Change::ConversationRead { channel, .. } => {
-                let found =
-                    channels::find_or_removed(&store, channel)?.ok_or_else(|| missing(&keys::channel(channel)))?;
+                let found = channels::find_including_removed(&store, channel)?
+                    .ok_or_else(|| missing(&keys::channel(channel)))?;
                 // A removed member may still read this event, and must not see a newer title.
                 let details = if channel.is_private() { None } else { store.read(&keys::details(channel))? };
                 match details {
@@ -237,7 +237,7 @@ impl<'k> Subjects<'k> {
                 }
             }
             Change::UserChanged { user } => {
-                Subject::User(accounts::one(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?)
+                Subject::User(accounts::find_account(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?)
             }
             Change::Account(_) => Subject::Account,
         }))

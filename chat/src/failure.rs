@@ -14,7 +14,7 @@ pub enum Failure {
 
 impl Failure {
     /// Separates the fatal error from the answer for the client.
-    pub fn split<T>(result: Result<T, Self>) -> Result<Result<T, Refusal>> {
+    pub fn separate_fatal<T>(result: Result<T, Self>) -> Result<Result<T, Refusal>> {
         match result {
             Ok(value) => Ok(Ok(value)),
             Err(Self::Refused(refusal)) => Ok(Err(refusal)),

@@ -5,11 +5,11 @@
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
 //! - A file that is still unattached after one day is removed by the next `Expire`.
 
-use crate::changes::{damaged, encode};
-use crate::names::{FileKind, FileName};
+use crate::names::{FileName, MimeType};
+use crate::overlay::{damaged, encode};
 use crate::packed::Packed;
 use crate::query::Reader;
-use crate::{Changes, ChannelName, Failure, Found, Refusal, Result, Timestamp, UserName, keys, require};
+use crate::{ChannelName, Failure, Found, Overlay, Refusal, Result, Timestamp, UserName, keys, require};
 use serde::{Deserialize, Serialize};
 
 pub const FILE_BYTES_MAX: u32 = 10 << 20;
@@ -26,7 +26,7 @@ const REMOVED_MAX: usize = 10;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FileInfo {
     pub name: FileName,
-    pub kind: FileKind,
+    pub kind: MimeType,
     pub bytes: u32,
     /// The width and height of an image.
     pub pixels: Option<(u32, u32)>,
@@ -68,27 +68,27 @@ impl FileInfo {
     }
 }
 
-pub(crate) fn find(store: &Changes<'_>, id: Timestamp) -> Result<Option<Record>> {
+pub(crate) fn find(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Record>> {
     store.read(&keys::file(id))
 }
 
 /// A file that this user has uploaded.
-pub(crate) fn require_own(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Record, Failure> {
+pub(crate) fn require_own(store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<Record, Failure> {
     Ok(find(store, id)?.filter(|record| record.user == *user).ok_or(Refusal::FileNotFound(id))?)
 }
 
-fn used(store: &Changes<'_>) -> Result<u64> {
+fn used(store: &Overlay<'_>) -> Result<u64> {
     Ok(store.read(keys::FILES)?.unwrap_or_default())
 }
 
 /// `bytes_max` limits the total size of all files.
-pub(crate) fn has_room(store: &Changes<'_>, info: &FileInfo, bytes_max: u64) -> Result<bool> {
+pub(crate) fn has_room(store: &Overlay<'_>, info: &FileInfo, bytes_max: u64) -> Result<bool> {
     Ok(used(store)?.saturating_add(info.bytes.into()) <= bytes_max)
 }
 
 /// Reserves space for a file. Its parts follow later.
 pub(crate) fn begin(
-    store: &mut Changes<'_>,
+    store: &mut Overlay<'_>,
     id: Timestamp,
     (channel, user): (&ChannelName, &UserName),
     info: &FileInfo,
@@ -103,22 +103,22 @@ pub(crate) fn begin(
 }
 
 /// Up to `REMOVED_MAX` files that are still unattached after one day.
-fn abandoned(store: &Changes<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
+fn abandoned(store: &Overlay<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
     let late = store.pairs(&keys::unattached_files(Timestamp(now.0.saturating_sub(UNATTACHED_US))))?.into_keys();
     late.take(REMOVED_MAX).map(|key| keys::id_of(&key)).collect()
 }
 
 /// The channel of an abandoned upload, if there is one.
-pub(crate) fn abandoned_in(store: &Changes<'_>, now: Timestamp) -> Result<Option<ChannelName>> {
+pub(crate) fn abandoned_in(store: &Overlay<'_>, now: Timestamp) -> Result<Option<ChannelName>> {
     let Some(id) = abandoned(store, now)?.pop() else { return Ok(None) };
     Ok(find(store, id)?.map(|file| file.channel))
 }
 
-pub(crate) fn remove_abandoned(store: &mut Changes<'_>, now: Timestamp) -> Result<()> {
+pub(crate) fn remove_abandoned(store: &mut Overlay<'_>, now: Timestamp) -> Result<()> {
     abandoned(store, now)?.into_iter().try_for_each(|id| remove(store, id))
 }
 
-pub(crate) fn remove(store: &mut Changes<'_>, id: Timestamp) -> Result<()> {
+pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     let Some(record) = find(store, id)? else { return Ok(()) };
     let used = used(store)?.saturating_sub(record.info.bytes.into());
     store.put(keys::FILES.to_vec(), encode(&used));
@@ -131,7 +131,7 @@ pub(crate) fn remove(store: &mut Changes<'_>, id: Timestamp) -> Result<()> {
 }
 
 /// Stores the next part, which `FileInfo::accepts_part` has accepted.
-pub(crate) fn add(store: &mut Changes<'_>, id: Timestamp, mut record: Record, part: &Packed) -> Result<()> {
+pub(crate) fn append_part(store: &mut Overlay<'_>, id: Timestamp, mut record: Record, part: &Packed) -> Result<()> {
     store.put(keys::file_part(id, record.received), part.0.clone());
     record.parts.push(record.received);
     record.received +=
@@ -142,7 +142,7 @@ pub(crate) fn add(store: &mut Changes<'_>, id: Timestamp, mut record: Record, pa
 
 /// The files that a user can attach to a message in this channel.
 pub(crate) fn attachable(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     (channel, user): (&ChannelName, &UserName),
     ids: &[Timestamp],
 ) -> Result<Vec<File>, Failure> {
@@ -157,7 +157,7 @@ pub(crate) fn attachable(
     Ok(files)
 }
 
-pub(crate) fn attach(store: &mut Changes<'_>, message: Timestamp, files: &[File]) -> Result<()> {
+pub(crate) fn attach(store: &mut Overlay<'_>, message: Timestamp, files: &[File]) -> Result<()> {
     for file in files {
         if let Some(record) = find(store, file.id)? {
             store.put(keys::file(file.id), encode(&Record { message: Some(message), ..record }));
@@ -168,14 +168,14 @@ pub(crate) fn attach(store: &mut Changes<'_>, message: Timestamp, files: &[File]
 }
 
 /// A file and its upload progress, if the reader may see its channel.
-pub(crate) fn state(store: &Changes<'_>, reader: Reader<'_>, id: Timestamp) -> Result<Found, Failure> {
+pub(crate) fn state(store: &Overlay<'_>, reader: Reader<'_>, id: Timestamp) -> Result<Found, Failure> {
     let Record { info, channel, received, .. } = find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
     require(reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
     Ok(Found::File { file: File { id, info }, received })
 }
 
 /// The part of a file that begins at this byte.
-pub(crate) fn part(store: &Changes<'_>, reader: Reader<'_>, id: Timestamp, offset: u32) -> Result<Found, Failure> {
+pub(crate) fn part(store: &Overlay<'_>, reader: Reader<'_>, id: Timestamp, offset: u32) -> Result<Found, Failure> {
     state(store, reader, id)?;
     let part = store.get(&keys::file_part(id, offset))?.ok_or(Refusal::FileNotFound(id))?;
     Ok(Found::FilePart(Packed(part)))

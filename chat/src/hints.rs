@@ -27,7 +27,7 @@ impl Hints {
     }
 
     /// Records that the channel has messages in this segment. Returns true if this was not known yet.
-    pub(crate) fn is_first_in(&mut self, segment: Timestamp, name: &ChannelName) -> bool {
+    pub(crate) fn insert_in_segment(&mut self, segment: Timestamp, name: &ChannelName) -> bool {
         let (known, channels) = &mut self.segment;
         if *known != segment || channels.len() >= CHANNELS_MAX {
             (*known, *channels) = (segment, BTreeSet::new());

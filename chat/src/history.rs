@@ -2,37 +2,37 @@
 //!
 //! The cost of a page does not grow with its channel, and star queries do not scan unstarred messages.
 
-use crate::changes::decode;
 use crate::kv::{Direction, KeyRange, Table};
 use crate::model::PAGE_BYTES_MAX;
+use crate::overlay::decode;
 use crate::page::Messages;
 use crate::scan::{Capacity, stop_if};
 use crate::threads::HiddenReplies;
 use crate::{
-    Changes, ChannelName, Found, Message, Page, Result, Text, Timestamp, UserName, keys, messages, page, scan, stars,
+    ChannelName, Found, Message, Overlay, Page, Result, Text, Timestamp, UserName, keys, messages, page, scan, stars,
 };
 use std::ops::ControlFlow;
 
 /// Adds the stars to a message. Also returns the number of bytes read for them.
-pub(crate) fn with_stars(store: &Changes<'_>, message: Message) -> Result<(Message, usize)> {
-    let places = stars::current(store, &message.channel, message.id)?;
-    let (starred_by, bytes) = stars::names(store, (&message.channel, message.id), &places)?;
+pub(crate) fn with_stars(store: &Overlay<'_>, message: Message) -> Result<(Message, usize)> {
+    let bitmap = stars::current(store, &message.channel, message.id)?;
+    let (starred_by, bytes) = stars::names(store, (&message.channel, message.id), &bitmap)?;
     Ok((Message { starred_by, ..message }, bytes))
 }
 
 /// The minimum cost of a message that is read individually, because this takes several disk reads.
 const SINGLE_BYTES: usize = 4 << 10;
 
-pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, hidden: &HiddenReplies) -> Result<Found> {
+pub(crate) fn page(store: &Overlay<'_>, channel: &ChannelName, page: &Page, hidden: &HiddenReplies) -> Result<Found> {
     let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Capacity::of(page.limit));
     let (mut has_edits, mut rest) = (false, *page);
     loop {
-        let mut passed = None;
+        let mut skip_to = None;
         messages::walk(store.kv(), channel, &rest, &mut |record, packed| {
             let (id, _, text) = record;
             if hidden.has(id) {
-                passed = hidden.end_of_long(id, page);
-                return stop_if(passed.is_some());
+                skip_to = hidden.end_of_long(id, page);
+                return stop_if(skip_to.is_some());
             }
             room.take(packed.len())?;
             has_edits |= text.is_empty();
@@ -40,7 +40,7 @@ pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, hidd
             ids.push(id);
             ControlFlow::Continue(())
         })?;
-        let Some(last) = passed else { break };
+        let Some(last) = skip_to else { break };
         rest = page.beyond(last);
     }
     let mut has_more = room.has_more;
@@ -60,7 +60,7 @@ pub(crate) fn page(store: &Changes<'_>, channel: &ChannelName, page: &Page, hidd
 }
 
 /// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
-fn fill_in_edits(store: &Changes<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
+fn fill_in_edits(store: &Overlay<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
     let (mut edited, mut room) = (Messages::new(channel.clone()), Capacity::of(limit));
     for message in shown.iter() {
         let later =
@@ -82,7 +82,7 @@ type Starred = Vec<(Timestamp, Vec<UserName>)>;
 /// Reads the stars of a page with one scan, in page order. Also returns the first message whose stars exceed the byte
 /// limit. This is never the first message of the page.
 fn stars_of(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     channel: &ChannelName,
     ids: &[Timestamp],
     hidden: &HiddenReplies,
@@ -98,8 +98,8 @@ fn stars_of(
         }
         Ok(ControlFlow::Continue(()))
     })?;
-    for (id, places) in found {
-        let (users, read) = stars::names(store, (channel, id), &places)?;
+    for (id, bitmap) in found {
+        let (users, read) = stars::names(store, (channel, id), &bitmap)?;
         bytes += read;
         if bytes > PAGE_BYTES_MAX && ids.first() != Some(&id) {
             return Ok((starred, Some(id)));
@@ -110,7 +110,12 @@ fn stars_of(
 }
 
 /// A page of the messages that an index lists.
-pub(crate) fn listed(store: &Changes<'_>, channel: &ChannelName, page: &Page, range: &KeyRange) -> Result<Found> {
+pub(crate) fn page_from_index(
+    store: &Overlay<'_>,
+    channel: &ChannelName,
+    page: &Page,
+    range: &KeyRange,
+) -> Result<Found> {
     let (ids, has_more) =
         scan::page(store.kv(), range, (page.limit, keys::direction(page)), |key, _| keys::id_of(key))?;
     let messages = read_each(store, ids.iter().map(|id| (*id, channel)))?;
@@ -120,18 +125,18 @@ pub(crate) fn listed(store: &Changes<'_>, channel: &ChannelName, page: &Page, ra
 
 /// A page of these messages, as far as they fit.
 pub(crate) fn across_channels(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     found: &[(Timestamp, ChannelName)],
     has_more: bool,
 ) -> Result<Found> {
     let messages = read_each(store, found.iter().map(|(id, channel)| (*id, channel)))?;
     let has_more = has_more || messages.len() < found.len();
-    Ok(Found::MessagesOfAll { messages, has_more })
+    Ok(Found::MessagesAcrossChannels { messages, has_more })
 }
 
 /// Reads messages with their stars, up to the byte limit of a page.
 fn read_each<'a>(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     wanted: impl Iterator<Item = (Timestamp, &'a ChannelName)>,
 ) -> Result<Vec<Message>> {
     let (mut messages, mut bytes) = (Vec::new(), 0);

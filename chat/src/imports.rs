@@ -2,19 +2,19 @@
 //!
 //! These records are never removed. So a second import adds only new messages, and brings no deleted one back.
 
-use crate::changes::encode;
-use crate::ops::{Imported, ImportedDetail};
+use crate::ops::{ImportedDetail, ImportedMessage};
+use crate::overlay::encode;
 use crate::threads::Visibility;
-use crate::{Changes, ChannelName, Context, Note, ReadKv, Result, Timestamp, keys, notes, reactions, stars, threads};
+use crate::{ChannelName, Context, Note, Overlay, ReadKv, Result, Timestamp, keys, notes, reactions, stars, threads};
 
 /// The local id of the message that has the id `posted_at` at its source.
-pub(crate) fn id_of(store: &Changes<'_>, channel: &ChannelName, posted_at: Timestamp) -> Result<Option<Timestamp>> {
+pub(crate) fn id_of(store: &Overlay<'_>, channel: &ChannelName, posted_at: Timestamp) -> Result<Option<Timestamp>> {
     store.read(&keys::imported(channel, posted_at))
 }
 
 /// Like `id_of`, unless retention has removed the message. Every imported message has notes until then.
 pub(crate) fn id_if_kept(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     channel: &ChannelName,
     posted_at: Timestamp,
 ) -> Result<Option<Timestamp>> {
@@ -24,27 +24,27 @@ pub(crate) fn id_if_kept(
 
 /// The instant from which retention counts: the original time of an imported message, and else its id.
 pub(crate) fn retained_since(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<Timestamp> {
-    let notes = notes::of(&Changes::new(kv), channel, id)?;
-    Ok(crate::export::imported_at(kv, (channel, id), &notes)?.unwrap_or(id))
+    let notes = notes::of(&Overlay::new(kv), channel, id)?;
+    Ok(crate::export::source_id(kv, (channel, id), &notes)?.unwrap_or(id))
 }
 
 /// Adds a message under this id. Returns false if it was imported before.
 pub(crate) fn add<'e>(
     context: &mut Context<'_, '_, 'e>,
     channel: &'e ChannelName,
-    (id, message): (Timestamp, &'e Imported),
+    (id, message): (Timestamp, &'e ImportedMessage),
 ) -> Result<bool> {
     let known = keys::imported(channel, message.posted_at);
     if context.store.has(&known)? {
         return Ok(false);
     }
     context.store.put(known, encode(&id));
-    let (mut own, mut thread) = (vec![Note::PostedAt(message.posted_at)], None);
-    for with in &message.with {
-        match with {
+    let (mut message_notes, mut thread) = (vec![Note::PostedAt(message.posted_at)], None);
+    for part in &message.with {
+        match part {
             ImportedDetail::Reply { first, is_shown } => {
                 if let Some(first) = id_if_kept(context.store, channel, *first)? {
-                    own.push(Note::Thread { first, is_shown: *is_shown });
+                    message_notes.push(Note::Thread { first, is_shown: *is_shown });
                     // Read this first, because the reply itself becomes the last message.
                     let visibility = match is_shown {
                         true => Visibility::Shown,
@@ -53,17 +53,17 @@ pub(crate) fn add<'e>(
                     thread = Some((first, visibility));
                 }
             }
-            ImportedDetail::EditedAt(at) => own.push(Note::EditedAt(*at)),
-            ImportedDetail::DeletedAt(at) => own.push(Note::DeletedAt(*at)),
+            ImportedDetail::EditedAt(at) => message_notes.push(Note::EditedAt(*at)),
+            ImportedDetail::DeletedAt(at) => message_notes.push(Note::DeletedAt(*at)),
             ImportedDetail::Extras(extras) => {
-                own.push(Note::HasExtras);
+                message_notes.push(Note::HasExtras);
                 context.store.put(keys::extras(channel, id), extras.as_str().as_bytes().to_vec());
             }
             ImportedDetail::Reaction(name, users) => {
                 for user in users {
                     let given = reactions::set(context.store, (channel, id), (user, name, true))?;
-                    if given.is_some() && !own.contains(&Note::HasReactions) {
-                        own.push(Note::HasReactions);
+                    if given.is_some() && !message_notes.contains(&Note::HasReactions) {
+                        message_notes.push(Note::HasReactions);
                     }
                 }
             }
@@ -73,7 +73,7 @@ pub(crate) fn add<'e>(
         }
     }
     context.messages.add(channel, (id, message.user.as_str(), message.text.as_str()));
-    notes::put(context.store, channel, id, own);
+    notes::put(context.store, channel, id, message_notes);
     if let Some((first, visibility)) = thread {
         threads::join(context.store, (channel, first), (id, message.posted_at), visibility)?;
     }

@@ -22,7 +22,7 @@
 //! | `r` `j`, user, channel | the same, by user |
 //! | `s` channel, id | the bitmap of current stars (`stars.rs`); absent if empty |
 //! | `u` channel, user, id | nothing: this user stars it |
-//! | `w` channel, id, part | some of the users who ever starred it, in order (`places.rs`) |
+//! | `w` channel, id, part | some of the users who ever starred it, in order (`user_list.rs`) |
 //! | `R` channel, id | the message's reactions: a bitmap of users for each name |
 //! | `W` channel, id, part | some of the users who ever reacted to it, in order |
 //! | `T` channel, id | the message's text after an edit |
@@ -44,8 +44,8 @@
 //! The letters `a`, `b`, `e`, `f`, `g`, `k`, `n`, `t`, `v` and `x` belong to the crate `protocol`. A letter never
 //! changes its meaning.
 
-use crate::changes::damaged;
 use crate::kv::{Direction, KeyRange};
+use crate::overlay::damaged;
 use crate::{ChannelName, Invalid, Label, Page, Result, Timestamp, TokenHash, UserName};
 
 const ID_BYTES: usize = 8;
@@ -269,7 +269,7 @@ pub(crate) fn replies(channel: &ChannelName, first: Timestamp, page: &Page) -> K
 }
 
 /// Holds the newest reply of the hidden run that begins at `oldest`.
-pub(crate) fn run(channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
+pub(crate) fn hidden_run_end(channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
     message_key(b'B', channel, oldest)
 }
 
@@ -286,7 +286,7 @@ pub(crate) fn stars(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     message_key(b's', channel, id)
 }
 
-/// One part of a message's user list (`places.rs`).
+/// One part of a message's user list (`user_list.rs`).
 pub(crate) fn user_list(letter: u8, channel: &ChannelName, id: Timestamp, part: u8) -> Vec<u8> {
     let mut key = message_key(letter, channel, id);
     key.push(part);
@@ -329,7 +329,7 @@ pub(crate) fn channel_of_user_star(key: &[u8]) -> Result<ChannelName> {
 /// Present if the cluster is closed.
 pub(crate) const CLOSED: &[u8] = b"y";
 /// The number of the newest entry of the audit trail.
-pub(crate) const AUDITED: &[u8] = b"j";
+pub(crate) const LAST_AUDIT_NUMBER: &[u8] = b"j";
 
 pub(crate) fn mention(user: &UserName, channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'M', &[user.as_str(), channel.as_str()], Some(newest_first(id)))
@@ -341,7 +341,7 @@ pub(crate) fn mentions(user: &UserName, channel: &ChannelName, page: &Page) -> K
 }
 
 /// How far a user has read a conversation.
-pub(crate) fn position(user: &UserName, channel: &ChannelName) -> Vec<u8> {
+pub(crate) fn read_position(user: &UserName, channel: &ChannelName) -> Vec<u8> {
     compose(b'L', &[user.as_str(), channel.as_str()], None)
 }
 

@@ -4,7 +4,7 @@
 //! `protocol` replicates its data, and calls:
 //!
 //! - [`Authorizer`] to check the caller's permission.
-//! - [`Action::examine`] to validate an operation before it is logged, and to find the channel to lock.
+//! - [`Action::validate`] to validate an operation before it is logged, and to find the channel to lock.
 //! - [`Applier`] to apply the operations of one log entry. It reads only the table and the operations.
 //! - [`query`](query()) to answer a read.
 //! - [`events`] to tell clients about an applied entry.
@@ -13,12 +13,12 @@
 //! # Reading order
 //!
 //! 1. Types: [`names`], [`time`], [`model`], [`page`], [`packed`], `failure`.
-//! 2. The table: [`kv`], [`changes`], [`keys`], [`scan`].
+//! 2. The table: [`kv`], [`overlay`], [`keys`], [`scan`].
 //! 3. Permissions: [`caller`], [`accounts`], [`rights`], [`audit`].
-//! 4. Records: `channels`, [`conversations`], `messages`, [`notes`], `places`, `stars`, [`reactions`], `threads`,
-//!    [`files`], [`unread`], `imports`, `retention`.
+//! 4. Records: `channels`, [`conversations`], `messages`, [`notes`], `user_list`, `stars`, [`reactions`], `threads`,
+//!    [`files`], [`mentions`], `imports`, `retention`.
 //! 5. Writes: [`apply`], `hints`, [`ops`], [`events`], `recall`.
-//! 6. Reads: `query`, `history`, `everywhere`, [`search`], [`export`], [`slack`].
+//! 6. Reads: `query`, `history`, `user_stars`, [`search`], [`export`], [`slack`].
 //!
 //! A *closed* cluster requires authentication, and an *open* one does not. The *cluster version* says which formats all
 //! processes can read: the first release has version 8. Rules such as R-3 are in `docs/protocol.md`.
@@ -27,11 +27,9 @@ pub mod accounts;
 pub mod apply;
 pub mod audit;
 pub mod caller;
-pub mod changes;
 mod channels;
 pub mod conversations;
 pub mod events;
-mod everywhere;
 pub mod export;
 mod failure;
 pub mod files;
@@ -40,14 +38,15 @@ mod history;
 mod imports;
 pub mod keys;
 pub mod kv;
+pub mod mentions;
 mod messages;
 pub mod model;
 pub mod names;
 pub mod notes;
 pub mod ops;
+pub mod overlay;
 pub mod packed;
 pub mod page;
-mod places;
 mod query;
 pub mod reactions;
 pub mod recall;
@@ -59,7 +58,8 @@ pub mod slack;
 mod stars;
 mod threads;
 pub mod time;
-pub mod unread;
+mod user_list;
+mod user_stars;
 
 use apply::Context;
 use failure::require;
@@ -70,7 +70,6 @@ pub use accounts::{Account, Scope, Token, TokenKind};
 pub use apply::Applier;
 pub use audit::{AccountChange, AuditEntry};
 pub use caller::{Caller, Proof, TokenHash};
-pub use changes::Changes;
 pub use conversations::{ChannelChange, Conversation, Details};
 pub use events::{Change, Event, Subject, Subjects};
 pub use failure::Failure;
@@ -81,9 +80,10 @@ pub use model::{Channel, Found, Message, Outcome, Page, Query, Refusal};
 pub use names::{ChannelName, Emoji, Extras, Invalid, Label, Password, Text, UserName};
 pub use notes::{Note, Notes};
 pub use ops::Action;
-pub use places::Places;
+pub use overlay::Overlay;
 pub use query::{query, query_empty};
 pub use recall::{StoredOutcome, recall};
 pub use rights::Authorizer;
 pub use search::Term;
-pub use time::{DIGITS_MAX, TIMESTAMP_MAX, Timestamp};
+pub use time::{DECIMAL_TIMESTAMP_MAX, TIMESTAMP_MAX, Timestamp};
+pub use user_list::UserBitmap;

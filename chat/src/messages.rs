@@ -11,13 +11,13 @@
 //!
 //! `history.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
 
-use crate::changes::{damaged, decode, encode};
 use crate::kv::{Direction, KeyRange, Table};
+use crate::overlay::{damaged, decode, encode};
 use crate::page::{MessageRef, Record};
 use crate::query::Reader;
 use crate::scan::stop_if;
 use crate::{
-    Changes, ChannelName, Failure, Hints, Message, Page, ReadKv, Result, TableError, Text, Timestamp, UserName, keys,
+    ChannelName, Failure, Hints, Message, Overlay, Page, ReadKv, Result, TableError, Text, Timestamp, UserName, keys,
     page, scan,
 };
 use serde::{Deserialize, Serialize};
@@ -74,7 +74,7 @@ impl BlockRef {
     }
 
     /// Returns the key and the contents of the block.
-    pub(crate) fn read(&self, store: &Changes<'_>) -> Result<(Vec<u8>, Vec<u8>)> {
+    pub(crate) fn read(&self, store: &Overlay<'_>) -> Result<(Vec<u8>, Vec<u8>)> {
         let key = self.key();
         let block = store.get(&key)?.ok_or_else(|| missing_message(&key))?;
         Ok((key, block))
@@ -100,13 +100,13 @@ impl<'e> NewMessages<'e> {
 
     /// Writes the blocks, and returns the segment for the next messages. Runs last, so the entry's own operations do
     /// not find these messages.
-    pub(crate) fn finish(self, changes: &mut Changes<'_>, mut segment: Segment, hints: &mut Hints) -> Segment {
+    pub(crate) fn finish(self, changes: &mut Overlay<'_>, mut segment: Segment, hints: &mut Hints) -> Segment {
         let ids = || self.channels.values().flatten().map(|(id, ..)| *id);
         let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return segment };
         segment.add(oldest, ids().count() as u64);
-        let mut places: EntryIndex<'_> = Vec::with_capacity(self.channels.len());
+        let mut index: EntryIndex<'_> = Vec::with_capacity(self.channels.len());
         for (channel, posted) in &self.channels {
-            if hints.is_first_in(segment.begins, channel) {
+            if hints.insert_in_segment(segment.begins, channel) {
                 changes.put(keys::segment(channel, segment.begins), Vec::new());
             }
             let (mut ages, mut rest) = (Vec::new(), posted.as_slice());
@@ -116,9 +116,9 @@ impl<'e> NewMessages<'e> {
                 ages.push(block.iter().map(|(id, ..)| newest.0 - id.0).collect());
                 rest = others;
             }
-            places.push((channel.as_str(), ages));
+            index.push((channel.as_str(), ages));
         }
-        changes.put(keys::entry_index(newest), encode(&(segment.begins, places)));
+        changes.put(keys::entry_index(newest), encode(&(segment.begins, index)));
         segment
     }
 }
@@ -136,76 +136,76 @@ fn block_length(posted: &[Record<'_>]) -> usize {
 
 /// The channel of a message, or `None` if the message does not exist.
 pub fn locate(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<ChannelName>> {
-    Ok(find_block(&Changes::new(kv), id)?.map(|place| place.channel))
+    Ok(find_block(&Overlay::new(kv), id)?.map(|block_ref| block_ref.channel))
 }
 
-pub(crate) fn find_block(store: &Changes<'_>, id: Timestamp) -> Result<Option<BlockRef>> {
+pub(crate) fn find_block(store: &Overlay<'_>, id: Timestamp) -> Result<Option<BlockRef>> {
     let found = scan::first(store.kv(), &keys::entry_indexes_from(id), Direction::Forward, |key, value| {
         let newest = keys::newest_of_entry(key)?;
-        let place = find_in_index(newest.0.saturating_sub(id.0), value).map_err(|error| damaged(key, error))?;
-        let Some((segment, name, oldest)) = place else { return Ok(None) };
+        let block_ref = find_in_index(newest.0.saturating_sub(id.0), value).map_err(|error| damaged(key, error))?;
+        let Some((segment, name, oldest)) = block_ref else { return Ok(None) };
         let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
         Ok(Some(BlockRef { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) }))
     })?;
     // An operation before this one may have removed the block.
-    Ok(found.flatten().filter(|place| store.written(&place.key()) != Some(None)))
+    Ok(found.flatten().filter(|block_ref| store.written(&block_ref.key()) != Some(None)))
 }
 
 /// The block of a message, if the message exists and the user may see it.
-pub(crate) fn require_visible(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<BlockRef, Failure> {
-    Reader::Is(Some(user)).require_message(store, id)
+pub(crate) fn require_visible(store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<BlockRef, Failure> {
+    Reader::User(Some(user)).require_message(store, id)
 }
 
-/// A channel's oldest blocks that hold no message younger than `newest`. Stops once they hold `messages` messages.
+/// A channel's oldest blocks that hold no message younger than `cutoff`. Stops once they hold `messages_max` messages.
 pub(crate) fn old_blocks(
     kv: &dyn ReadKv,
     channel: &ChannelName,
-    newest: Timestamp,
-    messages: usize,
+    cutoff: Timestamp,
+    messages_max: usize,
 ) -> Result<Vec<BlockRef>> {
     let (mut blocks, mut scanned) = (Vec::new(), 0);
     let mut segments = keys::segments(channel, Timestamp(u64::MAX));
-    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| scanned < messages) {
+    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| scanned < messages_max) {
         let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
         kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
             let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
             scanned += ids.len();
             let oldest = keys::id_of(key)?;
             blocks.push((BlockRef { channel: channel.clone(), segment, oldest }, ids));
-            Ok(stop_if(scanned >= messages))
+            Ok(stop_if(scanned >= messages_max))
         })?;
         segments.to = Some(keys::segment(channel, segment));
     }
     let mut found = Vec::new();
-    for (place, ids) in blocks {
-        for id in ids.into_iter().filter(|id| *id > newest) {
-            if crate::imports::retained_since(kv, channel, id)? > newest {
+    for (block_ref, ids) in blocks {
+        for id in ids.into_iter().filter(|id| *id > cutoff) {
+            if crate::imports::retained_since(kv, channel, id)? > cutoff {
                 return Ok(found);
             }
         }
-        found.push(place);
+        found.push(block_ref);
     }
     Ok(found)
 }
 
 /// Returns the ids of the removed messages. The list is empty if an earlier operation has removed the block.
-pub(crate) fn remove_block(store: &mut Changes<'_>, place: &BlockRef) -> Result<Vec<Timestamp>> {
-    let key = place.key();
+pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Result<Vec<Timestamp>> {
+    let key = block_ref.key();
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
     let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
     store.delete(key);
-    let indexes = keys::entry_indexes_from(place.oldest);
+    let indexes = keys::entry_indexes_from(block_ref.oldest);
     let entry = scan::first(store.kv(), &indexes, Direction::Forward, |key, _| Ok(key.to_vec()))?;
-    let entry = entry.ok_or_else(|| missing_message(&place.key()))?;
+    let entry = entry.ok_or_else(|| missing_message(&block_ref.key()))?;
     let Some(value) = store.get(&entry)? else { return Ok(ids) };
     let newest = keys::newest_of_entry(&entry)?;
-    let (segment, mut places): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
-    let age = newest.0.saturating_sub(place.oldest.0);
-    for (_, blocks) in places.iter_mut().filter(|(name, _)| *name == place.channel.as_str()) {
+    let (segment, mut index): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
+    let age = newest.0.saturating_sub(block_ref.oldest.0);
+    for (_, blocks) in index.iter_mut().filter(|(name, _)| *name == block_ref.channel.as_str()) {
         blocks.retain(|ages| ages.first() != Some(&age));
     }
-    places.retain(|(_, blocks)| !blocks.is_empty());
-    store.set(entry, (!places.is_empty()).then(|| encode(&(segment, places))));
+    index.retain(|(_, blocks)| !blocks.is_empty());
+    store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
     Ok(ids)
 }
 
@@ -219,8 +219,8 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
     }
     kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
         let newest = keys::newest_of_entry(key)?;
-        let (segment, places): (Timestamp, EntryIndex<'_>) = decode(key, value)?;
-        for (name, blocks) in places {
+        let (segment, index): (Timestamp, EntryIndex<'_>) = decode(key, value)?;
+        for (name, blocks) in index {
             let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
             for ages in blocks {
                 let oldest = Timestamp(newest.0.saturating_sub(ages.first().copied().unwrap_or_default()));
@@ -239,15 +239,15 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
 /// block.
 ///
 /// Decodes number by number without allocating, because an entry can have hundreds of messages.
-fn find_in_index(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp, &str, u64)>> {
-    let mut places = postcard::Deserializer::from_bytes(places);
-    let segment = Timestamp::deserialize(&mut places)?;
-    for _ in 0..u64::deserialize(&mut places)? {
-        let (name, blocks) = <(&str, u64)>::deserialize(&mut places)?;
+fn find_in_index(age: u64, index: &[u8]) -> postcard::Result<Option<(Timestamp, &str, u64)>> {
+    let mut index = postcard::Deserializer::from_bytes(index);
+    let segment = Timestamp::deserialize(&mut index)?;
+    for _ in 0..u64::deserialize(&mut index)? {
+        let (name, blocks) = <(&str, u64)>::deserialize(&mut index)?;
         for _ in 0..blocks {
             let (mut oldest, mut is_here) = (None, false);
-            for _ in 0..u64::deserialize(&mut places)? {
-                let found = u64::deserialize(&mut places)?;
+            for _ in 0..u64::deserialize(&mut index)? {
+                let found = u64::deserialize(&mut index)?;
                 oldest = oldest.or(Some(found));
                 is_here |= found == age;
             }
@@ -260,13 +260,13 @@ fn find_in_index(age: u64, places: &[u8]) -> postcard::Result<Option<(Timestamp,
 }
 
 /// Reads a message without its stars.
-pub(crate) fn read_at(store: &Changes<'_>, place: &BlockRef, id: Timestamp) -> Result<Message> {
-    let (key, block) = place.read(store)?;
-    with_edit(store, message_in(&key, &block, &place.channel, id)?)
+pub(crate) fn read_at(store: &Overlay<'_>, block_ref: &BlockRef, id: Timestamp) -> Result<Message> {
+    let (key, block) = block_ref.read(store)?;
+    with_edit(store, message_in(&key, &block, &block_ref.channel, id)?)
 }
 
 /// Fills in the text of the last edit.
-fn with_edit(store: &Changes<'_>, message: Message) -> Result<Message> {
+fn with_edit(store: &Overlay<'_>, message: Message) -> Result<Message> {
     if !message.text.as_str().is_empty() {
         return Ok(message);
     }
@@ -278,25 +278,30 @@ fn missing_message(block: &[u8]) -> TableError {
 }
 
 /// `None` deletes the text.
-pub(crate) fn set_text(store: &mut Changes<'_>, place: &BlockRef, id: Timestamp, text: Option<&Text>) -> Result<()> {
-    let (key, block) = place.read(store)?;
+pub(crate) fn set_text(
+    store: &mut Overlay<'_>,
+    block_ref: &BlockRef,
+    id: Timestamp,
+    text: Option<&Text>,
+) -> Result<()> {
+    let (key, block) = block_ref.read(store)?;
     let emptied = records(&key, &block).map(|found| {
         let ((at, user, text), _) = found?;
         Ok((at, user, if at == id { "" } else { text }))
     });
     let emptied = emptied.collect::<Result<Vec<Record<'_>>>>()?;
     store.put(key, page::pack(emptied.into_iter()));
-    store.set(keys::text(&place.channel, id), text.map(|text| text.as_str().into()));
+    store.set(keys::text(&block_ref.channel, id), text.map(|text| text.as_str().into()));
     Ok(())
 }
 
 /// The text of a message whose block holds none: the last edit, or an empty text after a deletion.
-pub(crate) fn edited_text(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Text> {
+pub(crate) fn edited_text(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<Text> {
     store.text(&keys::text(channel, id), Text::stored)
 }
 
 /// Reads a message without its stars. The message must exist in this channel.
-pub(crate) fn read(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Message> {
+pub(crate) fn read(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<Message> {
     let missing = || missing_message(&keys::segment(channel, id));
     let segment = first_segment(store.kv(), &keys::segments(channel, id), Direction::Forward)?.ok_or_else(missing)?;
     let found = scan::first(store.kv(), &keys::blocks(segment, channel, id), Direction::Forward, |key, value| {
@@ -305,7 +310,7 @@ pub(crate) fn read(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) ->
     with_edit(store, found.ok_or_else(missing)?)
 }
 
-pub(crate) fn has_any(kv: &dyn ReadKv, channel: &ChannelName) -> Result<bool> {
+pub(crate) fn ever_had_messages(kv: &dyn ReadKv, channel: &ChannelName) -> Result<bool> {
     Ok(first_segment(kv, &keys::segments(channel, Timestamp(u64::MAX)), Direction::Forward)?.is_some())
 }
 
@@ -391,11 +396,11 @@ fn walk_segment(
         }
         for (record, packed) in records {
             let id = record.0;
-            let (is_before, is_behind) = match page.ascending {
+            let (is_before, is_past_end) = match page.ascending {
                 true => (is_early(id), is_late(id)),
                 false => (is_late(id), is_early(id)),
             };
-            if is_behind || (!is_before && visit(record, packed).is_break()) {
+            if is_past_end || (!is_before && visit(record, packed).is_break()) {
                 flow = ControlFlow::Break(());
                 break;
             }

@@ -360,7 +360,7 @@ pub enum Found {
     /// Wraps a result with the notes of its messages.
     WithNotes(Box<Self>, Notes),
     /// Messages of several channels, in the requested order.
-    MessagesOfAll {
+    MessagesAcrossChannels {
         messages: Vec<Message>,
         has_more: bool,
     },
@@ -392,14 +392,14 @@ pub enum Found {
     /// Wraps a result with the details of its channels.
     WithDetails(Box<Self>, BTreeMap<ChannelName, Details>),
     /// A page whose scan stopped early, at this message. The next page continues from there.
-    Until(Box<Self>, Timestamp),
+    ScanStoppedAt(Box<Self>, Timestamp),
     /// `received` is the number of bytes stored so far.
     File {
         file: File,
         received: u32,
     },
     FilePart(Packed),
-    Names(Vec<ChannelName>),
+    ChannelsToExpire(Vec<ChannelName>),
 }
 
 impl Found {

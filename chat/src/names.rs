@@ -95,7 +95,7 @@ checked_text! {
     /// - Public channel: `[a-z0-9_-]{1,80}`, beginning with a letter or digit.
     /// - Private channel: `G[A-Z2-7]{20}`.
     /// - Direct conversation: `D[A-Z2-7]{20}`.
-    ChannelName, new_or_accounts
+    ChannelName, parse_stored
 }
 checked_text! {
     /// The name of a user: 1 to 80 bytes of visible ASCII.
@@ -148,25 +148,25 @@ checked_text! {
 }
 checked_text! {
     /// The type of a file, such as `image/png`: 1 to 100 bytes of visible ASCII.
-    FileKind,
-    valid: |text| is_visible_ascii(text, FILE_KIND_BYTES_MAX),
+    MimeType,
+    valid: |text| is_visible_ascii(text, MIME_TYPE_BYTES_MAX),
     error: ("type", "must be a type such as image/png"),
 }
 
 pub const EXTRAS_BYTES_MAX: usize = 32 << 10;
 pub const FILE_NAME_BYTES_MAX: usize = 255;
-pub const FILE_KIND_BYTES_MAX: usize = 100;
+pub const MIME_TYPE_BYTES_MAX: usize = 100;
 pub const EMOJI_BYTES_MAX: usize = 80;
 pub const LABEL_CHARS_MAX: usize = 80;
 pub const TOPIC_CHARS_MAX: usize = 250;
 pub const HANDLE_BYTES_MAX: usize = 40;
 
-/// Whether a text consists of a-z, 0-9 and `signs`, and begins with a letter or digit.
-fn is_slug(text: &str, bytes_max: usize, signs: &[u8]) -> bool {
+/// Whether a text consists of a-z, 0-9 and `punctuation`, and begins with a letter or digit.
+fn is_slug(text: &str, bytes_max: usize, punctuation: &[u8]) -> bool {
     let is_plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
     text.len() <= bytes_max
         && text.bytes().next().is_some_and(is_plain)
-        && text.bytes().all(|b| is_plain(b) || signs.contains(&b))
+        && text.bytes().all(|b| is_plain(b) || punctuation.contains(&b))
 }
 
 fn is_line_in_chars(text: &str, chars_max: usize) -> bool {
@@ -235,7 +235,7 @@ impl ChannelName {
     }
 
     /// Like `new`, but also accepts the pseudo-channel of accounts.
-    fn new_or_accounts(text: &str) -> Result<Self, Invalid> {
+    fn parse_stored(text: &str) -> Result<Self, Invalid> {
         if text == ACCOUNTS { Ok(Self::accounts()) } else { Self::new(text) }
     }
 
@@ -308,8 +308,8 @@ mod tests {
             assert!(fits(character, 1) && fits(character, TEXT_CHARS_MAX), "{character}");
             assert!(!fits(character, 0) && !fits(character, TEXT_CHARS_MAX + 1), "{character}");
         }
-        let told = |count| Text::new(&"x".repeat(count)).expect_err("refused").reason;
-        assert_ne!(told(0), told(TEXT_CHARS_MAX + 1), "one says what is too short, the other what is too long");
+        let error = |count| Text::new(&"x".repeat(count)).expect_err("refused").reason;
+        assert_ne!(error(0), error(TEXT_CHARS_MAX + 1), "one says what is too short, the other what is too long");
     }
 
     #[test]
@@ -321,8 +321,8 @@ mod tests {
             Text::deserialize(number()).err(),
         ];
         for refusal in refusals {
-            let told = refusal.expect("refused").to_string();
-            assert!(told.ends_with("expected text"), "{told}");
+            let error = refusal.expect("refused").to_string();
+            assert!(error.ends_with("expected text"), "{error}");
         }
     }
 }

@@ -2,14 +2,14 @@
 //!
 //! Before cluster version 9, no note is written or sent.
 
-use crate::changes::{decode, encode};
 use crate::files::File;
 use crate::kv::{Direction, Table};
 use crate::model::PAGE_BYTES_MAX;
+use crate::overlay::{decode, encode};
 use crate::page::Messages;
 use crate::reactions::{Reaction, USERS_BYTES_MAX, USERS_SHOWN_MAX};
 use crate::scan::stop_if;
-use crate::{Changes, ChannelName, Extras, Found, MessageKey, Outcome, ReadKv, Result, Timestamp, keys, reactions};
+use crate::{ChannelName, Extras, Found, MessageKey, Outcome, Overlay, ReadKv, Result, Timestamp, keys, reactions};
 use serde::{Deserialize, Serialize};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,13 +85,13 @@ pub(crate) fn files(notes: &[Note]) -> &[File] {
     notes.iter().find_map(|note| if let Note::Files(all) = note { Some(&all[..]) } else { None }).unwrap_or_default()
 }
 
-pub(crate) fn put(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
+pub(crate) fn put(store: &mut Overlay<'_>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
     notes.sort_by_key(Note::rank);
     store.set(keys::notes(channel, id), (!notes.is_empty()).then(|| encode(&notes)));
 }
 
 /// Replaces `HasExtras` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
-fn complete(store: &Changes<'_>, message: MessageKey<'_>, notes: &mut [Note], room: &mut usize) -> Result<()> {
+fn complete(store: &Overlay<'_>, message: MessageKey<'_>, notes: &mut [Note], room: &mut usize) -> Result<()> {
     for note in notes {
         match note {
             Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, USERS_SHOWN_MAX, room)?),
@@ -102,12 +102,12 @@ fn complete(store: &Changes<'_>, message: MessageKey<'_>, notes: &mut [Note], ro
     Ok(())
 }
 
-pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {
+pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {
     Ok(store.read(&keys::notes(channel, id))?.unwrap_or_default())
 }
 
 /// Adds its notes to the answer about one message.
-pub(crate) fn of_outcome(store: &Changes<'_>, outcome: Outcome) -> Result<Outcome> {
+pub(crate) fn add_to_outcome(store: &Overlay<'_>, outcome: Outcome) -> Result<Outcome> {
     let Some(message) = outcome.message() else { return Ok(outcome) };
     let mut room = USERS_BYTES_MAX;
     let mut notes = of(store, &message.channel, message.id)?;
@@ -116,12 +116,12 @@ pub(crate) fn of_outcome(store: &Changes<'_>, outcome: Outcome) -> Result<Outcom
 }
 
 /// Adds the notes of all messages to a query result. `is_sparse` means that the page skips messages of its channel.
-pub(crate) fn of_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result<Found> {
+pub(crate) fn add_to_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result<Found> {
     let (mut found, mut stopped_at) = match found {
-        Found::Until(found, last) => (*found, Some(last)),
+        Found::ScanStoppedAt(found, last) => (*found, Some(last)),
         found => (found, None),
     };
-    let store = Changes::new(kv);
+    let store = Overlay::new(kv);
     let (notes, full_at) = match &found {
         Found::Message(message) => {
             of_each(&store, std::iter::once((&message.channel, message.id)), None, USERS_BYTES_MAX)?
@@ -134,7 +134,7 @@ pub(crate) fn of_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result
             }
             of_each(&store, messages.iter().map(|message| (message.channel, message.id)), known, PAGE_BYTES_MAX)?
         }
-        Found::MessagesOfAll { messages, .. } => {
+        Found::MessagesAcrossChannels { messages, .. } => {
             let ids = messages.iter().map(|message| (&message.channel, message.id));
             of_each(&store, ids, None, PAGE_BYTES_MAX)?
         }
@@ -152,15 +152,15 @@ pub(crate) fn of_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result
         | Found::WithDetails(..)
         | Found::File { .. }
         | Found::FilePart(_)
-        | Found::Names(_)
-        | Found::Until(..) => (Notes::new(), None),
+        | Found::ChannelsToExpire(_)
+        | Found::ScanStoppedAt(..) => (Notes::new(), None),
     };
     if let Some(id) = full_at {
         end_before(&mut found, id);
         stopped_at = None; // A truncated page continues after its last message.
     }
     let found = if notes.is_empty() { found } else { Found::WithNotes(Box::new(found), notes) };
-    Ok(if let Some(last) = stopped_at { Found::Until(found.into(), last) } else { found })
+    Ok(if let Some(last) = stopped_at { Found::ScanStoppedAt(found.into(), last) } else { found })
 }
 
 fn end_before(found: &mut Found, id: Timestamp) {
@@ -169,7 +169,7 @@ fn end_before(found: &mut Found, id: Timestamp) {
             messages.cut_at(id);
             *has_more = true;
         }
-        Found::MessagesOfAll { messages, has_more } => {
+        Found::MessagesAcrossChannels { messages, has_more } => {
             messages.truncate(messages.iter().take_while(|message| message.id != id).count());
             *has_more = true;
         }
@@ -180,33 +180,33 @@ fn end_before(found: &mut Found, id: Timestamp) {
 /// The notes of these messages, read one by one unless they are `known`. Also returns the first message whose extras
 /// and files do not fit on the page.
 fn of_each<'m>(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     messages: impl Iterator<Item = MessageKey<'m>>,
     mut known: Option<Notes>,
     mut room: usize,
 ) -> Result<(Notes, Option<Timestamp>)> {
     let (mut notes, mut bytes) = (Notes::new(), 0);
     for message in messages {
-        let mut own = match &mut known {
+        let mut message_notes = match &mut known {
             Some(known) => known.remove(&message.1).unwrap_or_default(),
             None => of(store, message.0, message.1)?,
         };
-        if own.is_empty() {
+        if message_notes.is_empty() {
             continue;
         }
-        complete(store, message, &mut own, &mut room)?;
-        let long = own.iter().filter(|note| matches!(note, Note::Extras(_) | Note::Files(_)));
+        complete(store, message, &mut message_notes, &mut room)?;
+        let long = message_notes.iter().filter(|note| matches!(note, Note::Extras(_) | Note::Files(_)));
         bytes += long.map(Note::bytes).sum::<usize>();
         if bytes > PAGE_BYTES_MAX {
             return Ok((notes, Some(message.1)));
         }
-        notes.insert(message.1, own);
+        notes.insert(message.1, message_notes);
     }
     Ok((notes, None))
 }
 
 /// How many notes of hidden replies `of_page` scans before it gives up.
-const OTHERS_MAX: u32 = 500;
+const SKIPPED_NOTES_MAX: u32 = 500;
 
 /// Reads the notes of adjacent messages with one scan. `None` if too many hidden replies lie between them.
 fn of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Option<Notes>> {
@@ -220,7 +220,7 @@ fn of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Option<Notes>> {
             Some(id) => drop(notes.insert(id, decode(key, value)?)),
             None => others += 1,
         }
-        Ok(stop_if(others > OTHERS_MAX))
+        Ok(stop_if(others > SKIPPED_NOTES_MAX))
     })?;
-    Ok((others <= OTHERS_MAX).then_some(notes))
+    Ok((others <= SKIPPED_NOTES_MAX).then_some(notes))
 }

@@ -233,8 +233,8 @@ mod tests {
     fn a_value_that_is_not_bytes_is_refused_with_the_expected_type() {
         use serde::de::{IntoDeserializer, value};
         let number: value::U64Deserializer<value::Error> = 7_u64.into_deserializer();
-        let told = Packed::deserialize(number).expect_err("refused").to_string();
-        assert!(told.ends_with("expected a borrowed byte array"), "{told}");
+        let error = Packed::deserialize(number).expect_err("refused").to_string();
+        assert!(error.ends_with("expected a borrowed byte array"), "{error}");
     }
 
     #[test]

@@ -6,49 +6,53 @@ use crate::kv::{Direction, KeyRange, Table, Visit};
 use crate::messages::BlockRef;
 use crate::threads::HiddenReplies;
 use crate::{
-    Authorizer, Caller, Changes, Channel, ChannelName, Failure, Found, Proof, Query, ReadKv, Refusal, Result, Right,
-    Timestamp, UserName, accounts, audit, channels, conversations, everywhere, files, history, keys, messages, notes,
-    require, retention, search,
+    Authorizer, Caller, Channel, ChannelName, Failure, Found, Overlay, Proof, Query, ReadKv, Refusal, Result, Right,
+    Timestamp, UserName, accounts, audit, channels, conversations, files, history, keys, messages, notes, require,
+    retention, search, user_stars,
 };
 
 /// Checks the caller's permission, and answers the query.
 pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
     let (caller, query) = query.split();
-    let store = Changes::new(kv);
+    let store = Overlay::new(kv);
     if let Some(right) = right(query, caller) {
         let anybody = UserName::anonymous();
         let caller = caller.map_or((&anybody, Proof::Claimed), |caller| (&caller.user, caller.proof));
         Authorizer::of(&store).check(caller, right)?;
     }
-    find_all(kv, query, Reader::Is(caller.filter(|caller| caller.proof != Proof::Claimed).map(|caller| &caller.user)))
+    answer_with_notes(
+        kv,
+        query,
+        Reader::User(caller.filter(|caller| caller.proof != Proof::Claimed).map(|caller| &caller.user)),
+    )
 }
 
 /// For whom a query is answered.
 #[derive(Clone, Copy)]
 pub(crate) enum Reader<'a> {
     /// `None` for a caller without a proof.
-    Is(Option<&'a UserName>),
+    User(Option<&'a UserName>),
     /// A gateway sees everything, and filters it for each user.
-    Gateway,
+    Unrestricted,
 }
 
 impl Reader<'_> {
-    pub(crate) fn may_see(self, store: &Changes<'_>, channel: &ChannelName) -> Result<bool> {
+    pub(crate) fn may_see(self, store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
         match self {
-            Self::Is(None) => Ok(!channel.is_private()),
-            Self::Is(Some(user)) => conversations::may_see(store, channel, user),
-            Self::Gateway => Ok(true),
+            Self::User(None) => Ok(!channel.is_private()),
+            Self::User(Some(user)) => conversations::may_see(store, channel, user),
+            Self::Unrestricted => Ok(true),
         }
     }
 
     /// The block of a message, if the message exists and the reader may see it.
-    pub(crate) fn require_message(self, store: &Changes<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
-        let place = messages::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-        require(self.may_see(store, &place.channel)?, Refusal::MessageNotFound(id))?;
-        Ok(place)
+    pub(crate) fn require_message(self, store: &Overlay<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
+        let block = messages::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+        require(self.may_see(store, &block.channel)?, Refusal::MessageNotFound(id))?;
+        Ok(block)
     }
 
-    pub(crate) fn require_visible(self, store: &Changes<'_>, name: &ChannelName) -> Result<Channel, Failure> {
+    pub(crate) fn require_visible(self, store: &Overlay<'_>, name: &ChannelName) -> Result<Channel, Failure> {
         require(self.may_see(store, name)?, Refusal::ChannelNotFound(name.clone()))?;
         channels::require_known(store, name)
     }
@@ -62,7 +66,7 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
         Query::Joined(user) if caller.is_some_and(|caller| caller.user == *user) => Some(Right::Read),
         Query::Tokens(user) | Query::Joined(user) => Some(Right::Own(user)),
         Query::Audit { .. } => Some(Right::Admin),
-        Query::Expired(_) => Some(Right::Secret),
+        Query::Expired(_) => Some(Right::Operator),
         Query::History { .. }
         | Query::Stars { .. }
         | Query::StarsOf { .. }
@@ -81,13 +85,13 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
 }
 
 /// Answers a query without checking the caller's permission. `reader` still limits the visible channels.
-pub(crate) fn find_all(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
+pub(crate) fn answer_with_notes(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
     let is_sparse = matches!(query.split().1, Query::Stars { .. } | Query::Replies { .. });
-    Ok(notes::of_found(kv, answer(kv, query, reader)?, is_sparse)?)
+    Ok(notes::add_to_found(kv, answer(kv, query, reader)?, is_sparse)?)
 }
 
 fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
-    let store = &Changes::new(kv);
+    let store = &Overlay::new(kv);
     Ok(match query {
         Query::History { channel, page } => {
             reader.require_visible(store, channel)?;
@@ -99,12 +103,12 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
         }
         Query::Replies { id, page } => {
             let channel = reader.require_message(store, *id)?.channel;
-            history::listed(store, &channel, page, &keys::replies(&channel, *id, page))?
+            history::page_from_index(store, &channel, page, &keys::replies(&channel, *id, page))?
         }
         Query::Stars { channel, user, page } => {
             reader.require_visible(store, channel)?;
             let of_user = user.as_ref().map(|user| keys::user_starred(channel, user, page));
-            history::listed(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?
+            history::page_from_index(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?
         }
         Query::Search { terms, page } => {
             if let Some(channel) = search::channel_of(terms) {
@@ -112,13 +116,13 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             }
             search::find(store, reader, terms, page)?
         }
-        Query::StarsOf { user, page } => everywhere::starred_by(store, reader, user, page)?,
+        Query::StarsOf { user, page } => user_stars::starred_by(store, reader, user, page)?,
         Query::Expired(now) => retention::expired(kv, *now)?,
         Query::File(id) => files::state(store, reader, *id)?,
         Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
         Query::Message { id } => {
-            let place = reader.require_message(store, *id)?;
-            Found::Message(history::with_stars(store, messages::read_at(store, &place, *id)?)?.0)
+            let block = reader.require_message(store, *id)?;
+            Found::Message(history::with_stars(store, messages::read_at(store, &block, *id)?)?.0)
         }
         Query::Channels { limit, after } => channels::list(kv, *limit, after.as_ref())?,
         Query::Channel { channel } => {
@@ -136,7 +140,8 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
         Query::Tokens(user) => Found::Tokens(accounts::tokens(store, user)?),
         Query::Audit { limit, before } => audit::list(kv, *limit, *before)?,
         Query::Access => {
-            let account = if let Reader::Is(Some(user)) = reader { accounts::one(store, user)? } else { None };
+            let account =
+                if let Reader::User(Some(user)) = reader { accounts::find_account(store, user)? } else { None };
             Found::Access { is_closed: accounts::is_closed(store)?, account }
         }
         Query::By(_, query) => answer(kv, query, reader)?,
@@ -145,7 +150,8 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
 
 /// The answer of an empty store.
 pub fn query_empty(query: &Query) -> Result<Found, Refusal> {
-    Failure::split(answer(&Empty, query, Reader::Gateway)).expect("an empty table has no engine and no damaged record")
+    Failure::separate_fatal(answer(&Empty, query, Reader::Unrestricted))
+        .expect("an empty table has no engine and no damaged record")
 }
 
 struct Empty;

@@ -3,10 +3,10 @@
 //! They are stored like stars, with one bit per user. A note marks messages with reactions, so other messages cost no
 //! extra read.
 
-use crate::changes::encode;
 use crate::names::EMOJI_BYTES_MAX;
-use crate::places::UserList;
-use crate::{Changes, Emoji, MessageKey, Places, Result, UserName, keys};
+use crate::overlay::encode;
+use crate::user_list::UserList;
+use crate::{Emoji, MessageKey, Overlay, Result, UserBitmap, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// Distinct reactions per message.
@@ -39,34 +39,34 @@ impl Reaction {
 }
 
 /// The stored form: the users of each reaction, oldest reaction first.
-type Stored = Vec<(Emoji, Places)>;
+type Stored = Vec<(Emoji, UserBitmap)>;
 
 fn user_list(message: MessageKey<'_>) -> UserList<'_> {
     UserList { letter: b'W', message }
 }
 
-fn stored(store: &Changes<'_>, (channel, id): MessageKey<'_>) -> Result<Stored> {
+fn stored(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Stored> {
     Ok(store.read(&keys::reactions(channel, id))?.unwrap_or_default())
 }
 
 /// Whether a user has given this reaction.
-pub(crate) fn has(store: &Changes<'_>, message: MessageKey<'_>, user: &UserName, name: &Emoji) -> Result<bool> {
+pub(crate) fn has(store: &Overlay<'_>, message: MessageKey<'_>, user: &UserName, name: &Emoji) -> Result<bool> {
     let stored = stored(store, message)?;
-    let Some((_, places)) = stored.iter().find(|(known, _)| known == name) else { return Ok(false) };
-    let users = user_list(message).users(store, &Places::default())?;
-    Ok(users.iter().position(|known| known == user).is_some_and(|place| places.has(place)))
+    let Some((_, bitmap)) = stored.iter().find(|(known, _)| known == name) else { return Ok(false) };
+    let users = user_list(message).users(store, &UserBitmap::default())?;
+    Ok(users.iter().position(|known| known == user).is_some_and(|index| bitmap.has(index)))
 }
 
 /// Whether there is room for this user and this name.
-pub(crate) fn has_place_for(
-    store: &Changes<'_>,
+pub(crate) fn has_room_for(
+    store: &Overlay<'_>,
     message: MessageKey<'_>,
     user: &UserName,
     name: &Emoji,
 ) -> Result<bool> {
     let stored = stored(store, message)?;
-    let has_name = stored.len() < NAMES_MAX || stored.iter().any(|(known, _)| known == name);
-    Ok(has_name && user_list(message).has_place_for(store, user)?)
+    let name_fits = stored.len() < NAMES_MAX || stored.iter().any(|(known, _)| known == name);
+    Ok(name_fits && user_list(message).has_room_for(store, user)?)
 }
 
 /// The result of `set`.
@@ -78,46 +78,46 @@ pub(crate) struct Update {
 
 /// Adds or removes a reaction. `None` if the limit of names or users is reached.
 pub(crate) fn set(
-    store: &mut Changes<'_>,
+    store: &mut Overlay<'_>,
     message: MessageKey<'_>,
     (user, name, on): (&UserName, &Emoji, bool),
 ) -> Result<Option<Update>> {
     let mut all = stored(store, message)?;
-    let mut users = user_list(message).users(store, &Places::default())?;
+    let mut users = user_list(message).users(store, &UserBitmap::default())?;
     let known = users.iter().position(|known| known == user);
-    let (place, at) = (known.unwrap_or(users.len()), all.iter().position(|(known, _)| known == name));
-    if at.is_some_and(|at| all[at].1.has(place)) == on {
+    let (index, at) = (known.unwrap_or(users.len()), all.iter().position(|(known, _)| known == name));
+    if at.is_some_and(|at| all[at].1.has(index)) == on {
         return Ok(Some(Update { is_changed: false, has_any: !all.is_empty() }));
     }
     if at.is_none() && all.len() >= NAMES_MAX || known.is_none() && !user_list(message).add(store, &mut users, user) {
         return Ok(None);
     }
     let at = at.unwrap_or_else(|| {
-        all.push((name.clone(), Places::default()));
+        all.push((name.clone(), UserBitmap::default()));
         all.len() - 1
     });
-    all[at].1.set(place, on);
-    all.retain(|(_, places)| !places.is_empty());
+    all[at].1.set(index, on);
+    all.retain(|(_, bitmap)| !bitmap.is_empty());
     store.set(keys::reactions(message.0, message.1), (!all.is_empty()).then(|| encode(&all)));
     Ok(Some(Update { is_changed: true, has_any: !all.is_empty() }))
 }
 
-pub(crate) fn clear(store: &mut Changes<'_>, message: MessageKey<'_>) -> Result<()> {
+pub(crate) fn clear(store: &mut Overlay<'_>, message: MessageKey<'_>) -> Result<()> {
     store.delete(keys::reactions(message.0, message.1));
     user_list(message).clear(store)
 }
 
 /// The reactions of a message. Each lists up to `users_max` users, until the byte budget `room` is used up.
 pub(crate) fn shown(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     message: MessageKey<'_>,
     users_max: usize,
     room: &mut usize,
 ) -> Result<Vec<Reaction>> {
-    let users = if *room == 0 { Vec::new() } else { user_list(message).users(store, &Places::default())? };
-    let shown = stored(store, message)?.into_iter().map(|(name, places)| {
-        let count = places.count();
-        let first = places.of(&users).take(users_max).take_while(|user| {
+    let users = if *room == 0 { Vec::new() } else { user_list(message).users(store, &UserBitmap::default())? };
+    let shown = stored(store, message)?.into_iter().map(|(name, bitmap)| {
+        let count = bitmap.count();
+        let first = bitmap.of(&users).take(users_max).take_while(|user| {
             let bytes = NAME_BYTES + user.as_str().len();
             let fits = *room >= bytes;
             *room = room.saturating_sub(bytes);

@@ -5,10 +5,10 @@
 //!
 //! The crate `protocol` manages idempotency keys and their expiry.
 
-use crate::changes::damaged;
+use crate::overlay::damaged;
 use crate::{
-    Action, Changes, ChannelName, Message, Outcome, Places, Result, Timestamp, UserName, channels, conversations, keys,
-    messages, notes, stars,
+    Action, ChannelName, Message, Outcome, Overlay, Result, Timestamp, UserBitmap, UserName, channels, conversations,
+    keys, messages, notes, stars,
 };
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +18,7 @@ const FINGERPRINT_BYTES: usize = 16;
 pub type Fingerprint = [u8; FINGERPRINT_BYTES];
 
 fn fingerprint(action: &Action) -> Fingerprint {
-    xxhash_rust::xxh3::xxh3_128(&action.request()).to_be_bytes()
+    xxhash_rust::xxh3::xxh3_128(&action.request_identity()).to_be_bytes()
 }
 
 /// The result of the first request with an idempotency key. Stored on disk: add new variants at the end.
@@ -29,9 +29,9 @@ pub enum StoredOutcome {
     /// A post. The text is not stored here, but read again for each retry.
     Posted { request: Fingerprint, channel: ChannelName, id: Timestamp },
     /// A star, an unstar, or any other change of a message. `starred_by` holds the stars after that change.
-    Starred { request: Fingerprint, channel: ChannelName, id: Timestamp, starred_by: Places },
+    MessageChanged { request: Fingerprint, channel: ChannelName, id: Timestamp, starred_by: UserBitmap },
     /// The answer was a channel. `created` says whether it was new.
-    Created { request: Fingerprint, channel: ChannelName, created: bool },
+    Channel { request: Fingerprint, channel: ChannelName, created: bool },
     /// A post that created its channel. From cluster version 9 on.
     PostedFirst { request: Fingerprint, channel: ChannelName, id: Timestamp },
     /// `id` is the timestamp of the operation, and the id of anything that it created.
@@ -42,7 +42,7 @@ pub enum StoredOutcome {
 
 impl StoredOutcome {
     /// Must be called directly after the operation is applied.
-    pub fn of(store: &Changes<'_>, action: &Action, outcome: &Outcome) -> Result<Self> {
+    pub fn of(store: &Overlay<'_>, action: &Action, outcome: &Outcome) -> Result<Self> {
         let request = fingerprint(action);
         Ok(match outcome {
             Outcome::WithNotes(outcome, _) => return Self::of(store, action, outcome),
@@ -50,7 +50,7 @@ impl StoredOutcome {
             Outcome::Done(id) => Self::Done { request, id: *id },
             Outcome::Imported(count) => Self::Imported { request, count: *count },
             Outcome::Channel { channel, created } => {
-                Self::Created { request, channel: channel.name.clone(), created: *created }
+                Self::Channel { request, channel: channel.name.clone(), created: *created }
             }
             Outcome::FirstMessage(Message { id, channel, .. }) => {
                 Self::PostedFirst { request, channel: channel.clone(), id: *id }
@@ -59,7 +59,7 @@ impl StoredOutcome {
                 let (channel, id) = (channel.clone(), *id);
                 if !matches!(action, Action::Post(_) | Action::RichPost(_)) {
                     let starred_by = stars::current(store, &channel, id)?;
-                    return Ok(Self::Starred { request, channel, id, starred_by });
+                    return Ok(Self::MessageChanged { request, channel, id, starred_by });
                 }
                 Self::Posted { request, channel, id }
             }
@@ -67,25 +67,25 @@ impl StoredOutcome {
     }
 
     /// Whether `action` repeats the first request. `Aborted` matches every request.
-    pub fn is_of(&self, action: &Action) -> bool {
+    pub fn matches_request(&self, action: &Action) -> bool {
         match self {
             Self::Aborted => true,
             Self::Posted { request, .. }
             | Self::PostedFirst { request, .. }
-            | Self::Starred { request, .. }
+            | Self::MessageChanged { request, .. }
             | Self::Done { request, .. }
             | Self::Imported { request, .. }
-            | Self::Created { request, .. } => *request == fingerprint(action),
+            | Self::Channel { request, .. } => *request == fingerprint(action),
         }
     }
 }
 
 /// Rebuilds the first answer. Returns only the id if the user has lost access to the conversation, or if the message
 /// has expired.
-pub fn recall(store: &Changes<'_>, user: &UserName, stored: &StoredOutcome) -> Result<Outcome> {
+pub fn recall(store: &Overlay<'_>, user: &UserName, stored: &StoredOutcome) -> Result<Outcome> {
     if let StoredOutcome::Posted { channel, id, .. }
     | StoredOutcome::PostedFirst { channel, id, .. }
-    | StoredOutcome::Starred { channel, id, .. } = stored
+    | StoredOutcome::MessageChanged { channel, id, .. } = stored
         && (!conversations::may_see(store, channel, user)? || messages::find_block(store, *id)?.is_none())
     {
         return Ok(Outcome::Done(*id));
@@ -96,15 +96,15 @@ pub fn recall(store: &Changes<'_>, user: &UserName, stored: &StoredOutcome) -> R
         StoredOutcome::Imported { count, .. } => Outcome::Imported(*count),
         StoredOutcome::Posted { channel, id, .. } => Outcome::Message(messages::read(store, channel, *id)?),
         StoredOutcome::PostedFirst { channel, id, .. } => Outcome::FirstMessage(messages::read(store, channel, *id)?),
-        StoredOutcome::Starred { channel, id, starred_by, .. } => {
+        StoredOutcome::MessageChanged { channel, id, starred_by, .. } => {
             let (starred_by, _) = stars::names(store, (channel, *id), starred_by)?;
             Outcome::Message(Message { starred_by, ..messages::read(store, channel, *id)? })
         }
-        StoredOutcome::Created { channel, created, .. } => {
+        StoredOutcome::Channel { channel, created, .. } => {
             let gone = || damaged(&keys::channel(channel), "an idempotency key refers to this missing channel");
-            let channel = channels::find_or_removed(store, channel)?.ok_or_else(gone)?;
+            let channel = channels::find_including_removed(store, channel)?.ok_or_else(gone)?;
             Outcome::Channel { channel, created: *created }
         }
     };
-    notes::of_outcome(store, outcome)
+    notes::add_to_outcome(store, outcome)
 }

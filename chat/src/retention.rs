@@ -4,9 +4,9 @@
 //! outlive the first message of their thread. The cutoff depends on the operation's timestamp, so all replicas remove
 //! the same messages.
 
-use crate::changes::decode;
+use crate::overlay::decode;
 use crate::{
-    Changes, ChannelName, Details, Found, MessageKey, Note, ReadKv, Result, Timestamp, conversations, files, keys,
+    ChannelName, Details, Found, MessageKey, Note, Overlay, ReadKv, Result, Timestamp, conversations, files, keys,
     messages, notes, reactions, scan, stars, threads,
 };
 
@@ -14,7 +14,7 @@ use crate::{
 const REMOVED_MAX: usize = 1_000;
 
 /// Removes the oldest expired messages of a channel.
-pub(crate) fn remove_old(store: &mut Changes<'_>, channel: &ChannelName, now: Timestamp) -> Result<()> {
+pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Timestamp) -> Result<()> {
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
     let newest = Timestamp(now.0.saturating_sub(retention_us));
     for block in messages::old_blocks(store.kv(), channel, newest, REMOVED_MAX)? {
@@ -26,7 +26,7 @@ pub(crate) fn remove_old(store: &mut Changes<'_>, channel: &ChannelName, now: Ti
 }
 
 /// Removes the records that belong to a message.
-fn remove(store: &mut Changes<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
+fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     for note in notes::of(store, channel, id)? {
         match note {
             Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,
@@ -47,7 +47,7 @@ fn remove(store: &mut Changes<'_>, (channel, id): MessageKey<'_>) -> Result<()> 
 
 /// The channels that hold expired messages or an abandoned upload.
 pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp) -> Result<Found> {
-    let mut names = Vec::from_iter(files::abandoned_in(&Changes::new(kv), now)?);
+    let mut names = Vec::from_iter(files::abandoned_in(&Overlay::new(kv), now)?);
     let read = |key: &[u8], value: &[u8]| {
         Ok((keys::name_of(key, 1, ChannelName::new)?, decode::<Details>(key, value)?.retention_us))
     };
@@ -57,5 +57,5 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp) -> Result<Found> {
             names.push(channel);
         }
     }
-    Ok(Found::Names(names))
+    Ok(Found::ChannelsToExpire(names))
 }

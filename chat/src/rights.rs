@@ -4,7 +4,7 @@
 //! passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 
 use crate::{
-    Changes, ChannelName, Failure, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts,
+    ChannelName, Failure, Overlay, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts,
     require,
 };
 use std::collections::btree_map::{BTreeMap, Entry};
@@ -28,20 +28,20 @@ pub enum Right<'a> {
     /// A gateway has checked the password.
     SignIn,
     /// The caller knows the cluster's secret.
-    Secret,
+    Operator,
     /// The caller holds this token.
     Token(&'a TokenHash),
 }
 
 /// Checks callers against one state of the table, and caches the records that they share.
 pub struct Authorizer<'s> {
-    store: &'s Changes<'s>,
+    store: &'s Overlay<'s>,
     is_closed: Option<bool>,
     tokens: BTreeMap<TokenHash, Option<Token>>,
 }
 
 impl<'s> Authorizer<'s> {
-    pub fn of(store: &'s Changes<'s>) -> Self {
+    pub fn of(store: &'s Overlay<'s>) -> Self {
         Self { store, is_closed: None, tokens: BTreeMap::new() }
     }
 
@@ -76,7 +76,7 @@ impl<'s> Authorizer<'s> {
         let allowed = match (right, &kind) {
             (Right::Password, TokenKind::Link) => true,
             (_, TokenKind::Link) => return Err(Refusal::Unauthenticated.into()),
-            (Right::Secret, _) => return Err(Refusal::AdminNeeded.into()),
+            (Right::Operator, _) => return Err(Refusal::AdminNeeded.into()),
             (Right::Token(token), _) => proof == Proof::Token(*token),
             (Right::Password | Right::SignIn, _) => is_gateway,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,

@@ -10,7 +10,7 @@ use crate::model::PAGE_MAX;
 use crate::page::Record;
 use crate::query::Reader;
 use crate::scan::stop_if;
-use crate::{Changes, ChannelName, Found, Page, Result, Timestamp, UserName, history, messages};
+use crate::{ChannelName, Found, Overlay, Page, Result, Timestamp, UserName, history, messages};
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -40,7 +40,7 @@ pub fn fold(text: &str) -> String {
 }
 
 /// Whether these words begin at the beginning of a word. Both texts are folded.
-fn has(text: &str, words: &str) -> bool {
+fn contains_at_word_start(text: &str, words: &str) -> bool {
     if !text.contains(words) {
         return false; // Most texts end here, and this search is much faster than the one below.
     }
@@ -56,18 +56,18 @@ fn is_in_unspaced_script(letter: char) -> bool {
 }
 
 /// Whether a message matches the terms. An empty text (deleted, or edited and stored separately) never matches.
-fn fits(terms: &[Term], user: &str, text: &str) -> bool {
-    let fits_beside_text = terms.iter().all(|term| match term {
+fn matches_terms(terms: &[Term], user: &str, text: &str) -> bool {
+    let matches_author = terms.iter().all(|term| match term {
         Term::From(author) => author.as_str() == user,
         Term::Words(_) | Term::In(_) => true,
     });
-    if !fits_beside_text || text.is_empty() {
+    if !matches_author || text.is_empty() {
         return false;
     }
     let mut words = terms.iter().filter_map(|term| if let Term::Words(words) = term { Some(words) } else { None });
     let Some(first) = words.next() else { return true };
     let text = fold(text);
-    has(&text, first) && words.all(|words| has(&text, words))
+    contains_at_word_start(&text, first) && words.all(|words| contains_at_word_start(&text, words))
 }
 
 /// The result of one step.
@@ -82,7 +82,7 @@ struct Step {
 
 /// A walk back in time.
 struct Walk<'w> {
-    store: &'w Changes<'w>,
+    store: &'w Overlay<'w>,
     terms: &'w [Term],
     reader: Reader<'w>,
     /// Caches whether the reader may see each channel.
@@ -91,8 +91,8 @@ struct Walk<'w> {
 }
 
 impl Walk<'_> {
-    fn may_fit(&self, (_, user, text): Record<'_>) -> bool {
-        text.is_empty() || fits(self.terms, user, text)
+    fn may_match(&self, (_, user, text): Record<'_>) -> bool {
+        text.is_empty() || matches_terms(self.terms, user, text)
     }
 
     fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {
@@ -109,7 +109,7 @@ impl Walk<'_> {
         let mut step = Step::default();
         messages::walk(self.store.kv(), channel, &page, &mut |record, _| {
             step.scanned += 1;
-            if self.may_fit(record) {
+            if self.may_match(record) {
                 step.found.push((record.0, channel.clone()));
             }
             step.last = (step.scanned == STEP).then_some(record.0);
@@ -118,22 +118,22 @@ impl Walk<'_> {
         Ok(step)
     }
 
-    fn step_everywhere(&mut self, before: Option<Timestamp>) -> Result<Step> {
+    fn step_in_all_channels(&mut self, before: Option<Timestamp>) -> Result<Step> {
         let blocks = messages::blocks_before(self.store.kv(), before, STEP)?;
-        let mut step = Step { last: blocks.iter().map(|place| place.oldest).min(), ..Step::default() };
+        let mut step = Step { last: blocks.iter().map(|block_ref| block_ref.oldest).min(), ..Step::default() };
         let after = self.after;
         let is_wanted = |id| before.is_none_or(|before| id < before) && after.is_none_or(|after| id > after);
-        for place in &blocks {
+        for block_ref in &blocks {
             step.scanned += 1;
-            if !self.may_see(&place.channel)? {
+            if !self.may_see(&block_ref.channel)? {
                 continue;
             }
-            let (key, block) = place.read(self.store)?;
+            let (key, block) = block_ref.read(self.store)?;
             for record in messages::records(&key, &block) {
                 let (record, _) = record?;
                 step.scanned += 1;
-                if is_wanted(record.0) && self.may_fit(record) {
-                    step.found.push((record.0, place.channel.clone()));
+                if is_wanted(record.0) && self.may_match(record) {
+                    step.found.push((record.0, block_ref.channel.clone()));
                 }
             }
         }
@@ -149,19 +149,19 @@ pub(crate) fn channel_of(terms: &[Term]) -> Option<&ChannelName> {
 }
 
 /// A page of the messages that match all terms, in channels that the reader may see.
-pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page: &Page) -> Result<Found> {
+pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, terms: &[Term], page: &Page) -> Result<Found> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after };
     let (mut found, mut scanned, mut before) = (Vec::new(), 0, page.before);
     loop {
         let step = match channel_of(terms) {
             Some(channel) => walk.step_in(channel, before)?,
-            None => walk.step_everywhere(before)?,
+            None => walk.step_in_all_channels(before)?,
         };
         for (id, channel) in step.found {
             // The text of an edited candidate is not in its block, so check the current text.
             let message = messages::read(store, &channel, id)?;
-            if !fits(terms, message.user.as_str(), message.text.as_str()) {
+            if !matches_terms(terms, message.user.as_str(), message.text.as_str()) {
                 continue;
             }
             if found.len() == limit {
@@ -174,8 +174,9 @@ pub(crate) fn find(store: &Changes<'_>, reader: Reader<'_>, terms: &[Term], page
         if scanned >= SCANNED_MAX {
             let page = history::across_channels(store, &found, true)?;
             // A page that is too long for all hits continues after its last message.
-            let is_cut = matches!(&page, Found::MessagesOfAll { messages, .. } if messages.len() < found.len());
-            return Ok(if is_cut { page } else { Found::Until(page.into(), last) });
+            let is_cut =
+                matches!(&page, Found::MessagesAcrossChannels { messages, .. } if messages.len() < found.len());
+            return Ok(if is_cut { page } else { Found::ScanStoppedAt(page.into(), last) });
         }
         before = Some(last);
     }
@@ -187,7 +188,7 @@ mod tests {
 
     #[test]
     fn a_word_is_found_at_the_beginning_of_a_word_in_any_form() {
-        let finds = |words: &str, text: &str| has(&fold(text), &fold(words));
+        let finds = |words: &str, text: &str| contains_at_word_start(&fold(text), &fold(words));
         for (words, text) in [
             ("deploy", "We DEPLOYED it"),
             ("cafe", "at the Café?"),

@@ -32,19 +32,19 @@ fn id(kind: char, name: &str) -> String {
 fn name(kind: char, of: &str) -> Option<String> {
     let (mut name, mut rest) = (Vec::new(), of.strip_prefix(kind)?.as_bytes());
     loop {
-        let (byte, behind) = match rest {
+        let (byte, after) = match rest {
             [] | [b'Z', b'9', ..] => break,
-            [b'Z', b'Z', behind @ ..] => (b'z', behind),
-            [b'Z', b'0', behind @ ..] => (b'-', behind),
-            [b'Z', b'1', behind @ ..] => (b'_', behind),
-            [b'Z', b'X', high, low, behind @ ..] => {
+            [b'Z', b'Z', after @ ..] => (b'z', after),
+            [b'Z', b'0', after @ ..] => (b'-', after),
+            [b'Z', b'1', after @ ..] => (b'_', after),
+            [b'Z', b'X', high, low, after @ ..] => {
                 let digits = [*high, *low];
-                (u8::from_str_radix(std::str::from_utf8(&digits).ok()?, 16).ok()?, behind)
+                (u8::from_str_radix(std::str::from_utf8(&digits).ok()?, 16).ok()?, after)
             }
-            [plain, behind @ ..] => (plain.to_ascii_lowercase(), behind),
+            [plain, after @ ..] => (plain.to_ascii_lowercase(), after),
         };
         name.push(byte);
-        rest = behind;
+        rest = after;
     }
     // Accept only the canonical id of a name.
     String::from_utf8(name).ok().filter(|name| id(kind, name) == of)

@@ -6,12 +6,12 @@
 //! - One index lists the replies of each thread. Another lists the *hidden* replies, which the channel does not show.
 //!   So a page can skip them without reading notes.
 
-use crate::changes::{decode, encode};
 use crate::kv::Table;
 use crate::model::PAGE_MAX;
+use crate::overlay::{decode, encode};
 use crate::scan::stop_if;
 use crate::{
-    Changes, ChannelName, Failure, MessageKey, Note, Page, Refusal, Result, Timestamp, UserName, keys, messages, notes,
+    ChannelName, Failure, MessageKey, Note, Overlay, Page, Refusal, Result, Timestamp, UserName, keys, messages, notes,
     require,
 };
 
@@ -20,7 +20,7 @@ const LONG_RUN: u32 = 100;
 
 /// The first message of the thread that a reply to this message joins.
 pub(crate) fn first(
-    store: &Changes<'_>,
+    store: &Overlay<'_>,
     (channel, user): (&ChannelName, &UserName),
     to: Timestamp,
 ) -> Result<Timestamp, Failure> {
@@ -41,7 +41,7 @@ pub(crate) enum Visibility {
 
 /// Adds a reply to a thread.
 pub(crate) fn join(
-    store: &mut Changes<'_>,
+    store: &mut Overlay<'_>,
     (channel, first): MessageKey<'_>,
     (id, posted_at): (Timestamp, Timestamp),
     visibility: Visibility,
@@ -62,28 +62,28 @@ pub(crate) fn join(
 ///
 /// Consecutive hidden replies form a run, which a page can skip at once. Each reply names the oldest one of its run,
 /// and one record names the newest. No key is deleted here, because pages would have to scan the tombstones.
-fn hide(store: &mut Changes<'_>, channel: &ChannelName, (id, previous): (Timestamp, Option<Timestamp>)) -> Result<()> {
+fn hide(store: &mut Overlay<'_>, channel: &ChannelName, (id, previous): (Timestamp, Option<Timestamp>)) -> Result<()> {
     let run = previous.map(|previous| store.read(&keys::hidden(channel, previous))).transpose()?.flatten();
     let oldest = run.unwrap_or(id);
     store.put(keys::hidden(channel, id), encode(&oldest));
-    store.put(keys::run(channel, oldest), encode(&id));
+    store.put(keys::hidden_run_end(channel, oldest), encode(&id));
     Ok(())
 }
 
 /// Removes a reply from its run, if it is hidden.
-pub(crate) fn forget(store: &mut Changes<'_>, channel: &ChannelName, id: Timestamp) -> Result<()> {
-    let own = keys::hidden(channel, id);
-    if let Some(run) = store.read(&own)?.map(|oldest| keys::run(channel, oldest)) {
+pub(crate) fn forget(store: &mut Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<()> {
+    let key = keys::hidden(channel, id);
+    if let Some(run) = store.read(&key)?.map(|oldest| keys::hidden_run_end(channel, oldest)) {
         if store.read(&run)? == Some(id) {
             store.delete(run);
         }
-        store.delete(own);
+        store.delete(key);
     }
     Ok(())
 }
 
 /// The newest message that a channel shows.
-pub(crate) fn newest_shown(store: &Changes<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
+pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
     let Some(newest) = messages::newest(store.kv(), channel, None)? else { return Ok(None) };
     match store.read(&keys::hidden(channel, newest))? {
         Some(oldest) => messages::newest(store.kv(), channel, Some(oldest)),
@@ -107,9 +107,9 @@ pub(crate) struct HiddenReplies(Vec<Run>);
 impl HiddenReplies {
     /// Reads all runs that the page can reach. A visible message separates any two runs, so the page limit bounds their
     /// number.
-    pub(crate) fn of(store: &Changes<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
+    pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
         // The page reads one more message for `has_more`, and a run may lie at each end.
-        let (most, mut runs, mut rest) = (page.limit.min(PAGE_MAX) as usize + 2, Vec::<Run>::new(), *page);
+        let (runs_max, mut runs, mut rest) = (page.limit.min(PAGE_MAX) as usize + 2, Vec::<Run>::new(), *page);
         loop {
             let range = keys::all_hidden(channel, &rest);
             store.kv().scan(Table::Store, &range, keys::direction(page), &mut |key, value| {
@@ -118,12 +118,12 @@ impl HiddenReplies {
                     Some(run) => (run.newest, run.read) = (run.newest.max(id), run.read + 1),
                     None => runs.push(Run { oldest, newest: id, read: 1 }),
                 }
-                let is_enough = runs.len() > most || runs.last().is_some_and(|run| run.read == LONG_RUN);
+                let is_enough = runs.len() > runs_max || runs.last().is_some_and(|run| run.read == LONG_RUN);
                 Ok(stop_if(is_enough))
             })?;
             let Some(run) = runs.last_mut().filter(|run| run.read == LONG_RUN) else { break };
             if page.ascending {
-                run.newest = store.read(&keys::run(channel, run.oldest))?.unwrap_or(run.newest);
+                run.newest = store.read(&keys::hidden_run_end(channel, run.oldest))?.unwrap_or(run.newest);
             }
             run.read += 1; // Above `LONG_RUN`, so that the next pass does not seek past this run again.
             rest = page.beyond(if page.ascending { run.newest } else { run.oldest });
@@ -137,8 +137,8 @@ impl HiddenReplies {
     }
 
     fn run(&self, id: Timestamp) -> Option<&Run> {
-        let place = self.0.partition_point(|run| run.newest < id);
-        self.0.get(place).filter(|run| run.oldest <= id)
+        let index = self.0.partition_point(|run| run.newest < id);
+        self.0.get(index).filter(|run| run.oldest <= id)
     }
 
     /// The last message of a long run, in page order. `None` for a short run, which is faster to scan.

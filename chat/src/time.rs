@@ -9,7 +9,7 @@ use std::fmt;
 pub struct Timestamp(pub u64);
 
 /// The largest timestamp whose text form has only digits: ten of seconds, six of microseconds. It is in the year 2286.
-pub const DIGITS_MAX: Timestamp = Timestamp(9 * LEADING + LEADING - 1);
+pub const DECIMAL_TIMESTAMP_MAX: Timestamp = Timestamp(9 * LEADING + LEADING - 1);
 
 /// The largest timestamp that the text form of an id can show.
 pub const TIMESTAMP_MAX: Timestamp = Timestamp(35 * LEADING + LEADING - 1);
@@ -64,7 +64,9 @@ mod tests {
         assert_eq!(id.to_string(), "1700000000.000123");
         assert_eq!(Timestamp(123_456).to_string(), "0000000000.123456");
         assert_eq!(Timestamp(TIMESTAMP_MAX.0 + 1).to_string(), "36000000000.000000", "no id, and yet told");
-        let texts = [0, 1, LEADING, DIGITS_MAX.0, DIGITS_MAX.0 + 1, 11 * LEADING, TIMESTAMP_MAX.0].map(Timestamp);
+        let texts =
+            [0, 1, LEADING, DECIMAL_TIMESTAMP_MAX.0, DECIMAL_TIMESTAMP_MAX.0 + 1, 11 * LEADING, TIMESTAMP_MAX.0]
+                .map(Timestamp);
         assert_eq!(
             texts[3..5].iter().map(Timestamp::to_string).collect::<Vec<_>>(),
             ["9999999999.999999", "a000000000.000000"]

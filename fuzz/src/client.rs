@@ -17,7 +17,7 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
-    Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileKind, FileName, Found, Message,
+    Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType,
     OpenConversation, Outcome, Query, Receipt, RemoveChannel, Text, Token, TokenKind, UserName,
 };
 use lockstep_protocol::packed::Packed;
@@ -46,7 +46,7 @@ fn message(id: Timestamp) -> Message {
 }
 
 fn info() -> FileInfo {
-    let (name, kind) = (FileName::new("a.txt").expect("a name"), FileKind::new("text/plain").expect("a type"));
+    let (name, kind) = (FileName::new("a.txt").expect("a name"), MimeType::new("text/plain").expect("a type"));
     FileInfo { name, kind, bytes: 3, pixels: None }
 }
 
@@ -69,7 +69,7 @@ fn found(query: &Query) -> Found {
             if page.ascending {
                 messages.reverse();
             }
-            Found::MessagesOfAll { messages, has_more: true }
+            Found::MessagesAcrossChannels { messages, has_more: true }
         }
         Query::Channels { .. } => Found::Channels { channels: vec![channel], has_more: true },
         Query::Message { id } => Found::Message(message(*id)),
@@ -84,7 +84,7 @@ fn found(query: &Query) -> Found {
         Query::Audit { .. } => Found::Audit { entries: Vec::new(), has_more: false },
         Query::File(id) => Found::File { file: File { id: *id, info: info() }, received: 3 },
         Query::FilePart(..) => Found::FilePart(Packed(b"abc".to_vec())),
-        Query::Expired(_) => Found::Names(Vec::new()),
+        Query::Expired(_) => Found::ChannelsToExpire(Vec::new()),
         Query::Token(_) => {
             let user = UserName::new("ada").expect("a name");
             Found::Token(Token::new(user, OLDEST, TokenKind::Browser))
@@ -110,7 +110,7 @@ fn done(call: &ClientCall) -> Answer {
             }
             Action::CloseCluster(_)
             | Action::AddUser(_)
-            | Action::LinkUser(_)
+            | Action::CreatePasswordLink(_)
             | Action::DisableUser(_)
             | Action::SetPassword(_)
             | Action::CreateToken(_)
@@ -119,7 +119,7 @@ fn done(call: &ClientCall) -> Answer {
             | Action::RemoveMember(_)
             | Action::ChangeChannel(_)
             | Action::ChangeUser(_)
-            | Action::NoteUse(_)
+            | Action::RecordTokenUse(_)
             | Action::MarkRead(_)
             | Action::BeginFile(_)
             | Action::AddPart(_)
@@ -127,7 +127,7 @@ fn done(call: &ClientCall) -> Answer {
             | Action::BeginImport(_)
             | Action::Import(_)
             | Action::ImportFile(_)
-            | Action::AdmitMember(_) => Answer::Written(Outcome::Done(NEWEST), receipt),
+            | Action::AddMemberAsOperator(_) => Answer::Written(Outcome::Done(NEWEST), receipt),
             Action::Post(_)
             | Action::RichPost(_)
             | Action::EditMessage(_)

@@ -35,7 +35,8 @@ mod upgrade;
 
 use crate::change::Leave;
 use crate::ids::{
-    Attempt, DIGITS_MAX, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp, ViewNumber, Voter,
+    Attempt, DECIMAL_TIMESTAMP_MAX, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp,
+    ViewNumber, Voter,
 };
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
@@ -51,7 +52,7 @@ use crate::view::View;
 use course::Courses;
 use flight::{Flight, Stage};
 use leaving::Leaving;
-use lockstep_chat::unread::mentioned;
+use lockstep_chat::mentions::mentioned;
 use queue::{Clients, Pending, Queue};
 use slow::Laggard;
 use std::collections::VecDeque;
@@ -257,7 +258,7 @@ impl Coordinator {
         assert!(self.view_entry_done, "the view entry comes before the first batch (R-16)");
         let mut logged = Vec::with_capacity(own.operations.len());
         for (channel, pending) in &own.operations {
-            let at = self.next_timestamp(now, pending.operation.action.ids());
+            let at = self.next_timestamp(now, pending.operation.action.id_count());
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
             self.enrich_post(&mut operation.action, at, now.wall);
             logged.push(LoggedOperation { operation, channel: channel.clone(), at });
@@ -270,10 +271,10 @@ impl Coordinator {
     }
 
     /// timestamps are unique and increase in log order, across failovers and clock jumps. Release 1 cannot read
-    /// ids above `DIGITS_MAX`. An operation that needs `count` ids gets the last of them.
+    /// ids above `DECIMAL_TIMESTAMP_MAX`. An operation that needs `count` ids gets the last of them.
     fn next_timestamp(&mut self, now: Now, count: u64) -> Timestamp {
         let at = now.wall.0.max(self.last_timestamp.0.saturating_add(count));
-        let max = if self.upgrade.version >= RichPost::SINCE { TIMESTAMP_MAX } else { DIGITS_MAX };
+        let max = if self.upgrade.version >= RichPost::SINCE { TIMESTAMP_MAX } else { DECIMAL_TIMESTAMP_MAX };
         self.last_timestamp = Timestamp(at.min(max.0));
         self.last_timestamp
     }

@@ -1,6 +1,6 @@
 //! Newtypes for the protocol's numbers and names, so that a view is never mistaken for an index.
 
-pub use lockstep_chat::{DIGITS_MAX, TIMESTAMP_MAX, Timestamp};
+pub use lockstep_chat::{DECIMAL_TIMESTAMP_MAX, TIMESTAMP_MAX, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;

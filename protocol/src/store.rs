@@ -30,9 +30,9 @@ use crate::operation::{Found, Operation, OperationError, Outcome, Query};
 use crate::storage::Verdict;
 use crate::version::FIRST;
 use answers::NewKeys;
-use lockstep_chat::changes::{decode, encode};
 use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
-use lockstep_chat::{Applier, Authorizer, Changes, Failure, ReadKv, Result, StoredOutcome};
+use lockstep_chat::overlay::{decode, encode};
+use lockstep_chat::{Applier, Authorizer, Failure, Overlay, ReadKv, Result, StoredOutcome};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -66,7 +66,7 @@ pub struct Applied {
 
 /// An empty store has the default state.
 pub fn state<K: ReadKv>(kv: &K) -> Result<State> {
-    Ok(Changes::new(kv).read(keys::STATE)?.unwrap_or_default())
+    Ok(Overlay::new(kv).read(keys::STATE)?.unwrap_or_default())
 }
 
 /// The cluster version.
@@ -78,13 +78,13 @@ pub fn version<K: ReadKv + ?Sized>(kv: &K) -> Result<u16> {
 /// Computes the effect of an entry. The entry must follow the last applied one.
 pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> Result<Applied> {
     assert!(entry.prev_hash == state.hash && entry.index == state.index.next(), "entries must be applied in log order");
-    let mut changes = Changes::new(kv);
+    let mut changes = Overlay::new(kv);
     let (mut segment, mut keys_from, version) = (state.segment, state.keys_from, version(kv)?);
     let outcomes = match &entry.batch {
         Batch::Operations { operations, keys_at, expire_keys_before } => {
             keys_from = answers::expire(&mut changes, keys_from, *expire_keys_before, operations.len(), version)?;
             let mut new_keys = NewKeys::of(entry.index, *keys_at);
-            let mut applier = Applier::after(state.last_timestamp, version);
+            let mut applier = Applier::new(state.last_timestamp, version);
             let mut outcomes = Vec::with_capacity(operations.len());
             for logged in operations {
                 let Operation { owner, action, .. } = &logged.operation;
@@ -138,15 +138,15 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
 /// Validates operations before they are logged. Only committed data counts, because other waiting operations may
 /// still be aborted.
 pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> {
-    let store = Changes::new(kv);
+    let store = Overlay::new(kv);
     let mut authorizer = Authorizer::of(&store);
     operations.iter().map(|operation| examine_one(&store, &mut authorizer, operation)).collect()
 }
 
-fn examine_one(store: &Changes<'_>, authorizer: &mut Authorizer<'_>, operation: &Operation) -> Result<Verdict> {
+fn examine_one(store: &Overlay<'_>, authorizer: &mut Authorizer<'_>, operation: &Operation) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
     // The permission is checked first, also for a repeated request.
-    if let Err(refusal) = Failure::split(authorizer.check((&owner.user, *proof), action.right()))? {
+    if let Err(refusal) = Failure::separate_fatal(authorizer.check((&owner.user, *proof), action.right()))? {
         // The first request may have revoked its own token. A retry must still learn that it succeeded.
         return Ok(match answers::known(store, operation)? {
             Some(known @ Verdict::Known(Outcome::Done(_), _)) if action.may_revoke_own_token() => known,
@@ -156,14 +156,14 @@ fn examine_one(store: &Changes<'_>, authorizer: &mut Authorizer<'_>, operation: 
     if let Some(verdict) = answers::known(store, operation)? {
         return Ok(verdict);
     }
-    Ok(match Failure::split(action.examine(store, &owner.user))? {
+    Ok(match Failure::separate_fatal(action.validate(store, &owner.user))? {
         Ok(channel) => Verdict::Valid(channel),
         Err(refusal) => Verdict::Failed(refusal.into()),
     })
 }
 
 pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, OperationError>> {
-    Ok(Failure::split(lockstep_chat::query(kv, query))?.map_err(Into::into))
+    Ok(Failure::separate_fatal(lockstep_chat::query(kv, query))?.map_err(Into::into))
 }
 
 /// The answer to a query when nothing at all is stored.

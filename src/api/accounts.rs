@@ -16,8 +16,8 @@ use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Action, AddUser, AuditEntry, ChangeUser, CreateToken, DisableUser, Found, Invalid, Label, LinkUser,
-    Operation, Outcome, Proof, Query, RevokeToken, Scope, Token, TokenHash, TokenKind, UserChange, UserName,
+    Account, Action, AddUser, AuditEntry, ChangeUser, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid,
+    Label, Operation, Outcome, Proof, Query, RevokeToken, Scope, Token, TokenHash, TokenKind, UserChange, UserName,
 };
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -96,7 +96,7 @@ pub async fn answer(
     let asked = UserRequest::of(api, found, request).await?;
     match found.route.call {
         Call::AddUser => asked.add_user(payload).await,
-        Call::LinkUser => asked.link_user().await,
+        Call::CreatePasswordLink => asked.link_user().await,
         Call::DisableUser => asked.disable_user().await,
         Call::ChangeUser => asked.change_user(&UserName::new(asked.subject)?, payload).await,
         Call::ChangeMe => asked.change_user(&asked.me, payload).await,
@@ -148,7 +148,7 @@ impl UserRequest<'_> {
 
     async fn link_user(&self) -> Result<HttpResponse, ApiError> {
         let user = UserName::new(self.subject)?;
-        self.with_link(&user, |link| LinkUser { user: user.clone(), link: link.into() }.into()).await
+        self.with_link(&user, |link| CreatePasswordLink { user: user.clone(), link: link.into() }.into()).await
     }
 
     /// Answers with the link at which the user sets a password. The link is null if an earlier request with the same

@@ -12,8 +12,8 @@ use crate::api::{query, retention};
 use actix_web::http::StatusCode;
 use actix_web::{HttpResponse, web};
 use lockstep_protocol::operation::{
-    AddMember, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, DIRECT_MAX, Found, Invalid, Label,
-    OpenConversation, Opening, Operation, Outcome, Query, RemoveMember, Topic, UserName,
+    AddMember, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, DIRECT_MEMBERS_MAX, Found, Invalid,
+    Label, OpenConversation, Opening, Operation, Outcome, Query, RemoveMember, Topic, UserName,
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -130,7 +130,7 @@ pub(super) fn named(mut opening: Opening) -> Result<OpenConversation, ApiError> 
     opening.members.sort_unstable();
     opening.members.dedup();
     let is_direct = opening.title.is_none();
-    let members_max = if is_direct { DIRECT_MAX } else { MEMBERS_MAX };
+    let members_max = if is_direct { DIRECT_MEMBERS_MAX } else { MEMBERS_MAX };
     if opening.members.len() > members_max {
         let reason = format!("has {members_max} names at most, with your own. A private channel needs a title");
         return Err(Invalid::new("members", reason).into());

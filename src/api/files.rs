@@ -25,7 +25,7 @@ use futures_util::stream::try_unfold;
 use imagesize::ImageType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    AddPart, BeginFile, CreateChannel, File, FileInfo, FileKind, Found, Invalid, Operation, OperationError,
+    AddPart, BeginFile, CreateChannel, File, FileInfo, Found, Invalid, MimeType, Operation, OperationError,
     PART_BYTES_MAX, Query, Refusal,
 };
 use lockstep_protocol::packed::Packed;
@@ -192,7 +192,7 @@ async fn next_part(
 
 /// The type of a file, and the size of an image. The page shows images, so only the content decides whether a file is
 /// one.
-pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(FileKind, Option<(u32, u32)>), ApiError> {
+pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(MimeType, Option<(u32, u32)>), ApiError> {
     let image = match imagesize::image_type(first) {
         Ok(ImageType::Png) => Some("image/png"),
         Ok(ImageType::Jpeg) => Some("image/jpeg"),
@@ -203,11 +203,11 @@ pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(FileKind, Op
     let size = imagesize::blob_size(first).ok();
     let pixels = size.and_then(|size| Some((size.width.try_into().ok()?, size.height.try_into().ok()?)));
     if let Some((image, pixels)) = image.zip(pixels) {
-        return Ok((FileKind::new(image)?, Some(pixels)));
+        return Ok((MimeType::new(image)?, Some(pixels)));
     }
     let said = said.essence();
     // curl sends the form type by default, so that type is ignored.
     let is_type = !said.starts_with("image/") && said != "application/x-www-form-urlencoded";
-    let kind = FileKind::new(said).ok().filter(|_| is_type);
-    Ok((kind.map_or_else(|| FileKind::new("application/octet-stream"), Ok)?, None))
+    let kind = MimeType::new(said).ok().filter(|_| is_type);
+    Ok((kind.map_or_else(|| MimeType::new("application/octet-stream"), Ok)?, None))
 }

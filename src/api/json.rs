@@ -238,7 +238,7 @@ pub enum Body<'a> {
         has_more: bool,
     },
     /// A page of messages of several channels.
-    MessagesOfAll {
+    MessagesAcrossChannels {
         messages: Vec<MessageJson<'a>>,
         next: Option<String>,
         has_more: bool,
@@ -261,7 +261,8 @@ type Annotations<'a> = (Option<&'a Notes>, Option<&'a BTreeMap<ChannelName, Deta
 impl<'a> Body<'a> {
     /// The answer to a query about stored messages. None when it is about something else.
     pub fn found(query: &Query, found: &'a Found) -> Option<Self> {
-        let (found, last) = if let Found::Until(found, last) = found { (&**found, Some(*last)) } else { (found, None) };
+        let (found, last) =
+            if let Found::ScanStoppedAt(found, last) = found { (&**found, Some(*last)) } else { (found, None) };
         match found {
             Found::WithNotes(found, notes) => Self::noted(query, (found, last), (Some(notes), None)),
             Found::WithDetails(found, details) => Self::noted(query, (found, last), (None, Some(details))),
@@ -286,14 +287,16 @@ impl<'a> Body<'a> {
             Found::Channels { channels, has_more } => {
                 Self::Channels { channels: channels.iter().map(described).collect(), next, has_more: *has_more }
             }
-            Found::MessagesOfAll { messages, has_more } => {
-                Self::MessagesOfAll { messages: messages.iter().map(json).collect(), next, has_more: *has_more }
-            }
+            Found::MessagesAcrossChannels { messages, has_more } => Self::MessagesAcrossChannels {
+                messages: messages.iter().map(json).collect(),
+                next,
+                has_more: *has_more,
+            },
             Found::Message(message) => Self::Message { message: json(message), channel_created: false },
             Found::Channel(channel) => Self::Channel { channel: described(channel) },
             Found::WithNotes(..)
             | Found::WithDetails(..)
-            | Found::Until(..)
+            | Found::ScanStoppedAt(..)
             | Found::Access { .. }
             | Found::Token(_)
             | Found::Password(_)
@@ -303,7 +306,7 @@ impl<'a> Body<'a> {
             | Found::Members { .. }
             | Found::File { .. }
             | Found::FilePart(_)
-            | Found::Names(_)
+            | Found::ChannelsToExpire(_)
             | Found::Audit { .. } => return None,
         })
     }
@@ -332,7 +335,7 @@ impl<'a> Body<'a> {
             Self::Messages { messages: MessagesJson(page, _), .. } => {
                 BODY_BYTES + page.bytes() + page.len() * MESSAGE_BYTES
             }
-            Self::MessagesOfAll { messages, .. } => {
+            Self::MessagesAcrossChannels { messages, .. } => {
                 BODY_BYTES + messages.iter().map(|message| MESSAGE_BYTES + message.text.0.len()).sum::<usize>()
             }
             Self::Message { .. } | Self::Channel { .. } | Self::Done { .. } | Self::Channels { .. } => BODY_BYTES,

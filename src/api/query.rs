@@ -258,10 +258,10 @@ pub fn next(query: &Query, found: &Found, last: Option<Timestamp>) -> Option<Str
         (Query::Stars { channel, user, page }, Found::Messages { messages, has_more: true }) => {
             after_page(List::Stars { channel: channel.clone(), user: user.clone() }, *page, messages.last())
         }
-        (Query::StarsOf { user, page }, Found::MessagesOfAll { messages, has_more: true }) => {
+        (Query::StarsOf { user, page }, Found::MessagesAcrossChannels { messages, has_more: true }) => {
             after_page(List::StarsOf { user: user.clone() }, *page, messages.last().map(|last| last.id))
         }
-        (Query::Search { terms, page }, Found::MessagesOfAll { messages, has_more: true }) => {
+        (Query::Search { terms, page }, Found::MessagesAcrossChannels { messages, has_more: true }) => {
             after_page(List::Search { terms: terms.clone() }, *page, last.or(messages.last().map(|last| last.id)))
         }
         (Query::Channels { .. }, Found::Channels { channels, has_more: true }) => {

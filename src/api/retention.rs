@@ -37,7 +37,7 @@ async fn remove_old(service: &ClientService) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
         let caller = Caller { user: operator.clone(), proof: Proof::Operator };
         let reading = service.read(Query::By(caller, Query::Expired(now()).into())).await?;
-        let Found::Names(channels) = &reading.found else { return Ok(()) };
+        let Found::ChannelsToExpire(channels) = &reading.found else { return Ok(()) };
         if channels.is_empty() {
             break;
         }

@@ -43,7 +43,7 @@ pub enum Call {
     SetPassword,
     Users,
     AddUser,
-    LinkUser,
+    CreatePasswordLink,
     DisableUser,
     ChangeUser,
     ChangeMe,
@@ -104,7 +104,7 @@ impl Call {
             | Self::SetPassword
             | Self::Users
             | Self::AddUser
-            | Self::LinkUser
+            | Self::CreatePasswordLink
             | Self::DisableUser
             | Self::ChangeUser
             | Self::ChangeMe
@@ -220,7 +220,7 @@ pub static ROUTES: &[Route] = &[
     strict(route(Method::POST, "/v1/password", (Call::SetPassword, "set_password"), &[])),
     strict(route(Method::GET, "/v1/users", (Call::Users, "users"), CHANNELS)),
     strict(route(Method::POST, "/v1/users", (Call::AddUser, "add_user"), &[])),
-    strict(route(Method::POST, "/v1/users/{handle}/link", (Call::LinkUser, "link_user"), &[])),
+    strict(route(Method::POST, "/v1/users/{handle}/link", (Call::CreatePasswordLink, "link_user"), &[])),
     strict(route(Method::DELETE, "/v1/users/{handle}", (Call::DisableUser, "disable_user"), &[])),
     strict(route(Method::PATCH, "/v1/users/{handle}", (Call::ChangeUser, "change_user"), &[])),
     strict(route(Method::PATCH, "/v1/me", (Call::ChangeMe, "change_me"), &[])),

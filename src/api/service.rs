@@ -11,8 +11,8 @@ use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::ViewNumber;
 use lockstep_protocol::operation::{
-    Answer, Found, NoteUse, Operation, OperationError, Outcome, Proof, Query, Receipt, Refusal, Token, TokenHash,
-    TokenKind,
+    Answer, Found, Operation, OperationError, Outcome, Proof, Query, Receipt, RecordTokenUse, Refusal, Token,
+    TokenHash, TokenKind,
 };
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -158,7 +158,7 @@ impl ClientService {
             let (service, hash) = (self.clone(), *hash);
             actix_rt::spawn(async move {
                 if let Ok(token) = service.look_up(hash).await {
-                    service.note_use(hash, &token).await;
+                    service.record_token_use(hash, &token).await;
                 }
             });
         }
@@ -189,7 +189,7 @@ impl ClientService {
         let known = CachedToken { token: token.clone(), looked: Instant::now() };
         if tokens.insert(hash, known).is_none() {
             let (service, token) = (self.clone(), token.clone());
-            actix_rt::spawn(async move { service.note_use(hash, &token).await });
+            actix_rt::spawn(async move { service.record_token_use(hash, &token).await });
         }
         Ok(token)
     }
@@ -204,13 +204,14 @@ impl ClientService {
     }
 
     /// Records in the cluster that a token is in use, unless another gateway did so recently.
-    async fn note_use(&self, token: TokenHash, known: &Token) {
+    async fn record_token_use(&self, token: TokenHash, known: &Token) {
         let is_noted = known.used_at.is_some_and(|at| now().0.saturating_sub(at.0) < USE_PAUSE_US);
         if is_noted || known.kind == TokenKind::Link {
             return;
         }
         if let Ok(owner) = names::owner(Some(known.user.as_str()), None) {
-            let operation = Operation::new(owner, NoteUse { token: token.into() }).with_proof(Proof::Token(token));
+            let operation =
+                Operation::new(owner, RecordTokenUse { token: token.into() }).with_proof(Proof::Token(token));
             let _ = self.write(operation).await; // The gateway checks again soon.
         }
     }

@@ -3,7 +3,7 @@
 use super::people::label;
 use super::walk::Walk;
 use super::{OURS, strings, text};
-use lockstep_protocol::operation::{DIRECT_MAX, Details, Origin, TOPIC_CHARS_MAX, Topic, UserName};
+use lockstep_protocol::operation::{DIRECT_MEMBERS_MAX, Details, Origin, TOPIC_CHARS_MAX, Topic, UserName};
 use serde_json::Value;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +70,11 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
     walk.report.lose_many("pin of a channel", place, channel["pins"].as_array().map_or(0, Vec::len) as u64);
     let handles: Vec<_> = members.iter().map(UserName::as_str).collect();
     Some(Source {
-        kind: if kind == Kind::Direct && !(1..=DIRECT_MAX).contains(&members.len()) { Kind::Private } else { kind },
+        kind: if kind == Kind::Direct && !(1..=DIRECT_MEMBERS_MAX).contains(&members.len()) {
+            Kind::Private
+        } else {
+            kind
+        },
         id: id.to_owned(),
         folder: if name.is_empty() { id } else { name }.to_owned(),
         title: if kind == Kind::Direct { handles.join(", ") } else { name.to_owned() },

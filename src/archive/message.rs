@@ -8,7 +8,7 @@ use crate::api::slack::content::Content;
 use crate::api::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, Imported, ImportedDetail, TEXT_CHARS_MAX, Text, UserName,
+    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, ImportedDetail, ImportedMessage, TEXT_CHARS_MAX, Text, UserName,
 };
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -116,7 +116,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The messages of a day file, oldest first.
-    pub fn read(&mut self, path: &str) -> Vec<Imported> {
+    pub fn read(&mut self, path: &str) -> Vec<ImportedMessage> {
         let (content, mut messages) = (self.walk.content(path), Vec::new());
         for (number, record) in (1..).zip(self.walk.records(path, &content)) {
             messages.extend(self.message(&parse(record), &format!("{path}, record {number}")));
@@ -133,7 +133,7 @@ impl<'a> Reader<'a> {
     }
 
     /// A thread must have a first message. If the archive has none, a deleted one takes its place.
-    fn missing_start(&mut self, message: &Imported, path: &str) -> Option<Imported> {
+    fn missing_start(&mut self, message: &ImportedMessage, path: &str) -> Option<ImportedMessage> {
         let first = message.with.iter().find_map(|with| match with {
             ImportedDetail::Reply { first, .. } => Some(*first),
             _ => None,
@@ -147,12 +147,12 @@ impl<'a> Reader<'a> {
         Some(start)
     }
 
-    fn deleted(&mut self, at: Timestamp) -> Option<Imported> {
+    fn deleted(&mut self, at: Timestamp) -> Option<ImportedMessage> {
         let user = self.walk.nobody()?;
-        Some(Imported { posted_at: at, user, text: Text::deleted(), with: vec![ImportedDetail::DeletedAt(at)] })
+        Some(ImportedMessage { posted_at: at, user, text: Text::deleted(), with: vec![ImportedDetail::DeletedAt(at)] })
     }
 
-    fn message(&mut self, record: &Value, place: &str) -> Option<Imported> {
+    fn message(&mut self, record: &Value, place: &str) -> Option<ImportedMessage> {
         let kind = text(record, "subtype");
         let subtype = subtype(kind);
         if matches!(subtype, Subtype::Notice) {
@@ -188,7 +188,7 @@ impl<'a> Reader<'a> {
         };
         let mut with = self.beside(record, (at, kind), place);
         with.extend(content.1.map(ImportedDetail::Extras));
-        Some(Imported { posted_at: at, user, text: content.0, with })
+        Some(ImportedMessage { posted_at: at, user, text: content.0, with })
     }
 
     /// The text and the extras, as our Slack API would make them. `files` are attachments that name files.

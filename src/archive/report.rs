@@ -2,7 +2,7 @@
 
 use crate::api::json::instant;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Imported, ImportedDetail};
+use lockstep_protocol::operation::{ImportedDetail, ImportedMessage};
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
@@ -78,7 +78,7 @@ impl Report {
     }
 
     /// Counts the parts of a message that is imported.
-    pub fn count(&mut self, Imported { posted_at, with, .. }: &Imported) {
+    pub fn count(&mut self, ImportedMessage { posted_at, with, .. }: &ImportedMessage) {
         self.oldest = Some(self.oldest.map_or(*posted_at, |oldest| oldest.min(*posted_at)));
         self.newest = self.newest.max(Some(*posted_at));
         for with in with {

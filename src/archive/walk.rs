@@ -5,7 +5,7 @@ use super::markup::Ids;
 use super::message::{Reader, Upload, parse};
 use super::people::{People, Person};
 use super::report::Report;
-use lockstep_protocol::operation::{ChannelName, Import, Imported, UserName, fold};
+use lockstep_protocol::operation::{ChannelName, Import, ImportedMessage, UserName, fold};
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -134,13 +134,13 @@ fn is_day(name: &str) -> bool {
 /// Messages of several days. Most days have few, and each write waits for all replicas.
 #[derive(Default)]
 struct Batch {
-    messages: Vec<Imported>,
+    messages: Vec<ImportedMessage>,
     bytes: usize,
 }
 
 impl Batch {
     /// Adds a message. Returns the earlier ones if it does not fit beside them.
-    fn add(&mut self, message: Imported) -> Option<Vec<Imported>> {
+    fn add(&mut self, message: ImportedMessage) -> Option<Vec<ImportedMessage>> {
         let is_full = self.messages.len() >= BATCH_MESSAGES || self.bytes + message.bytes() > BATCH_BYTES;
         let full = if is_full { take(self).finish() } else { None };
         self.bytes += message.bytes();
@@ -148,7 +148,7 @@ impl Batch {
         full
     }
 
-    fn finish(self) -> Option<Vec<Imported>> {
+    fn finish(self) -> Option<Vec<ImportedMessage>> {
         Some(self.messages).filter(|messages| !messages.is_empty())
     }
 }
@@ -163,7 +163,7 @@ mod tests {
     fn extras_count_in_the_size_of_a_write() {
         let extras = Extras::new(&format!(r#"{{"a":"{}"}}"#, "x".repeat(30_000))).expect("an object");
         let (text, with) = (Text::new("hi").expect("a text"), vec![ImportedDetail::Extras(extras)]);
-        let message = Imported { posted_at: Timestamp(1), user: UserName::anonymous(), text, with };
+        let message = ImportedMessage { posted_at: Timestamp(1), user: UserName::anonymous(), text, with };
         let mut batch = Batch::default();
         let sizes: Vec<_> = (0..20).filter_map(|_| batch.add(message.clone())).map(|full| full.len()).collect();
         assert_eq!(sizes, [8, 8]);

@@ -102,7 +102,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
 
     /// An imported message keeps the `ts` of its source.
     fn ts(&self, channel: &ChannelName, id: Timestamp, notes: &[Note]) -> Result<Timestamp, ExportError> {
-        Ok(export::imported_at(self.kv, (channel, id), notes)?.unwrap_or(id))
+        Ok(export::source_id(self.kv, (channel, id), notes)?.unwrap_or(id))
     }
 
     /// Writes these channels with their messages, and then the lists.

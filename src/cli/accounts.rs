@@ -15,9 +15,10 @@ use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Action, AddUser, AdmitMember, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange, ChannelName,
-    CloseCluster, CreateToken, DisableUser, Found, Invalid, KeyOwner, Label, LinkUser, Operation, OperationError,
-    Outcome, PAGE_MAX, Proof, Query, Refusal, RevokeToken, Scope, TokenHash, TokenKind, UserChange, UserName,
+    Account, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,
+    ChannelName, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, KeyOwner, Label,
+    Operation, OperationError, Outcome, PAGE_MAX, Proof, Query, Refusal, RevokeToken, Scope, TokenHash, TokenKind,
+    UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -198,7 +199,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
         }
         UserCommand::Reset { handle } => {
             let user = named(handle)?;
-            target.link(&user, |link| LinkUser { user: user.clone(), link: link.into() }.into())?;
+            target.link(&user, |link| CreatePasswordLink { user: user.clone(), link: link.into() }.into())?;
         }
         UserCommand::Disable { handle } => {
             target.write(DisableUser { user: named(handle)? })?;
@@ -218,7 +219,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
         }
         UserCommand::Admit { handle, channel } => {
             let (member, channel) = (named(handle)?, ChannelName::new(channel)?);
-            target.write(AdmitMember { channel: channel.clone(), member })?;
+            target.write(AddMemberAsOperator { channel: channel.clone(), member })?;
             let answer = json!({ "handle": handle, "channel": channel.as_str() });
             print(target.json, &answer, [format!("{handle} is a member of {channel}")]);
         }

@@ -318,7 +318,9 @@ fn s2_a_query_into_every_channel_sees_what_was_applied_before_it() {
         StorageEvent::Queried { request: RequestId(7), found, index } => Some((found, index)),
         _ => None,
     });
-    let Some((Ok(Found::MessagesOfAll { messages, has_more: false }), Index(4))) = answer else { panic!("{answer:?}") };
+    let Some((Ok(Found::MessagesAcrossChannels { messages, has_more: false }), Index(4))) = answer else {
+        panic!("{answer:?}")
+    };
     assert_eq!(messages.iter().map(|message| message.id).collect::<Vec<_>>(), [Timestamp(2_000_000)]);
     handle.stop();
     open(directory.path());

@@ -1,10 +1,10 @@
 //! Create, change and remove channels and private conversations, and remove their expired messages.
 
-use super::{Examined, Operation, channel_request};
-use crate::changes::encode;
-use crate::conversations::DIRECT_MAX;
+use super::{Operation, Validated, channel_request};
+use crate::conversations::DIRECT_MEMBERS_MAX;
+use crate::overlay::encode;
 use crate::{
-    Change, Changes, ChannelChange, ChannelName, Context, Details, Failure, Label, Outcome, Refusal, Result, Right,
+    Change, ChannelChange, ChannelName, Context, Details, Failure, Label, Outcome, Overlay, Refusal, Result, Right,
     UserName, accounts, channels, conversations, files, keys, messages, require, retention,
 };
 use serde::{Deserialize, Serialize};
@@ -16,11 +16,11 @@ pub struct CreateChannel {
 }
 
 impl Operation for CreateChannel {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"c", &self.channel, "")
     }
 
-    fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
         let channel = self.channel.clone();
         if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
     }
@@ -53,13 +53,13 @@ pub struct OpenConversation {
 }
 
 impl Operation for OpenConversation {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         let title = self.opening.title.as_ref().map_or("", Label::as_str);
         let members: Vec<_> = self.opening.members.iter().map(UserName::as_str).collect();
         [&b"o"[..], title.as_bytes(), b"\0", members.join("\0").as_bytes()].concat()
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let (channel, members) = (self.channel.clone(), &self.opening.members);
         require(accounts::is_closed(store)?, Refusal::ClusterOpen)?;
         for member in members {
@@ -69,12 +69,12 @@ impl Operation for OpenConversation {
         let fits = channel.is_private()
             && members.contains(user)
             && members.is_sorted_by(|one, next| one < next)
-            && if channel.is_direct() { members.len() <= DIRECT_MAX } else { is_new };
+            && if channel.is_direct() { members.len() <= DIRECT_MEMBERS_MAX } else { is_new };
         if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
         if created {
             let Opening { title, members } = &*self.opening;
@@ -103,15 +103,15 @@ impl ChangeChannel {
 }
 
 impl Operation for ChangeChannel {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [&b"h"[..], self.channel.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
     }
 
     fn right(&self) -> Right<'_> {
-        if self.needs_operator() { Right::Secret } else { Right::Write }
+        if self.needs_operator() { Right::Operator } else { Right::Write }
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         if self.needs_operator() {
             channels::require_known(store, &self.channel)?;
         } else {
@@ -122,7 +122,7 @@ impl Operation for ChangeChannel {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
         match &*self.change {
             ChannelChange::Title(title) => details.title.clone_from(title),
@@ -145,14 +145,14 @@ pub struct RemoveChannel {
 }
 
 impl Operation for RemoveChannel {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"r", &self.channel, "")
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let found = conversations::require_visible(store, &self.channel, user)?;
         require(found.created_by == *user || accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
-        require(!messages::has_any(store.kv(), &self.channel)?, Refusal::ChannelNotEmpty(found.name))?;
+        require(!messages::ever_had_messages(store.kv(), &self.channel)?, Refusal::ChannelNotEmpty(found.name))?;
         Ok(self.channel.clone())
     }
 
@@ -160,7 +160,7 @@ impl Operation for RemoveChannel {
         let Self { channel: name } = self;
         // An operation before this one may have removed the channel or the caller, or posted to the channel.
         let channel = conversations::require_visible(context.store, name, context.user)?;
-        let is_used = context.messages.last(name).is_some() || messages::has_any(context.store.kv(), name)?;
+        let is_used = context.messages.last(name).is_some() || messages::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         context.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
         context.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
@@ -178,16 +178,16 @@ pub struct Expire {
 }
 
 impl Operation for Expire {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"K", &self.channel, "")
     }
 
     fn right(&self) -> Right<'_> {
-        Right::Secret
+        Right::Operator
     }
 
     /// The channel need not exist: a removed channel can have an abandoned upload.
-    fn examine(&self, _: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
         Ok(self.channel.clone())
     }
 

@@ -5,13 +5,13 @@ use super::{
     PostPart, React, RemoveChannel, RichPost, Star, Unstar,
 };
 use crate::files::FileInfo;
-use crate::names::{FileKind, FileName};
+use crate::names::{FileName, MimeType};
 use crate::packed::Packed;
 use crate::{Action, ChannelChange, ChannelName, Emoji, Extras, Text, Timestamp};
 use fastrand::Rng;
 
 /// The objects that a random operation may refer to.
-pub struct Scene<'a> {
+pub struct Targets<'a> {
     /// A channel, which may be missing.
     pub channel: ChannelName,
     /// Draws a message, which may be missing.
@@ -31,71 +31,74 @@ pub struct DrawnFile {
     pub rest: u32,
 }
 
-type Draw = fn(&mut Rng, &Scene<'_>) -> Option<Action>;
+type Draw = fn(&mut Rng, &Targets<'_>) -> Option<Action>;
 
 /// The relative frequency, the first cluster version and the generator of each operation that the simulator sends.
 /// A change here, even of the order, changes the run of every seed.
 const DRAWS: &[(u8, u16, Draw)] = &[
-    (6, Post::SINCE, |rng, scene| post(rng, scene).map(Action::Post)),
-    (2, Star::SINCE, |rng, scene| Some(Star { id: (scene.message)(rng) }.into())),
-    (1, Unstar::SINCE, |rng, scene| Some(Unstar { id: (scene.message)(rng) }.into())),
-    (1, CreateChannel::SINCE, |_, scene| Some(CreateChannel { channel: scene.channel.clone() }.into())),
-    (1, RemoveChannel::SINCE, |_, scene| Some(RemoveChannel { channel: scene.channel.clone() }.into())),
+    (6, Post::SINCE, |rng, targets| post(rng, targets).map(Action::Post)),
+    (2, Star::SINCE, |rng, targets| Some(Star { id: (targets.message)(rng) }.into())),
+    (1, Unstar::SINCE, |rng, targets| Some(Unstar { id: (targets.message)(rng) }.into())),
+    (1, CreateChannel::SINCE, |_, targets| Some(CreateChannel { channel: targets.channel.clone() }.into())),
+    (1, RemoveChannel::SINCE, |_, targets| Some(RemoveChannel { channel: targets.channel.clone() }.into())),
     (3, RichPost::SINCE, rich_post),
     (1, ChangeChannel::SINCE, change_channel),
     (2, EditMessage::SINCE, edit_message),
-    (1, DeleteMessage::SINCE, |rng, scene| Some(DeleteMessage { id: (scene.message)(rng) }.into())),
+    (1, DeleteMessage::SINCE, |rng, targets| Some(DeleteMessage { id: (targets.message)(rng) }.into())),
     (2, React::SINCE, react),
-    (1, MarkRead::SINCE, |rng, scene| {
-        Some(MarkRead { channel: scene.channel.clone(), id: (scene.message)(rng) }.into())
+    (1, MarkRead::SINCE, |rng, targets| {
+        Some(MarkRead { channel: targets.channel.clone(), id: (targets.message)(rng) }.into())
     }),
     (1, BeginFile::SINCE, begin_file),
     (2, AddPart::SINCE, add_part),
-    (1, Expire::SINCE, |_, scene| Some(Expire { channel: scene.channel.clone() }.into())),
-    (1, ChangeStar::SINCE, |rng, scene| Some(ChangeStar { id: (scene.message)(rng), on: rng.bool() }.into())),
+    (1, Expire::SINCE, |_, targets| Some(Expire { channel: targets.channel.clone() }.into())),
+    (1, ChangeStar::SINCE, |rng, targets| Some(ChangeStar { id: (targets.message)(rng), on: rng.bool() }.into())),
 ];
 
 impl Action {
     /// Draws an operation that this cluster version knows.
-    pub fn draw(rng: &mut Rng, scene: &Scene<'_>, version: u16) -> Option<Self> {
+    pub fn draw(rng: &mut Rng, targets: &Targets<'_>, version: u16) -> Option<Self> {
         let known = DRAWS.iter().filter(|(_, since, _)| *since <= version);
         let dice = rng.u8(0..known.clone().map(|(frequency, ..)| frequency).sum());
         let mut faces = known.flat_map(|(frequency, _, draw)| std::iter::repeat_n(draw, usize::from(*frequency)));
-        faces.nth(dice.into())?(rng, scene)
+        faces.nth(dice.into())?(rng, targets)
     }
 }
 
-fn rich_post(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
-    let mut post = Box::new(post(rng, scene)?);
+fn rich_post(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let mut post = Box::new(post(rng, targets)?);
     let with = match rng.u8(0..6) {
         0 => PostPart::Extras(Extras::new(&format!(r#"{{"n":{}}}"#, rng.u32(..))).ok()?),
         1 => {
-            let file = (scene.file)(rng)?;
+            let file = (targets.file)(rng)?;
             post.channel = file.channel;
             PostPart::Files(vec![file.id])
         }
         _ if rng.u8(0..3) == 0 => PostPart::PostedAt(Timestamp(rng.u64(..1 << 50))),
         _ => {
-            let to = (scene.message)(rng);
-            post.channel = (scene.channel_of)(to).unwrap_or(post.channel);
+            let to = (targets.message)(rng);
+            post.channel = (targets.channel_of)(to).unwrap_or(post.channel);
             PostPart::Reply { to, is_shown: rng.u8(0..4) == 0 }
         }
     };
     Some(RichPost { post, with: vec![with] }.into())
 }
 
-fn post(rng: &mut Rng, scene: &Scene<'_>) -> Option<Post> {
+fn post(rng: &mut Rng, targets: &Targets<'_>) -> Option<Post> {
     let mention = if rng.u8(0..4) == 0 { " @u1" } else { "" };
     let text = Text::new(&format!("text {}{mention}", rng.u32(..))).ok()?;
-    Some(Post { channel: scene.channel.clone(), text, create_channel: rng.u8(0..8) > 0 })
+    Some(Post { channel: targets.channel.clone(), text, create_channel: rng.u8(0..8) > 0 })
 }
 
-fn change_channel(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+fn change_channel(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
     let retention_us = (rng.u8(0..4) > 0).then(|| rng.u64(0..2_000_000));
-    Some(ChangeChannel { channel: scene.channel.clone(), change: ChannelChange::Retention(retention_us).into() }.into())
+    Some(
+        ChangeChannel { channel: targets.channel.clone(), change: ChannelChange::Retention(retention_us).into() }
+            .into(),
+    )
 }
 
-fn edit_message(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+fn edit_message(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
     let text = Text::new(&format!("edit {}", rng.u32(..))).ok()?.into();
     let known_edit = (rng.u8(0..4) == 0).then_some(None);
     let extras = match rng.u8(0..8) {
@@ -103,23 +106,23 @@ fn edit_message(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
         1 => Some(Box::new(None)),
         _ => None,
     };
-    Some(EditMessage { id: (scene.message)(rng), text, known_edit, extras }.into())
+    Some(EditMessage { id: (targets.message)(rng), text, known_edit, extras }.into())
 }
 
-fn react(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
+fn react(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
     let name = Emoji::new(["tada", "+1", "eyes"][rng.usize(0..3)]).ok()?;
-    Some(React { id: (scene.message)(rng), name, on: rng.u8(0..3) > 0, is_strict: rng.u8(0..4) == 0 }.into())
+    Some(React { id: (targets.message)(rng), name, on: rng.u8(0..3) > 0, is_strict: rng.u8(0..4) == 0 }.into())
 }
 
-fn begin_file(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
-    let (name, kind) = (FileName::new("plan.pdf").ok()?, FileKind::new("application/pdf").ok()?);
+fn begin_file(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let (name, kind) = (FileName::new("plan.pdf").ok()?, MimeType::new("application/pdf").ok()?);
     let info = FileInfo { name, kind, bytes: rng.u32(1..20), pixels: None };
     let bytes_max = if rng.u8(0..8) == 0 { 30 } else { 1_000 };
-    Some(BeginFile { channel: scene.channel.clone(), info: info.into(), bytes_max }.into())
+    Some(BeginFile { channel: targets.channel.clone(), info: info.into(), bytes_max }.into())
 }
 
-fn add_part(rng: &mut Rng, scene: &Scene<'_>) -> Option<Action> {
-    let DrawnFile { id, received, rest, .. } = (scene.file)(rng)?;
+fn add_part(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let DrawnFile { id, received, rest, .. } = (targets.file)(rng)?;
     let bytes = if rng.bool() { rest } else { rng.u32(1..=rest.max(1)) };
     let part = (0..bytes).map(|_| rng.u8(..)).collect();
     let offset = if rng.u8(0..8) == 0 { 0 } else { received };

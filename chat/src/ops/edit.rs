@@ -3,30 +3,30 @@
 //! A deleted message keeps its id, author and stars, because answers to repeated requests refer to them. Its text is
 //! removed from the table at once. Logs and old files of the engine keep the text for longer.
 
-use super::{Examined, Operation};
-use crate::changes::encode;
+use super::{Operation, Validated};
 use crate::messages::BlockRef;
+use crate::overlay::encode;
 use crate::reactions::Update;
 use crate::{
-    AccountChange, Change, Changes, Context, Emoji, Extras, Failure, Note, Outcome, Refusal, Result, Text, Timestamp,
+    AccountChange, Change, Context, Emoji, Extras, Failure, Note, Outcome, Overlay, Refusal, Result, Text, Timestamp,
     UserName, accounts, audit, conversations, files, history, keys, messages, notes, reactions, require,
 };
 use serde::{Deserialize, Serialize};
 
 /// A message that an operation is about to change.
 struct MessageToChange {
-    place: BlockRef,
+    block: BlockRef,
     author: UserName,
     notes: Vec<Note>,
 }
 
 impl MessageToChange {
     /// Finds a message that the user may see.
-    fn find(store: &Changes<'_>, id: Timestamp, user: &UserName) -> Result<Self, Failure> {
-        let place = messages::require_visible(store, id, user)?;
-        let author = messages::read_at(store, &place, id)?.user;
-        let notes = notes::of(store, &place.channel, id)?;
-        Ok(Self { place, author, notes })
+    fn find(store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<Self, Failure> {
+        let block = messages::require_visible(store, id, user)?;
+        let author = messages::read_at(store, &block, id)?.user;
+        let notes = notes::of(store, &block.channel, id)?;
+        Ok(Self { block, author, notes })
     }
 
     fn edited_at(&self) -> Option<Timestamp> {
@@ -35,9 +35,9 @@ impl MessageToChange {
 }
 
 /// The answer to a change: the updated message. It is read after the writes, so it must not refuse.
-fn updated(store: &Changes<'_>, place: &BlockRef, id: Timestamp) -> Result<Outcome> {
-    let (message, _) = history::with_stars(store, messages::read_at(store, place, id)?)?;
-    notes::of_outcome(store, Outcome::Message(message))
+fn updated(store: &Overlay<'_>, block: &BlockRef, id: Timestamp) -> Result<Outcome> {
+    let (message, _) = history::with_stars(store, messages::read_at(store, block, id)?)?;
+    notes::add_to_outcome(store, Outcome::Message(message))
 }
 
 /// Only the author may edit a message. An edit does not change whom the message mentions.
@@ -54,11 +54,11 @@ pub struct EditMessage {
 }
 
 impl EditMessage {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
-        conversations::require_unarchived(store, &message.place.channel)?;
+        conversations::require_unarchived(store, &message.block.channel)?;
         require(self.known_edit.is_none_or(|known| known == message.edited_at()), Refusal::EditedMeanwhile(self.id))?;
         Ok(message)
     }
@@ -72,19 +72,19 @@ impl Operation for EditMessage {
         self.text.as_str().len() + extras.map_or(0, |extras| extras.as_str().len())
     }
 
-    fn request(&self) -> Vec<u8> {
-        let beside = encode(&(self.known_edit, &self.extras));
-        [&b"x"[..], &self.id.0.to_be_bytes(), &beside, self.text.as_str().as_bytes()].concat()
+    fn request_identity(&self) -> Vec<u8> {
+        let options = encode(&(self.known_edit, &self.extras));
+        [&b"x"[..], &self.id.0.to_be_bytes(), &options, self.text.as_str().as_bytes()].concat()
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.check(store, user)?.place.channel)
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        Ok(self.check(store, user)?.block.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let MessageToChange { place, mut notes, .. } = self.check(context.store, context.user)?;
-        let (channel, id) = (&place.channel, self.id);
-        messages::set_text(context.store, &place, id, Some(&self.text))?;
+        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
+        let (channel, id) = (&block.channel, self.id);
+        messages::set_text(context.store, &block, id, Some(&self.text))?;
         notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         notes.push(Note::EditedAt(context.at));
         if let Some(extras) = self.extras.as_deref() {
@@ -94,7 +94,7 @@ impl Operation for EditMessage {
         }
         notes::put(context.store, channel, id, notes);
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
-        Ok(updated(context.store, &place, id)?)
+        Ok(updated(context.store, &block, id)?)
     }
 }
 
@@ -106,7 +106,7 @@ pub struct DeleteMessage {
 }
 
 impl DeleteMessage {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
         require(message.author == *user || accounts::is_admin(store, user)?, Refusal::NotAuthor(self.id))?;
         Ok(message)
@@ -116,19 +116,19 @@ impl DeleteMessage {
 impl Operation for DeleteMessage {
     const RETURNS_STORED_MESSAGE: bool = true;
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [&b"z"[..], &self.id.0.to_be_bytes()].concat()
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.check(store, user)?.place.channel)
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        Ok(self.check(store, user)?.block.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let MessageToChange { place, author, mut notes } = self.check(context.store, context.user)?;
-        let (channel, id) = (&place.channel, self.id);
+        let MessageToChange { block, author, mut notes } = self.check(context.store, context.user)?;
+        let (channel, id) = (&block.channel, self.id);
         if !notes::is_deleted(&notes) {
-            messages::set_text(context.store, &place, id, None)?;
+            messages::set_text(context.store, &block, id, None)?;
             notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
             context.store.delete(keys::extras(channel, id));
             reactions::clear(context.store, (channel, id))?;
@@ -140,7 +140,7 @@ impl Operation for DeleteMessage {
             }
             context.emit(Change::MessageDeleted { channel: channel.clone(), id });
         }
-        Ok(updated(context.store, &place, id)?)
+        Ok(updated(context.store, &block, id)?)
     }
 }
 
@@ -155,15 +155,15 @@ pub struct React {
 }
 
 impl React {
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
-        conversations::require_unarchived(store, &message.place.channel)?;
-        let (target, name) = ((&message.place.channel, self.id), &self.name);
+        conversations::require_unarchived(store, &message.block.channel)?;
+        let (target, name) = ((&message.block.channel, self.id), &self.name);
         if self.is_strict {
             require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
         }
-        require(!self.on || reactions::has_place_for(store, target, user, name)?, Refusal::TooManyReactions(self.id))?;
+        require(!self.on || reactions::has_room_for(store, target, user, name)?, Refusal::TooManyReactions(self.id))?;
         Ok(message)
     }
 }
@@ -171,26 +171,26 @@ impl React {
 impl Operation for React {
     const RETURNS_STORED_MESSAGE: bool = true;
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         let kind = u8::from(self.on) + 2 * u8::from(self.is_strict);
         [&b"i"[..], &self.id.0.to_be_bytes(), &[kind], self.name.as_str().as_bytes()].concat()
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        Ok(self.check(store, user)?.place.channel)
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        Ok(self.check(store, user)?.block.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let MessageToChange { place, mut notes, .. } = self.check(context.store, context.user)?;
+        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
         let Self { id, ref name, on, .. } = *self;
-        let update = reactions::set(context.store, (&place.channel, id), (context.user, name, on))?;
+        let update = reactions::set(context.store, (&block.channel, id), (context.user, name, on))?;
         let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;
         if is_changed {
             notes.retain(|note| *note != Note::HasReactions);
             notes.extend(has_any.then_some(Note::HasReactions));
-            notes::put(context.store, &place.channel, id, notes);
-            context.emit(Change::MessageReacted { channel: place.channel.clone(), id, name: name.clone(), on });
+            notes::put(context.store, &block.channel, id, notes);
+            context.emit(Change::MessageReacted { channel: block.channel.clone(), id, name: name.clone(), on });
         }
-        Ok(updated(context.store, &place, id)?)
+        Ok(updated(context.store, &block, id)?)
     }
 }

@@ -1,10 +1,10 @@
 //! Import a channel and its messages from another program. `import_file.rs` adds their files.
 
-use super::{Examined, Operation, channel_request};
-use crate::changes::encode;
+use super::{Operation, Validated, channel_request};
 use crate::names::USER_BYTES_MAX;
+use crate::overlay::encode;
 use crate::{
-    Change, Changes, ChannelName, Context, Details, Emoji, Extras, Failure, Label, Outcome, Refusal, Result, Right,
+    Change, ChannelName, Context, Details, Emoji, Extras, Failure, Label, Outcome, Overlay, Refusal, Result, Right,
     Text, Timestamp, UserName, accounts, channels, conversations, imports, keys, messages, require,
 };
 use serde::{Deserialize, Serialize};
@@ -31,15 +31,15 @@ pub struct BeginImport {
 }
 
 impl Operation for BeginImport {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"q", &self.channel, self.origin.source.as_str())
     }
 
     fn right(&self) -> Right<'_> {
-        Right::Secret
+        Right::Operator
     }
 
-    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         if let Some(known) = store.read(&keys::import_of(&self.origin.source))? {
             return Ok(known);
         }
@@ -48,14 +48,14 @@ impl Operation for BeginImport {
         for member in &self.origin.members {
             accounts::require_known(store, member)?;
         }
-        let is_used = channels::find(store, &channel)?.is_some() && messages::has_any(store.kv(), &channel)?;
+        let is_used = channels::find(store, &channel)?.is_some() && messages::ever_had_messages(store.kv(), &channel)?;
         let is_taken = is_used || store.has(&keys::origin(&channel))?;
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, origin } = self;
-        let found = self.examine(context.store, context.user)?;
+        let found = self.validate(context.store, context.user)?;
         if context.store.has(&keys::import_of(&origin.source))? {
             let (channel, _) = channels::find_or_create(context.store, &found, context.user, context.at)?;
             return Ok(Outcome::Channel { channel, created: false });
@@ -79,7 +79,7 @@ impl Operation for BeginImport {
 
 /// A message of another program.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Imported {
+pub struct ImportedMessage {
     /// The time of posting, and the id at the source. It is unique within the channel.
     pub posted_at: Timestamp,
     pub user: UserName,
@@ -88,10 +88,10 @@ pub struct Imported {
     pub with: Vec<ImportedDetail>,
 }
 
-impl Imported {
+impl ImportedMessage {
     /// Roughly the size in the log.
     pub fn bytes(&self) -> usize {
-        let bytes = |with: &ImportedDetail| match with {
+        let bytes = |part: &ImportedDetail| match part {
             ImportedDetail::Extras(extras) => extras.as_str().len(),
             ImportedDetail::Reaction(_, users) | ImportedDetail::Stars(users) => users.len() * USER_BYTES_MAX,
             ImportedDetail::Reply { .. } | ImportedDetail::EditedAt(_) | ImportedDetail::DeletedAt(_) => 0,
@@ -126,28 +126,28 @@ pub struct Import {
     /// The channel, as [`super::BeginImport`] has made it.
     pub channel: ChannelName,
     /// The messages get consecutive ids. The last id is the timestamp of the operation.
-    pub messages: Vec<Imported>,
+    pub messages: Vec<ImportedMessage>,
 }
 
 impl Operation for Import {
     fn text_bytes(&self) -> usize {
-        self.messages.iter().map(Imported::bytes).sum()
+        self.messages.iter().map(ImportedMessage::bytes).sum()
     }
 
-    fn ids(&self) -> u64 {
+    fn id_count(&self) -> u64 {
         self.messages.len().max(1) as u64
     }
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         let messages = xxhash_rust::xxh3::xxh3_128(&encode(&self.messages)).to_be_bytes();
         [&b"V"[..], self.channel.as_str().as_bytes(), b"\0", &messages].concat()
     }
 
     fn right(&self) -> Right<'_> {
-        Right::Secret
+        Right::Operator
     }
 
-    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         let channel = self.channel.clone();
         let is_begun = channels::find(store, &channel)?.is_some() && store.has(&keys::origin(&channel))?;
         if is_begun { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
@@ -157,8 +157,8 @@ impl Operation for Import {
         if !context.is_newest {
             return Ok(Outcome::Aborted);
         }
-        self.examine(context.store, context.user)?;
-        let (mut id, mut count) = (Timestamp(context.at.0 - self.ids()), 0);
+        self.validate(context.store, context.user)?;
+        let (mut id, mut count) = (Timestamp(context.at.0 - self.id_count()), 0);
         for message in &self.messages {
             id = Timestamp(id.0 + 1);
             count += u32::from(imports::add(context, &self.channel, (id, message))?);

@@ -1,11 +1,11 @@
 //! Import a part of a file.
 
-use super::{Examined, Operation};
-use crate::changes::encode;
+use super::{Operation, Validated};
 use crate::files::{FILES_MAX, File, FileInfo};
+use crate::overlay::encode;
 use crate::packed::Packed;
 use crate::{
-    Changes, ChannelName, Context, Failure, Note, Outcome, Refusal, Result, Right, Timestamp, UserName, files, imports,
+    ChannelName, Context, Failure, Note, Outcome, Overlay, Refusal, Result, Right, Timestamp, UserName, files, imports,
     notes, require,
 };
 use serde::{Deserialize, Serialize};
@@ -34,7 +34,7 @@ pub struct ImportedPart {
 
 impl ImportFile {
     /// Returns the id and the notes of the message that takes the part.
-    fn check(&self, store: &Changes<'_>) -> Result<(Timestamp, Vec<Note>), Failure> {
+    fn check(&self, store: &Overlay<'_>) -> Result<(Timestamp, Vec<Note>), Failure> {
         let ImportedPart { posted_at, position, ref info, offset, ref content, bytes_max } = *self.part;
         let unchanged = Refusal::NothingToChange(posted_at);
         let Some(id) = imports::id_if_kept(store, &self.channel, posted_at)? else { return Err(unchanged.into()) };
@@ -60,15 +60,15 @@ impl Operation for ImportFile {
         self.part.content.0.len()
     }
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [&b"F"[..], &xxhash_rust::xxh3::xxh3_128(&encode(self)).to_be_bytes()].concat()
     }
 
     fn right(&self) -> Right<'_> {
-        Right::Secret
+        Right::Operator
     }
 
-    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         self.check(store).map(|_| self.channel.clone())
     }
 
@@ -89,7 +89,7 @@ impl Operation for ImportFile {
             notes::put(context.store, channel, id, notes);
         }
         if let Some(record) = files::find(context.store, file)? {
-            files::add(context.store, file, record, &part.content)?;
+            files::append_part(context.store, file, record, &part.content)?;
         }
         Ok(Outcome::Done(context.at))
     }

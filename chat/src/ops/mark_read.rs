@@ -1,9 +1,9 @@
 //! Note how far a user has read a conversation.
 
-use super::{Examined, Operation, channel_request};
-use crate::changes::encode;
+use super::{Operation, Validated, channel_request};
+use crate::overlay::encode;
 use crate::{
-    Change, Changes, ChannelName, Context, Failure, Outcome, Result, Timestamp, UserName, conversations, keys,
+    Change, ChannelName, Context, Failure, Outcome, Overlay, Result, Timestamp, UserName, conversations, keys,
 };
 use serde::{Deserialize, Serialize};
 
@@ -15,20 +15,20 @@ pub struct MarkRead {
 }
 
 impl Operation for MarkRead {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"f", &self.channel, &self.id.to_string())
     }
 
     /// Locks the accounts instead of the conversation, so that writes to the conversation need not wait.
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         conversations::require_visible(store, &self.channel, user)?;
         Ok(ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, id } = self;
-        self.examine(context.store, context.user)?;
-        let key = keys::position(context.user, channel);
+        self.validate(context.store, context.user)?;
+        let key = keys::read_position(context.user, channel);
         if context.store.read(&key)? != Some(*id) {
             context.store.put(key, encode(id));
             context.emit(Change::ConversationRead { channel: channel.clone(), reader: context.user.clone(), id: *id });

@@ -1,8 +1,8 @@
 //! Add and remove the members of a channel.
 
-use super::{Examined, Operation, channel_request};
+use super::{Operation, Validated, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, UserName, accounts, channels,
+    Change, ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, UserName, accounts, channels,
     conversations, require,
 };
 use serde::{Deserialize, Serialize};
@@ -15,43 +15,43 @@ pub struct AddMember {
 }
 
 impl Operation for AddMember {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"m", &self.channel, self.member.as_str())
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         conversations::require_visible(store, &self.channel, user)?;
         require(!self.channel.is_direct(), Refusal::MembersFixed)?;
         let Self { channel, member } = self;
-        let is_known =
+        let may_add =
             if channel.is_private() { accounts::find_active(store, member)?.is_some() } else { member == user };
-        require(is_known, Refusal::UserNotFound(member.clone()))?;
+        require(may_add, Refusal::UserNotFound(member.clone()))?;
         Ok(self.channel.clone())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         admit(context, &self.channel, &self.member)
     }
 }
 
 /// An operator adds a member, for example when all members have left. The operator need not be a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct AdmitMember {
+pub struct AddMemberAsOperator {
     pub channel: ChannelName,
     pub member: UserName,
 }
 
-impl Operation for AdmitMember {
-    fn request(&self) -> Vec<u8> {
+impl Operation for AddMemberAsOperator {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"g", &self.channel, self.member.as_str())
     }
 
     fn right(&self) -> Right<'_> {
-        Right::Secret
+        Right::Operator
     }
 
-    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         channels::require_known(store, &self.channel)?;
         require(!self.channel.is_direct(), Refusal::MembersFixed)?;
         accounts::require_active(store, &self.member)?;
@@ -59,7 +59,7 @@ impl Operation for AdmitMember {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         admit(context, &self.channel, &self.member)
     }
 }
@@ -73,11 +73,11 @@ pub struct RemoveMember {
 }
 
 impl Operation for RemoveMember {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"n", &self.channel, self.member.as_str())
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let Self { channel, member } = self;
         let found = conversations::require_visible(store, channel, user)?;
         require(!channel.is_direct(), Refusal::MembersFixed)?;
@@ -88,7 +88,7 @@ impl Operation for RemoveMember {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel, member } = self;
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         if conversations::is_member(context.store, channel, member)? {
             conversations::remove_member(context.store, channel, member);
             context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });

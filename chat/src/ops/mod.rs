@@ -20,25 +20,25 @@ mod user;
 
 pub use channel::{ChangeChannel, CreateChannel, Expire, OpenConversation, Opening, RemoveChannel};
 pub use edit::{DeleteMessage, EditMessage, React};
-pub use import::{BeginImport, Import, Imported, ImportedDetail, Origin};
+pub use import::{BeginImport, Import, ImportedDetail, ImportedMessage, Origin};
 pub use import_file::{ImportFile, ImportedPart};
 pub use mark_read::MarkRead;
-pub use member::{AddMember, AdmitMember, RemoveMember};
+pub use member::{AddMember, AddMemberAsOperator, RemoveMember};
 pub use post::Post;
 pub use rich_post::{PostPart, RichPost};
 pub use star::{ChangeStar, Star, Unstar};
-pub use token::{CreateToken, NoteUse, RevokeToken};
+pub use token::{CreateToken, RecordTokenUse, RevokeToken};
 pub use upload::{AddPart, BeginFile};
-pub use user::{AddUser, ChangeUser, CloseCluster, DisableUser, LinkUser, SetPassword};
+pub use user::{AddUser, ChangeUser, CloseCluster, CreatePasswordLink, DisableUser, SetPassword};
 
-use crate::{Changes, ChannelName, Context, Failure, Outcome, Result, Right, UserName};
+use crate::{ChannelName, Context, Failure, Outcome, Overlay, Result, Right, UserName};
 use serde::{Deserialize, Serialize};
 
 /// The assumed batch weight, in bytes, of an operation whose answer is a stored message of unknown size.
 const MESSAGE_WEIGHT: usize = 4 << 10;
 
 /// The result of validation: the channel to lock, or the refusal.
-type Examined = Result<ChannelName, Failure>;
+type Validated = Result<ChannelName, Failure>;
 
 /// One kind of write.
 pub trait Operation {
@@ -51,13 +51,13 @@ pub trait Operation {
     }
 
     /// How many message ids the operation uses, at least one: its own timestamp and those directly before it.
-    fn ids(&self) -> u64 {
+    fn id_count(&self) -> u64 {
         1
     }
 
     /// Bytes that identify the client's request. Requests with the same idempotency key are compared by them, so they
     /// omit data that a gateway added. The first byte is a tag for the kind of operation: unique, and never changed.
-    fn request(&self) -> Vec<u8>;
+    fn request_identity(&self) -> Vec<u8>;
 
     /// The permission that the caller needs.
     fn right(&self) -> Right<'_> {
@@ -66,7 +66,7 @@ pub trait Operation {
 
     /// Validates the operation before it is logged, and returns the channel to lock. Only committed data counts,
     /// because other waiting operations may still be aborted.
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined;
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated;
 
     /// A refusal aborts the operation. Writes are not undone, so all checks must come before the first write.
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure>;
@@ -102,20 +102,20 @@ macro_rules! operations {
                 self.text_bytes() + if returns_message { MESSAGE_WEIGHT } else { 0 }
             }
 
-            pub fn ids(&self) -> u64 {
-                match self { $(Self::$operation(operation) => operation.ids()),* }
+            pub fn id_count(&self) -> u64 {
+                match self { $(Self::$operation(operation) => operation.id_count()),* }
             }
 
-            pub fn request(&self) -> Vec<u8> {
-                match self { $(Self::$operation(operation) => operation.request()),* }
+            pub fn request_identity(&self) -> Vec<u8> {
+                match self { $(Self::$operation(operation) => operation.request_identity()),* }
             }
 
             pub fn right(&self) -> Right<'_> {
                 match self { $(Self::$operation(operation) => operation.right()),* }
             }
 
-            pub fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-                match self { $(Self::$operation(operation) => operation.examine(store, user)),* }
+            pub fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+                match self { $(Self::$operation(operation) => operation.validate(store, user)),* }
             }
 
             pub(crate) fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
@@ -148,7 +148,7 @@ operations! {
     RichPost since 9,
     CloseCluster since 9,
     AddUser since 9,
-    LinkUser since 9,
+    CreatePasswordLink since 9,
     DisableUser since 9,
     SetPassword since 9,
     CreateToken since 9,
@@ -158,8 +158,8 @@ operations! {
     RemoveMember since 9,
     ChangeChannel since 9,
     ChangeUser since 9,
-    NoteUse since 9,
-    AdmitMember since 9,
+    RecordTokenUse since 9,
+    AddMemberAsOperator since 9,
     EditMessage since 9,
     DeleteMessage since 9,
     React since 9,
@@ -181,7 +181,7 @@ impl Action {
 
     /// Compares the clients' requests, and ignores data that gateways added.
     pub fn is_same_request(&self, other: &Self) -> bool {
-        self == other || self.request() == other.request()
+        self == other || self.request_identity() == other.request_identity()
     }
 }
 
@@ -216,7 +216,7 @@ mod tests {
             (5, "RichPost"),
             (6, "CloseCluster"),
             (7, "AddUser"),
-            (8, "LinkUser"),
+            (8, "CreatePasswordLink"),
             (9, "DisableUser"),
             (10, "SetPassword"),
             (11, "CreateToken"),
@@ -226,8 +226,8 @@ mod tests {
             (15, "RemoveMember"),
             (16, "ChangeChannel"),
             (17, "ChangeUser"),
-            (18, "NoteUse"),
-            (19, "AdmitMember"),
+            (18, "RecordTokenUse"),
+            (19, "AddMemberAsOperator"),
             (20, "EditMessage"),
             (21, "DeleteMessage"),
             (22, "React"),

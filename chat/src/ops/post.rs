@@ -1,8 +1,8 @@
 //! Post a message.
 
-use super::{Examined, Operation, channel_request};
+use super::{Operation, Validated, channel_request};
 use crate::{
-    Change, Changes, ChannelName, Context, Failure, Message, Outcome, Result, Right, Text, UserName, channels,
+    Change, ChannelName, Context, Failure, Message, Outcome, Overlay, Result, Right, Text, UserName, channels,
     conversations,
 };
 use serde::{Deserialize, Serialize};
@@ -15,8 +15,8 @@ const FIRST_MESSAGES_SINCE: u16 = 9;
 pub struct Post {
     pub channel: ChannelName,
     pub text: Text,
-    /// Whether to create a missing channel. It comes from the gateway's setting `channels.create_on_post`, so `request`
-    /// omits it.
+    /// Whether to create a missing channel. It comes from the gateway's setting `channels.create_on_post`, so
+    /// `request_identity` omits it.
     pub create_channel: bool,
 }
 
@@ -25,7 +25,7 @@ impl Operation for Post {
         self.text.as_str().len()
     }
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         channel_request(b"p", &self.channel, self.text.as_str())
     }
 
@@ -33,7 +33,7 @@ impl Operation for Post {
         Right::Post(&self.channel)
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         // A public channel need not exist if the post creates it.
         if !self.create_channel || self.channel.is_private() {
             conversations::require_visible(store, &self.channel, user)?;
@@ -50,7 +50,7 @@ impl Operation for Post {
         let mut is_first = false;
         if !context.hints.has_channel(channel) {
             // Older replicas get the same result: before version 9, no channel is private or archived.
-            self.examine(context.store, context.user)?;
+            self.validate(context.store, context.user)?;
             if *create_channel && !channel.is_private() {
                 let (_, created) = channels::find_or_create(context.store, channel, context.user, context.at)?;
                 is_first = created && context.version >= FIRST_MESSAGES_SINCE;

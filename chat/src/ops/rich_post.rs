@@ -1,12 +1,12 @@
 //! Post a message with more than a text.
 
-use super::{Examined, Operation, Post};
-use crate::changes::encode;
+use super::{Operation, Post, Validated};
 use crate::files::File;
+use crate::overlay::encode;
 use crate::threads::Visibility;
 use crate::{
-    Changes, Context, Extras, Failure, Note, Outcome, Result, Right, Timestamp, UserName, files, keys, notes, threads,
-    unread,
+    Context, Extras, Failure, Note, Outcome, Overlay, Result, Right, Timestamp, UserName, files, keys, mentions, notes,
+    threads,
 };
 use serde::{Deserialize, Serialize};
 
@@ -38,7 +38,7 @@ pub enum PostPart {
 
 impl PostPart {
     /// Whether the client sent it.
-    fn is_sent(&self) -> bool {
+    fn is_from_client(&self) -> bool {
         match self {
             Self::Reply { .. } | Self::Extras(_) | Self::Files(_) => true,
             Self::PostedAt(_) | Self::Mentions(_) => false,
@@ -54,14 +54,15 @@ struct Resolved {
 }
 
 impl RichPost {
-    fn resolve(&self, store: &Changes<'_>, user: &UserName) -> Result<Resolved, Failure> {
-        let (place, mut resolved) = ((&self.post.channel, user), Resolved { thread: None, files: Vec::new() });
-        for with in &self.with {
-            match with {
+    fn resolve(&self, store: &Overlay<'_>, user: &UserName) -> Result<Resolved, Failure> {
+        let (channel_and_user, mut resolved) =
+            ((&self.post.channel, user), Resolved { thread: None, files: Vec::new() });
+        for part in &self.with {
+            match part {
                 PostPart::Reply { to, is_shown } => {
-                    resolved.thread = Some((threads::first(store, place, *to)?, *is_shown))
+                    resolved.thread = Some((threads::first(store, channel_and_user, *to)?, *is_shown))
                 }
-                PostPart::Files(ids) => resolved.files = files::attachable(store, place, ids)?,
+                PostPart::Files(ids) => resolved.files = files::attachable(store, channel_and_user, ids)?,
                 PostPart::PostedAt(_) | PostPart::Mentions(_) | PostPart::Extras(_) => {}
             }
         }
@@ -69,12 +70,12 @@ impl RichPost {
     }
 
     fn extras(&self) -> Option<&Extras> {
-        self.with.iter().find_map(|with| if let PostPart::Extras(extras) = with { Some(extras) } else { None })
+        self.with.iter().find_map(|part| if let PostPart::Extras(extras) = part { Some(extras) } else { None })
     }
 
     /// The time of posting, if it differs from the id.
     pub fn posted_at(&self) -> Option<Timestamp> {
-        self.with.iter().find_map(|with| if let PostPart::PostedAt(at) = with { Some(*at) } else { None })
+        self.with.iter().find_map(|part| if let PostPart::PostedAt(at) = part { Some(*at) } else { None })
     }
 }
 
@@ -83,17 +84,21 @@ impl Operation for RichPost {
         self.post.text_bytes() + self.extras().map_or(0, |extras| extras.as_str().len())
     }
 
-    fn request(&self) -> Vec<u8> {
-        let sent: Vec<_> = self.with.iter().filter(|with| with.is_sent()).collect();
-        if sent.is_empty() { self.post.request() } else { [&b"b"[..], &encode(&sent), &self.post.request()].concat() }
+    fn request_identity(&self) -> Vec<u8> {
+        let sent: Vec<_> = self.with.iter().filter(|part| part.is_from_client()).collect();
+        if sent.is_empty() {
+            self.post.request_identity()
+        } else {
+            [&b"b"[..], &encode(&sent), &self.post.request_identity()].concat()
+        }
     }
 
     fn right(&self) -> Right<'_> {
         Right::Post(&self.post.channel)
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
-        let channel = self.post.examine(store, user)?;
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        let channel = self.post.validate(store, user)?;
         self.resolve(store, user)?;
         Ok(channel)
     }
@@ -110,24 +115,24 @@ impl Operation for RichPost {
             return Ok(outcome);
         }
         let (channel, posted_at) = (&self.post.channel, self.posted_at());
-        let mut own: Vec<_> = posted_at.map(Note::PostedAt).into_iter().collect();
+        let mut message_notes: Vec<_> = posted_at.map(Note::PostedAt).into_iter().collect();
         if let Some((first, is_shown)) = thread {
-            own.push(Note::Thread { first, is_shown });
+            message_notes.push(Note::Thread { first, is_shown });
             let reply = (context.at, posted_at.unwrap_or(context.at));
             threads::join(context.store, (channel, first), reply, visibility)?;
         }
         if let Some(extras) = self.extras() {
-            own.push(Note::HasExtras);
+            message_notes.push(Note::HasExtras);
             context.store.put(keys::extras(channel, context.at), extras.as_str().as_bytes().to_vec());
         }
         if !files.is_empty() {
             files::attach(context.store, context.at, &files)?;
-            own.push(Note::Files(files));
+            message_notes.push(Note::Files(files));
         }
-        if let Some(PostPart::Mentions(users)) = self.with.iter().find(|with| matches!(with, PostPart::Mentions(_))) {
-            unread::mention(context.store, (channel, context.at), context.user, users)?;
+        if let Some(PostPart::Mentions(users)) = self.with.iter().find(|part| matches!(part, PostPart::Mentions(_))) {
+            mentions::put(context.store, (channel, context.at), context.user, users)?;
         }
-        notes::put(context.store, channel, context.at, own);
-        Ok(notes::of_outcome(context.store, outcome)?)
+        notes::put(context.store, channel, context.at, message_notes);
+        Ok(notes::add_to_outcome(context.store, outcome)?)
     }
 }

@@ -1,8 +1,8 @@
 //! Star and unstar a message.
 
-use super::{Examined, Operation};
+use super::{Operation, Validated};
 use crate::{
-    Change, Changes, Context, Failure, Message, Outcome, Refusal, Result, Timestamp, UserName, keys, messages, notes,
+    Change, Context, Failure, Message, Outcome, Overlay, Refusal, Result, Timestamp, UserName, keys, messages, notes,
     stars,
 };
 use serde::{Deserialize, Serialize};
@@ -16,14 +16,14 @@ pub struct Star {
 impl Operation for Star {
     const RETURNS_STORED_MESSAGE: bool = true;
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [&b"s"[..], &self.id.0.to_be_bytes()].concat()
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let channel = messages::require_visible(store, self.id, user)?.channel;
-        let has_place = stars::user_list((&channel, self.id)).has_place_for(store, user)?;
-        if has_place { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
+        let has_room = stars::user_list((&channel, self.id)).has_room_for(store, user)?;
+        if has_room { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
@@ -40,11 +40,11 @@ pub struct Unstar {
 impl Operation for Unstar {
     const RETURNS_STORED_MESSAGE: bool = true;
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [&b"u"[..], &self.id.0.to_be_bytes()].concat()
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         Ok(messages::require_visible(store, self.id, user)?.channel)
     }
 
@@ -63,19 +63,19 @@ pub struct ChangeStar {
 impl Operation for ChangeStar {
     const RETURNS_STORED_MESSAGE: bool = true;
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [&b"j"[..], &self.id.0.to_be_bytes(), &[u8::from(self.on)]].concat()
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let Self { id, on } = *self;
-        let channel = if on { Star { id }.examine(store, user)? } else { Unstar { id }.examine(store, user)? };
+        let channel = if on { Star { id }.validate(store, user)? } else { Unstar { id }.validate(store, user)? };
         let is_change = store.has(&keys::user_star(&channel, user, id))? != on;
         if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id).into()) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         star(context, self.id, self.on)
     }
 }
@@ -83,16 +83,16 @@ impl Operation for ChangeStar {
 /// Applies a star or an unstar, and returns the updated message.
 fn star(context: &mut Context<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome, Failure> {
     // An operation before this one may have removed the user from the channel.
-    let place = messages::require_visible(context.store, id, context.user)?;
+    let block = messages::require_visible(context.store, id, context.user)?;
     let (starred_by, is_changed) =
-        stars::set(context.store, (&place.channel, id), context.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
+        stars::set(context.store, (&block.channel, id), context.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
     if is_changed {
-        let channel = place.channel.clone();
+        let channel = block.channel.clone();
         context.emit(match starred {
             true => Change::MessageStarred { channel, id },
             false => Change::MessageUnstarred { channel, id },
         });
     }
-    let message = messages::read_at(context.store, &place, id)?;
-    Ok(notes::of_outcome(context.store, Outcome::Message(Message { starred_by, ..message }))?)
+    let message = messages::read_at(context.store, &block, id)?;
+    Ok(notes::add_to_outcome(context.store, Outcome::Message(Message { starred_by, ..message }))?)
 }

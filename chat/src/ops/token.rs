@@ -1,9 +1,9 @@
 //! Create a token, record its use, and revoke it.
 
-use super::{Examined, Operation};
-use crate::changes::encode;
+use super::{Operation, Validated};
+use crate::overlay::encode;
 use crate::{
-    AccountChange, Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, Timestamp, Token,
+    AccountChange, ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, Timestamp, Token,
     TokenHash, TokenKind, UserName, accounts, conversations, keys, require,
 };
 use serde::{Deserialize, Serialize};
@@ -23,7 +23,7 @@ pub struct CreateToken {
 }
 
 impl Operation for CreateToken {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [b"t", self.user.as_str().as_bytes(), b"\0", &encode(&self.kind)].concat()
     }
 
@@ -31,7 +31,7 @@ impl Operation for CreateToken {
         if *self.kind == TokenKind::Browser { Right::SignIn } else { Right::Own(&self.user) }
     }
 
-    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         accounts::require_active(store, &self.user)?;
         require(*self.kind != TokenKind::Link, Refusal::UserNotFound(self.user.clone()))?;
         if let TokenKind::Webhook { channel } = &*self.kind {
@@ -42,7 +42,7 @@ impl Operation for CreateToken {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         let Self { user, token, kind } = self;
         if **kind == TokenKind::Browser {
             let mut browsers = accounts::tokens(context.store, user)?;
@@ -52,20 +52,24 @@ impl Operation for CreateToken {
             }
         }
         accounts::put_token(context.store, **token, &Token::new(user.clone(), context.at, (**kind).clone()));
-        context.audited(AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() })
+        context.audit_and_emit(AccountChange::TokenCreated {
+            user: user.clone(),
+            id: context.at,
+            kind: (**kind).clone(),
+        })
     }
 }
 
 /// Records the last use of a token and the last activity of its user. A gateway sends this at most once an hour for
 /// each token.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct NoteUse {
+pub struct RecordTokenUse {
     /// Boxed to keep `Action` small.
     pub token: Box<TokenHash>,
 }
 
-impl Operation for NoteUse {
-    fn request(&self) -> Vec<u8> {
+impl Operation for RecordTokenUse {
+    fn request_identity(&self) -> Vec<u8> {
         [&b"y"[..], &self.token.0].concat()
     }
 
@@ -73,7 +77,7 @@ impl Operation for NoteUse {
         Right::Token(&self.token)
     }
 
-    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         let is_there = accounts::token(store, &self.token)?.is_some();
         if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::Unauthenticated.into()) }
     }
@@ -98,7 +102,7 @@ pub struct RevokeToken {
 }
 
 impl Operation for RevokeToken {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [b"v", &self.id.0.to_be_bytes()[..], self.user.as_str().as_bytes()].concat()
     }
 
@@ -106,13 +110,13 @@ impl Operation for RevokeToken {
         Right::Own(&self.user)
     }
 
-    fn examine(&self, store: &Changes<'_>, _: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         let is_there = store.has(&keys::token_of(&self.user, self.id))?;
         if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::TokenNotFound(self.id).into()) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         require(accounts::revoke(context.store, &self.user, self.id)?, Refusal::TokenNotFound(self.id))?;
-        context.audited(AccountChange::TokenRevoked { user: self.user.clone(), id: self.id })
+        context.audit_and_emit(AccountChange::TokenRevoked { user: self.user.clone(), id: self.id })
     }
 }

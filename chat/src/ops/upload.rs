@@ -1,11 +1,11 @@
 //! Upload a file in parts. `files.rs` stores them.
 
-use super::{Examined, Operation, channel_request};
-use crate::changes::encode;
+use super::{Operation, Validated, channel_request};
 use crate::files::FileInfo;
+use crate::overlay::encode;
 use crate::packed::Packed;
 use crate::{
-    Changes, ChannelName, Context, Failure, Outcome, Refusal, Result, Right, Timestamp, UserName, conversations, files,
+    ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, Timestamp, UserName, conversations, files,
     keys, require,
 };
 use serde::{Deserialize, Serialize};
@@ -16,12 +16,13 @@ use serde::{Deserialize, Serialize};
 pub struct BeginFile {
     pub channel: ChannelName,
     pub info: Box<FileInfo>,
-    /// The limit for all files together. It comes from the gateway's setting `files.max_bytes`, so `request` omits it.
+    /// The limit for all files together. It comes from the gateway's setting `files.max_bytes`, so `request_identity`
+    /// omits it.
     pub bytes_max: u64,
 }
 
 impl Operation for BeginFile {
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         [&channel_request(b"G", &self.channel, "")[..], &encode(&self.info)].concat()
     }
 
@@ -29,7 +30,7 @@ impl Operation for BeginFile {
         Right::Post(&self.channel)
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         conversations::require_writable(store, &self.channel, user)?;
         require(files::has_room(store, &self.info, self.bytes_max)?, Refusal::FilesFull)?;
         Ok(self.channel.clone())
@@ -39,7 +40,7 @@ impl Operation for BeginFile {
         if !context.is_newest || context.store.has(&keys::file(context.at))? {
             return Ok(Outcome::Aborted);
         }
-        self.examine(context.store, context.user)?;
+        self.validate(context.store, context.user)?;
         files::begin(context.store, context.at, (&self.channel, context.user), &self.info)?;
         Ok(Outcome::Done(context.at))
     }
@@ -56,7 +57,7 @@ pub struct AddPart {
 
 impl AddPart {
     /// Returns the file, and whether the part is new. It may be stored already, because clients retry.
-    fn check(&self, store: &Changes<'_>, user: &UserName) -> Result<(files::Record, bool), Failure> {
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(files::Record, bool), Failure> {
         let file = files::require_own(store, self.id, user)?;
         require(conversations::may_see(store, &file.channel, user)?, Refusal::FileNotFound(self.id))?;
         let bytes = u32::try_from(self.part.0.len()).unwrap_or(u32::MAX);
@@ -72,7 +73,7 @@ impl Operation for AddPart {
         self.part.0.len()
     }
 
-    fn request(&self) -> Vec<u8> {
+    fn request_identity(&self) -> Vec<u8> {
         let content = xxhash_rust::xxh3::xxh3_128(&self.part.0).to_be_bytes();
         [&b"H"[..], &self.id.0.to_be_bytes(), &self.offset.to_be_bytes(), &content].concat()
     }
@@ -81,14 +82,14 @@ impl Operation for AddPart {
         Right::ContinueUpload
     }
 
-    fn examine(&self, store: &Changes<'_>, user: &UserName) -> Examined {
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         Ok(self.check(store, user)?.0.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let (record, is_new) = self.check(context.store, context.user)?;
         if is_new {
-            files::add(context.store, self.id, record, &self.part)?;
+            files::append_part(context.store, self.id, record, &self.part)?;
         }
         Ok(Outcome::Done(context.at))
     }

@@ -401,7 +401,7 @@ impl Checker {
 fn changed_members(action: &Action) -> Option<&ChannelName> {
     match action {
         Action::AddMember(add) => Some(&add.channel),
-        Action::AdmitMember(add) => Some(&add.channel),
+        Action::AddMemberAsOperator(add) => Some(&add.channel),
         Action::RemoveMember(remove) => Some(&remove.channel),
         _ => None,
     }

@@ -26,7 +26,7 @@ use crate::operator::OperatorCall;
 use crate::route::{self, Delivery};
 use crate::version::FIRST;
 use fastrand::Rng;
-use lockstep_chat::ops::draw::Scene;
+use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::rights::Right;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -129,7 +129,7 @@ impl Clients {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
             let action = self.draw_action(&mut rng, (version, oracle))?;
-            (user, if action.right() == Right::Secret { Proof::Operator } else { proof }, action)
+            (user, if action.right() == Right::Operator { Proof::Operator } else { proof }, action)
         };
         // A reused key is certain to be refused only if no key expires in this run.
         if plan.limits.idempotency_retention_us >= Limits::default().idempotency_retention_us
@@ -166,8 +166,8 @@ impl Clients {
         let channel = self.channels.get(rng.usize(0..self.channels.len() - 1))?.clone();
         let channel_of = |id| oracle.channel_of(id).cloned();
         let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads.draw(rng));
-        let scene = Scene { channel, message: &message, channel_of: &channel_of, file: &file };
-        Action::draw(rng, &scene, version)
+        let targets = Targets { channel, message: &message, channel_of: &channel_of, file: &file };
+        Action::draw(rng, &targets, version)
     }
 
     /// Usually draws an existing message, and prefers recent ones.

@@ -12,7 +12,7 @@ use super::uploads::Uploads;
 use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{
-    AccountChange, Action, AddMember, AddUser, AdmitMember, ChangeChannel, ChangeStar, ChangeUser, Channel,
+    AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelChange, ChannelName, CreateChannel, DeleteMessage, Details, EditMessage, Emoji, Expire, Extras, File,
     LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart, React, Reaction,
     Refusal, RemoveChannel, RemoveMember, RichPost, Star, Text, Unstar, UserName,
@@ -225,7 +225,7 @@ impl Oracle {
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.people)),
             Action::MarkRead(read) => Some(self.mark_read(index, logged, read)),
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
-            Action::LinkUser(_)
+            Action::CreatePasswordLink(_)
             | Action::DisableUser(_)
             | Action::SetPassword(_)
             | Action::CreateToken(_)
@@ -233,12 +233,12 @@ impl Oracle {
             | Action::BeginImport(_)
             | Action::Import(_)
             | Action::ImportFile(_)
-            | Action::NoteUse(_) => None,
+            | Action::RecordTokenUse(_) => None,
             Action::ChangeUser(ChangeUser { user, .. }) => {
                 self.change = self.people.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });
                 done_if(self.change.is_some())
             }
-            Action::AdmitMember(AdmitMember { channel, member }) => {
+            Action::AddMemberAsOperator(AddMemberAsOperator { channel, member }) => {
                 let may = self.people.has_account(member, index) && self.has_channel(channel, index);
                 done_if(may && self.set_member(index, channel, member, true))
             }
@@ -362,8 +362,8 @@ impl Oracle {
         }
         let (mut posted_at, mut thread, mut mentions, mut extras) = (None, None, Vec::new(), None);
         let mut files = Vec::new();
-        for with in with {
-            match with {
+        for part in with {
+            match part {
                 PostPart::PostedAt(at) => posted_at = Some(*at),
                 PostPart::Mentions(users) => mentions.clone_from(users),
                 PostPart::Extras(added) => extras = Some(added.clone()),

@@ -6,9 +6,9 @@
 
 use crate::ids::Index;
 use crate::operation::{
-    Action, AddMember, AddUser, AdmitMember, Caller, ChangeChannel, ChangeUser, Channel, ChannelChange, ChannelName,
-    CloseCluster, Details, Found, Label, OpenConversation, Opening, Post, Proof, Refusal, RemoveMember, Text,
-    TokenHash, UserChange, UserName,
+    Action, AddMember, AddMemberAsOperator, AddUser, Caller, ChangeChannel, ChangeUser, Channel, ChannelChange,
+    ChannelName, CloseCluster, Details, Found, Label, OpenConversation, Opening, Post, Proof, Refusal, RemoveMember,
+    Text, TokenHash, UserChange, UserName,
 };
 use fastrand::Rng;
 use std::collections::BTreeMap;
@@ -240,7 +240,7 @@ pub fn draw(rng: &mut Rng, users: &[UserName], people: &People) -> Option<(UserN
             let change = UserChange::DisplayName(Label::new(&format!("Ада {}", rng.u8(..))).ok());
             (caller, Proof::Gateway, ChangeUser { user: other, change: change.into() }.into())
         }
-        19 => (operator, Proof::Operator, AdmitMember { channel, member: other }.into()),
+        19 => (operator, Proof::Operator, AddMemberAsOperator { channel, member: other }.into()),
         8..=10 => (caller, Proof::Gateway, RemoveMember { channel, member: other }.into()),
         _ => {
             let text = Text::new(&format!("text {}", rng.u32(..))).ok()?;

@@ -168,13 +168,13 @@ impl Uploads {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_chat::names::{FileKind, FileName};
+    use lockstep_chat::names::{FileName, MimeType};
 
     #[test]
     fn a_visible_file_is_missing_only_where_no_part_begins() {
         let (mut uploads, people, id) = (Uploads::default(), People::default(), Timestamp(1));
         let [ada, bob] = ["ada", "bob"].map(|name| UserName::new(name).expect("a name"));
-        let (name, kind) = (FileName::new("a.pdf").expect("a name"), FileKind::new("application/pdf").expect("a kind"));
+        let (name, kind) = (FileName::new("a.pdf").expect("a name"), MimeType::new("application/pdf").expect("a kind"));
         let info = FileInfo { name, kind, bytes: 2, pixels: None }.into();
         let begun = BeginFile { channel: ChannelName::new("general").expect("a name"), info, bytes_max: 9 };
         assert!(uploads.begin((Index(1), id), &ada, &begun));

@@ -11,11 +11,11 @@ use crate::ids::{Index, Timestamp};
 use crate::operation::{KeyOwner, Operation, OperationError};
 use crate::storage::Verdict;
 use crate::version::UNQUOTED_SINCE;
-use lockstep_chat::changes::{damaged, encode};
 use lockstep_chat::keys::number_of;
 use lockstep_chat::kv::{Direction, KeyRange, Table};
+use lockstep_chat::overlay::{damaged, encode};
 use lockstep_chat::scan::stop_if;
-use lockstep_chat::{Changes, Result, StoredOutcome, recall};
+use lockstep_chat::{Overlay, Result, StoredOutcome, recall};
 use serde::{Deserialize, Serialize};
 
 /// An entry stops dropping expired keys after this many, plus two for each of its operations. So expired keys never
@@ -31,16 +31,16 @@ struct KeyRecord {
 }
 
 /// For a known key, returns the first result and its entry, or `KeyReused` if the request differs.
-pub(super) fn known(store: &Changes<'_>, operation: &Operation) -> Result<Option<Verdict>> {
+pub(super) fn known(store: &Overlay<'_>, operation: &Operation) -> Result<Option<Verdict>> {
     let Some(record) = record_of(store, &operation.owner)? else { return Ok(None) };
-    if !record.first.is_of(&operation.action) {
+    if !record.first.matches_request(&operation.action) {
         return Ok(Some(Verdict::Failed(OperationError::KeyReused)));
     }
     Ok(Some(Verdict::Known(recall(store, &operation.owner.user, &record.first)?, record.index)))
 }
 
 /// Looks up a quoted key with and without its quotes, because cluster versions below `UNQUOTED_SINCE` stored them.
-fn record_of(store: &Changes<'_>, owner: &KeyOwner) -> Result<Option<KeyRecord>> {
+fn record_of(store: &Overlay<'_>, owner: &KeyOwner) -> Result<Option<KeyRecord>> {
     let record = store.read(&keys::stored_key(owner))?;
     let unquoted = if record.is_none() { owner.key.unquoted() } else { None };
     match unquoted {
@@ -64,14 +64,14 @@ impl NewKeys {
         Self { index: entry, at, stored_keys: Vec::new() }
     }
 
-    pub(super) fn put(&mut self, changes: &mut Changes<'_>, stored_key: StoredKey, first: StoredOutcome) {
+    pub(super) fn put(&mut self, changes: &mut Overlay<'_>, stored_key: StoredKey, first: StoredOutcome) {
         let record = KeyRecord { at: self.at, index: self.index, first };
         changes.put(stored_key.to_vec(), encode(&record));
         self.stored_keys.push(stored_key);
     }
 
     /// Writes one expiry record for all these keys. Must run last in an entry.
-    pub(super) fn finish(self, changes: &mut Changes<'_>) {
+    pub(super) fn finish(self, changes: &mut Overlay<'_>) {
         if !self.stored_keys.is_empty() {
             changes.put(keys::expiry(self.at, self.index), self.stored_keys.concat());
         }
@@ -79,7 +79,7 @@ impl NewKeys {
 }
 
 /// Marks a key as aborted, so that its request never takes effect. An earlier result of the key stays.
-pub(super) fn abort(changes: &mut Changes<'_>, new: &mut NewKeys, owner: &KeyOwner) -> Result<()> {
+pub(super) fn abort(changes: &mut Overlay<'_>, new: &mut NewKeys, owner: &KeyOwner) -> Result<()> {
     let stored_key = keys::stored_key(owner);
     if changes.get(&stored_key)?.is_none() {
         new.put(changes, stored_key, StoredOutcome::Aborted);
@@ -93,7 +93,7 @@ pub(super) fn abort(changes: &mut Changes<'_>, new: &mut NewKeys, owner: &KeyOwn
 /// Must run first in an entry, because it ignores buffered changes. No key is older than `from`. Returns the new value
 /// of this bound.
 pub(super) fn expire(
-    changes: &mut Changes<'_>,
+    changes: &mut Overlay<'_>,
     mut from: Timestamp,
     before: Timestamp,
     operations: usize,

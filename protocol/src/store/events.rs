@@ -10,20 +10,20 @@
 use super::keys;
 use super::views::make_room;
 use crate::ids::{Index, ViewNumber};
-use lockstep_chat::changes::{decode, encode};
 use lockstep_chat::keys::number_of;
 use lockstep_chat::kv::{Direction, KeyRange, Table};
-use lockstep_chat::{Changes, Event, ReadKv, Result, scan};
+use lockstep_chat::overlay::{decode, encode};
+use lockstep_chat::{Event, Overlay, ReadKv, Result, scan};
 use std::ops::ControlFlow;
 
-pub(super) fn put(changes: &mut Changes<'_>, entry: Index, events: &[Event]) {
+pub(super) fn put(changes: &mut Overlay<'_>, entry: Index, events: &[Event]) {
     if !events.is_empty() {
         changes.put(keys::events(entry), encode(&events));
     }
 }
 
 /// Drops the events of an entry. Clients can no longer resume from an earlier position.
-pub(super) fn drop_of(changes: &mut Changes<'_>, entry: Index) -> Result<()> {
+pub(super) fn drop_of(changes: &mut Overlay<'_>, entry: Index) -> Result<()> {
     changes.delete(keys::events(entry));
     let kept_from: Option<Index> = changes.read(keys::KEPT_FROM)?;
     if kept_from.is_some_and(|kept_from| kept_from < entry) {
@@ -33,13 +33,13 @@ pub(super) fn drop_of(changes: &mut Changes<'_>, entry: Index) -> Result<()> {
 }
 
 /// Starts to record events at this entry.
-pub(super) fn begin(changes: &mut Changes<'_>, entry: Index, view: ViewNumber) -> Result<()> {
+pub(super) fn begin(changes: &mut Overlay<'_>, entry: Index, view: ViewNumber) -> Result<()> {
     changes.put(keys::KEPT_FROM.to_vec(), encode(&entry));
     begin_view(changes, entry, view)
 }
 
 /// From this entry on, entries belong to this view.
-pub(super) fn begin_view(changes: &mut Changes<'_>, entry: Index, view: ViewNumber) -> Result<()> {
+pub(super) fn begin_view(changes: &mut Overlay<'_>, entry: Index, view: ViewNumber) -> Result<()> {
     make_room(changes, &keys::view_entries())?;
     changes.put(keys::view_entry(entry), encode(&view));
     Ok(())
@@ -47,7 +47,7 @@ pub(super) fn begin_view(changes: &mut Changes<'_>, entry: Index, view: ViewNumb
 
 /// All events after this entry are still stored. `None` before cluster version 9.
 pub(crate) fn kept_from(kv: &dyn ReadKv) -> Result<Option<Index>> {
-    Changes::new(kv).read(keys::KEPT_FROM)
+    Overlay::new(kv).read(keys::KEPT_FROM)
 }
 
 /// The view of `entry` and all later views, in order, each with its first entry.

@@ -22,9 +22,9 @@
 use crate::ids::{Incarnation, Index, Timestamp, ViewNumber, Voter};
 use crate::operation::KeyOwner;
 use lockstep_chat::Result;
-use lockstep_chat::changes::{damaged, encode};
 use lockstep_chat::keys::{compose, number_of};
 use lockstep_chat::kv::KeyRange;
+use lockstep_chat::overlay::{damaged, encode};
 
 /// The letters of the table above.
 pub(super) const LETTERS: &[u8] = b"abefgkntvx";

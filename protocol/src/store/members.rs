@@ -9,11 +9,11 @@ use super::keys;
 use crate::ids::Voter;
 use crate::member::{Member, Members};
 use crate::view::View;
-use lockstep_chat::changes::{decode, encode};
-use lockstep_chat::{Changes, ReadKv, Result, scan};
+use lockstep_chat::overlay::{decode, encode};
+use lockstep_chat::{Overlay, ReadKv, Result, scan};
 
 /// Records the voters of a view as members. A removed member stays removed, even if the view still lists it.
-pub(super) fn listed(changes: &mut Changes<'_>, view: &View) -> Result<()> {
+pub(super) fn listed(changes: &mut Overlay<'_>, view: &View) -> Result<()> {
     for peer in view.voters() {
         let key = keys::member(&peer.voter, peer.incarnation);
         let known: Option<Member> = changes.read(&key)?;
@@ -27,7 +27,7 @@ pub(super) fn listed(changes: &mut Changes<'_>, view: &View) -> Result<()> {
 }
 
 /// marks all known incarnations of this name as removed. An unknown name changes nothing.
-pub(super) fn remove(changes: &mut Changes<'_>, voter: &Voter) -> Result<()> {
+pub(super) fn remove(changes: &mut Overlay<'_>, voter: &Voter) -> Result<()> {
     for member in all(changes.kv())?.iter().filter(|member| member.peer.voter == *voter && !member.removed) {
         let key = keys::member(voter, member.peer.incarnation);
         changes.put(key, encode(&Member { removed: true, ..member.clone() }));

@@ -12,9 +12,9 @@ use crate::storage::Verdict;
 use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
 use crate::storage::tests::{History, channel, owner, posting};
 use crate::store::{Hints, State, apply, digest, examine, locate, query, state};
-use lockstep_chat::changes::encode;
 use lockstep_chat::keys::compose;
 use lockstep_chat::kv::TableError;
+use lockstep_chat::overlay::encode;
 
 mod accounts;
 mod conversations;
@@ -86,7 +86,9 @@ impl Bench {
     fn ids(&self, asked: Query) -> (Vec<u64>, bool) {
         match self.ask(asked).expect("a page").split().0 {
             Found::Messages { messages, has_more } => (messages.iter().map(|m| m.id.0).collect(), has_more),
-            Found::MessagesOfAll { messages, has_more } => (messages.iter().map(|m| m.id.0).collect(), has_more),
+            Found::MessagesAcrossChannels { messages, has_more } => {
+                (messages.iter().map(|m| m.id.0).collect(), has_more)
+            }
             other => panic!("{other:?}"),
         }
     }
@@ -467,7 +469,7 @@ fn api_a_users_stars_are_found_in_all_channels() {
             assert_eq!(bench.ids(stars(page)), find(page), "{page:?}");
         }
     }
-    let Ok(Found::MessagesOfAll { messages, .. }) = bench.ask(stars(page(1))) else { panic!("messages") };
+    let Ok(Found::MessagesAcrossChannels { messages, .. }) = bench.ask(stars(page(1))) else { panic!("messages") };
     assert_eq!(messages, [posted(139, "ada", "c", "hi", &["bo", "bob"])]);
     bench.run(400, vec![starring("bo", "u", 139, false)]);
     assert_eq!(bench.ids(stars(page(1))), (vec![138], true));

@@ -7,15 +7,15 @@
 use super::keys;
 use crate::change::{Change, Course};
 use crate::view::View;
-use lockstep_chat::changes::{decode, encode};
 use lockstep_chat::kv::{Direction, KeyRange};
-use lockstep_chat::{Changes, ReadKv, Result, scan};
+use lockstep_chat::overlay::{decode, encode};
+use lockstep_chat::{Overlay, ReadKv, Result, scan};
 
 /// How many view changes are kept.
 pub const VIEWS_MAX: usize = 1_000;
 
 /// Creates the record of a view, and drops the oldest record if the limit is reached.
-pub(super) fn begin(changes: &mut Changes<'_>, view: &View) -> Result<()> {
+pub(super) fn begin(changes: &mut Overlay<'_>, view: &View) -> Result<()> {
     let key = keys::view(view.number);
     if changes.has(&key)? {
         return Ok(()); // A duplicate view entry, which no primary writes.
@@ -26,7 +26,7 @@ pub(super) fn begin(changes: &mut Changes<'_>, view: &View) -> Result<()> {
 }
 
 /// Drops the first records of a range until fewer than `VIEWS_MAX` remain.
-pub(super) fn make_room(changes: &mut Changes<'_>, range: &KeyRange) -> Result<()> {
+pub(super) fn make_room(changes: &mut Overlay<'_>, range: &KeyRange) -> Result<()> {
     let known = scan::all(changes.kv(), range, |key, _| Ok(key.to_vec()))?;
     let surplus = (known.len() + 1).saturating_sub(VIEWS_MAX);
     known.into_iter().take(surplus).for_each(|key| changes.delete(key));
@@ -34,7 +34,7 @@ pub(super) fn make_room(changes: &mut Changes<'_>, range: &KeyRange) -> Result<(
 }
 
 /// Completes the records that are still kept, and not complete.
-pub(super) fn complete(changes: &mut Changes<'_>, courses: &[Course]) -> Result<()> {
+pub(super) fn complete(changes: &mut Overlay<'_>, courses: &[Course]) -> Result<()> {
     for course in courses {
         let key = keys::view(course.view);
         let known: Option<Change> = changes.read(&key)?;

@@ -10,7 +10,7 @@ use crate::api::conversations::named;
 use crate::api::names;
 use lockstep_protocol::operation::{
     CHANNEL_BYTES_MAX, Caller, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
-    DIRECT_MAX, Details, Found, Label, Opening, Outcome, PAGE_MAX, Proof, Query, Topic, UserName, slack,
+    DIRECT_MEMBERS_MAX, Details, Found, Label, Opening, Outcome, PAGE_MAX, Proof, Query, Topic, UserName, slack,
 };
 use serde_json::{Value, json};
 
@@ -191,8 +191,11 @@ impl SlackRequest<'_> {
             return self.info().await;
         }
         let users = users_of(self.parameters.needed("users")?)?;
-        if users.len() >= DIRECT_MAX {
-            return Err(SlackError::because("too_many_users", format!("at most {DIRECT_MAX} users, with yourself")));
+        if users.len() >= DIRECT_MEMBERS_MAX {
+            return Err(SlackError::because(
+                "too_many_users",
+                format!("at most {DIRECT_MEMBERS_MAX} users, with yourself"),
+            ));
         }
         let channel = self.open_with(users).await?;
         Ok(json!({ "channel": self.channel_json(&channel, &Details::default()).await? }))

@@ -16,7 +16,7 @@ const SECOND_US: u64 = 1_000_000;
 /// Unwraps a result. Also returns the notes of its messages, and where the scan stopped if the page ended early.
 pub fn layers(found: &Found) -> (&Found, Option<&Notes>, Option<Timestamp>) {
     match found {
-        Found::Until(found, last) => {
+        Found::ScanStoppedAt(found, last) => {
             let (found, notes, _) = layers(found);
             (found, notes, Some(*last))
         }

@@ -71,7 +71,7 @@ impl SlackRequest<'_> {
             Found::Messages { messages, has_more } => {
                 (messages.iter().filter_map(item).collect(), messages.last().filter(|_| *has_more))
             }
-            Found::MessagesOfAll { messages, has_more } => {
+            Found::MessagesAcrossChannels { messages, has_more } => {
                 let last = messages.last().filter(|_| *has_more).map(|last| last.id);
                 (messages.iter().map(reference).filter_map(item).collect(), last)
             }

@@ -8,7 +8,7 @@ use crate::archive::report::Report;
 const T: [&str; 3] = ["1700000000.000100", "1700000001.000200", "1700000002.000300"];
 
 /// Reads one day file. U1 is ann, and U2 is bob.
-fn read(records: &str) -> (Vec<Imported>, Report) {
+fn read(records: &str) -> (Vec<ImportedMessage>, Report) {
     let (folder, day) = (tempfile::tempdir().expect("a folder"), "general/2024-01-02.json");
     let users = br#"[{"id":"U1","name":"ann"},{"id":"U2","name":"bob","real_name":"half \ud83d"}]"#;
     let records = records.replace("T1", T[0]).replace("T2", T[1]).replace("T3", T[2]);

@@ -98,14 +98,14 @@ impl Oracle {
             Query::Accounts { .. } => Ok(Found::Accounts { accounts: Vec::new(), has_more: false }),
             Query::Tokens(_) => Ok(Found::Tokens(Vec::new())),
             Query::Audit { .. } => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
-            Query::Expired(_) => Ok(Found::Names(Vec::new())),
+            Query::Expired(_) => Ok(Found::ChannelsToExpire(Vec::new())),
         }
     }
 
     fn page_of_all(&self, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {
         let (found, has_more) = self.chosen(page, at, wanted);
         let messages = found.iter().map(|posted| posted.at(at)).collect();
-        Self::noted(Found::MessagesOfAll { messages, has_more }, found, at)
+        Self::noted(Found::MessagesAcrossChannels { messages, has_more }, found, at)
     }
 
     fn conversation(&self, user: &UserName, name: &ChannelName, at: Index) -> Option<Conversation> {

@@ -4,9 +4,9 @@ use super::{Bench, user};
 use crate::ids::Timestamp;
 use crate::log::Batch;
 use crate::operation::{
-    Account, Action, AddUser, Caller, ChangeUser, CloseCluster, CreateChannel, CreateToken, DisableUser, Found, Label,
-    LinkUser, NoteUse, OpenConversation, Opening, Operation, OperationError, Outcome, Password, Proof, Query, Refusal,
-    RevokeToken, Scope, SetPassword, TokenHash, TokenKind, UserChange,
+    Account, Action, AddUser, Caller, ChangeUser, CloseCluster, CreateChannel, CreatePasswordLink, CreateToken,
+    DisableUser, Found, Label, OpenConversation, Opening, Operation, OperationError, Outcome, Password, Proof, Query,
+    RecordTokenUse, Refusal, RevokeToken, Scope, SetPassword, TokenHash, TokenKind, UserChange,
 };
 use crate::storage::Verdict;
 use crate::storage::tests::{channel, owner, posting};
@@ -181,7 +181,7 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
         assert!(!cluster.reads("bob", Proof::Token(token(number))), "{number}");
     }
     assert!(!cluster.reads("bob", Proof::Gateway) || !cluster.bench.ask(Query::Access).is_ok_and(is_closed));
-    cluster.done("ada", Proof::Token(token(1)), LinkUser { user: user("bob"), link: token(5).into() });
+    cluster.done("ada", Proof::Token(token(1)), CreatePasswordLink { user: user("bob"), link: token(5).into() });
     let password = Password::new("$argon2id$y").expect("a hash");
     let set = cluster.operation("bob", Proof::Token(token(5)), SetPassword { password: password.clone() });
     cluster.bench.run(cluster.at, vec![set.clone()]);
@@ -241,7 +241,7 @@ fn rights_a_token_notes_its_own_use_alone() {
     let mut cluster = Cluster::open();
     cluster.signed_in("ada", false, 1);
     cluster.signed_in("bob", false, 2);
-    let used = |number: u8| NoteUse { token: token(number).into() };
+    let used = |number: u8| RecordTokenUse { token: token(number).into() };
     assert_eq!(cluster.try_it("bob", Proof::Token(token(2)), used(1)), refused(Refusal::TokenTooWeak));
     let at = cluster.done("ada", Proof::Token(token(1)), used(1));
     let caller = Caller { user: user("ada"), proof: Proof::Token(token(1)) };

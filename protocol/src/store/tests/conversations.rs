@@ -4,9 +4,9 @@ use super::accounts::{Cluster, refused, token};
 use super::user;
 use crate::ids::Timestamp;
 use crate::operation::{
-    Action, AddMember, AdmitMember, Caller, ChangeChannel, ChannelChange, ChannelName, CloseCluster, Found, Label,
-    OpenConversation, Opening, OperationError, Outcome, Page, Post, Proof, Query, Refusal, RemoveMember, Star, Text,
-    Topic,
+    Action, AddMember, AddMemberAsOperator, Caller, ChangeChannel, ChannelChange, ChannelName, CloseCluster, Found,
+    Label, OpenConversation, Opening, OperationError, Outcome, Page, Post, Proof, Query, Refusal, RemoveMember, Star,
+    Text, Topic,
 };
 use crate::storage::Verdict;
 use crate::storage::tests::channel;
@@ -135,7 +135,7 @@ fn rights_a_removed_member_loses_access_even_for_operations_in_flight() {
 
     assert!(cluster.asks("bob", Query::History { channel: secret.clone(), page: ALL }).is_err());
     let stars = cluster.asks("bob", Query::StarsOf { user: user("bob"), page: ALL });
-    assert_eq!(stars, Ok(Found::MessagesOfAll { messages: Vec::new(), has_more: false }));
+    assert_eq!(stars, Ok(Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false }));
     let again = cluster.bench.examine(&[first]).remove(0);
     assert!(matches!(again, Verdict::Known(Outcome::Done(known), _) if known == id), "the id, and no text: {again:?}");
 
@@ -189,7 +189,7 @@ fn rights_an_operator_adds_a_member_to_a_channel_that_all_have_left() {
     for name in ["ada", "bob"] {
         cluster.done(name, by(name), RemoveMember { channel: secret.clone(), member: user(name) });
     }
-    let admit = |name: &str| AdmitMember { channel: secret.clone(), member: user(name) };
+    let admit = |name: &str| AddMemberAsOperator { channel: secret.clone(), member: user(name) };
     assert_eq!(cluster.try_it("ada", by("ada"), admit("ada")), refused(Refusal::AdminNeeded));
     let unknown = cluster.try_it("operator", Proof::Operator, admit("nobody"));
     assert_eq!(unknown, refused(Refusal::UserNotFound(user("nobody"))));

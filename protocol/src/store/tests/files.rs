@@ -4,7 +4,7 @@ use super::accounts::{Cluster, refused};
 use super::page;
 use crate::ids::Timestamp;
 use crate::operation::{
-    AddPart, BeginFile, EXTRAS_BYTES_MAX, Expire, Extras, FileInfo, FileKind, FileName, Found, Outcome, Post, PostPart,
+    AddPart, BeginFile, EXTRAS_BYTES_MAX, Expire, Extras, FileInfo, FileName, Found, MimeType, Outcome, Post, PostPart,
     Proof, Query, Refusal, RichPost, Text,
 };
 use crate::packed::Packed;
@@ -13,7 +13,7 @@ use crate::storage::tests::channel;
 const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 
 fn begin(bytes: u32) -> BeginFile {
-    let (name, kind) = (FileName::new("a.txt").expect("a name"), FileKind::new("text/plain").expect("a type"));
+    let (name, kind) = (FileName::new("a.txt").expect("a name"), MimeType::new("text/plain").expect("a type"));
     let info = FileInfo { name, kind, bytes, pixels: None }.into();
     BeginFile { channel: channel("general"), info, bytes_max: 1_000 }
 }

@@ -4,8 +4,8 @@ use super::accounts::{Cluster, refused};
 use super::{page, user};
 use crate::ids::Timestamp;
 use crate::operation::{
-    BeginImport, ChannelName, CloseCluster, Import, Imported, ImportedDetail, Note, Origin, Outcome, Proof, Query,
-    Refusal, Text,
+    BeginImport, ChannelName, CloseCluster, Import, ImportedDetail, ImportedMessage, Note, Origin, Outcome, Proof,
+    Query, Refusal, Text,
 };
 use crate::storage::tests::{channel, posting};
 use lockstep_chat::names::Label;
@@ -20,8 +20,8 @@ fn begin(to: &ChannelName, source: &str, members: &[&str]) -> BeginImport {
     BeginImport { channel: to.clone(), origin: origin.into() }
 }
 
-fn message(posted_at: u64, with: Vec<ImportedDetail>) -> Imported {
-    Imported { posted_at: Timestamp(posted_at), user: user("bob"), text: Text::new("hi").expect("a text"), with }
+fn message(posted_at: u64, with: Vec<ImportedDetail>) -> ImportedMessage {
+    ImportedMessage { posted_at: Timestamp(posted_at), user: user("bob"), text: Text::new("hi").expect("a text"), with }
 }
 
 fn reply_to(first: u64) -> Vec<ImportedDetail> {
@@ -37,9 +37,9 @@ impl Cluster {
     }
 
     /// Logs an import as the coordinator does: its timestamp is the id of its last message.
-    fn imported(&mut self, to: &str, messages: Vec<Imported>) -> Outcome {
+    fn imported(&mut self, to: &str, messages: Vec<ImportedMessage>) -> Outcome {
         let operation = self.operation("operator", Proof::Operator, Import { channel: channel(to), messages });
-        self.at += 10 + operation.action.ids();
+        self.at += 10 + operation.action.id_count();
         self.bench.run(self.at, vec![operation]).remove(0)
     }
 

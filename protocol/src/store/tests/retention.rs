@@ -28,7 +28,7 @@ impl Cluster {
     pub(super) fn expired(&self, at: u64) -> Vec<ChannelName> {
         let caller = Caller { user: owner("operator", "x").user, proof: Proof::Operator };
         match self.bench.ask(Query::By(caller, Query::Expired(Timestamp(at)).into())) {
-            Ok(Found::Names(names)) => names,
+            Ok(Found::ChannelsToExpire(names)) => names,
             other => panic!("{other:?}"),
         }
     }

@@ -62,12 +62,15 @@ fn search_ends_early_behind_many_messages_and_the_next_page_goes_on() {
     }
     for place in [vec![], vec![Term::In(channel("a"))]] {
         let terms = [vec![words("needle")], place].concat();
-        let Ok(Found::Until(found, last)) = bench.ask(search(&terms, page(10))) else { panic!("an early end") };
-        assert_eq!(*found, Found::MessagesOfAll { messages: Vec::new(), has_more: true });
+        let Ok(Found::ScanStoppedAt(found, last)) = bench.ask(search(&terms, page(10))) else { panic!("an early end") };
+        assert_eq!(*found, Found::MessagesAcrossChannels { messages: Vec::new(), has_more: true });
         assert_eq!(bench.ids(search(&terms, Page { before: Some(last), ..page(10) })), (vec![10], false));
     }
     let long = format!("pin {}", "x".repeat(39_000));
     bench.run(1 << 30, (0..40).map(|n| posting(&format!("long-{n}"), "a", &long)).collect());
     let cut = bench.ask(search(&[words("pin")], page(100)));
-    assert!(matches!(cut, Ok(Found::MessagesOfAll { has_more: true, .. })), "the next page must not skip the cut hits");
+    assert!(
+        matches!(cut, Ok(Found::MessagesAcrossChannels { has_more: true, .. })),
+        "the next page must not skip the cut hits"
+    );
 }

@@ -7,7 +7,7 @@ use crate::{Invalid, ReadKv, Result, TableError, scan};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-pub struct Changes<'a> {
+pub struct Overlay<'a> {
     kv: &'a dyn ReadKv,
     writes: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
 }
@@ -31,7 +31,7 @@ pub fn decode<'b, T: Deserialize<'b>>(key: &[u8], bytes: &'b [u8]) -> Result<T> 
     postcard::from_bytes(bytes).map_err(|error| damaged(key, error))
 }
 
-impl<'a> Changes<'a> {
+impl<'a> Overlay<'a> {
     pub fn new(kv: &'a dyn ReadKv) -> Self {
         Self { kv, writes: BTreeMap::new() }
     }

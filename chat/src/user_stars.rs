@@ -7,12 +7,12 @@ use crate::kv::{Direction, Table};
 use crate::model::PAGE_MAX;
 use crate::query::Reader;
 use crate::scan::stop_if;
-use crate::{Changes, Found, Page, Result, UserName, history, keys, scan};
+use crate::{Found, Overlay, Page, Result, UserName, history, keys, scan};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 /// Skips channels that the reader may not see.
-pub(crate) fn starred_by(store: &Changes<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Found> {
+pub(crate) fn starred_by(store: &Overlay<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Found> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut chosen = BTreeMap::new();
     let mut rest = keys::user_stars(None);
@@ -31,8 +31,8 @@ pub(crate) fn starred_by(store: &Changes<'_>, reader: Reader<'_>, user: &UserNam
             }
             let dropped = if page.ascending { chosen.pop_last() } else { chosen.pop_first() };
             // This message is beyond the page, and so are all later ones of its channel.
-            let is_behind = dropped.is_some_and(|(dropped, _)| dropped == id);
-            Ok(stop_if(is_behind))
+            let is_past_end = dropped.is_some_and(|(dropped, _)| dropped == id);
+            Ok(stop_if(is_past_end))
         })?;
     }
     let has_more = chosen.len() > limit;

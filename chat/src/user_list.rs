@@ -4,9 +4,9 @@
 //! over these indexes. So a change writes only a few names, however many users there are. A list has at most
 //! [`STARS_MAX`] users, which bounds the size of each write and answer.
 
-use crate::changes::{damaged, encode};
 use crate::model::STARS_MAX;
-use crate::{Changes, MessageKey, Result, UserName, keys};
+use crate::overlay::{damaged, encode};
+use crate::{MessageKey, Overlay, Result, UserName, keys};
 use serde::{Deserialize, Serialize};
 
 /// How many users one record holds.
@@ -16,37 +16,37 @@ const _: () = assert!(PARTS_MAX as usize * PART_USERS == STARS_MAX, "STARS_MAX m
 /// A subset of a `UserList`. Index 0 is the lowest bit of the first byte. There are no trailing zero bytes, so equal
 /// sets have equal bytes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Places(Vec<u8>);
+pub struct UserBitmap(Vec<u8>);
 
-impl Places {
+impl UserBitmap {
     pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub(crate) fn has(&self, place: usize) -> bool {
-        self.0.get(place / 8).is_some_and(|byte| byte >> (place % 8) & 1 == 1)
+    pub(crate) fn has(&self, index: usize) -> bool {
+        self.0.get(index / 8).is_some_and(|byte| byte >> (index % 8) & 1 == 1)
     }
 
     pub(crate) fn count(&self) -> u32 {
         self.0.iter().map(|byte| byte.count_ones()).sum()
     }
 
-    /// The users whose bits are set, ordered by place.
+    /// The users whose bits are set, ordered by index.
     pub(crate) fn of<'u>(&self, users: &'u [UserName]) -> impl Iterator<Item = &'u UserName> {
-        users.iter().enumerate().filter(|(place, _)| self.has(*place)).map(|(_, user)| user)
+        users.iter().enumerate().filter(|(index, _)| self.has(*index)).map(|(_, user)| user)
     }
 
-    /// The highest set place plus one.
+    /// The highest set index plus one.
     fn end(&self) -> usize {
         self.0.last().map_or(0, |last| self.0.len() * 8 - last.leading_zeros() as usize)
     }
 
-    pub(crate) fn set(&mut self, place: usize, on: bool) {
-        if self.0.len() <= place / 8 {
-            self.0.resize(place / 8 + 1, 0);
+    pub(crate) fn set(&mut self, index: usize, on: bool) {
+        if self.0.len() <= index / 8 {
+            self.0.resize(index / 8 + 1, 0);
         }
-        let bit = 1 << (place % 8);
-        self.0[place / 8] = if on { self.0[place / 8] | bit } else { self.0[place / 8] & !bit };
+        let bit = 1 << (index % 8);
+        self.0[index / 8] = if on { self.0[index / 8] | bit } else { self.0[index / 8] & !bit };
         self.0.truncate(self.0.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1));
     }
 }
@@ -65,8 +65,8 @@ impl UserList<'_> {
         keys::user_list(self.letter, channel, id, part)
     }
 
-    /// All users, ordered by place. Reports damage if `places` refers to a missing user.
-    pub(crate) fn users(&self, store: &Changes<'_>, places: &Places) -> Result<Vec<UserName>> {
+    /// All users, ordered by index. Reports damage if `bitmap` refers to a missing user.
+    pub(crate) fn users(&self, store: &Overlay<'_>, bitmap: &UserBitmap) -> Result<Vec<UserName>> {
         let mut users = Vec::new();
         for part in 0..PARTS_MAX {
             let more: Vec<UserName> = store.read(&self.key(part))?.unwrap_or_default();
@@ -76,21 +76,21 @@ impl UserList<'_> {
                 break;
             }
         }
-        if places.end() > users.len() {
+        if bitmap.end() > users.len() {
             return Err(damaged(&self.key(0), "a star or a reaction refers to a user who is not in this list"));
         }
         Ok(users)
     }
 
     /// Whether the user is in the list already, or the list has room.
-    pub(crate) fn has_place_for(&self, store: &Changes<'_>, user: &UserName) -> Result<bool> {
+    pub(crate) fn has_room_for(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool> {
         let last: Option<Vec<UserName>> = store.read(&self.key(PARTS_MAX - 1))?;
         let is_full = last.is_some_and(|last| last.len() >= PART_USERS);
-        Ok(!is_full || self.users(store, &Places::default())?.contains(user))
+        Ok(!is_full || self.users(store, &UserBitmap::default())?.contains(user))
     }
 
     /// Appends a new user. Returns false if the list is full.
-    pub(crate) fn add(&self, store: &mut Changes<'_>, users: &mut Vec<UserName>, user: &UserName) -> bool {
+    pub(crate) fn add(&self, store: &mut Overlay<'_>, users: &mut Vec<UserName>, user: &UserName) -> bool {
         let part = users.len() / PART_USERS;
         let Some(number) = u8::try_from(part).ok().filter(|part| *part < PARTS_MAX) else { return false };
         users.push(user.clone());
@@ -98,7 +98,7 @@ impl UserList<'_> {
         true
     }
 
-    pub(crate) fn clear(&self, store: &mut Changes<'_>) -> Result<()> {
+    pub(crate) fn clear(&self, store: &mut Overlay<'_>) -> Result<()> {
         for part in 0..PARTS_MAX {
             if !store.has(&self.key(part))? {
                 break;

@@ -1,7 +1,7 @@
 //! Finds the users whom a text mentions, stores these mentions, and counts the unread ones.
 
 use crate::{
-    Changes, ChannelName, MessageKey, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys,
+    ChannelName, MessageKey, Overlay, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys,
     messages, notes, scan, slack,
 };
 
@@ -23,9 +23,9 @@ pub fn mentioned(text: &str) -> Vec<UserName> {
 }
 
 /// The user whom the sign `@` between these two texts mentions.
-fn named(before: &str, behind: &str) -> Option<UserName> {
+fn named(before: &str, after: &str) -> Option<UserName> {
     // An id has only letters and digits. A search for `>` would read the rest of the text again for each `<@`.
-    let (id, rest) = behind.split_at(behind.bytes().take_while(u8::is_ascii_alphanumeric).count());
+    let (id, rest) = after.split_at(after.bytes().take_while(u8::is_ascii_alphanumeric).count());
     if before.ends_with('<')
         && (rest.is_empty() || rest.starts_with(['>', '|']))
         && let Some(user) = slack::user_of(id)
@@ -33,14 +33,14 @@ fn named(before: &str, behind: &str) -> Option<UserName> {
         return Some(user);
     }
     let is_of_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
-    let name = behind.split(|c| !is_of_name(c)).next()?.trim_end_matches(['.', '-']);
+    let name = after.split(|c| !is_of_name(c)).next()?.trim_end_matches(['.', '-']);
     let is_within_word = before.ends_with(char::is_alphanumeric);
     UserName::new(&name.to_ascii_lowercase()).ok().filter(|_| !is_within_word)
 }
 
 /// Stores a mention for each of the users who can read the message.
-pub(crate) fn mention(
-    store: &mut Changes<'_>,
+pub(crate) fn put(
+    store: &mut Overlay<'_>,
     (channel, id): MessageKey<'_>,
     author: &UserName,
     users: &[UserName],
@@ -56,7 +56,7 @@ pub(crate) fn mention(
 }
 
 /// How many messages after this one mention a user.
-pub(crate) fn mentions(
+pub(crate) fn count_unread(
     kv: &dyn ReadKv,
     user: &UserName,
     channel: &ChannelName,
@@ -70,7 +70,7 @@ pub(crate) fn mentions(
         let (range, wanted) = (keys::mentions(user, channel, &page), COUNTED_MAX - count as usize);
         let mut found = scan::take(kv, &range, (wanted, keys::direction(&page)), |key, _| keys::id_of(key))?;
         for id in &found {
-            count += u32::from(!notes::is_deleted(&notes::of(&Changes::new(kv), channel, *id)?));
+            count += u32::from(!notes::is_deleted(&notes::of(&Overlay::new(kv), channel, *id)?));
         }
         if found.len() < wanted || count as usize == COUNTED_MAX {
             return Ok(count);
