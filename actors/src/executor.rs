@@ -14,7 +14,7 @@ use lockstep_protocol::ids::{Address, Peer, RequestId, ViewNumber};
 use lockstep_protocol::machine::{Effect, Effects, Note};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use lockstep_protocol::operation::Answer;
-use lockstep_protocol::route::{self, Delivery, EnvelopeRefused, Known};
+use lockstep_protocol::route::{self, Delivery, EnvelopeRefused, LocalView};
 use lockstep_protocol::storage::StorageRequest;
 use lockstep_protocol::view::View;
 use std::collections::HashMap;
@@ -48,7 +48,7 @@ pub type OnEnd = Arc<dyn Fn(End<'_>) + Send + Sync>;
 pub struct Executor {
     pub me: Peer,
     pub clock: Clock,
-    known: Mutex<Known>,
+    known: Mutex<LocalView>,
     pub mailboxes: Mailboxes,
     ask_storage: AskStorage,
     outbox: Arc<dyn Outbox>,
@@ -71,7 +71,7 @@ impl Executor {
         outbox: Arc<dyn Outbox>,
         on_end: OnEnd,
     ) -> Self {
-        let mut known = Known { cluster: None, view: ViewNumber(0) };
+        let mut known = LocalView { cluster: None, view: ViewNumber(0) };
         view.iter().for_each(|view| known.learn(view));
         Self {
             heard: Heard::new(seeds.iter().filter(|seed| **seed != me.address).cloned().collect()),
@@ -93,7 +93,7 @@ impl Executor {
         self.is_silent.store(true, Ordering::Relaxed);
     }
 
-    pub fn known(&self) -> MutexGuard<'_, Known> {
+    pub fn known(&self) -> MutexGuard<'_, LocalView> {
         lock(&self.known)
     }
 
@@ -112,7 +112,7 @@ impl Executor {
                 Effect::Storage(request) => (self.ask_storage)(request),
                 Effect::Answer { request, answer } => self.pending.answer(request, answer),
                 Effect::Watch(address) => self.outbox.watch(address),
-                Effect::Announce(text) => log::info!("{text}"),
+                Effect::Log(text) => log::info!("{text}"),
                 Effect::Retire(why) => {
                     log::error!("{why}");
                     (self.on_end)(End::Removed(&why));
@@ -147,7 +147,7 @@ impl Executor {
     }
 
     fn send(&self, to: &Address, message: PeerMessage) {
-        let Known { cluster, view } = *self.known();
+        let LocalView { cluster, view } = *self.known();
         let envelope = Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message };
         if *to != self.me.address {
             if !self.is_silent.load(Ordering::Relaxed) {

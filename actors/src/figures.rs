@@ -3,7 +3,7 @@
 //! No decision depends on a metric. A reading may be a few events old, and two metrics may be inconsistent. The
 //! machines keep their own counts in `lockstep_protocol::tally`.
 
-use lockstep_protocol::tally::Distribution;
+use lockstep_protocol::tally::Histogram;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -54,15 +54,15 @@ impl Drop for Entered<'_> {
     }
 }
 
-/// A [`Distribution`] that any thread adds to.
+/// A [`Histogram`] that any thread adds to.
 #[derive(Debug)]
-pub struct SharedDistribution {
+pub struct SharedHistogram {
     bounds: &'static [u64],
     counts: Box<[AtomicU64]>,
     sum: AtomicU64,
 }
 
-impl SharedDistribution {
+impl SharedHistogram {
     /// `bounds` must be ascending.
     pub fn new(bounds: &'static [u64]) -> Self {
         let counts = std::iter::repeat_with(AtomicU64::default).take(bounds.len() + 1).collect();
@@ -70,7 +70,7 @@ impl SharedDistribution {
     }
 
     pub fn add(&self, value: u64) {
-        if let Some(count) = self.counts.get(Distribution::place(self.bounds, value)) {
+        if let Some(count) = self.counts.get(Histogram::bucket(self.bounds, value)) {
             count.fetch_add(1, Ordering::Relaxed);
         }
         self.sum.fetch_add(value, Ordering::Relaxed);
@@ -81,9 +81,9 @@ impl SharedDistribution {
         self.add(u64::try_from(duration.as_micros()).unwrap_or(u64::MAX));
     }
 
-    pub fn read(&self) -> Distribution {
+    pub fn read(&self) -> Histogram {
         let counts = self.counts.iter().map(|count| count.load(Ordering::Relaxed)).collect();
-        Distribution::of(self.bounds, counts, self.sum.load(Ordering::Relaxed))
+        Histogram::of(self.bounds, counts, self.sum.load(Ordering::Relaxed))
     }
 }
 
@@ -102,16 +102,16 @@ pub const GROUPS: [&str; 6] = ["1", "2-4", "5-16", "17-64", "65-256", "more"];
 #[derive(Debug)]
 pub struct StorageFigures {
     /// Flush durations, by the size of the group of requests. See [`GROUPS`].
-    pub flush_us: [SharedDistribution; GROUPS.len()],
+    pub flush_us: [SharedHistogram; GROUPS.len()],
     /// The number of requests in each group, flushed or not.
-    pub group_requests: SharedDistribution,
+    pub group_requests: SharedHistogram,
 }
 
 impl Default for StorageFigures {
     fn default() -> Self {
         Self {
-            flush_us: std::array::from_fn(|_| SharedDistribution::new(FLUSH_BOUNDS_US)),
-            group_requests: SharedDistribution::new(GROUP_BOUNDS),
+            flush_us: std::array::from_fn(|_| SharedHistogram::new(FLUSH_BOUNDS_US)),
+            group_requests: SharedHistogram::new(GROUP_BOUNDS),
         }
     }
 }
@@ -121,7 +121,7 @@ impl StorageFigures {
     pub fn served(&self, requests: usize, flush: Option<Duration>) {
         let requests = requests as u64;
         self.group_requests.add(requests);
-        let group = self.flush_us.get(Distribution::place(GROUP_BOUNDS, requests));
+        let group = self.flush_us.get(Histogram::bucket(GROUP_BOUNDS, requests));
         if let (Some(took), Some(group)) = (flush, group) {
             group.add_duration(took);
         }
@@ -140,7 +140,7 @@ mod tests {
         figures.served(999, Some(Duration::from_secs(60)));
         let flushes: Vec<_> = figures.flush_us.iter().map(|group| group.read().count()).collect();
         assert_eq!(flushes, [0, 0, 1, 0, 0, 1]);
-        assert_eq!(figures.flush_us[2].read().up_to().find(|(_, count)| *count > 0), Some((1_000, 1)));
+        assert_eq!(figures.flush_us[2].read().cumulative().find(|(_, count)| *count > 0), Some((1_000, 1)));
         let groups = figures.group_requests.read();
         assert_eq!((groups.count(), groups.sum()), (3, 1_016));
     }

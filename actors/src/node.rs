@@ -388,7 +388,7 @@ impl Node {
             applied.borrow_and_update();
             let feed = self.storage.feed(after, FEED_BYTES_MAX).await;
             let is_news = match &feed {
-                Feed::Page(page) => after.is_none_or(|after| page.through.place() > after.place()),
+                Feed::Page(page) => after.is_none_or(|after| page.through.sort_key() > after.sort_key()),
                 Feed::Behind => false,
                 Feed::Reset | Feed::NoEvents => true,
             };

@@ -10,7 +10,7 @@ use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::letters::node;
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Address, Incarnation, Peer, Voter, WitnessName};
-use lockstep_protocol::invariant::{Checked, Rule};
+use lockstep_protocol::invariant::{Checked, Invariant};
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::operation::{Answer, ChannelName, Page, Query};
 use lockstep_protocol::operator::OperatorCall;
@@ -37,7 +37,7 @@ impl Run {
         let peers = vec![node(1), node(2), node(3), witness, node(4)];
         let limits = Limits { log_retain_entries: 2, chunk_bytes: 200, ..Limits::default() };
         let mut stage = Stage::new(peers, 3, Timing::default(), limits);
-        stage.found(4);
+        stage.create_cluster(4);
         let mut run = Self { stage, packets: Vec::new(), writes: 0, is_reduced: false };
         (0..4).for_each(|place| must(run.stage.start(place)));
         run.calm(4_000_000);
@@ -122,7 +122,7 @@ impl Run {
     /// An injected disk fault may strike while the disk is opened.
     fn start(&mut self, place: usize) {
         match self.stage.start(place) {
-            Err(violation) if violation.rule == Rule::Stopped && violation.what.contains("simulated fault") => {
+            Err(violation) if violation.rule == Invariant::Stopped && violation.what.contains("simulated fault") => {
                 self.stage.nodes()[place].disk.crash_keeping(0);
             }
             started => must(started),

@@ -34,9 +34,9 @@ fn channel() -> ChannelName {
 
 impl Run {
     fn examine(&mut self, operation: &Operation) -> Verdict {
-        let ask = StorageRequest::Examine { round: 1, operations: vec![operation.clone()] };
+        let ask = StorageRequest::Validate { round: 1, operations: vec![operation.clone()] };
         match &self.storage.perform(vec![ask]).expect("examines")[..] {
-            [StorageEvent::Examined { verdicts, .. }] => verdicts[0].clone(),
+            [StorageEvent::Validated { verdicts, .. }] => verdicts[0].clone(),
             other => panic!("{other:?}"),
         }
     }

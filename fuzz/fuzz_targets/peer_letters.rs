@@ -8,7 +8,7 @@
 use libfuzzer_sys::fuzz_target;
 use lockstep_protocol::ids::{ClusterId, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
-use lockstep_protocol::route::{self, Known};
+use lockstep_protocol::route::{self, LocalView};
 use lockstep_protocol::view::View;
 
 fn carried(message: &PeerMessage) -> Option<&View> {
@@ -20,7 +20,7 @@ fn carried(message: &PeerMessage) -> Option<&View> {
     }
 }
 
-fn check(letter: &Envelope, known: &Known) {
+fn check(letter: &Envelope, known: &LocalView) {
     let Ok(deliveries) = route::peer_message(known, letter.clone()) else { return };
     assert!(!deliveries.is_empty(), "a letter that is let through is heard by somebody");
     assert_eq!(letter.version, PROTOCOL_VERSION);
@@ -39,8 +39,8 @@ fuzz_target!(|data: &[u8]| {
     assert!(bytes.len() <= data.len(), "{} bytes became {}", data.len(), bytes.len());
     assert_eq!(postcard::from_bytes::<Vec<Envelope>>(&bytes).as_ref(), Ok(&letters));
     for letter in &letters {
-        check(letter, &Known { cluster: None, view: ViewNumber(0) });
-        check(letter, &Known { cluster: Some(ClusterId(1)), view: ViewNumber(1) });
-        check(letter, &Known { cluster: letter.cluster, view: letter.view });
+        check(letter, &LocalView { cluster: None, view: ViewNumber(0) });
+        check(letter, &LocalView { cluster: Some(ClusterId(1)), view: ViewNumber(1) });
+        check(letter, &LocalView { cluster: letter.cluster, view: letter.view });
     }
 });

@@ -66,7 +66,7 @@ fn ask_all(storage: &mut Storage<SimDisk>) {
     for query in queries {
         let _ = storage.perform(vec![StorageRequest::Query { request: RequestId(1), query }]);
     }
-    let _ = storage.perform(vec![StorageRequest::Examine { round: 1, operations: vec![store::post("a")] }]);
+    let _ = storage.perform(vec![StorageRequest::Validate { round: 1, operations: vec![store::post("a")] }]);
     let _ = (storage.view_changes(10), storage.digest());
 }
 

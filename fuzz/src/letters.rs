@@ -5,7 +5,7 @@
 
 use crate::store;
 use arbitrary::{Result, Unstructured};
-use lockstep_protocol::change::Sign;
+use lockstep_protocol::change::Symptom;
 use lockstep_protocol::ids::{
     Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, NodeId, Peer, SessionId, Timestamp, ViewNumber,
     Voter, WitnessName,
@@ -103,7 +103,7 @@ impl Pool {
         }
         let batch = match bytes.int_in_range(0..=5)? {
             0 => Batch::View(self.view(bytes)?),
-            1 => Batch::Courses(Vec::new()),
+            1 => Batch::ViewStats(Vec::new()),
             2 => Batch::Remove(peer(bytes)?.voter),
             3 => Batch::Abort { keys: vec![(owner(bytes)?, Timestamp(7))], keys_at: Timestamp(0) },
             _ => store::batch(vec![store::post(bytes.choose(&["x", "y", "z"])?)], bytes.int_in_range(1..=100)?),
@@ -190,7 +190,7 @@ impl Pool {
             3 => P::TakeOver { view },
             4 => P::Trial { view, campaign: self.number(bytes)? },
             5 => {
-                let (willing, sign) = (bytes.arbitrary()?, bytes.ratio(1, 2)?.then_some(Sign::Reset));
+                let (willing, sign) = (bytes.arbitrary()?, bytes.ratio(1, 2)?.then_some(Symptom::Reset));
                 P::TrialAnswer { view, campaign: self.number(bytes)?, willing, promised: Some(ballot), sign }
             }
             6 => P::Promise { view, ballot },

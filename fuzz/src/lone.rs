@@ -10,7 +10,7 @@ use lockstep_protocol::ids::{Millis, Now, Peer, RequestId, Timestamp, ViewNumber
 use lockstep_protocol::machine::{Effect, Limits, Note, Setup, Timing};
 use lockstep_protocol::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage};
 use lockstep_protocol::node::Machines;
-use lockstep_protocol::route::{self, Delivery, Known, MachineName};
+use lockstep_protocol::route::{self, Delivery, LocalView, MachineName};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::sim::node::{Mirror, WALL_AT_START};
 use lockstep_protocol::storage::{Storage, StorageRequest};
@@ -22,7 +22,7 @@ const TURNS_MAX: usize = 20_000;
 struct Process {
     machines: Machines,
     storage: Storage<SimDisk>,
-    known: Known,
+    known: LocalView,
     born: u64,
     queue: VecDeque<Delivery>,
     asks: VecDeque<StorageRequest>,
@@ -73,7 +73,7 @@ impl Lone {
         self.process = Some(Process {
             machines: Machines::new(&setup, &recovered),
             storage,
-            known: Known { cluster: None, view: ViewNumber(0) },
+            known: LocalView { cluster: None, view: ViewNumber(0) },
             born: self.now,
             queue: VecDeque::new(),
             asks: VecDeque::new(),
@@ -170,7 +170,7 @@ impl Lone {
             Effect::Send { to, message } => self.send(&to, message),
             Effect::Tell(note) => {
                 if let Note::ViewChanged { view } = &note {
-                    process.known = Known { cluster: Some(view.cluster), view: view.number };
+                    process.known = LocalView { cluster: Some(view.cluster), view: view.number };
                 }
                 process.queue.extend(route::note(note));
             }
@@ -178,7 +178,7 @@ impl Lone {
             Effect::Answer { request, answer } => {
                 assert!(process.open.remove(&request), "request {request} is answered twice: {answer:?}");
             }
-            Effect::Watch(_) | Effect::Announce(_) => {}
+            Effect::Watch(_) | Effect::Log(_) => {}
             Effect::Halt(_) | Effect::Retire(_) => self.crash(usize::MAX),
         }
     }
@@ -187,7 +187,7 @@ impl Lone {
         self.check_durable(&message);
         let Some(process) = &mut self.process else { return };
         if *to == self.me.address {
-            let Known { cluster, view } = process.known;
+            let LocalView { cluster, view } = process.known;
             let letter = Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message };
             if let Ok(deliveries) = route::peer_message(&process.known, letter) {
                 process.queue.extend(deliveries);

@@ -88,7 +88,7 @@ impl Cluster {
             address: Address::new(&format!("n{n}")),
         };
         let mut stage = Stage::new((1..=NODES).map(peer).collect(), NODES, Timing::default(), Limits::default());
-        stage.found(NODES).expect("three data nodes");
+        stage.create_cluster(NODES).expect("three data nodes");
         (0..NODES).for_each(|node| stage.start(node).expect("starts"));
         let mut on_their_way = VecDeque::new();
         while stage.nodes().iter().all(|node| node.serving().is_none()) || !on_their_way.is_empty() {
@@ -180,7 +180,7 @@ impl Cluster {
             Effect::Tell(note) => route::note(note).into_iter().for_each(|delivery| process.queue(delivery)),
             Effect::Storage(request) => process.asks.push_back(request),
             Effect::Answer { .. } => self.answered += 1,
-            Effect::Watch(_) | Effect::Announce(_) => {}
+            Effect::Watch(_) | Effect::Log(_) => {}
             Effect::Halt(why) | Effect::Retire(why) => panic!("{why}"),
         }
     }

@@ -102,9 +102,9 @@ impl Bootstrap {
     }
 
     fn judge(&mut self, now: Now, out: &mut Effects) {
-        let Some(reason) = self.obstacle() else { return self.found(now, out) };
+        let Some(reason) = self.obstacle() else { return self.create_cluster(now, out) };
         if reason != self.waiting_for {
-            out.announce(format!("no cluster yet: {reason}"));
+            out.log(format!("no cluster yet: {reason}"));
             self.waiting_for = reason;
         }
     }
@@ -132,9 +132,9 @@ impl Bootstrap {
     fn duplicate_ids(&self) -> Option<String> {
         let me = (&self.setup.me.address, &self.setup.me.voter);
         let own = self.seeds.contains(me.0).then_some(me);
-        let mut places: BTreeMap<&Voter, &Address> = BTreeMap::new();
+        let mut addresses: BTreeMap<&Voter, &Address> = BTreeMap::new();
         for (seed, voter) in own.into_iter().chain(self.answers.iter().map(|(seed, answer)| (seed, &answer.voter))) {
-            if let Some(twin) = places.insert(voter, seed) {
+            if let Some(twin) = addresses.insert(voter, seed) {
                 return Some(format!(
                     "{twin} and {seed} both say that they are {voter}: give each data node its own id"
                 ));
@@ -174,7 +174,7 @@ impl Bootstrap {
         (*highest > self.setup.me.voter).then(|| format!("{highest}, which has the highest id, to found the cluster"))
     }
 
-    fn found(&mut self, now: Now, out: &mut Effects) {
+    fn create_cluster(&mut self, now: Now, out: &mut Effects) {
         let Some(id) = self.setup.me.voter.node() else { return };
         assert!(self.is_asking(), "a node that knows a view founds no cluster");
         assert!(self.seeds.contains(&self.setup.me.address), "only a seed founds a cluster (section 9)");
@@ -190,7 +190,7 @@ impl Bootstrap {
         };
         assert_eq!(self.answers.len() + 1, self.seeds.len(), "all other seeds have answered (section 9)");
         assert!(self.answers.values().all(|answer| !answer.knows_view), "no seed knows a cluster (section 9)");
-        out.announce(format!("founded cluster {}: all seeds answered, and none knew of one", view.cluster));
+        out.log(format!("founded cluster {}: all seeds answered, and none knew of one", view.cluster));
         out.tell(Note::Learnt { view });
     }
 
@@ -267,8 +267,8 @@ mod tests {
         Peer { voter, incarnation: Incarnation(9), address: Address::new("w") }
     }
 
-    fn seeds(places: &[u32]) -> Vec<Address> {
-        places.iter().map(|n| Address::new(&format!("n{n}"))).collect()
+    fn seeds(addresses: &[u32]) -> Vec<Address> {
+        addresses.iter().map(|n| Address::new(&format!("n{n}"))).collect()
     }
 
     fn view(number: u64) -> View {
@@ -287,9 +287,14 @@ mod tests {
         Now { elapsed: Millis(ms), wall: Timestamp(0) }
     }
 
-    fn bootstrap_with(me: &Peer, places: &[u32], vote: Option<View>, seed: u64) -> Bootstrap {
-        let setup =
-            Setup { me: me.clone(), seeds: seeds(places), timing: Timing::default(), limits: Limits::default(), seed };
+    fn bootstrap_with(me: &Peer, addresses: &[u32], vote: Option<View>, seed: u64) -> Bootstrap {
+        let setup = Setup {
+            me: me.clone(),
+            seeds: seeds(addresses),
+            timing: Timing::default(),
+            limits: Limits::default(),
+            seed,
+        };
         let recovered = Recovered {
             identity: Identity { voter: me.voter.clone(), incarnation: me.incarnation },
             vote: vote.map(|view| VoteRecord { view, promised: None, accepted: None }),
@@ -303,8 +308,8 @@ mod tests {
         Bootstrap::new(&setup, &recovered)
     }
 
-    fn bootstrap(me: &Peer, places: &[u32]) -> Bootstrap {
-        bootstrap_with(me, places, None, 1)
+    fn bootstrap(me: &Peer, addresses: &[u32]) -> Bootstrap {
+        bootstrap_with(me, addresses, None, 1)
     }
 
     fn lines(effects: Effects) -> Vec<String> {
@@ -321,15 +326,18 @@ mod tests {
                     let ids: Vec<_> = view.replicas.keys().map(|id| id.0).collect();
                     format!("learnt {} {} {ids:?} {} {}", view.number, view.primary, view.witnesses.len(), view.cause)
                 }
-                Effect::Announce(text) => text,
+                Effect::Log(text) => text,
                 other => panic!("unexpected {other:?}"),
             })
             .collect()
     }
 
-    fn answers(bootstrap: &mut Bootstrap, ms: u64, from: Peer, places: &[u32], view: Option<View>) -> Vec<String> {
+    fn answers(bootstrap: &mut Bootstrap, ms: u64, from: Peer, addresses: &[u32], view: Option<View>) -> Vec<String> {
         let round = bootstrap.rounds.1;
-        lines(bootstrap.step(at(ms), Input::Peer(from, PeerMessage::HelloAnswer { round, seeds: seeds(places), view })))
+        lines(
+            bootstrap
+                .step(at(ms), Input::Peer(from, PeerMessage::HelloAnswer { round, seeds: seeds(addresses), view })),
+        )
     }
 
     fn waits_for(bootstrap: &Bootstrap) -> String {

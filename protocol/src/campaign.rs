@@ -144,8 +144,8 @@ impl Campaign {
 
     fn enter(&mut self, now: Now, view: &View, stage: Stage, out: &mut Effects) {
         // Stages that need a disk get the vote timeout. A candidate's trial is cheap to repeat.
-        let only_asks = stage == Stage::Trial && !self.goals.as_primary;
-        let patience_ms = if only_asks { self.timing.gather_timeout_ms } else { self.timing.vote_timeout_ms };
+        let is_candidate_trial = stage == Stage::Trial && !self.goals.as_primary;
+        let patience_ms = if is_candidate_trial { self.timing.gather_timeout_ms } else { self.timing.vote_timeout_ms };
         let resend_ms = (self.timing.gather_timeout_ms / 3).max(1);
         let Some(run) = &mut self.run else { return };
         let keep_own = matches!(stage, Stage::Promise | Stage::Accept);
@@ -285,8 +285,8 @@ impl Campaign {
     fn outbid(&mut self, now: Now, higher: Ballot, out: &mut Effects) {
         let Some(view) = self.view.clone() else { return };
         self.round = self.round.max(higher.round);
-        let tries_on = self.goals.as_primary && self.outbid_tries < OUTBID_TRIES_MAX;
-        if !tries_on {
+        let may_retry = self.goals.as_primary && self.outbid_tries < OUTBID_TRIES_MAX;
+        if !may_retry {
             return self.fail(&view, false, &format!("outbid by ballot {higher}"), out);
         }
         self.outbid_tries += 1;
@@ -328,10 +328,10 @@ impl Machine for Campaign {
                 if self.goals.as_primary || self.run.is_some() {
                     return;
                 }
-                self.goals.stand(now, &known, &self.me, suspicion);
+                self.goals.elect_self(now, &known, &self.me, suspicion);
                 self.pursue(now, out)
             }
-            Input::Note(Note::SetOffline { view, reasons }) => {
+            Input::Note(Note::ChangeView { view, reasons }) => {
                 if self.view_if_replica(view).is_none() {
                     return;
                 }

@@ -1,11 +1,11 @@
 //! The record of a view change, and all texts that describe one.
 //!
 //! - The [`Cause`] is decided with the view, so all nodes report the same reasons, proposer and observations.
-//! - The [`Course`] holds facts that only the serving primary knows: votes, durations, and the time without service.
+//! - The [`ViewStats`] holds facts that only the serving primary knows: votes, durations, and the time without service.
 //! - Lists are cut to [`LIST_MAX`]. A peer message with a longer list is malformed.
 //!
 //! Not here: detecting faults (`heartbeat.rs`, `coordinator.rs`), measuring (`campaign/stats.rs`,
-//! `coordinator/course.rs`), and storing the records (`store/views.rs`).
+//! `coordinator/view_stats.rs`), and storing the records (`store/views.rs`).
 
 use crate::ids::{Ballot, Millis, NodeId, Timestamp, ViewNumber, Voter, WitnessName};
 use crate::view::View;
@@ -18,7 +18,8 @@ pub const LIST_MAX: usize = 64;
 
 /// Why a voter suspects the primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Sign {
+#[serde(rename = "Sign")]
+pub enum Symptom {
     /// Its connection was refused or reset: its process, or the link to it, ended.
     Reset,
     /// The primary answered no heartbeat for `ms`.
@@ -144,7 +145,7 @@ pub struct Cause {
     /// In order of occurrence.
     pub reasons: Vec<Reason>,
     /// The voters' observations of the lost primary, as reported before the proposal.
-    pub seen: Vec<(Voter, Sign)>,
+    pub seen: Vec<(Voter, Symptom)>,
     /// Other voters that were left out because they did not promise in time.
     pub unheard: BTreeSet<Voter>,
 }
@@ -169,7 +170,7 @@ impl Cause {
             Reason::Founded => format!("node {} founded the cluster", self.asked_by),
             Reason::Recovered { from, .. } => format!("an operator recovered node {} from view {from}", self.asked_by),
             Reason::Restored { backup, .. } => {
-                format!("an operator restored the backup of {} on node {}", minute(*backup), self.asked_by)
+                format!("an operator restored the backup of {} on node {}", format_utc_minute(*backup), self.asked_by)
             }
             Reason::PrimaryLost { primary } => self.describe_lost(*primary),
             Reason::SetOffline { voter, fault } => format!("{voter} {fault}"),
@@ -189,21 +190,21 @@ impl Cause {
     fn describe_lost(&self, primary: NodeId) -> String {
         let first = self.seen.iter().find(|(voter, _)| *voter == Voter::Replica(self.asked_by)).or(self.seen.first());
         let Some((_, first)) = first else { return format!("node {primary} was lost") };
-        let mut kinds: Vec<Sign> = vec![*first];
+        let mut kinds: Vec<Symptom> = vec![*first];
         for (_, sign) in &self.seen {
             if !kinds.iter().any(|kind| kind.is_like(sign)) {
                 kinds.push(*sign);
             }
         }
-        let told = kinds.iter().map(|kind| {
-            let observers = self.seen.iter().filter(|(_, sign)| kind.is_like(sign)).map(|(voter, _)| short(voter));
+        let observations = kinds.iter().map(|kind| {
+            let observers = self.seen.iter().filter(|(_, sign)| kind.is_like(sign)).map(|(voter, _)| short_name(voter));
             format!("{kind}, seen by {}", join(observers, ", "))
         });
-        format!("node {primary} {} ({})", first.verb(), join(told, "; "))
+        format!("node {primary} {} ({})", first.verb(), join(observations, "; "))
     }
 }
 
-impl Sign {
+impl Symptom {
     /// Equal apart from the duration.
     fn is_like(&self, other: &Self) -> bool {
         std::mem::discriminant(self) == std::mem::discriminant(other)
@@ -219,7 +220,7 @@ impl Sign {
     }
 }
 
-impl fmt::Display for Sign {
+impl fmt::Display for Symptom {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Reset => f.write_str("connection reset"),
@@ -247,7 +248,7 @@ impl fmt::Display for Fault {
 }
 
 /// `2023-11-14 22:13 UTC`. Days are counted from a 1 March, so that a leap day is the last one of its year.
-fn minute(at: Timestamp) -> String {
+fn format_utc_minute(at: Timestamp) -> String {
     const MINUTE_US: u64 = 60_000_000;
     const DAYS_BEFORE_1970: u64 = 719_468;
     const DAYS_OF_400_YEARS: u64 = 146_097;
@@ -306,7 +307,7 @@ impl Decision {
 
 /// The facts that the primary of a view knows once it serves.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Course {
+pub struct ViewStats {
     pub view: ViewNumber,
     /// `None` if another node decided the view and its message was lost.
     pub decision: Option<Decision>,
@@ -327,7 +328,8 @@ pub struct Change {
     pub witnesses: BTreeSet<WitnessName>,
     pub cause: Cause,
     /// `None` until the primary has logged it, which may never happen.
-    pub course: Option<Course>,
+    #[serde(rename = "course")]
+    pub stats: Option<ViewStats>,
 }
 
 impl Change {
@@ -339,20 +341,20 @@ impl Change {
             replicas: view.replicas.keys().copied().collect(),
             witnesses: view.witnesses.keys().cloned().collect(),
             cause: Cause::clone(&view.cause),
-            course: None,
+            stats: None,
         }
     }
 
     /// The time without service, if it is known.
     pub fn stall_ms(&self) -> Option<u64> {
-        self.course.as_ref().and_then(|course| course.stall_ms)
+        self.stats.as_ref().and_then(|stats| stats.stall_ms)
     }
 }
 
 impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}; view {}, primary {}", self.cause, self.view, self.primary)?;
-        if let Some(decision) = self.course.as_ref().and_then(|course| course.decision.as_ref()) {
+        if let Some(decision) = self.stats.as_ref().and_then(|stats| stats.decision.as_ref()) {
             let took_ms = decision.trial_ms + decision.promise_ms + decision.accept_ms;
             write!(f, ", decided by {} of {} votes in {took_ms} ms", decision.accepted.len(), decision.votes)?;
         }
@@ -366,14 +368,14 @@ impl fmt::Display for Change {
 /// A suspicion of the primary, with times by this node's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Suspicion {
-    pub sign: Sign,
+    pub sign: Symptom,
     /// When the primary was last known to serve.
     pub served_at: Millis,
     /// When it was first suspected.
     pub noticed_at: Millis,
 }
 
-fn short(voter: &Voter) -> String {
+fn short_name(voter: &Voter) -> String {
     match voter {
         Voter::Replica(id) => id.to_string(),
         Voter::Witness(name) => name.to_string(),
@@ -397,14 +399,14 @@ mod tests {
 
     #[test]
     fn a_time_is_told_to_the_minute() {
-        for (seconds, told) in [
+        for (seconds, observations) in [
             (0, "1970-01-01 00:00 UTC"),
             (951_782_399, "2000-02-28 23:59 UTC"),
             (951_782_400, "2000-02-29 00:00 UTC"),
             (1_700_000_000, "2023-11-14 22:13 UTC"),
             (4_107_542_400, "2100-03-01 00:00 UTC"),
         ] {
-            assert_eq!(minute(Timestamp(seconds * 1_000_000)), told);
+            assert_eq!(format_utc_minute(Timestamp(seconds * 1_000_000)), observations);
         }
     }
 
@@ -445,7 +447,7 @@ mod tests {
             let empty = || cause(3, Vec::new());
             let causes = [
                 cause(3, vec![Reason::Founded; count]),
-                Cause { seen: vec![(node(1).voter, Sign::Reset); count], ..empty() },
+                Cause { seen: vec![(node(1).voter, Symptom::Reset); count], ..empty() },
                 Cause { unheard: voters(count), ..empty() },
             ];
             assert!(causes.iter().all(|cause| cause.is_well_formed() == fits), "{count}");
@@ -456,16 +458,16 @@ mod tests {
 
     #[test]
     fn section_12_a_lost_primary_is_described_as_the_candidate_saw_it() {
-        let silent = |ms| Sign::Silent { ms };
-        let seen = [(node(1).voter, silent(3_000)), (node(3).voter, Sign::Reset), (witness(1).voter, silent(2_900))];
-        let told = |asked_by, seen: &[(Voter, Sign)]| {
+        let silent = |ms| Symptom::Silent { ms };
+        let seen = [(node(1).voter, silent(3_000)), (node(3).voter, Symptom::Reset), (witness(1).voter, silent(2_900))];
+        let observations = |asked_by, seen: &[(Voter, Symptom)]| {
             let lost = cause(asked_by, vec![Reason::PrimaryLost { primary: NodeId(2) }]);
             Cause { seen: seen.to_vec(), ..lost }.to_string()
         };
         let died = "node 2 died (connection reset, seen by 3; no answer for 3000 ms, seen by 1, w1)";
         let silenced = "node 2 fell silent (no answer for 3000 ms, seen by 1, w1; connection reset, seen by 3)";
-        assert_eq!([told(3, &seen), told(1, &seen)], [died, silenced]);
-        assert_eq!(told(9, &seen), silenced, "who saw nothing itself tells what the first one saw");
-        assert_eq!(told(3, &[]), "node 2 was lost");
+        assert_eq!([observations(3, &seen), observations(1, &seen)], [died, silenced]);
+        assert_eq!(observations(9, &seen), silenced, "who saw nothing itself tells what the first one saw");
+        assert_eq!(observations(3, &[]), "node 2 was lost");
     }
 }

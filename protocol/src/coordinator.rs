@@ -12,7 +12,7 @@
 //! - `sending.rs`: its votes and acknowledgements.
 //! - `lead.rs`: the start and the end of a view.
 //! - `leaving.rs`: hand-over, removal and drain.
-//! - `course.rs`: the record of a view change.
+//! - `view_stats.rs`: the record of a view change.
 //! - `slow.rs`: a replica that delays all writes.
 //! - `upgrade.rs`: raising the cluster version.
 //!
@@ -22,7 +22,6 @@
 //! Source: Gray, "Notes on Data Base Operating Systems", 1978, for two-phase commit; Liskov, Cowling, "Viewstamped
 //! Replication Revisited", 2012, for a primary that first finishes its log.
 
-mod course;
 mod flight;
 mod lead;
 mod leaving;
@@ -32,6 +31,7 @@ mod slow;
 #[cfg(test)]
 mod tests;
 mod upgrade;
+mod view_stats;
 
 use crate::change::Leave;
 use crate::ids::{
@@ -49,7 +49,6 @@ use crate::storage::{StorageEvent, StorageRequest, Verdict};
 use crate::tally::Tally;
 use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
-use course::Courses;
 use flight::{Flight, Stage};
 use leaving::Leaving;
 use lockstep_chat::mentions::mentioned;
@@ -58,6 +57,7 @@ use slow::Laggard;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use upgrade::Upgrade;
+use view_stats::UnloggedStats;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
@@ -78,7 +78,7 @@ const COMMITTING_MAX: usize = 4;
 const AHEAD_US_MAX: u64 = 1_000_000;
 
 /// How many entries of this view are remembered for a replica with a gap.
-const SENT_ENTRIES_MAX: usize = 8;
+const RECENTLY_DECIDED_MAX: usize = 8;
 
 #[derive(Clone, Debug)]
 pub struct Coordinator {
@@ -91,7 +91,7 @@ pub struct Coordinator {
     led: Option<ViewNumber>,
     attempt: Attempt,
     /// The last decided entry.
-    end: (Index, Hash),
+    last_decided: (Index, Hash),
     last_timestamp: Timestamp,
     /// The idempotency keys' clock when this primary first read it, and the time of that read (section 4).
     keys_clock_base: Option<(Timestamp, Millis)>,
@@ -102,17 +102,17 @@ pub struct Coordinator {
     committing: VecDeque<Flight>,
     /// R-16: entries of the log that are still to be committed again, in order.
     inherited: VecDeque<Flight>,
-    view_entry_done: bool,
+    is_view_entry_sent: bool,
     /// Decided batches whose clients are answered once the view entry is committed (R-9).
     settled: Vec<(Index, Clients)>,
     /// Entries of this view and the attempts under which they were committed.
-    sent: VecDeque<(Attempt, Arc<Entry>)>,
+    recently_decided: VecDeque<(Attempt, Arc<Entry>)>,
     /// A running campaign is not requested again before this time.
     campaign_until: Option<Millis>,
     laggard: Laggard,
     pace_ms: u64,
     paced_until: Millis,
-    courses: Courses,
+    unlogged: UnloggedStats,
     tally: Tally,
     leaving: Leaving,
     upgrade: Upgrade,
@@ -128,28 +128,28 @@ impl Coordinator {
             phase: Phase::Idle,
             led: None,
             attempt: Attempt(0),
-            end: (Index(0), Hash::default()),
+            last_decided: (Index(0), Hash::default()),
             last_timestamp: Timestamp(0),
             keys_clock_base: None,
             queue: Queue::default(),
             flight: None,
             committing: VecDeque::new(),
             inherited: VecDeque::new(),
-            view_entry_done: false,
+            is_view_entry_sent: false,
             settled: Vec::new(),
-            sent: VecDeque::new(),
+            recently_decided: VecDeque::new(),
             campaign_until: None,
             laggard: Laggard::default(),
             pace_ms: 0,
             paced_until: Millis(0),
-            courses: Courses::default(),
+            unlogged: UnloggedStats::default(),
             tally: Tally::default(),
             leaving: Leaving::default(),
             upgrade: Upgrade::default(),
         }
     }
 
-    fn number(&self) -> ViewNumber {
+    fn view_number(&self) -> ViewNumber {
         self.view.as_ref().map_or(ViewNumber(0), |view| view.number)
     }
 
@@ -160,7 +160,7 @@ impl Coordinator {
     fn not_primary(&self) -> OperationError {
         let primary = self.view.as_ref().map(|view| view.primary);
         let primary = primary.filter(|id| Voter::Replica(*id) != self.me.voter);
-        OperationError::NotPrimary { view: self.number(), primary }
+        OperationError::NotPrimary { view: self.view_number(), primary }
     }
 
     /// The reason to refuse an operation before it is queued, if any.
@@ -178,8 +178,8 @@ impl Coordinator {
     fn on_write(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
         let unquoted = operation.owner.key.unquoted().filter(|_| self.upgrade.version >= UNQUOTED_SINCE);
         let quoted = unquoted.map(|key| std::mem::replace(&mut operation.owner.key, key));
-        let is_early = operation.action.since() > self.upgrade.version;
-        if let Some(error) = self.refusal().or_else(|| is_early.then_some(OperationError::UpgradeUnfinished)) {
+        let needs_upgrade = operation.action.since() > self.upgrade.version;
+        if let Some(error) = self.refusal().or_else(|| needs_upgrade.then_some(OperationError::UpgradeUnfinished)) {
             return out.answer(request, Answer::Failed(error));
         }
         if let Some(pending) = self.sent_with_key(&operation.owner) {
@@ -210,20 +210,20 @@ impl Coordinator {
     /// R-2: the operation with this key that was sent but not answered yet.
     fn sent_with_key(&mut self, key: &KeyOwner) -> Option<&mut Pending> {
         let flights = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
-        let settled = self.settled.iter_mut().map(|(_, own)| own);
-        let mut owns = flights.filter_map(|flight| flight.own.as_mut()).chain(settled);
-        owns.find_map(|own| own.with_key(key))
+        let settled = self.settled.iter_mut().map(|(_, clients)| clients);
+        let mut batches = flights.filter_map(|flight| flight.clients.as_mut()).chain(settled);
+        batches.find_map(|clients| clients.with_key(key))
     }
 
     /// Asks the store to validate the new operations.
     fn validate(&mut self, out: &mut Effects) {
         if let Some((round, operations)) = self.queue.next_validation(&self.limits) {
-            out.storage(StorageRequest::Examine { round, operations });
+            out.storage(StorageRequest::Validate { round, operations });
         }
     }
 
     /// R-2: valid operations wait for their locks. The others are answered.
-    fn on_examined(&mut self, now: Now, round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp, out: &mut Effects) {
+    fn on_validated(&mut self, now: Now, round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp, out: &mut Effects) {
         if !self.is_leading() {
             return;
         }
@@ -241,23 +241,23 @@ impl Coordinator {
             }
         }
         self.validate(out);
-        self.form(now, out);
+        self.form_batch(now, out);
     }
 
     /// R-1: forms the next batch when nothing is out for votes and something is ready, and sends it.
-    fn form(&mut self, now: Now, out: &mut Effects) {
+    fn form_batch(&mut self, now: Now, out: &mut Effects) {
         let busy = self.phase != Phase::Serving || !self.may_send() || self.paced_until > now.elapsed;
         if busy || !self.queue.is_ready() {
             return;
         }
         let until = now.elapsed.plus(self.timing.lock_timeout_ms);
-        let own = self.queue.pick(&self.limits, until, out);
-        assert!(!own.operations.is_empty(), "a batch has an operation (R-1)");
-        assert!(own.operations.len() <= self.limits.batch_ops_max.max(1), "a batch is within its limit (R-1)");
-        assert!(!own.tickets.is_empty(), "a batch holds the locks of its channels (section 6)");
-        assert!(self.view_entry_done, "the view entry comes before the first batch (R-16)");
-        let mut logged = Vec::with_capacity(own.operations.len());
-        for (channel, pending) in &own.operations {
+        let clients = self.queue.pick(&self.limits, until, out);
+        assert!(!clients.operations.is_empty(), "a batch has an operation (R-1)");
+        assert!(clients.operations.len() <= self.limits.batch_ops_max.max(1), "a batch is within its limit (R-1)");
+        assert!(!clients.tickets.is_empty(), "a batch holds the locks of its channels (section 6)");
+        assert!(self.is_view_entry_sent, "the view entry comes before the first batch (R-16)");
+        let mut logged = Vec::with_capacity(clients.operations.len());
+        for (channel, pending) in &clients.operations {
             let at = self.next_timestamp(now, pending.operation.action.id_count());
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
             self.enrich_post(&mut operation.action, at, now.wall);
@@ -266,8 +266,8 @@ impl Coordinator {
         let keys_at = self.keys_clock(now);
         let expire_keys_before = Timestamp(keys_at.0.saturating_sub(self.limits.idempotency_retention_us));
         let batch = Batch::Operations { operations: logged, keys_at, expire_keys_before };
-        let entry = Entry::new(self.end.0.next(), self.end.1, batch);
-        self.send_for_votes(now, Flight::new(entry.into(), Some(own)), out);
+        let entry = Entry::new(self.last_decided.0.next(), self.last_decided.1, batch);
+        self.send_for_votes(now, Flight::new(entry.into(), Some(clients)), out);
     }
 
     /// R-3: timestamps are unique and increase in log order, across failovers and clock jumps. Release 1 cannot read
@@ -317,7 +317,7 @@ impl Coordinator {
     /// A missing outcome is reported as unknown.
     fn answer(&self, outcome: Option<Outcome>, index: Index) -> Answer {
         let copies = self.view.as_ref().map_or(0, |view| u32::try_from(view.replicas.len()).unwrap_or(u32::MAX));
-        let receipt = Receipt { view: self.number(), index, copies };
+        let receipt = Receipt { view: self.view_number(), index, copies };
         match outcome {
             None => Answer::Failed(OperationError::OutcomeUnknown),
             Some(Outcome::Aborted) => Answer::Failed(OperationError::Aborted),
@@ -327,12 +327,12 @@ impl Coordinator {
 
     /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless a view change
     /// settled the batch.
-    fn answer_batch(&mut self, index: Index, own: Clients, out: &mut Effects) {
-        self.tally.finished(own.aborted, own.operations.len(), own.bytes());
-        out.release(own.tickets);
-        let outcomes = own.outcomes.expect("clients are answered after the batch is applied (R-7)");
-        for (at, (_, pending)) in own.operations.iter().enumerate() {
-            let outcome = if own.aborted { Some(Outcome::Aborted) } else { outcomes.get(at).cloned() };
+    fn answer_batch(&mut self, index: Index, clients: Clients, out: &mut Effects) {
+        self.tally.finished(clients.aborted, clients.operations.len(), clients.bytes());
+        out.release(clients.tickets);
+        let outcomes = clients.outcomes.expect("clients are answered after the batch is applied (R-7)");
+        for (at, (_, pending)) in clients.operations.iter().enumerate() {
+            let outcome = if clients.aborted { Some(Outcome::Aborted) } else { outcomes.get(at).cloned() };
             out.answer_all(pending.requests.iter().copied(), &self.answer(outcome, index));
         }
     }
@@ -356,7 +356,7 @@ impl Coordinator {
 
     /// Takes the next step if no entry is out for votes. The start and the end of a view also wait for all
     /// acknowledgements.
-    fn next(&mut self, now: Now, out: &mut Effects) {
+    fn advance(&mut self, now: Now, out: &mut Effects) {
         if self.flight.is_some() {
             return;
         }
@@ -368,7 +368,7 @@ impl Coordinator {
             Phase::HandingOver { .. } if self.campaign_until.is_some() => {}
             Phase::HandingOver { to, leaves, since } => {
                 self.campaign_until = Some(now.elapsed.plus(self.timing.vote_timeout_ms.max(1)));
-                out.tell(Note::HandOverNow { view: self.number(), to, leaves, since });
+                out.tell(Note::HandOverNow { view: self.view_number(), to, leaves, since });
             }
         }
     }
@@ -379,8 +379,8 @@ impl Machine for Coordinator {
         match input {
             Input::Write { request, operation } => self.on_write(request, operation, out),
             Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
-            Input::Storage(StorageEvent::Examined { round, verdicts, keys_at }) => {
-                self.on_examined(now, round, verdicts, keys_at, out)
+            Input::Storage(StorageEvent::Validated { round, verdicts, keys_at }) => {
+                self.on_validated(now, round, verdicts, keys_at, out)
             }
             Input::Peer(from, P::Vote { view, attempt, index, refusal }) => {
                 let voting = self.flight.as_ref().filter(|flight| flight.stage == Stage::Voting);
@@ -406,11 +406,11 @@ impl Machine for Coordinator {
             Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::CampaignFailed { view, no_quorum, reason }) => {
-                if view == self.number() && self.is_leading() {
+                if view == self.view_number() && self.is_leading() {
                     self.on_campaign_failed(now, no_quorum, &reason, out);
                 }
             }
-            Input::Note(Note::Decided { view, decision }) => self.courses.decided(now.elapsed, view, decision),
+            Input::Note(Note::Decided { view, decision }) => self.unlogged.decided(now.elapsed, view, decision),
             Input::Note(Note::HandOver { to }) => self.hand_over(now, to, to.is_none().then_some(Leave::Stops), out),
             Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view, out),
             Input::Note(Note::Pace { delay_ms }) => self.pace_ms = delay_ms,
@@ -432,8 +432,8 @@ impl Machine for Coordinator {
         let idle = self.is_idle();
         let locks = if idle { self.queue.deadline() } else { None };
         let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
-        let told = self.courses.deadline().filter(|_| self.may_log_courses());
-        let deadlines = [flight, locks, paced, told, self.campaign_until, self.leaving.retry_at];
+        let stats_due_at = self.unlogged.deadline().filter(|_| self.may_log_stats());
+        let deadlines = [flight, locks, paced, stats_due_at, self.campaign_until, self.leaving.retry_at];
         deadlines.into_iter().flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
@@ -446,7 +446,7 @@ impl Machine for Coordinator {
                 out.answer_all(pending.requests, &Answer::Failed(OperationError::Overloaded));
             }
         }
-        self.next(now, out);
+        self.advance(now, out);
         if self.leaving.retry_at.is_some_and(|at| at <= now.elapsed) {
             self.evict_leavers(now, out);
         }
@@ -457,13 +457,17 @@ impl Machine for Coordinator {
         assert!(!self.is_leading() || is_primary(), "only the view's primary leads");
         assert!(self.committing.len() <= COMMITTING_MAX, "the pipeline is bounded");
         assert!(self.led.is_none() || !self.is_leading(), "a primary pauses between two views (R-16)");
-        assert!(self.sent.len() <= SENT_ENTRIES_MAX, "the entries kept for gaps are bounded");
+        assert!(self.recently_decided.len() <= RECENTLY_DECIDED_MAX, "the entries kept for gaps are bounded");
         assert!(self.committing.iter().all(|flight| flight.decided), "only a decided entry is committed (R-6)");
         assert!(self.committing.iter().is_sorted_by_key(|flight| flight.entry.index), "entries commit in order");
-        if let Some(flight) = self.flight.as_ref().filter(|flight| flight.stage != Stage::Locking) {
+        if let Some(flight) = self.flight.as_ref().filter(|flight| flight.stage != Stage::Unsent) {
             assert!(self.is_leading(), "a primary that stepped down asks for no votes (R-10)");
             assert_eq!((flight.stage, flight.attempt), (Stage::Voting, self.attempt), "one attempt runs at a time");
-            assert_eq!(flight.entry.index, self.end.0.next(), "only the slot after the decided ones is in doubt");
+            assert_eq!(
+                flight.entry.index,
+                self.last_decided.0.next(),
+                "only the slot after the decided ones is in doubt"
+            );
         }
         match self.phase {
             Phase::Serving => assert!(self.inherited.is_empty(), "a primary finishes its log before it serves (R-16)"),
@@ -476,13 +480,13 @@ impl Machine for Coordinator {
 
     fn observe(&self, status: &mut NodeStatus) {
         if let Phase::Serving | Phase::HandingOver { .. } = self.phase {
-            status.serving = Some(self.number());
+            status.serving = Some(self.view_number());
             status.role = Role::Primary;
         }
         status.members = self.leaving.members.clone();
         status.replicas_min = self.limits.replicas_min;
-        let in_flight = self.committing.iter().chain(&self.flight).filter_map(|flight| flight.own.as_ref());
-        let sent = in_flight.map(|own| own.operations.len()).sum::<usize>();
+        let in_flight = self.committing.iter().chain(&self.flight).filter_map(|flight| flight.clients.as_ref());
+        let sent = in_flight.map(|clients| clients.operations.len()).sum::<usize>();
         status.writes_waiting = (self.queue.len() + sent) as u64;
         status.tally.clone_from(&self.tally);
     }

@@ -122,7 +122,7 @@ impl Election {
             let sign = suspicion.map(|suspicion| suspicion.sign.to_string());
             let why = sign.as_deref().unwrap_or("a node with a lower id began an election");
             let (number, primary) = (view.number, view.primary);
-            out.announce(format!("election in view {number}: stands as primary; of node {primary}: {why}"));
+            out.log(format!("election in view {number}: stands as primary; of node {primary}: {why}"));
         }
         out.tell(Note::Campaign { view: view.number, suspicion });
     }
@@ -282,7 +282,7 @@ impl Election {
         if view.voters().all(|peer| reached.contains(&peer.voter)) {
             take_over.reached = None;
             if let Some(primary) = view.primary_peer() {
-                out.announce(format!("asks node {} to hand over: the highest id leads", view.primary));
+                out.log(format!("asks node {} to hand over: the highest id leads", view.primary));
                 out.send(&primary.address, PeerMessage::TakeOver { view: view.number });
             }
         }

@@ -2,7 +2,7 @@
 //!
 //! - A data node reads the events after a position from its store ([`read`](read())).
 //! - A gateway polls one data node at a time, and keeps the events for all its clients in one [`Buffer`].
-//! - [`Private`] shows the events of private conversations only to their members.
+//! - [`Memberships`] shows the events of private conversations only to their members.
 //! - A [`Follower`] is a client's position in the buffer. Events that have left the buffer are read from a data node.
 //!
 //! This module uses no clock and no socket, so the simulator checks the same code that gateways run.
@@ -18,7 +18,7 @@ mod tests;
 
 pub use buffer::{Buffer, BufferLimits, Heard};
 pub use follower::{Follower, Step};
-pub use private::Private;
+pub use private::Memberships;
 pub use read::{ENTRIES_BEHIND_MAX, read};
 
 use crate::ids::{Index, ViewNumber};
@@ -45,7 +45,7 @@ impl Position {
     }
 
     /// The sort key of positions within one history.
-    pub fn place(&self) -> (Index, u32) {
+    pub fn sort_key(&self) -> (Index, u32) {
         (self.index, self.event.unwrap_or(u32::MAX))
     }
 }
@@ -59,20 +59,20 @@ impl fmt::Display for Position {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a position is VIEW-INDEX or VIEW-INDEX-N, such as 3-1207 or 3-1207-0")]
-pub struct NoPosition;
+pub struct ParsePositionError;
 
 impl FromStr for Position {
-    type Err = NoPosition;
+    type Err = ParsePositionError;
 
-    fn from_str(text: &str) -> Result<Self, NoPosition> {
+    fn from_str(text: &str) -> Result<Self, ParsePositionError> {
         // The standard parser would also accept a sign.
         if !text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-') {
-            return Err(NoPosition);
+            return Err(ParsePositionError);
         }
         let mut parts = text.splitn(3, '-');
-        let mut number = || parts.next().and_then(|part| part.parse().ok()).ok_or(NoPosition);
+        let mut number = || parts.next().and_then(|part| part.parse().ok()).ok_or(ParsePositionError);
         let (view, index) = (ViewNumber(number()?), Index(number()?));
-        let event = parts.next().map(str::parse).transpose().map_err(|_| NoPosition)?;
+        let event = parts.next().map(str::parse).transpose().map_err(|_| ParsePositionError)?;
         Ok(Self { view, index, event })
     }
 }
@@ -89,15 +89,15 @@ pub struct FeedEvent {
 impl FeedEvent {
     /// Approximate memory use.
     pub fn bytes(&self) -> usize {
-        const BESIDE_THE_TEXT: usize = 256;
+        const OVERHEAD_BYTES: usize = 256;
         const NAME_BYTES: usize = 24;
         match &self.subject {
             Subject::Message(message, notes) => {
                 let notes: usize = notes.iter().map(Note::bytes).sum();
-                BESIDE_THE_TEXT + message.text.as_str().len() + NAME_BYTES * message.starred_by.len() + notes
+                OVERHEAD_BYTES + message.text.as_str().len() + NAME_BYTES * message.starred_by.len() + notes
             }
-            Subject::WithDetails(_, details) => BESIDE_THE_TEXT + details.bytes(),
-            Subject::Channel(_) | Subject::Account | Subject::User(_) => BESIDE_THE_TEXT,
+            Subject::WithDetails(_, details) => OVERHEAD_BYTES + details.bytes(),
+            Subject::Channel(_) | Subject::Account | Subject::User(_) => OVERHEAD_BYTES,
         }
     }
 }
@@ -106,7 +106,7 @@ impl FeedEvent {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Page {
     /// The events, in order.
-    pub told: Vec<FeedEvent>,
+    pub events: Vec<FeedEvent>,
     /// The views that began in this part, each with its first entry.
     pub views: Vec<(Index, ViewNumber)>,
     /// The end of this page. The next page starts after it.

@@ -12,7 +12,7 @@
 #[cfg(test)]
 mod tests;
 
-use crate::change::{Sign, Suspicion};
+use crate::change::{Suspicion, Symptom};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, ViewNumber, Voter};
 use crate::machine::{Effect, Effects, Input, Machine, Note, Setup, Timing, misrouted};
 use crate::member::{Members, RoundRobin};
@@ -22,8 +22,8 @@ use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// A node was frozen if it notices a silence late by `heartbeat_interval_ms / LATE_PART`.
-const LATE_PART: u64 = 20;
+/// A node was frozen if it notices a silence late by `heartbeat_interval_ms / FREEZE_DIVISOR`.
+const FREEZE_DIVISOR: u64 = 20;
 
 #[derive(Clone, Debug)]
 pub struct Heartbeats {
@@ -51,10 +51,10 @@ pub struct Heartbeats {
     /// On the primary: the last heartbeat of each other voter.
     heard: BTreeMap<Voter, PeerStatus>,
     /// Rotates the requests for the view while the primary is silent.
-    asked: RoundRobin,
+    poll_rotation: RoundRobin,
     members: Members,
     /// Rotates the announcements of the view among the unlisted members.
-    told: RoundRobin,
+    announce_rotation: RoundRobin,
     /// The view in which this node serves as primary.
     serving: Option<ViewNumber>,
     /// This node is drained.
@@ -79,9 +79,9 @@ impl Heartbeats {
             grace_until: Millis(0),
             lost_at: None,
             heard: BTreeMap::new(),
-            asked: RoundRobin::default(),
+            poll_rotation: RoundRobin::default(),
             members: Members::default(),
-            told: RoundRobin::default(),
+            announce_rotation: RoundRobin::default(),
             serving: None,
             draining: false,
         }
@@ -107,7 +107,7 @@ impl Heartbeats {
 
     fn announce_view(&mut self, now: Now, out: &mut Effects) {
         self.next_beat = now.elapsed.plus(self.timing.heartbeat_interval_ms);
-        if let (Some(view), Some(address)) = (&self.view, self.told.next(&self.unlisted_addresses())) {
+        if let (Some(view), Some(address)) = (&self.view, self.announce_rotation.next(&self.unlisted_addresses())) {
             out.send(&address, PeerMessage::ViewIs { view: view.as_ref().clone() });
         }
     }
@@ -153,7 +153,7 @@ impl Heartbeats {
         let members = self.members.data_addresses();
         let mut addresses: BTreeSet<Address> = known.chain(self.seeds.iter().cloned()).chain(members).collect();
         addresses.remove(&self.me.address);
-        if let Some(address) = self.asked.next(&addresses) {
+        if let Some(address) = self.poll_rotation.next(&addresses) {
             out.send(&address, PeerMessage::AskView);
         }
     }
@@ -169,7 +169,7 @@ impl Heartbeats {
         if beat > self.beats || self.leading {
             return;
         }
-        let Some((index, hash)) = serving else { return self.suspect(now, Sign::SteppedDown, out) };
+        let Some((index, hash)) = serving else { return self.suspect(now, Symptom::SteppedDown, out) };
         if !self.accept_answer(now, beat) {
             return;
         }
@@ -201,15 +201,15 @@ impl Heartbeats {
         self.unanswered.retain(|(_, sent_at)| now.elapsed < sent_at.plus(timeout_ms));
     }
 
-    fn suspect(&mut self, now: Now, sign: Sign, out: &mut Effects) {
+    fn suspect(&mut self, now: Now, sign: Symptom, out: &mut Effects) {
         let Some(view) = &self.view else { return };
         if self.suspected || self.leading || !view.lists(&self.me) {
             return;
         }
         self.suspected = true;
         let last = match sign {
-            Sign::Silent { .. } => self.answered_at,
-            Sign::Reset | Sign::SteppedDown | Sign::Restarted => now.elapsed,
+            Symptom::Silent { .. } => self.answered_at,
+            Symptom::Reset | Symptom::SteppedDown | Symptom::Restarted => now.elapsed,
         };
         let served_at = *self.lost_at.get_or_insert(last);
         let suspicion = Suspicion { sign, served_at, noticed_at: now.elapsed };
@@ -224,7 +224,7 @@ impl Heartbeats {
             return;
         };
         let was = self.suspected;
-        self.suspect(now, Sign::Reset, out);
+        self.suspect(now, Symptom::Reset, out);
         if watch {
             out.push(Effect::Watch(Some(primary.address)));
         }
@@ -283,7 +283,8 @@ impl Heartbeats {
     /// too. So they get two more intervals, but only once: a node that is always late must still detect failures.
     fn extend_grace(&mut self, now: Now) {
         let Timing { heartbeat_interval_ms: interval_ms, heartbeat_timeout_ms: timeout_ms, .. } = self.timing;
-        let is_late = self.suspects_at().is_some_and(|due| now.elapsed >= due.plus((interval_ms / LATE_PART).max(1)));
+        let is_late =
+            self.suspects_at().is_some_and(|due| now.elapsed >= due.plus((interval_ms / FREEZE_DIVISOR).max(1)));
         let is_again = self.grace_until > Millis(0) && now.elapsed < self.grace_until.plus(timeout_ms);
         if is_late && !is_again {
             self.grace_until = now.elapsed.plus(2 * interval_ms);
@@ -338,7 +339,7 @@ impl Machine for Heartbeats {
                 }
                 self.leading = false;
                 self.serving = None;
-                self.suspect(now, Sign::Restarted, out)
+                self.suspect(now, Symptom::Restarted, out)
             }
             Input::Peer(from, P::ListMe { view }) => self.on_list_me(&from, view, out),
             Input::Peer(_, P::Removed { incarnation }) if incarnation == self.me.incarnation => self.retire(out),
@@ -360,7 +361,7 @@ impl Machine for Heartbeats {
         self.report_silent(now, out);
         if !self.leading && self.suspects_at().is_some_and(|at| at <= now.elapsed) {
             let ms = now.elapsed.since(self.answered_at);
-            self.suspect(now, Sign::Silent { ms }, out);
+            self.suspect(now, Symptom::Silent { ms }, out);
         }
         if now.elapsed >= self.next_beat {
             if self.leading { self.announce_view(now, out) } else { self.beat(now, out) }

@@ -20,7 +20,7 @@ use std::fmt;
 
 /// The invariant that was violated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Rule {
+pub enum Invariant {
     /// S1: a confirmed write was lost.
     Lost,
     /// S2: a read, or the order of writes, contradicts real time.
@@ -57,7 +57,7 @@ pub enum Rule {
     Liveness,
 }
 
-impl Rule {
+impl Invariant {
     /// A short name, for tables.
     pub fn name(self) -> &'static str {
         match self {
@@ -85,13 +85,13 @@ impl Rule {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}: {what}", rule.name())]
 pub struct Violation {
-    pub rule: Rule,
+    pub rule: Invariant,
     /// A description for people.
     pub what: String,
 }
 
 impl Violation {
-    pub fn new(rule: Rule, what: impl Into<String>) -> Self {
+    pub fn new(rule: Invariant, what: impl Into<String>) -> Self {
         Self { rule, what: what.into() }
     }
 }
@@ -99,7 +99,7 @@ impl Violation {
 pub type Checked = Result<(), Violation>;
 
 /// Reports a violation of `rule` unless `holds`.
-pub fn require(holds: bool, rule: Rule, what: impl FnOnce() -> String) -> Checked {
+pub fn require(holds: bool, rule: Invariant, what: impl FnOnce() -> String) -> Checked {
     if holds { Ok(()) } else { Err(Violation::new(rule, what())) }
 }
 
@@ -123,7 +123,7 @@ impl DecidedLog {
     }
 
     pub fn get(&self, index: Index) -> Option<Decided> {
-        usize::try_from(index.0).ok().and_then(|place| self.0.get(place.checked_sub(1)?)).copied()
+        usize::try_from(index.0).ok().and_then(|offset| self.0.get(offset.checked_sub(1)?)).copied()
     }
 
     /// Records a decision, and returns true if the slot is new. A later view may decide the same entry again.
@@ -131,12 +131,12 @@ impl DecidedLog {
     /// Fails if the slot was decided with another hash (S5), or if an earlier slot is undecided.
     pub fn decide(&mut self, view: ViewNumber, index: Index, hash: Hash) -> Result<bool, Violation> {
         if let Some(known) = self.get(index) {
-            require(known.hash == hash, Rule::Diverged, || {
+            require(known.hash == hash, Invariant::Diverged, || {
                 format!("view {} decided slot {index} as {}, and view {view} as {hash}", known.view, known.hash)
             })?;
             return Ok(false);
         }
-        require(index == self.last().next(), Rule::Lacks, || {
+        require(index == self.last().next(), Invariant::Lacks, || {
             format!("view {view} decided slot {index}, and the last decided one is {}", self.last())
         })?;
         self.0.push(Decided { hash, view });
@@ -146,17 +146,19 @@ impl DecidedLog {
     /// S5: checks that a replica applied the decided entry.
     pub fn applied(&self, who: &dyn fmt::Display, index: Index, hash: Hash) -> Checked {
         match self.get(index) {
-            Some(known) => require(known.hash == hash, Rule::Diverged, || {
+            Some(known) => require(known.hash == hash, Invariant::Diverged, || {
                 format!("{who} applied {hash} in slot {index}, where {} was decided in view {}", known.hash, known.view)
             }),
-            None => Err(Violation::new(Rule::Diverged, format!("{who} applied slot {index}, which is not decided"))),
+            None => {
+                Err(Violation::new(Invariant::Diverged, format!("{who} applied slot {index}, which is not decided")))
+            }
         }
     }
 
     /// The first slot that was decided before `view` and that a log lacks.
     pub fn lacking(&self, view: ViewNumber, mut holds: impl FnMut(Index, Hash) -> bool) -> Option<Index> {
-        let places = self.0.iter().enumerate().rev().take(LOOK_BACK);
-        let slots = places.map(|(place, slot)| (Index(place as u64 + 1), slot));
+        let newest = self.0.iter().enumerate().rev().take(LOOK_BACK);
+        let slots = newest.map(|(offset, slot)| (Index(offset as u64 + 1), slot));
         slots.filter(|(index, slot)| slot.view < view && !holds(*index, slot.hash)).map(|(index, _)| index).last()
     }
 }
@@ -171,7 +173,7 @@ impl DecidedViews {
     /// Records that a node acts on this view. Fails if a different view has the same number.
     pub fn learnt(&mut self, view: &View) -> Checked {
         let known = self.0.entry(view.number).or_insert_with(|| view.clone());
-        require(known == view, Rule::TwoViews, || format!("view {} is both {known:?} and {view:?}", view.number))
+        require(known == view, Invariant::TwoViews, || format!("view {} is both {known:?} and {view:?}", view.number))
     }
 
     pub fn get(&self, number: ViewNumber) -> Option<&View> {
@@ -211,7 +213,7 @@ impl Keys {
     /// (S4).
     pub fn decided(&mut self, owner: &KeyOwner, fate: Fate) -> Checked {
         if let Some(first) = self.fates.get(owner).filter(|first| first.at >= self.expired_before) {
-            let rule = if first.effect && fate.effect { Rule::Twice } else { Rule::Resurrected };
+            let rule = if first.effect && fate.effect { Invariant::Twice } else { Invariant::Resurrected };
             return Err(Violation::new(rule, format!("key {:?} is decided as {first:?}, then as {fate:?}", owner.key)));
         }
         self.fates.insert(owner.clone(), fate);
@@ -219,11 +221,13 @@ impl Keys {
     }
 
     /// S4: checks the answer `aborted` against the decided log.
-    pub fn told_aborted(&self, owner: &KeyOwner) -> Checked {
+    pub fn check_aborted(&self, owner: &KeyOwner) -> Checked {
         let fate = self.fates.get(owner);
-        require(fate.is_some_and(|fate| !fate.effect || self.expired_before > Timestamp(0)), Rule::Resurrected, || {
-            format!("key {:?} was answered with `aborted`, but its result in the log is {fate:?}", owner.key)
-        })
+        require(
+            fate.is_some_and(|fate| !fate.effect || self.expired_before > Timestamp(0)),
+            Invariant::Resurrected,
+            || format!("key {:?} was answered with `aborted`, but its result in the log is {fate:?}", owner.key),
+        )
     }
 }
 
@@ -235,7 +239,7 @@ mod tests {
         Hash([n; 32])
     }
 
-    fn rule<T>(result: Result<T, Violation>) -> Option<Rule> {
+    fn rule<T>(result: Result<T, Violation>) -> Option<Invariant> {
         result.err().map(|violation| violation.rule)
     }
 
@@ -251,11 +255,11 @@ mod tests {
     fn s5_a_slot_is_decided_once_and_applied_as_decided() {
         let mut log = log();
         assert_eq!(log.decide(ViewNumber(9), Index(2), hash(2)), Ok(false));
-        assert_eq!(rule(log.decide(ViewNumber(9), Index(2), hash(8))), Some(Rule::Diverged));
-        assert_eq!(rule(log.decide(ViewNumber(9), Index(5), hash(5))), Some(Rule::Lacks));
+        assert_eq!(rule(log.decide(ViewNumber(9), Index(2), hash(8))), Some(Invariant::Diverged));
+        assert_eq!(rule(log.decide(ViewNumber(9), Index(5), hash(5))), Some(Invariant::Lacks));
         assert_eq!(log.applied(&"node 1", Index(3), hash(3)), Ok(()));
-        assert_eq!(rule(log.applied(&"node 1", Index(3), hash(2))), Some(Rule::Diverged));
-        assert_eq!(rule(log.applied(&"node 1", Index(4), hash(4))), Some(Rule::Diverged));
+        assert_eq!(rule(log.applied(&"node 1", Index(3), hash(2))), Some(Invariant::Diverged));
+        assert_eq!(rule(log.applied(&"node 1", Index(4), hash(4))), Some(Invariant::Diverged));
     }
 
     #[test]
@@ -271,9 +275,11 @@ mod tests {
     fn s3_and_s4_a_key_has_one_fate_until_it_expires() {
         let owner = KeyOwner::new("ada", "k").expect("valid");
         let fate = |effect, at| Fate { index: Index(1), at: Timestamp(at), effect };
-        for (first, second, broken) in
-            [(true, true, Rule::Twice), (false, true, Rule::Resurrected), (true, false, Rule::Resurrected)]
-        {
+        for (first, second, broken) in [
+            (true, true, Invariant::Twice),
+            (false, true, Invariant::Resurrected),
+            (true, false, Invariant::Resurrected),
+        ] {
             let mut keys = Keys::default();
             assert_eq!(keys.decided(&owner, fate(first, 5)), Ok(()));
             assert_eq!(rule(keys.decided(&owner, fate(second, 7))), Some(broken));
@@ -286,9 +292,9 @@ mod tests {
     fn s4_the_answer_aborted_needs_an_abort_in_the_log() {
         let owner = KeyOwner::new("ada", "k").expect("valid");
         let mut keys = Keys::default();
-        assert_eq!(rule(keys.told_aborted(&owner)), Some(Rule::Resurrected));
+        assert_eq!(rule(keys.check_aborted(&owner)), Some(Invariant::Resurrected));
         let fate = Fate { index: Index(1), at: Timestamp(5), effect: true };
         assert_eq!(keys.decided(&owner, fate), Ok(()));
-        assert_eq!(rule(keys.told_aborted(&owner)), Some(Rule::Resurrected));
+        assert_eq!(rule(keys.check_aborted(&owner)), Some(Invariant::Resurrected));
     }
 }

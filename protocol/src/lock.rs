@@ -98,26 +98,26 @@ impl ModeCounts {
 #[derive(Clone, Debug, Default)]
 struct Queue {
     held: ModeCounts,
-    /// By place. Later requests have higher places.
+    /// By position. Later requests have higher positions.
     waiters: BTreeMap<u64, (LockOwner, Mode)>,
     waiting: ModeCounts,
 }
 
 impl Queue {
-    /// Takes the lock, or returns the owner's place among the waiters.
+    /// Takes the lock, or returns the owner's position among the waiters.
     fn request(&mut self, owner: LockOwner, mode: Mode) -> Option<u64> {
         if self.held.admits(mode) && self.waiting.admits(mode) {
             self.held.add(mode);
             return None;
         }
-        let place = self.waiters.last_key_value().map_or(0, |(place, _)| place + 1);
-        self.waiters.insert(place, (owner, mode));
+        let position = self.waiters.last_key_value().map_or(0, |(position, _)| position + 1);
+        self.waiters.insert(position, (owner, mode));
         self.waiting.add(mode);
-        Some(place)
+        Some(position)
     }
 
-    fn leave(&mut self, place: u64) -> LockOwner {
-        let (owner, mode) = self.waiters.remove(&place).expect("a waiting owner has its place in the queue");
+    fn leave(&mut self, position: u64) -> LockOwner {
+        let (owner, mode) = self.waiters.remove(&position).expect("a waiting owner has its place in the queue");
         self.waiting.take(mode);
         assert_eq!(self.waiters.is_empty(), self.waiting == ModeCounts::default(), "each waiter is counted");
         owner
@@ -126,7 +126,7 @@ impl Queue {
     /// Grants the lock to all waiters that may have it now, in order, and returns them.
     fn promote(&mut self) -> Vec<LockOwner> {
         let (mut ahead, mut behind, mut granted) = (ModeCounts::default(), self.waiting, Vec::new());
-        for (place, (_, mode)) in &self.waiters {
+        for (position, (_, mode)) in &self.waiters {
             let may_go = |mode| self.held.admits(mode) && ahead.admits(mode);
             if !Mode::ALL.into_iter().any(|mode| behind.has(mode) && may_go(mode)) {
                 break; // Otherwise each release would walk the whole queue.
@@ -134,13 +134,13 @@ impl Queue {
             behind.take(*mode);
             if may_go(*mode) {
                 self.held.add(*mode);
-                granted.push(*place);
+                granted.push(*position);
             } else {
                 ahead.add(*mode);
             }
         }
         assert!(self.is_consistent(), "the holders of a lock are compatible");
-        granted.into_iter().map(|place| self.leave(place)).collect()
+        granted.into_iter().map(|position| self.leave(position)).collect()
     }
 
     fn is_consistent(&self) -> bool {
@@ -158,8 +158,8 @@ struct Claim {
     locks: Vec<(Resource, Mode)>,
     /// The owner holds this many of the first locks.
     held: usize,
-    /// The owner's place in the queue of the next lock. `None` once it holds all.
-    place: Option<u64>,
+    /// The owner's position in the queue of the next lock. `None` once it holds all.
+    position: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -172,7 +172,7 @@ impl LockTable {
     fn acquire(&mut self, owner: LockOwner, mut locks: Vec<(Resource, Mode)>, out: &mut Effects) {
         locks.sort_unstable();
         assert!(locks.is_sorted_by(|a, b| a.0 < b.0), "an owner locks each resource once");
-        let earlier = self.claims.insert(owner, Claim { locks, held: 0, place: None });
+        let earlier = self.claims.insert(owner, Claim { locks, held: 0, position: None });
         assert!(earlier.is_none(), "an owner asks for its locks once");
         self.advance(owner, out);
     }
@@ -181,11 +181,11 @@ impl LockTable {
     /// that lock.
     fn advance(&mut self, owner: LockOwner, out: &mut Effects) {
         let claim = self.claims.get_mut(&owner).expect("each waiter has a claim");
-        claim.held += usize::from(claim.place.take().is_some());
+        claim.held += usize::from(claim.position.take().is_some());
         assert!(claim.held <= claim.locks.len(), "an owner gets only the locks that it asked for");
         while let Some((resource, mode)) = claim.locks.get(claim.held) {
-            claim.place = self.queues.entry(resource.clone()).or_default().request(owner, *mode);
-            if claim.place.is_some() {
+            claim.position = self.queues.entry(resource.clone()).or_default().request(owner, *mode);
+            if claim.position.is_some() {
                 return;
             }
             claim.held += 1;
@@ -195,13 +195,13 @@ impl LockTable {
 
     /// Releases the owner's locks, and promotes the waiters of each resource in order.
     fn release(&mut self, owner: LockOwner, out: &mut Effects) {
-        let Some(Claim { locks, held, place }) = self.claims.remove(&owner) else { return };
-        assert_eq!(place.is_some(), held < locks.len(), "an owner waits until it holds all its locks");
+        let Some(Claim { locks, held, position }) = self.claims.remove(&owner) else { return };
+        assert_eq!(position.is_some(), held < locks.len(), "an owner waits until it holds all its locks");
         for (resource, mode) in &locks[..held] {
             self.queue(resource).held.take(*mode);
         }
-        if let Some(place) = place {
-            self.queue(&locks[held].0).leave(place);
+        if let Some(position) = position {
+            self.queue(&locks[held].0).leave(position);
         }
         // A promoted owner takes its remaining locks. That frees nothing, so one pass is enough.
         for (resource, _) in locks.iter().take(held + 1) {
@@ -242,7 +242,7 @@ impl Machine for LockTable {
 
     fn observe(&self, status: &mut NodeStatus) {
         status.locks_held = self.claims.values().map(|claim| claim.held as u64).sum();
-        status.locks_waiting = self.claims.values().filter(|claim| claim.place.is_some()).count() as u64;
+        status.locks_waiting = self.claims.values().filter(|claim| claim.position.is_some()).count() as u64;
     }
 }
 
@@ -390,7 +390,7 @@ mod tests {
     fn check(table: &LockTable) {
         let held = || table.claims.values().flat_map(|claim| &claim.locks[..claim.held]);
         assert!(held().all(|(resource, _)| table.queues.contains_key(resource)));
-        assert!(table.claims.values().all(|claim| claim.place.is_some() == (claim.held < claim.locks.len())));
+        assert!(table.claims.values().all(|claim| claim.position.is_some() == (claim.held < claim.locks.len())));
         for (resource, queue) in &table.queues {
             let mut ahead = ModeCounts::default();
             for (_, mode) in held().filter(|(known, _)| known == resource) {
@@ -399,9 +399,9 @@ mod tests {
             }
             assert_eq!(ahead, queue.held);
             assert_ne!(ahead, ModeCounts::default(), "{resource:?} has a queue and no holder");
-            for (place, (owner, mode)) in &queue.waiters {
+            for (position, (owner, mode)) in &queue.waiters {
                 let claim = &table.claims[owner];
-                assert_eq!((claim.place, &claim.locks[claim.held]), (Some(*place), &(resource.clone(), *mode)));
+                assert_eq!((claim.position, &claim.locks[claim.held]), (Some(*position), &(resource.clone(), *mode)));
                 assert!(!ahead.admits(*mode), "{owner:?} waits for {resource:?} {mode:?} without need");
                 ahead.add(*mode);
             }
@@ -431,7 +431,7 @@ mod tests {
                 check(&table);
             }
             while !live.is_empty() {
-                let done = live.iter().position(|n| table.claims[&owner(*n)].place.is_none());
+                let done = live.iter().position(|n| table.claims[&owner(*n)].position.is_none());
                 let done = done.expect("somebody can always go: there is no circle");
                 drop(table.step(Now::default(), Input::Note(Note::Release { owner: owner(live.swap_remove(done)) })));
                 check(&table);

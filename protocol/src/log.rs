@@ -5,7 +5,7 @@
 //!
 //! Not here: which entry may replace which (`replica/slots.rs`), and where records are stored (`storage/slots.rs`).
 
-use crate::change::Course;
+use crate::change::ViewStats;
 use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, Voter};
 use crate::lock::{Mode, Resource};
 use crate::operation::{KeyOwner, LoggedOperation};
@@ -26,7 +26,8 @@ pub enum Batch {
     /// from here on this view serves.
     View(View),
     /// Section 12: how recent views began, as their primary saw it. Never empty.
-    Courses(Vec<Course>),
+    #[serde(rename = "Courses")]
+    ViewStats(Vec<ViewStats>),
     /// this member has left for good.
     Remove(Voter),
     /// from here on the cluster has this version.
@@ -81,7 +82,7 @@ impl Entry {
     pub fn locks(&self) -> Vec<(Resource, Mode)> {
         let operations = match &self.batch {
             Batch::Operations { operations, .. } => operations,
-            Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_) => {
+            Batch::ViewStats(_) | Batch::Remove(_) | Batch::Upgrade(_) => {
                 return vec![(Resource::Store, Mode::IntentExclusive)];
             }
             Batch::Abort { .. } | Batch::View(_) => return Vec::new(),
@@ -95,7 +96,7 @@ impl Entry {
     pub fn keys_at(&self) -> Option<Timestamp> {
         match &self.batch {
             Batch::Operations { keys_at, .. } | Batch::Abort { keys_at, .. } => Some(*keys_at),
-            Batch::View(_) | Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_) => None,
+            Batch::View(_) | Batch::ViewStats(_) | Batch::Remove(_) | Batch::Upgrade(_) => None,
         }
     }
 
@@ -104,7 +105,7 @@ impl Entry {
         match &self.batch {
             Batch::Operations { operations, .. } => operations.iter().map(|operation| operation.at).max(),
             Batch::Abort { keys, .. } => keys.iter().map(|(_, at)| *at).max(),
-            Batch::View(_) | Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_) => None,
+            Batch::View(_) | Batch::ViewStats(_) | Batch::Remove(_) | Batch::Upgrade(_) => None,
         }
     }
 }

@@ -71,7 +71,7 @@ pub enum Input {
     /// a new cluster has no `request`.
     Upgrade { request: Option<RequestId>, versions: KnownVersions },
     /// Section 11: the sender of a peer message knows another view than this node.
-    Heard { from: Peer, view: ViewNumber },
+    ViewMismatch { from: Peer, view: ViewNumber },
     /// A connection to this address was refused or reset. A message that only timed out counts as lost instead.
     Unreachable { address: Address },
     /// The request that [`Effect::Watch`] kept open has ended.
@@ -97,7 +97,7 @@ pub enum Effect {
     /// Keep one request open at this address, replacing any other. `None` closes it. `WatchEnded` reports its end.
     Watch(Option<Address>),
     /// Log one line for operators.
-    Announce(String),
+    Log(String),
     /// An invariant is violated: report it, and end the process before it does harm.
     Halt(String),
     /// This data directory was removed from the cluster: report it, and end the process. This is not a fault.
@@ -130,7 +130,7 @@ pub enum Note {
     Campaign { view: ViewNumber, suspicion: Option<Suspicion> },
     /// Coordinator to campaign: decide a next view without the voters in `reasons`, even if they promise.
     /// `Reason::Unfinished` only finishes a half-decided view (R-5 `accepted`).
-    SetOffline { view: ViewNumber, reasons: Vec<Reason> },
+    ChangeView { view: ViewNumber, reasons: Vec<Reason> },
     /// Sync to campaign: add this replica to the next view. The store was locked in `view`, and stays locked
     /// until either `ViewChanged` or `AddFailed`.
     AddReplica { view: ViewNumber, peer: Peer, locked_at: Millis },
@@ -231,8 +231,8 @@ impl Effects {
         owners.into_iter().for_each(|owner| self.tell(Note::Release { owner }));
     }
 
-    pub fn announce(&mut self, text: impl Into<String>) {
-        self.push(Effect::Announce(text.into()));
+    pub fn log(&mut self, text: impl Into<String>) {
+        self.push(Effect::Log(text.into()));
     }
 
     pub fn retire(&mut self, why: impl Into<String>) {

@@ -3,7 +3,7 @@
 //! Messages go one way. An answer is a message of its own, and repeats the fields that identify its request. Any
 //! message may be lost, delayed, repeated or reordered. This module imports types, never machines.
 
-use crate::change::{Decision, Sign};
+use crate::change::{Decision, Symptom};
 use crate::ids::{
     Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, Peer, SessionId, Timestamp, ViewNumber,
 };
@@ -118,7 +118,7 @@ pub enum PeerMessage {
     Trial { view: ViewNumber, campaign: u64 },
     /// R-13, the answer. A voter is `willing` if it suspects the primary, or if the primary asks. The candidate starts
     /// above `promised`, the voter's highest ballot. `sign` is only for the view's record.
-    TrialAnswer { view: ViewNumber, campaign: u64, willing: bool, promised: Option<Ballot>, sign: Option<Sign> },
+    TrialAnswer { view: ViewNumber, campaign: u64, willing: bool, promised: Option<Ballot>, sign: Option<Symptom> },
     /// R-13, phase 1 for the view after `view`.
     Promise { view: ViewNumber, ballot: Ballot },
     /// R-13, the answer, durable.
@@ -133,7 +133,8 @@ pub enum PeerMessage {
     /// nothing.
     ViewIs { view: View },
     /// R-18, joiner to primary. Repeated until answered. `nonce` is drawn at random for each requested session.
-    /// `commit_index` is 0 if the joiner has no usable data. The hash `sync::SCRATCH_HASH` requests a snapshot.
+    /// `commit_index` is 0 if the joiner has no usable data. The hash `sync::SNAPSHOT_REQUEST_HASH` requests a
+    /// snapshot.
     BeginSync { nonce: u64, commit_index: Index, hash: Hash },
     /// R-18, the answer, which ends the joiner's earlier sessions. It counts only for the same `nonce`, and only if the
     /// source's `view` is the joiner's. A late copy could make the joiner drop data that a next view relies on.

@@ -20,7 +20,7 @@ const VOTERS_MAX: usize = 16;
 const WAYS_MAX: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Outlook {
+pub struct FaultTolerance {
     /// Whether the live voters can decide a next view, and hold enough copies for writes.
     pub can_serve: bool,
     /// How many arbitrary data nodes may fail at the same moment.
@@ -35,7 +35,7 @@ pub struct Outlook {
     pub waits_for: Vec<BTreeSet<Voter>>,
 }
 
-impl Outlook {
+impl FaultTolerance {
     /// `answers` are the live voters of the last view, and `copies_min` is `replication.min_replicas`.
     pub fn new(view: &View, answers: &BTreeSet<Voter>, copies_min: u32) -> Self {
         let copies_min = usize::try_from(copies_min).unwrap_or(usize::MAX).max(1);
@@ -226,7 +226,7 @@ mod tests {
         for (replicas, witnesses, copies_min, nodes, gateways, told) in table {
             let view = view(1, 3, replicas, *witnesses);
             let answers = nodes.iter().map(|n| node(*n).voter).chain(gateways.iter().map(|n| witness(*n).voter));
-            let outlook = Outlook::new(&view, &answers.collect(), *copies_min);
+            let outlook = FaultTolerance::new(&view, &answers.collect(), *copies_min);
             assert_eq!(outlook.text(), *told, "{replicas:?} and {witnesses}, {nodes:?} and {gateways:?} answer");
         }
     }
@@ -234,7 +234,7 @@ mod tests {
     #[test]
     fn section_3_a_gateway_that_is_needed_is_named() {
         let view = view(1, 3, &[1, 2, 3], 2);
-        let outlook = |answers: &[Voter]| Outlook::new(&view, &answers.iter().cloned().collect(), 1);
+        let outlook = |answers: &[Voter]| FaultTolerance::new(&view, &answers.iter().cloned().collect(), 1);
         let few = outlook(&[node(1).voter, node(2).voter, witness(1).voter]);
         assert!(few.can_serve && few.needed.len() == 3, "three of five, without the primary: {few:?}");
         assert!(few.text().ends_with("without w1 there is no quorum"), "{}", few.text());
@@ -244,7 +244,7 @@ mod tests {
     #[test]
     fn section_3_the_search_stops_at_failures_max() {
         let view = view(1, 5, &[1, 2, 3, 4, 5], 4);
-        let outlook = Outlook::new(&view, &view.voters().map(|peer| peer.voter).collect(), 1);
+        let outlook = FaultTolerance::new(&view, &view.voters().map(|peer| peer.voter).collect(), 1);
         assert_eq!((outlook.at_once, outlook.one_by_one), (FAILURES_MAX, FAILURES_MAX), "four would be survived too");
     }
 
@@ -253,7 +253,7 @@ mod tests {
         let replicas: Vec<u32> = (1..=34).collect();
         let missing = u32::try_from(VOTERS_MAX).expect("few");
         let answers = (missing + 1..=34).map(|n| node(n).voter).collect();
-        let outlook = Outlook::new(&view(1, 34, &replicas, 0), &answers, 20);
+        let outlook = FaultTolerance::new(&view(1, 34, &replicas, 0), &answers, 20);
         assert!(!outlook.can_serve, "18 copies of 20");
         assert_eq!(outlook.waits_for.len(), WAYS_MAX);
         assert!(outlook.waits_for.iter().all(|way| way.len() == 2), "{outlook:?}");
@@ -263,7 +263,7 @@ mod tests {
     fn section_12_one_smallest_set_is_reported_when_very_many_voters_are_missing() {
         let view = view(1, 3, &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], 9);
         let alone = [node(10).voter].into();
-        let waits_for = |copies_min| Outlook::new(&view, &alone, copies_min).waits_for;
+        let waits_for = |copies_min| FaultTolerance::new(&view, &alone, copies_min).waits_for;
         let [way] = &waits_for(1)[..] else { panic!("one way is told") };
         assert!(way.len() == 9 && way.contains(&node(3).voter), "ten of 19 are a quorum: {way:?}");
         let [way] = &waits_for(10)[..] else { panic!("one way is told") };

@@ -117,20 +117,20 @@ impl Reads {
         }
         if let Query::Message { id } | Query::Replies { id, .. } = query.split().1 {
             let id = *id;
-            self.put(request, Stage::Locating(query), self.lock_limit(now));
+            self.put(request, Stage::Locating(query), self.lock_deadline(now));
             out.storage(StorageRequest::Locate { request, id });
         } else {
             self.lock(now, request, query, None, out);
         }
     }
 
-    fn lock_limit(&self, now: Now) -> Option<Millis> {
+    fn lock_deadline(&self, now: Now) -> Option<Millis> {
         Some(now.elapsed.plus(self.setup.timing.lock_timeout_ms))
     }
 
     fn lock(&mut self, now: Now, request: RequestId, query: Query, channel: Option<ChannelName>, out: &mut Effects) {
         let locks = locks(&query, channel);
-        let until = self.reads.get(&request).map_or_else(|| self.lock_limit(now), |read| read.until);
+        let until = self.reads.get(&request).map_or_else(|| self.lock_deadline(now), |read| read.until);
         self.put(request, Stage::Locking(query), until);
         out.tell(Note::Acquire { owner: LockOwner::Read(request), locks });
     }
@@ -231,7 +231,7 @@ impl Reads {
         }
         // Again after a while: the campaign may have been outbid.
         self.finish_requested = Some((view, now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
-        out.tell(Note::SetOffline { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
+        out.tell(Note::ChangeView { view, reasons: vec![Reason::Unfinished { voter: voter.clone() }] });
     }
 
     fn finish_round(&mut self, now: Now, out: &mut Effects) {

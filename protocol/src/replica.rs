@@ -17,7 +17,7 @@ mod slots;
 mod tests;
 mod voting;
 
-use crate::change::{Sign, join};
+use crate::change::{Symptom, join};
 use crate::ids::{Address, Ballot, Millis, Now, Peer, SessionId, ViewNumber, WriteId};
 use crate::log::Entry;
 use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
@@ -26,7 +26,7 @@ use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, Role};
 use crate::storage::{Recovered, StorageEvent, StorageRequest, VoteRecord};
 use crate::view::View;
-use slots::Slots;
+use slots::LogTail;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use voting::{LockWait, Prepare};
@@ -56,9 +56,9 @@ pub struct Replica {
     accepted: Option<(Ballot, View)>,
     /// The decided view that is being made durable.
     adopting: Option<View>,
-    suspects: Option<Sign>,
+    suspects: Option<Symptom>,
     diverged: bool,
-    slots: Slots,
+    slots: LogTail,
     /// The entry whose locks this node waits for.
     waiting: Option<LockWait>,
     /// Committed entries, in order, that the store will be asked to apply at `apply_at`.
@@ -89,7 +89,7 @@ impl Replica {
             adopting: None,
             suspects: None,
             diverged: false,
-            slots: Slots::new(recovered),
+            slots: LogTail::new(recovered),
             waiting: None,
             unapplied: Vec::new(),
             apply_at: None,
@@ -102,12 +102,12 @@ impl Replica {
         }
     }
 
-    fn number(&self) -> ViewNumber {
+    fn view_number(&self) -> ViewNumber {
         self.view.as_ref().map_or(ViewNumber(0), |view| view.number)
     }
 
-    fn write_vote(&mut self, vote: VoteRecord, after: AfterWrite, out: &mut Effects) {
-        assert!(vote.view.number >= self.number(), "the view on disk never goes back (section 2)");
+    fn write_paxos_state(&mut self, vote: VoteRecord, after: AfterWrite, out: &mut Effects) {
+        assert!(vote.view.number >= self.view_number(), "the view on disk never goes back (section 2)");
         let write = self.remember_write(after);
         out.storage(StorageRequest::WriteVote { write, vote })
     }
@@ -137,11 +137,11 @@ impl Replica {
         }
         self.adopting = Some(view.clone());
         let record = VoteRecord { view: view.clone(), promised: None, accepted: None };
-        self.write_vote(record, AfterWrite::Adopt(view), out)
+        self.write_paxos_state(record, AfterWrite::Adopt(view), out)
     }
 
     fn adopt(&mut self, now: Now, view: View, out: &mut Effects) {
-        if self.number() >= view.number {
+        if self.view_number() >= view.number {
             return; // A later view was learnt during this write.
         }
         if self.adopting.as_ref().is_some_and(|adopting| adopting.number == view.number) {
@@ -153,7 +153,7 @@ impl Replica {
         let view = Arc::new(view);
         self.view = Some(view.clone());
         self.apply_committed(out);
-        out.announce(format!("view {}: {}", view.number, describe(&view)));
+        out.log(format!("view {}: {}", view.number, describe(&view)));
         if self.diverged && !view.lists(&self.me) {
             self.diverged = false;
             out.tell(Note::Diverged); // First, so that the joiner asks only once, for all data.
@@ -181,8 +181,8 @@ impl Replica {
         }
     }
 
-    fn suspect(&mut self, view: ViewNumber, sign: Option<Sign>) {
-        if view == self.number() {
+    fn suspect(&mut self, view: ViewNumber, sign: Option<Symptom>) {
+        if view == self.view_number() {
             self.suspects = sign;
         }
     }
@@ -192,7 +192,9 @@ impl Replica {
         let adopting = self.adopting.as_ref().map_or(ViewNumber(0), |view| view.number);
         match &self.view {
             Some(view) if theirs < view.number => self.send_view(from, out),
-            Some(_) if theirs > self.number() && theirs > adopting => out.send(&from.address, PeerMessage::AskView),
+            Some(_) if theirs > self.view_number() && theirs > adopting => {
+                out.send(&from.address, PeerMessage::AskView)
+            }
             Some(_) | None => {}
         }
     }
@@ -206,7 +208,7 @@ impl Replica {
     fn on_durable(&mut self, now: Now, write: WriteId, out: &mut Effects) {
         match self.writes.remove(&write) {
             Some(AfterWrite::Adopt(view)) => self.adopt(now, view, out),
-            Some(AfterWrite::Reply { to, view, message }) if view == self.number() => out.send(&to, message),
+            Some(AfterWrite::Reply { to, view, message }) if view == self.view_number() => out.send(&to, message),
             Some(AfterWrite::Vote(prepare)) => self.on_logged(&prepare, out),
             Some(AfterWrite::Reply { .. }) | None => {}
         }
@@ -214,7 +216,7 @@ impl Replica {
 
     /// whether a later view is known or accepted, in memory or on disk.
     fn on_fence(&self, view: ViewNumber, session: SessionId, out: &mut Effects) {
-        let accepted = self.accepted.is_some() || self.adopting.is_some() || self.number() != view;
+        let accepted = self.accepted.is_some() || self.adopting.is_some() || self.view_number() != view;
         out.tell(Note::Fenced { view, session, accepted })
     }
 
@@ -250,7 +252,7 @@ impl Machine for Replica {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
             Input::Peer(_, P::Prepare { view, .. } | P::Commit { view, .. } | P::Confirm { view, .. })
-                if view > self.number() =>
+                if view > self.view_number() =>
             {
                 self.defer(input)
             }
@@ -269,7 +271,7 @@ impl Machine for Replica {
                 self.on_accept(&from, view, ballot, proposal, out)
             }
             Input::Peer(from, P::AskView) => self.send_view(&from, out),
-            Input::Heard { from, view } => self.on_heard(&from, view, out),
+            Input::ViewMismatch { from, view } => self.on_heard(&from, view, out),
             Input::Note(Note::Learnt { view }) => self.on_learnt(view, out),
             Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write, out),
             Input::Storage(StorageEvent::Applied { index, .. }) => self.slots.applied = self.slots.applied.max(index),
@@ -304,7 +306,7 @@ impl Machine for Replica {
     }
 
     fn check(&self) {
-        let number = self.number();
+        let number = self.view_number();
         if let Some((ballot, next)) = &self.accepted {
             assert!(self.promised >= Some(*ballot), "an accepted ballot is also promised (R-14)");
             assert_eq!(next.number, number.next(), "a voter accepts only the next view (R-14)");

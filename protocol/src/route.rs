@@ -100,13 +100,13 @@ pub enum EnvelopeRefused {
 
 /// This node's cluster and view, for the envelopes that it sends and receives.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Known {
+pub struct LocalView {
     pub cluster: Option<ClusterId>,
     /// The last decided view in force here; 0 for none.
     pub view: ViewNumber,
 }
 
-impl Known {
+impl LocalView {
     /// A view is in force here.
     pub fn learn(&mut self, view: &View) {
         self.cluster = Some(view.cluster);
@@ -114,7 +114,7 @@ impl Known {
     }
 }
 
-fn refusal(known: &Known, envelope: &Envelope) -> Option<EnvelopeRefused> {
+fn refusal(known: &LocalView, envelope: &Envelope) -> Option<EnvelopeRefused> {
     if envelope.version != PROTOCOL_VERSION {
         return Some(EnvelopeRefused::Version { theirs: envelope.version });
     }
@@ -144,20 +144,20 @@ fn refusal(known: &Known, envelope: &Envelope) -> Option<EnvelopeRefused> {
 }
 
 /// Routes a peer message. A refused message changes nothing.
-pub fn peer_message(known: &Known, envelope: Envelope) -> Result<Vec<Delivery>, EnvelopeRefused> {
+pub fn peer_message(known: &LocalView, envelope: Envelope) -> Result<Vec<Delivery>, EnvelopeRefused> {
     if let Some(refusal) = refusal(known, &envelope) {
         return Err(refusal);
     }
     let Envelope { from, view: sender_view, message, cluster, .. } = envelope;
     let mut deliveries = Vec::with_capacity(2);
-    // `Heard` is not needed if the message already brings the missing view, or asks for it.
-    let is_about_it = match &message {
+    // `ViewMismatch` is not needed if the message already brings the missing view, or asks for it.
+    let resolves_mismatch = match &message {
         P::Victory { view, .. } | P::ViewIs { view } => view.number > known.view && view.number >= sender_view,
         P::AskView => sender_view < known.view,
         _ => false, // No other message does.
     };
-    if sender_view != known.view && !is_about_it && known.cluster.is_some() && cluster.is_some() {
-        deliveries.push(Replica.gets(Input::Heard { from: from.clone(), view: sender_view }));
+    if sender_view != known.view && !resolves_mismatch && known.cluster.is_some() && cluster.is_some() {
+        deliveries.push(Replica.gets(Input::ViewMismatch { from: from.clone(), view: sender_view }));
     }
     if let Some(view) = decided_view(&message) {
         deliveries.push(Replica.gets(Input::Note(Note::Learnt { view: view.clone() })));
@@ -207,7 +207,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::LogPosition { .. } | Note::Draining { .. } => &[Heartbeat, Sync],
         Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],
         Note::Applying { .. } | Note::Pace { .. } | Note::Version { .. } => &[Coordinator],
-        Note::Campaign { .. } | Note::SetOffline { .. } | Note::HandOverNow { .. } => &[Campaign],
+        Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } => &[Campaign],
         Note::AddReplica { .. } | Note::AddWitness { .. } => &[Campaign],
         Note::Learnt { .. } | Note::CommitSeen { .. } => &[Replica],
         Note::Fence { .. } | Note::SyncBegan { .. } | Note::Synced { .. } => &[Replica],
@@ -234,7 +234,7 @@ pub fn storage(event: StorageEvent) -> Vec<Delivery> {
         StorageEvent::Durable { by: Writer::Sync, .. } | StorageEvent::Mismatch { .. } => Sync,
         StorageEvent::Pinned { .. } | StorageEvent::ChunkRead { .. } | StorageEvent::LogRead { .. } => Sync,
         StorageEvent::Located { .. } | StorageEvent::Queried { .. } => Reads,
-        StorageEvent::Examined { .. } => Coordinator,
+        StorageEvent::Validated { .. } => Coordinator,
         StorageEvent::Applied { index, .. } => {
             let index_only = StorageEvent::Applied { index, outcomes: Vec::new() }; // Saves a copy of each outcome.
             return vec![Replica.gets(Input::Storage(index_only)), Coordinator.gets(Input::Storage(event))];
@@ -306,8 +306,8 @@ mod tests {
     const OURS: ClusterId = ClusterId(7);
     const BALLOT: Ballot = Ballot { round: 1, node: NodeId(1) };
 
-    fn known(view: u64) -> Known {
-        Known { cluster: Some(OURS), view: ViewNumber(view) }
+    fn known(view: u64) -> LocalView {
+        LocalView { cluster: Some(OURS), view: ViewNumber(view) }
     }
 
     /// From node 1, which knows this view.
@@ -320,7 +320,7 @@ mod tests {
     fn section_11_messages_of_another_version_or_cluster_or_of_none_are_refused() {
         let theirs = ClusterId(8);
         let hello = || P::Hello { round: 1, seeds: Vec::new() };
-        let refusal = |known: &Known, cluster: Option<ClusterId>, message| {
+        let refusal = |known: &LocalView, cluster: Option<ClusterId>, message| {
             peer_message(known, Envelope { cluster, ..envelope(1, message) }).err()
         };
         let newer = Envelope { version: PROTOCOL_VERSION + 1, ..envelope(1, hello()) };
@@ -330,7 +330,7 @@ mod tests {
             let other = EnvelopeRefused::Cluster { theirs, ours: OURS };
             assert_eq!(refusal(&known(1), Some(theirs), message), Some(other));
         }
-        let newborn = Known { cluster: None, view: ViewNumber(0) };
+        let newborn = LocalView { cluster: None, view: ViewNumber(0) };
         for (known, cluster) in [(&newborn, Some(OURS)), (&known(1), None), (&newborn, None)] {
             assert_eq!(refusal(known, cluster, P::AskView), Some(EnvelopeRefused::NoCluster));
             assert_eq!(refusal(known, cluster, hello()), None, "so that it learns of one");
@@ -383,7 +383,7 @@ mod tests {
         let asks = || P::ListMe { view: ViewNumber(2) };
         let tells = |number| P::ViewIs { view: view(number, 3, &[1, 2, 3], 1) };
         let victory = |number| P::Victory { view: view(number, 3, &[1, 2, 3], 1), decision: None };
-        // Our view, the sender's view, the message, and whether `Heard` is delivered.
+        // Our view, the sender's view, the message, and whether `ViewMismatch` is delivered.
         let table = [
             (2, 2, asks(), false, "both know the same"),
             (3, 2, asks(), true, "the sender is behind"),
@@ -398,7 +398,7 @@ mod tests {
         ];
         for (ours, theirs, message, is_heard, why) in table {
             let deliveries = peer_message(&known(ours), envelope(theirs, message)).expect("taken");
-            let heard = Replica.gets(Input::Heard { from: node(1), view: ViewNumber(theirs) });
+            let heard = Replica.gets(Input::ViewMismatch { from: node(1), view: ViewNumber(theirs) });
             assert_eq!(deliveries.contains(&heard), is_heard, "{why}");
             assert!(deliveries.len() > usize::from(is_heard), "and is opened: {why}");
         }

@@ -96,8 +96,8 @@ pub enum StorageRequest {
     Apply { entry: Arc<Entry> },
     /// Finds the channel of a message. Answered by `Located`.
     Locate { request: RequestId, id: Timestamp },
-    /// Validates each operation on its own. The operations are in order of arrival. Answered by `Examined`.
-    Examine { round: u64, operations: Vec<Operation> },
+    /// Validates each operation on its own. The operations are in order of arrival. Answered by `Validated`.
+    Validate { round: u64, operations: Vec<Operation> },
     /// Answered by `Queried`.
     Query { request: RequestId, query: Query },
     /// Pins a snapshot of the store, and the log after it. Replaces any earlier snapshot. Answered by `Pinned`.
@@ -138,7 +138,7 @@ impl StorageRequest {
             | Self::WriteCommitted { .. } => true,
             Self::Apply { .. }
             | Self::Locate { .. }
-            | Self::Examine { .. }
+            | Self::Validate { .. }
             | Self::Query { .. }
             | Self::Pin { .. }
             | Self::ReadChunk { .. }
@@ -159,7 +159,7 @@ pub enum StorageEvent {
     Located { request: RequestId, channel: Option<ChannelName> },
     /// One verdict per operation, in order, and the clock of idempotency keys (section 4). Both are as of the last
     /// applied entry.
-    Examined { round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp },
+    Validated { round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp },
     /// The result of a query, in the state after entry `index`.
     Queried { request: RequestId, found: Result<Found, OperationError>, index: Index },
     /// The snapshot ends at entry `index`, and its highest timestamp is `last_timestamp`. `bytes` is its approximate

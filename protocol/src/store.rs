@@ -4,7 +4,7 @@
 //! - Equal histories produce byte-equal tables (S5). This module reads no clock. Idempotency keys expire by the clock
 //!   in the log, a bounded number per entry.
 //! - The table stores its own last applied index ([`State`]), so a snapshot needs only the pairs of this table.
-//! - [`examine`] keeps an operation out of the log if its key was already used or aborted. So no replica checks
+//! - [`validate`] keeps an operation out of the log if its key was already used or aborted. So no replica checks
 //!   keys again (S3, S4).
 //! - An operation that has become invalid since R-2 has no effect on any replica. For example, earlier operations may
 //!   have reached a message's limit on stars.
@@ -113,7 +113,7 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
             }
             Vec::new()
         }
-        Batch::Courses(courses) => views::complete(&mut changes, courses).map(|()| Vec::new())?,
+        Batch::ViewStats(all_stats) => views::complete(&mut changes, all_stats).map(|()| Vec::new())?,
         Batch::Remove(voter) => members::remove(&mut changes, voter).map(|()| Vec::new())?,
         Batch::Upgrade(to) => {
             if *to > version {
@@ -137,13 +137,13 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
 
 /// Validates operations before they are logged. Only committed data counts, because other waiting operations may
 /// still be aborted.
-pub fn examine<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> {
+pub fn validate<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> {
     let store = Overlay::new(kv);
     let mut authorizer = Authorizer::of(&store);
-    operations.iter().map(|operation| examine_one(&store, &mut authorizer, operation)).collect()
+    operations.iter().map(|operation| validate_one(&store, &mut authorizer, operation)).collect()
 }
 
-fn examine_one(store: &Overlay<'_>, authorizer: &mut Authorizer<'_>, operation: &Operation) -> Result<Verdict> {
+fn validate_one(store: &Overlay<'_>, authorizer: &mut Authorizer<'_>, operation: &Operation) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
     // The permission is checked first, also for a repeated request.
     if let Err(refusal) = Failure::separate_fatal(authorizer.check((&owner.user, *proof), action.right()))? {
@@ -183,7 +183,7 @@ pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash> {
 
 /// Whether a key holds replication state instead of user data.
 pub(crate) fn is_of_replication(key: &[u8]) -> bool {
-    key.first().is_some_and(|letter| keys::LETTERS.contains(letter))
+    key.first().is_some_and(|letter| keys::PREFIXES.contains(letter))
 }
 
 /// The last applied entry, if this pair is the `State` record.

@@ -15,14 +15,14 @@ const ENTRY_MS_BOUNDS: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_0
 
 /// A histogram.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Distribution {
+pub struct Histogram {
     bounds: &'static [u64],
     /// One bucket per inclusive upper bound, and one for larger values. Not cumulative.
     counts: Vec<u64>,
     sum: u64,
 }
 
-impl Distribution {
+impl Histogram {
     /// The bounds must increase.
     pub fn new(bounds: &'static [u64]) -> Self {
         Self { bounds, counts: vec![0; bounds.len() + 1], sum: 0 }
@@ -35,19 +35,19 @@ impl Distribution {
     }
 
     /// The index of the value's bucket.
-    pub fn place(bounds: &[u64], value: u64) -> usize {
+    pub fn bucket(bounds: &[u64], value: u64) -> usize {
         bounds.partition_point(|bound| *bound < value)
     }
 
     pub fn add(&mut self, value: u64) {
-        if let Some(count) = self.counts.get_mut(Self::place(self.bounds, value)) {
+        if let Some(count) = self.counts.get_mut(Self::bucket(self.bounds, value)) {
             *count += 1;
         }
         self.sum = self.sum.saturating_add(value);
     }
 
     /// Each bound with its cumulative count.
-    pub fn up_to(&self) -> impl Iterator<Item = (u64, u64)> + '_ {
+    pub fn cumulative(&self) -> impl Iterator<Item = (u64, u64)> + '_ {
         let mut total = 0;
         self.bounds.iter().zip(&self.counts).map(move |(bound, count)| {
             total += count;
@@ -68,7 +68,7 @@ impl Distribution {
 pub const VOTES: [&str; 8] =
     ["yes", "stale_view", "accepted", "stale_attempt", "gap", "lock_timeout", "storage", "malformed"];
 
-fn place(refusal: Option<&Refusal>) -> usize {
+fn bucket(refusal: Option<&Refusal>) -> usize {
     match refusal {
         None => 0,
         Some(Refusal::StaleView) => 1,
@@ -89,11 +89,11 @@ pub struct Tally {
     /// Client batches that were aborted and answered.
     pub aborted: u64,
     /// Operations of each committed batch.
-    pub operations: Distribution,
+    pub operations: Histogram,
     /// The size of each committed batch's text.
-    pub bytes: Distribution,
+    pub bytes: Histogram,
     /// From an entry's first vote request until every replica acknowledged its commit.
-    pub entry_ms: Distribution,
+    pub entry_ms: Histogram,
     /// Voting attempts. A repeated message is not a new attempt.
     pub attempts: u64,
     /// Votes for the requested view, attempt and slot, by kind. See [`VOTES`].
@@ -105,9 +105,9 @@ impl Default for Tally {
         Self {
             committed: 0,
             aborted: 0,
-            operations: Distribution::new(OPERATIONS_BOUNDS),
-            bytes: Distribution::new(BYTES_BOUNDS),
-            entry_ms: Distribution::new(ENTRY_MS_BOUNDS),
+            operations: Histogram::new(OPERATIONS_BOUNDS),
+            bytes: Histogram::new(BYTES_BOUNDS),
+            entry_ms: Histogram::new(ENTRY_MS_BOUNDS),
             attempts: 0,
             votes: [0; VOTES.len()],
         }
@@ -116,7 +116,7 @@ impl Default for Tally {
 
 impl Tally {
     pub fn vote(&mut self, refusal: Option<&Refusal>) {
-        self.votes[place(refusal)] += 1;
+        self.votes[bucket(refusal)] += 1;
     }
 
     /// Counts a batch whose clients are answered.
@@ -137,9 +137,9 @@ mod tests {
 
     #[test]
     fn a_value_is_counted_up_to_every_bound_that_it_is_not_above() {
-        let mut sizes = Distribution::new(&[1, 10, 100]);
+        let mut sizes = Histogram::new(&[1, 10, 100]);
         [0, 1, 2, 10, 101].into_iter().for_each(|value| sizes.add(value));
-        assert_eq!(sizes.up_to().collect::<Vec<_>>(), [(1, 2), (10, 4), (100, 4)]);
+        assert_eq!(sizes.cumulative().collect::<Vec<_>>(), [(1, 2), (10, 4), (100, 4)]);
         assert_eq!((sizes.count(), sizes.sum()), (5, 114));
     }
 

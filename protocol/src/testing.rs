@@ -1,6 +1,6 @@
 //! Fixtures for the machines' tests: nodes, views, entries, and filters for effects.
 
-use crate::change::{Cause, Decision, Sign, Suspicion};
+use crate::change::{Cause, Decision, Suspicion, Symptom};
 use crate::ids::{
     Address, Ballot, ClusterId, Hash, Incarnation, Index, Millis, NodeId, Now, Peer, Timestamp, ViewNumber, Voter,
     WitnessName,
@@ -120,7 +120,7 @@ pub fn requests(effects: &Effects) -> Vec<StorageRequest> {
 
 /// The connection to the primary was reset at 1 ms.
 pub fn suspicion() -> Suspicion {
-    Suspicion { sign: Sign::Reset, served_at: Millis(1), noticed_at: Millis(1) }
+    Suspicion { sign: Symptom::Reset, served_at: Millis(1), noticed_at: Millis(1) }
 }
 
 /// The status that one machine reports.

@@ -72,7 +72,7 @@ impl ScanAnswer {
 
 /// The result of asking one replica. The texts give reasons for operators.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Held {
+pub enum ScanResult {
     Scanned(Scan),
     /// The replica cannot read its data.
     Unreadable(String),
@@ -82,7 +82,7 @@ pub enum Held {
 
 /// The result of comparing one replica with the reference. The texts give reasons for operators.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum Finding {
     Equal,
     /// The replica applied other entries.
     OtherHistory,
@@ -95,35 +95,35 @@ pub enum Standing {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Verdict {
+pub struct Comparison {
     /// The reference replica. `None` if no replica was scanned.
     pub reference: Option<NodeId>,
-    pub standings: BTreeMap<NodeId, Standing>,
+    pub findings: BTreeMap<NodeId, Finding>,
 }
 
-impl Verdict {
+impl Comparison {
     /// Whether all were compared, and are equal.
     pub fn is_good(&self) -> bool {
-        self.reference.is_some() && self.standings.values().all(|standing| *standing == Standing::Equal)
+        self.reference.is_some() && self.findings.values().all(|finding| *finding == Finding::Equal)
     }
 }
 
-pub fn judge(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Verdict {
+pub fn judge(held: &BTreeMap<NodeId, ScanResult>, primary: Option<NodeId>) -> Comparison {
     let reference = reference(held, primary);
     let against = reference.and_then(|id| scan_of(held, id));
-    let standings = held.iter().map(|(id, held)| (*id, standing(held, against))).collect();
-    Verdict { reference, standings }
+    let findings = held.iter().map(|(id, held)| (*id, finding(held, against))).collect();
+    Comparison { reference, findings }
 }
 
-fn scan_of(held: &BTreeMap<NodeId, Held>, id: NodeId) -> Option<&Scan> {
+fn scan_of(held: &BTreeMap<NodeId, ScanResult>, id: NodeId) -> Option<&Scan> {
     match held.get(&id)? {
-        Held::Scanned(scan) => Some(scan),
-        Held::Unreadable(_) | Held::NotAsked(_) => None,
+        ScanResult::Scanned(scan) => Some(scan),
+        ScanResult::Unreadable(_) | ScanResult::NotAsked(_) => None,
     }
 }
 
 /// A replica with the most common contents. Ties go to the primary, then to the highest id, which is the next primary.
-fn reference(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Option<NodeId> {
+fn reference(held: &BTreeMap<NodeId, ScanResult>, primary: Option<NodeId>) -> Option<NodeId> {
     let contents = |scan: &Scan| (scan.index, scan.hash, scan.digest);
     let scans: Vec<_> = held.keys().filter_map(|id| Some((*id, contents(scan_of(held, *id)?)))).collect();
     let alike = |own| scans.iter().filter(|(_, other)| *other == own).count();
@@ -131,18 +131,18 @@ fn reference(held: &BTreeMap<NodeId, Held>, primary: Option<NodeId>) -> Option<N
     best.map(|(id, _)| *id)
 }
 
-fn standing(held: &Held, against: Option<&Scan>) -> Standing {
+fn finding(held: &ScanResult, against: Option<&Scan>) -> Finding {
     let scan = match held {
-        Held::Scanned(scan) => scan,
-        Held::Unreadable(why) => return Standing::Unreadable(why.clone()),
-        Held::NotAsked(why) => return Standing::NotCompared(why.clone()),
+        ScanResult::Scanned(scan) => scan,
+        ScanResult::Unreadable(why) => return Finding::Unreadable(why.clone()),
+        ScanResult::NotAsked(why) => return Finding::NotCompared(why.clone()),
     };
-    let Some(against) = against else { return Standing::NotCompared("there is no reference replica".into()) };
+    let Some(against) = against else { return Finding::NotCompared("there is no reference replica".into()) };
     match (scan.index == against.index, scan.hash == against.hash, scan.digest == against.digest) {
-        (false, _, _) => Standing::NotCompared(format!("it was read at entry {}, not {}", scan.index, against.index)),
-        (true, false, _) => Standing::OtherHistory,
-        (true, true, false) => Standing::OtherStore,
-        (true, true, true) => Standing::Equal,
+        (false, _, _) => Finding::NotCompared(format!("it was read at entry {}, not {}", scan.index, against.index)),
+        (true, false, _) => Finding::OtherHistory,
+        (true, true, false) => Finding::OtherStore,
+        (true, true, true) => Finding::Equal,
     }
 }
 
@@ -165,9 +165,9 @@ pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
         FreezeAnswer::Passed { index } => Some((*index, false)),
         FreezeAnswer::NoStore => None,
     };
-    let told: Vec<_> = answers.iter().filter_map(frozen).collect();
-    let latest = told.iter().map(|(index, _)| *index).max().unwrap_or(asked);
-    if told.iter().all(|told| *told == (latest, true)) {
+    let indexes: Vec<_> = answers.iter().filter_map(frozen).collect();
+    let latest = indexes.iter().map(|(index, _)| *index).max().unwrap_or(asked);
+    if indexes.iter().all(|answer| *answer == (latest, true)) {
         return Target::Reached(latest);
     }
     // A replica that is behind will catch up. Aim ahead, because the next request travels as long as this one.
@@ -177,7 +177,7 @@ pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
 
 /// Since when two logs differ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Since {
+pub enum Divergence {
     /// This is the first entry that differs.
     Entry(Index),
     /// The logs already differ at this entry, and one of them reaches no further back.
@@ -225,10 +225,10 @@ impl Bisect {
     }
 
     /// The result so far.
-    pub fn since(&self) -> Since {
+    pub fn since(&self) -> Divergence {
         match self.equal {
-            Some(equal) if equal.next() == self.differs => Since::Entry(self.differs),
-            Some(_) | None => Since::NoLater(self.differs),
+            Some(equal) if equal.next() == self.differs => Divergence::Entry(self.differs),
+            Some(_) | None => Divergence::NoLater(self.differs),
         }
     }
 }
@@ -241,8 +241,8 @@ mod tests {
         Hash([n; 32])
     }
 
-    fn scan(index: u64, chain: u8, digest: u8) -> Held {
-        Held::Scanned(Scan {
+    fn scan(index: u64, chain: u8, digest: u8) -> ScanResult {
+        ScanResult::Scanned(Scan {
             index: Index(index),
             hash: hash(chain),
             digest: hash(digest),
@@ -254,15 +254,15 @@ mod tests {
         })
     }
 
-    fn judged(held: &[Held], primary: u32) -> (Option<u32>, Vec<Standing>) {
+    fn judged(held: &[ScanResult], primary: u32) -> (Option<u32>, Vec<Finding>) {
         let held = held.iter().enumerate().map(|(at, held)| (NodeId(at as u32 + 1), held.clone())).collect();
         let verdict = judge(&held, Some(NodeId(primary)));
-        (verdict.reference.map(|id| id.0), verdict.standings.into_values().collect())
+        (verdict.reference.map(|id| id.0), verdict.findings.into_values().collect())
     }
 
     #[test]
     fn s5_the_majority_is_the_reference() {
-        use Standing::{Equal, OtherHistory, OtherStore};
+        use Finding::{Equal, OtherHistory, OtherStore};
         let (a, b, c) = (scan(9, 1, 1), scan(9, 1, 2), scan(9, 2, 1));
         assert_eq!(judged(&[a.clone(), a.clone(), a.clone()], 3), (Some(3), vec![Equal, Equal, Equal]));
         assert_eq!(judged(&[a.clone(), a.clone(), b.clone()], 3), (Some(2), vec![Equal, Equal, OtherStore]));
@@ -274,19 +274,20 @@ mod tests {
 
     #[test]
     fn s5_a_replica_that_was_not_read_is_never_called_equal() {
-        use Standing::{Equal, NotCompared, Unreadable};
-        let (a, rotten, away) = (scan(9, 1, 1), Held::Unreadable("rot".into()), Held::NotAsked("away".into()));
-        let (_, standings) = judged(&[a.clone(), rotten.clone(), away.clone()], 2);
-        assert_eq!(standings, vec![Equal, Unreadable("rot".into()), NotCompared("away".into())]);
-        let (_, standings) = judged(&[a.clone(), a, scan(8, 1, 1)], 2);
-        assert_eq!(standings[2], NotCompared("it was read at entry 8, not 9".into()));
+        use Finding::{Equal, NotCompared, Unreadable};
+        let (a, rotten, away) =
+            (scan(9, 1, 1), ScanResult::Unreadable("rot".into()), ScanResult::NotAsked("away".into()));
+        let (_, findings) = judged(&[a.clone(), rotten.clone(), away.clone()], 2);
+        assert_eq!(findings, vec![Equal, Unreadable("rot".into()), NotCompared("away".into())]);
+        let (_, findings) = judged(&[a.clone(), a, scan(8, 1, 1)], 2);
+        assert_eq!(findings[2], NotCompared("it was read at entry 8, not 9".into()));
         for nobody in [BTreeMap::new(), [(NodeId(1), rotten)].into(), [(NodeId(1), away)].into()] {
             let verdict = judge(&nobody, Some(NodeId(1)));
             assert!(!verdict.is_good() && verdict.reference.is_none(), "{verdict:?}");
         }
-        let good = |held: [Held; 2]| judge(&(1..).map(NodeId).zip(held).collect(), None).is_good();
+        let good = |held: [ScanResult; 2]| judge(&(1..).map(NodeId).zip(held).collect(), None).is_good();
         let a = || scan(9, 1, 1);
-        assert!(good([a(), a()]) && !good([a(), scan(9, 1, 2)]) && !good([a(), Held::NotAsked("away".into())]));
+        assert!(good([a(), a()]) && !good([a(), scan(9, 1, 2)]) && !good([a(), ScanResult::NotAsked("away".into())]));
     }
 
     #[test]
@@ -304,7 +305,7 @@ mod tests {
     }
 
     /// Bisects two logs that begin at `first` and are equal before `differ`. Also returns the number of requests.
-    fn found(differ: u64, end: u64, first: (u64, u64), mut lost: impl FnMut(u64) -> bool) -> (Since, u32) {
+    fn found(differ: u64, end: u64, first: (u64, u64), mut lost: impl FnMut(u64) -> bool) -> (Divergence, u32) {
         let mut bisect = Bisect::new(Index(end), Index(first.0), Index(first.1));
         let mut questions = 0;
         while let Some(index) = bisect.next() {
@@ -326,8 +327,11 @@ mod tests {
             for differ in 1..=end {
                 for first in 1..=end {
                     let (since, _) = found(differ, end, (1, first), |_| false);
-                    let expected =
-                        if differ >= first { Since::Entry(Index(differ)) } else { Since::NoLater(Index(first - 1)) };
+                    let expected = if differ >= first {
+                        Divergence::Entry(Index(differ))
+                    } else {
+                        Divergence::NoLater(Index(first - 1))
+                    };
                     assert_eq!(since, expected, "differ {differ}, end {end}, first {first}");
                 }
             }
@@ -340,8 +344,8 @@ mod tests {
         for cut in 1..30 {
             let (since, _) = found(20, 30, (1, 1), |index| index < cut);
             match since {
-                Since::Entry(index) => assert_eq!(index, Index(20), "cut {cut}"),
-                Since::NoLater(index) => assert!(index.0 >= 20 && cut > 1, "cut {cut}: {index}"),
+                Divergence::Entry(index) => assert_eq!(index, Index(20), "cut {cut}"),
+                Divergence::NoLater(index) => assert!(index.0 >= 20 && cut > 1, "cut {cut}: {index}"),
             }
         }
     }
@@ -349,20 +353,24 @@ mod tests {
     #[test]
     fn s5_the_search_claims_only_known_facts_and_ignores_earlier_trimming() {
         let mut bisect = Bisect::new(Index(10), Index(1), Index(1));
-        assert_eq!(bisect.since(), Since::NoLater(Index(10)), "nobody was asked yet");
+        assert_eq!(bisect.since(), Divergence::NoLater(Index(10)), "nobody was asked yet");
         bisect.hear(Index(5), Some(hash(0)), Some(hash(0)));
-        assert_eq!((bisect.next(), bisect.since()), (Some(Index(7)), Since::NoLater(Index(10))));
+        assert_eq!((bisect.next(), bisect.since()), (Some(Index(7)), Divergence::NoLater(Index(10))));
         bisect.hear(Index(3), None, Some(hash(0)));
-        assert_eq!((bisect.next(), bisect.since()), (Some(Index(7)), Since::NoLater(Index(10))), "5 is equal still");
+        assert_eq!(
+            (bisect.next(), bisect.since()),
+            (Some(Index(7)), Divergence::NoLater(Index(10))),
+            "5 is equal still"
+        );
         let mut cut = bisect;
         cut.hear(Index(5), None, None);
         assert_eq!(
             (cut.next(), cut.since()),
-            (Some(Index(6)), Since::NoLater(Index(10))),
+            (Some(Index(6)), Divergence::NoLater(Index(10))),
             "and here it is not any more"
         );
         bisect.hear(Index(7), Some(hash(1)), Some(hash(2)));
         bisect.hear(Index(6), Some(hash(1)), Some(hash(2)));
-        assert_eq!((bisect.next(), bisect.since()), (None, Since::Entry(Index(6))));
+        assert_eq!((bisect.next(), bisect.since()), (None, Divergence::Entry(Index(6))));
     }
 }

@@ -83,18 +83,18 @@ fn section_4_each_record_of_release_1_is_written_with_the_same_bytes() {
 #[derive(Serialize, Deserialize)]
 enum Said {
     Valid(ChannelName),
-    Known(Outcome, Index),
+    LocalView(Outcome, Index),
     Failed(OperationError),
 }
 
 fn examined(storage: &mut Storage<MemoryTable>, question: &[u8]) -> Vec<u8> {
     let operation: Operation = postcard::from_bytes(question).expect("a request of release 1 is readable");
-    let examine = StorageRequest::Examine { round: 1, operations: vec![operation] };
-    let mut events = storage.perform(vec![examine]).expect("reads");
-    let Some(StorageEvent::Examined { mut verdicts, .. }) = events.pop() else { panic!("not examined: {events:?}") };
+    let validate = StorageRequest::Validate { round: 1, operations: vec![operation] };
+    let mut events = storage.perform(vec![validate]).expect("reads");
+    let Some(StorageEvent::Validated { mut verdicts, .. }) = events.pop() else { panic!("not examined: {events:?}") };
     let said = match verdicts.pop().expect("one verdict") {
         Verdict::Valid(channel) => Said::Valid(channel),
-        Verdict::Known(outcome, index) => Said::Known(outcome, index),
+        Verdict::Known(outcome, index) => Said::LocalView(outcome, index),
         Verdict::Failed(error) => Said::Failed(error),
     };
     postcard::to_stdvec(&said).expect("encodes")

@@ -3,7 +3,7 @@
 //! Not here: the sentence itself (`lockstep_protocol::change`).
 
 use crate::api::json::instant;
-use lockstep_protocol::change::{Change, Decision, Fault, Reason, Sign};
+use lockstep_protocol::change::{Change, Decision, Fault, Reason, Symptom};
 use lockstep_protocol::ids::Voter;
 use serde::Serialize;
 
@@ -36,8 +36,8 @@ struct ChangeJson {
 
 impl From<&Change> for ChangeJson {
     fn from(change: &Change) -> Self {
-        let course = change.course.as_ref();
-        let decision = course.and_then(|course| course.decision.as_ref());
+        let stats = change.stats.as_ref();
+        let decision = stats.and_then(|stats| stats.decision.as_ref());
         Self {
             view: change.view.0,
             at: instant(change.cause.at),
@@ -47,13 +47,13 @@ impl From<&Change> for ChangeJson {
             replicas: change.replicas.iter().map(|id| id.0).collect(),
             witnesses: change.witnesses.iter().map(ToString::to_string).collect(),
             decision: decision.map(DecisionJson::from),
-            phases: course.map(|course| PhasesJson {
+            phases: stats.map(|stats| PhasesJson {
                 suspect_ms: decision.map(|decision| decision.suspect_ms),
                 trial_ms: decision.map(|decision| decision.trial_ms),
                 promise_ms: decision.map(|decision| decision.promise_ms),
                 accept_ms: decision.map(|decision| decision.accept_ms),
-                finish_ms: course.finish_ms,
-                serve_ms: course.serve_ms,
+                finish_ms: stats.finish_ms,
+                serve_ms: stats.serve_ms,
             }),
             stall_ms: change.stall_ms(),
         }
@@ -138,12 +138,12 @@ struct SignJson {
 }
 
 impl SignJson {
-    fn new(voter: &Voter, sign: Sign) -> Self {
+    fn new(voter: &Voter, sign: Symptom) -> Self {
         let (sign, ms) = match sign {
-            Sign::Reset => ("reset", None),
-            Sign::Silent { ms } => ("silent", Some(ms)),
-            Sign::SteppedDown => ("stepped_down", None),
-            Sign::Restarted => ("restarted", None),
+            Symptom::Reset => ("reset", None),
+            Symptom::Silent { ms } => ("silent", Some(ms)),
+            Symptom::SteppedDown => ("stepped_down", None),
+            Symptom::Restarted => ("restarted", None),
         };
         Self { voter: name(voter), sign, ms }
     }

@@ -7,7 +7,7 @@ use lockstep_actors::gateway::{CertificateSeen, ClusterReport, DiskReport, Gatew
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};
-use lockstep_protocol::outlook::Outlook;
+use lockstep_protocol::outlook::FaultTolerance;
 use lockstep_protocol::status::{NodeStatus, Role};
 use lockstep_protocol::view::View;
 use serde::Serialize;
@@ -152,7 +152,7 @@ impl OutlookJson {
         let answers = answers.filter(|report| view.lists(&report.me)).map(|report| report.me.voter.clone());
         let min = |node: &NodeAnswer| node.report.as_ref().ok().map(|report| report.status.replicas_min);
         let copies_min = report.nodes.iter().filter_map(min).max().unwrap_or(1);
-        let outlook = Outlook::new(view, &answers.collect(), copies_min);
+        let outlook = FaultTolerance::new(view, &answers.collect(), copies_min);
         let names = |voters: &BTreeSet<Voter>| voters.iter().map(voter_name).collect();
         Self {
             text: outlook.text(),

@@ -6,7 +6,7 @@
 use crate::api::error::ApiError;
 use crate::api::{hex, instants, names, search_terms};
 use actix_web::web;
-use lockstep_protocol::feed::{NoPosition, Position};
+use lockstep_protocol::feed::{ParsePositionError, Position};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     ChannelName, Emoji, FileName, Found, Invalid, PAGE_MAX, Page, Query, Term, UserName,
@@ -227,8 +227,9 @@ pub fn audit(query: &str) -> Result<Query, ApiError> {
 /// `after`, which still has its old value in the URL.
 pub fn events(query: &str, last: Option<&str>) -> Result<EventFilter, ApiError> {
     let parameters = Parameters::of(query)?;
-    let position =
-        |name: &str, text: &str| text.parse().map_err(|error: NoPosition| Invalid::new(name, error.to_string()));
+    let position = |name: &str, text: &str| {
+        text.parse().map_err(|error: ParsePositionError| Invalid::new(name, error.to_string()))
+    };
     let after = match last {
         Some(last) => Some(position("Last-Event-ID", last)?),
         None => parameters.get("after")?.map(|after| position("after", after)).transpose()?,

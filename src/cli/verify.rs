@@ -15,7 +15,7 @@ use lockstep_actors::gateway::{CallFailed, ClusterReport, GatewayHandle, NodeAns
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::{Address, Index, NodeId, Voter};
 use lockstep_protocol::verify::{
-    Bisect, FreezeAnswer, Held, Scan, ScanAnswer, Since, Standing, Target, Verdict, judge, next_target,
+    Bisect, Comparison, Divergence, Finding, FreezeAnswer, Scan, ScanAnswer, ScanResult, Target, judge, next_target,
 };
 use lockstep_protocol::view::View;
 use serde_json::{Value, json};
@@ -64,10 +64,10 @@ struct Run {
 struct Report {
     view: Arc<View>,
     index: Index,
-    held: BTreeMap<NodeId, Held>,
-    verdict: Verdict,
+    held: BTreeMap<NodeId, ScanResult>,
+    verdict: Comparison,
     /// Where each replica with a different history diverged.
-    since: BTreeMap<NodeId, Since>,
+    since: BTreeMap<NodeId, Divergence>,
 }
 
 impl Run {
@@ -112,11 +112,15 @@ impl Run {
         Err(Failure::new("the replicas could not be read at one index; try again when there are fewer writes"))
     }
 
-    async fn scan(&self, places: &BTreeMap<NodeId, Place>, tickets: &BTreeMap<NodeId, u64>) -> BTreeMap<NodeId, Held> {
+    async fn scan(
+        &self,
+        places: &BTreeMap<NodeId, Place>,
+        tickets: &BTreeMap<NodeId, u64>,
+    ) -> BTreeMap<NodeId, ScanResult> {
         let each = places.iter().map(|(id, place)| async move {
             let (Ok(address), Some(ticket)) = (place, tickets.get(id)) else {
                 let why = place.as_ref().err().cloned().unwrap_or_else(|| "the node has no snapshot".to_owned());
-                return (*id, Held::NotAsked(why));
+                return (*id, ScanResult::NotAsked(why));
             };
             (*id, held(self.operator.port.scan(address, *ticket, self.patience).await))
         });
@@ -127,16 +131,18 @@ impl Run {
     async fn search(
         &self,
         places: &BTreeMap<NodeId, Place>,
-        held: &BTreeMap<NodeId, Held>,
-        verdict: &Verdict,
+        held: &BTreeMap<NodeId, ScanResult>,
+        verdict: &Comparison,
         index: Index,
-    ) -> BTreeMap<NodeId, Since> {
+    ) -> BTreeMap<NodeId, Divergence> {
         let mut found = BTreeMap::new();
         let Some(reference) = verdict.reference else { return found };
-        let differing = verdict.standings.iter().filter(|(_, standing)| **standing == Standing::OtherHistory);
+        let differing = verdict.findings.iter().filter(|(_, finding)| **finding == Finding::OtherHistory);
         for (id, _) in differing {
             let (Some(Ok(here)), Some(Ok(there))) = (places.get(id), places.get(&reference)) else { continue };
-            let (Some(Held::Scanned(one)), Some(Held::Scanned(other))) = (held.get(id), held.get(&reference)) else {
+            let (Some(ScanResult::Scanned(one)), Some(ScanResult::Scanned(other))) =
+                (held.get(id), held.get(&reference))
+            else {
                 continue;
             };
             let mut bisect = Bisect::new(index, one.log_first, other.log_first);
@@ -154,13 +160,13 @@ impl Run {
     }
 }
 
-fn held(answer: Result<ScanAnswer, CallFailed>) -> Held {
+fn held(answer: Result<ScanAnswer, CallFailed>) -> ScanResult {
     match answer {
-        Ok(ScanAnswer::Whole(scan)) => Held::Scanned(scan),
-        Ok(ScanAnswer::WithContent(scan, content)) => Held::Scanned(Scan { content: Some(content), ..scan }),
-        Ok(ScanAnswer::Unreadable(why)) => Held::Unreadable(why),
-        Ok(ScanAnswer::Gone) => Held::NotAsked("another verify replaced the snapshot; try again".to_owned()),
-        Err(failed) => Held::NotAsked(format!("while it was read: {failed}")),
+        Ok(ScanAnswer::Whole(scan)) => ScanResult::Scanned(scan),
+        Ok(ScanAnswer::WithContent(scan, content)) => ScanResult::Scanned(Scan { content: Some(content), ..scan }),
+        Ok(ScanAnswer::Unreadable(why)) => ScanResult::Unreadable(why),
+        Ok(ScanAnswer::Gone) => ScanResult::NotAsked("another verify replaced the snapshot; try again".to_owned()),
+        Err(failed) => ScanResult::NotAsked(format!("while it was read: {failed}")),
     }
 }
 
@@ -192,7 +198,7 @@ fn place(voter: &Voter, cluster: &ClusterReport, view: &View) -> Place {
 
 impl Report {
     fn lines(&self) -> Vec<String> {
-        let count = self.verdict.standings.len();
+        let count = self.verdict.findings.len();
         let (index, view) = (self.index, self.view.number);
         let head = match (self.verdict.is_good(), self.verdict.reference) {
             (true, _) if count == 1 => format!("One replica, whole and readable at entry {index}, view {view}."),
@@ -203,20 +209,20 @@ impl Report {
             (false, None) => format!("Nothing could be read, view {view}."),
         };
         let mut lines = vec![head];
-        lines.extend(self.verdict.standings.iter().map(|(id, standing)| self.line(*id, standing)));
+        lines.extend(self.verdict.findings.iter().map(|(id, finding)| self.line(*id, finding)));
         lines.extend(self.advice());
         lines
     }
 
-    fn line(&self, id: NodeId, standing: &Standing) -> String {
-        let said = match standing {
-            Standing::Equal => "equal".to_owned(),
-            Standing::OtherHistory => format!("DIFFERS: it applied other entries, {}", self.since_text(id)),
-            Standing::OtherStore => "DIFFERS: its log is the same, and its store is not what that log makes".to_owned(),
-            Standing::Unreadable(why) => format!("CANNOT READ what it holds: {}", safe(why)),
-            Standing::NotCompared(why) => format!("not compared: {}", safe(why)),
+    fn line(&self, id: NodeId, finding: &Finding) -> String {
+        let said = match finding {
+            Finding::Equal => "equal".to_owned(),
+            Finding::OtherHistory => format!("DIFFERS: it applied other entries, {}", self.since_text(id)),
+            Finding::OtherStore => "DIFFERS: its log is the same, and its store is not what that log makes".to_owned(),
+            Finding::Unreadable(why) => format!("CANNOT READ what it holds: {}", safe(why)),
+            Finding::NotCompared(why) => format!("not compared: {}", safe(why)),
         };
-        let Some(Held::Scanned(scan)) = self.held.get(&id) else { return format!("node {id}: {said}") };
+        let Some(ScanResult::Scanned(scan)) = self.held.get(&id) else { return format!("node {id}: {said}") };
         let (first, end) = (scan.log_first, scan.log_end);
         let read = format!("{} pairs, {} bytes, log {first} to {end}", scan.pairs, scan.bytes);
         let content = scan.content.map_or_else(String::new, |content| format!(", content {content}"));
@@ -225,8 +231,8 @@ impl Report {
 
     fn since_text(&self, id: NodeId) -> String {
         match self.since.get(&id) {
-            Some(Since::Entry(index)) => format!("since entry {index}"),
-            Some(Since::NoLater(index)) => {
+            Some(Divergence::Entry(index)) => format!("since entry {index}"),
+            Some(Divergence::NoLater(index)) => {
                 format!("no later than entry {index}: one of the logs no longer has the earlier entries")
             }
             None => format!("no later than entry {}", self.index),
@@ -235,13 +241,13 @@ impl Report {
 
     /// The next steps, one line for each kind of problem.
     fn advice(&self) -> Vec<String> {
-        let ids = |wanted: fn(&Standing) -> bool| {
-            let such = self.verdict.standings.iter().filter(|(_, standing)| wanted(standing));
+        let ids = |wanted: fn(&Finding) -> bool| {
+            let such = self.verdict.findings.iter().filter(|(_, finding)| wanted(finding));
             such.map(|(id, _)| id.to_string()).collect::<Vec<_>>().join(", ")
         };
-        let is_other = |standing: &Standing| matches!(standing, Standing::OtherHistory | Standing::OtherStore);
-        let (differ, rotten) = (ids(is_other), ids(|standing| matches!(standing, Standing::Unreadable(_))));
-        let away = ids(|standing| matches!(standing, Standing::NotCompared(_)));
+        let is_other = |finding: &Finding| matches!(finding, Finding::OtherHistory | Finding::OtherStore);
+        let (differ, rotten) = (ids(is_other), ids(|finding| matches!(finding, Finding::Unreadable(_))));
+        let away = ids(|finding| matches!(finding, Finding::NotCompared(_)));
         let empty = "`lockstep drain ID`, stop it, put its data directory aside, and start it with an empty one: it copies \
                      everything from the primary";
         let mut lines = Vec::new();
@@ -258,7 +264,7 @@ impl Report {
     }
 
     fn json(&self) -> Value {
-        let nodes = self.verdict.standings.iter().map(|(id, standing)| self.node_json(*id, standing));
+        let nodes = self.verdict.findings.iter().map(|(id, finding)| self.node_json(*id, finding));
         json!({
             "equal": self.verdict.is_good(),
             "index": self.index,
@@ -269,20 +275,20 @@ impl Report {
         })
     }
 
-    fn node_json(&self, id: NodeId, standing: &Standing) -> Value {
-        let (state, detail) = match standing {
-            Standing::Equal => ("equal", None),
-            Standing::OtherHistory => ("other_history", None),
-            Standing::OtherStore => ("other_store", None),
-            Standing::Unreadable(why) => ("unreadable", Some(why)),
-            Standing::NotCompared(why) => ("not_compared", Some(why)),
+    fn node_json(&self, id: NodeId, finding: &Finding) -> Value {
+        let (state, detail) = match finding {
+            Finding::Equal => ("equal", None),
+            Finding::OtherHistory => ("other_history", None),
+            Finding::OtherStore => ("other_store", None),
+            Finding::Unreadable(why) => ("unreadable", Some(why)),
+            Finding::NotCompared(why) => ("not_compared", Some(why)),
         };
         let since = self.since.get(&id).map(|since| match since {
-            Since::Entry(index) => json!({ "entry": index }),
-            Since::NoLater(index) => json!({ "no_later_than": index }),
+            Divergence::Entry(index) => json!({ "entry": index }),
+            Divergence::NoLater(index) => json!({ "no_later_than": index }),
         });
         let mut node = json!({ "id": id, "state": state, "detail": detail, "since": since });
-        if let (Some(Held::Scanned(scan)), Some(node)) = (self.held.get(&id), node.as_object_mut()) {
+        if let (Some(ScanResult::Scanned(scan)), Some(node)) = (self.held.get(&id), node.as_object_mut()) {
             node.insert("pairs".into(), json!(scan.pairs));
             node.insert("bytes".into(), json!(scan.bytes));
             node.insert("log_first".into(), json!(scan.log_first));
@@ -301,7 +307,7 @@ mod tests {
     use lockstep_protocol::change::Cause;
     use lockstep_protocol::ids::{ClusterId, Hash, Timestamp, ViewNumber};
 
-    fn report(held: Vec<Held>, since: Since) -> Report {
+    fn report(held: Vec<ScanResult>, since: Divergence) -> Report {
         let held: BTreeMap<_, _> = (1..).map(NodeId).zip(held).collect();
         let primary = NodeId(3);
         let view = View {
@@ -316,9 +322,9 @@ mod tests {
         Report { view: view.into(), index: Index(9), held, verdict, since: [(NodeId(2), since)].into() }
     }
 
-    fn scan(chain: u8, digest: u8) -> Held {
+    fn scan(chain: u8, digest: u8) -> ScanResult {
         let (hash, digest, index) = (Hash([chain; 32]), Hash([digest; 32]), Index(9));
-        Held::Scanned(Scan {
+        ScanResult::Scanned(Scan {
             index,
             hash,
             digest,
@@ -332,7 +338,7 @@ mod tests {
 
     #[test]
     fn s5_equal_replicas_are_told_in_one_line_each() {
-        let report = report(vec![scan(1, 1), scan(1, 1)], Since::Entry(Index(9)));
+        let report = report(vec![scan(1, 1), scan(1, 1)], Divergence::Entry(Index(9)));
         let read = "equal (5 pairs, 70 bytes, log 2 to 9; chain 01010101, store 01010101)";
         let lines = [
             "All 2 replicas hold the same at entry 9, view 4.".into(),
@@ -345,14 +351,18 @@ mod tests {
 
     #[test]
     fn s5_the_report_names_the_differing_replica_the_entry_and_the_remedy() {
-        let apart = report(vec![scan(1, 1), scan(2, 2), scan(1, 1)], Since::Entry(Index(7)));
+        let apart = report(vec![scan(1, 1), scan(2, 2), scan(1, 1)], Divergence::Entry(Index(7)));
         let lines = apart.lines();
         assert_eq!(lines[0], "NOT ALL EQUAL at entry 9, view 4; the reference is node 3.");
         assert!(lines[2].starts_with("node 2: DIFFERS: it applied other entries, since entry 7 ("), "{}", lines[2]);
         assert!(lines[4].starts_with("Next, for 2: `lockstep drain ID`, stop it"), "{}", lines[4]);
         assert_eq!(apart.json()["nodes"][1]["since"]["entry"], 7);
-        let rotten = vec![scan(1, 1), Held::Unreadable("checksum\u{1b}[2J".into()), Held::NotAsked("no answer".into())];
-        let lines = report(rotten, Since::NoLater(Index(3))).lines();
+        let rotten = vec![
+            scan(1, 1),
+            ScanResult::Unreadable("checksum\u{1b}[2J".into()),
+            ScanResult::NotAsked("no answer".into()),
+        ];
+        let lines = report(rotten, Divergence::NoLater(Index(3))).lines();
         assert_eq!(lines[2], "node 2: CANNOT READ what it holds: checksum\\u{1b}[2J");
         assert_eq!(lines[3], "node 3: not compared: no answer");
         assert!(lines[4].starts_with("Next, for 2: its disk lost") && lines[5].starts_with("Next, for 3: see"));

@@ -8,8 +8,8 @@
 
 use crate::api::routes::ROUTES;
 use actix_web::http::StatusCode;
-use lockstep_actors::figures::SharedDistribution;
-use lockstep_protocol::tally::Distribution;
+use lockstep_actors::figures::SharedHistogram;
+use lockstep_protocol::tally::Histogram;
 use std::time::Instant;
 
 /// The label of a request that has no route.
@@ -24,7 +24,7 @@ const BOUNDS_US: &[u64] = &[
 ];
 
 /// How long the requests of one call took, by class.
-type Classes = [SharedDistribution; CLASSES.len()];
+type Classes = [SharedHistogram; CLASSES.len()];
 
 /// How long requests took, by call and class.
 #[derive(Debug)]
@@ -36,7 +36,7 @@ pub struct CallFigures {
 
 impl Default for CallFigures {
     fn default() -> Self {
-        let classes = || std::array::from_fn(|_| SharedDistribution::new(BOUNDS_US));
+        let classes = || std::array::from_fn(|_| SharedHistogram::new(BOUNDS_US));
         Self { calls: ROUTES.iter().map(|_| classes()).collect(), others: classes() }
     }
 }
@@ -50,7 +50,7 @@ impl CallFigures {
     }
 
     /// Microseconds, by labels. Calls without a request are left out.
-    pub fn read(&self) -> Vec<(Vec<(&'static str, &'static str)>, Distribution)> {
+    pub fn read(&self) -> Vec<(Vec<(&'static str, &'static str)>, Histogram)> {
         let calls = ROUTES.iter().map(|route| route.label).zip(&self.calls).chain([(OTHER, &self.others)]);
         let each = calls.flat_map(|(call, classes)| CLASSES.into_iter().zip(classes).map(move |at| (call, at)));
         let read = each.map(|(call, (class, times))| (vec![("call", call), ("class", class)], times.read()));

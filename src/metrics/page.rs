@@ -10,9 +10,9 @@
 //!
 //! Not here: where the numbers come from (`sources.rs`).
 
-use lockstep_protocol::tally::Distribution;
+use lockstep_protocol::tally::Histogram;
 use prometheus::TextEncoder;
-use prometheus::proto::{Bucket, Counter, Gauge, Histogram, LabelPair, Metric, MetricFamily, MetricType};
+use prometheus::proto::{self, Bucket, Counter, Gauge, LabelPair, Metric, MetricFamily, MetricType};
 
 /// The media type of a page.
 pub const TEXT_FORMAT: &str = prometheus::TEXT_FORMAT;
@@ -125,9 +125,9 @@ impl Page {
         &mut self,
         family: Family,
         per_unit: f64,
-        samples: impl IntoIterator<Item = (Vec<(&'static str, &'a str)>, Distribution)>,
+        samples: impl IntoIterator<Item = (Vec<(&'static str, &'a str)>, Histogram)>,
     ) {
-        let metric = |(labels, values): (Vec<(&'static str, &'a str)>, Distribution)| {
+        let metric = |(labels, values): (Vec<(&'static str, &'a str)>, Histogram)| {
             let mut metric = labelled(&labels);
             metric.set_histogram(scaled(&values, per_unit));
             metric
@@ -182,15 +182,15 @@ fn sample(family: Family, labels: Labels<'_>, value: f64) -> Metric {
     metric
 }
 
-fn scaled(values: &Distribution, per_unit: f64) -> Histogram {
+fn scaled(values: &Histogram, per_unit: f64) -> proto::Histogram {
     let bucket = |(bound, count): (u64, u64)| {
         let mut bucket = Bucket::default();
         bucket.set_upper_bound(bound as f64 / per_unit);
         bucket.set_cumulative_count(count);
         bucket
     };
-    let mut histogram = Histogram::default();
-    histogram.set_bucket(values.up_to().map(bucket).collect());
+    let mut histogram = proto::Histogram::default();
+    histogram.set_bucket(values.cumulative().map(bucket).collect());
     histogram.set_sample_count(values.count());
     histogram.set_sample_sum(values.sum() as f64 / per_unit);
     histogram
@@ -220,7 +220,7 @@ mod tests {
         page.one(RESIDENT, None);
         page.each(LETTERS, [(vec![("lane", "a\"\\\nb")], 3.0)]);
         page.each(VOTES, []);
-        let mut values = Distribution::new(&[1_000, 5_000]);
+        let mut values = Histogram::new(&[1_000, 5_000]);
         [700, 5_000, 9_000].into_iter().for_each(|value| values.add(value));
         page.distributions(FLUSHES, 1e6, [(vec![("requests", "1")], values)]);
         let text = page.text().expect("encodes");

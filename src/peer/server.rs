@@ -42,7 +42,7 @@ use futures_util::stream::unfold;
 use futures_util::{Stream, StreamExt};
 use lockstep_actors::Node;
 use lockstep_actors::gateway::{CallRequest, DiskReport};
-use lockstep_protocol::feed::NoPosition;
+use lockstep_protocol::feed::ParsePositionError;
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
@@ -101,7 +101,7 @@ pub enum PeerRefused {
     #[error("malformed body: {0}")]
     Malformed(postcard::Error),
     #[error(transparent)]
-    Position(#[from] NoPosition),
+    Position(#[from] ParsePositionError),
     /// The peer message was for another cluster, or from another version.
     #[error("{0}")]
     Envelope(#[from] EnvelopeRefused),

@@ -2,7 +2,7 @@
 
 use super::fake::{ID, Server};
 use lockstep_actors::gateway::{CertificateSeen, ClusterReport, DiskReport, GatewaySeen, NodeAnswer, NodeReport};
-use lockstep_protocol::change::{Cause, Change, Course, Decision, Fault, Reason, Sign};
+use lockstep_protocol::change::{Cause, Change, Decision, Fault, Reason, Symptom, ViewStats};
 use lockstep_protocol::ids::{
     Address, Ballot, ClusterId, Incarnation, Index, NodeId, Peer, ViewNumber, Voter, WitnessName,
 };
@@ -24,7 +24,7 @@ fn died_3() -> Change {
     let [one, two, witness] =
         [Voter::Replica(NodeId(1)), Voter::Replica(NodeId(2)), Voter::Witness(WitnessName::new("gateway-1"))];
     let mut cause = Cause::new(ID, NodeId(2), vec![Reason::PrimaryLost { primary: NodeId(3) }]);
-    cause.seen = [&one, &two, &witness].map(|voter| (voter.clone(), Sign::Reset)).to_vec();
+    cause.seen = [&one, &two, &witness].map(|voter| (voter.clone(), Symptom::Reset)).to_vec();
     let voters: std::collections::BTreeSet<_> = [one, two, witness].into();
     let ballot = Ballot { round: 2, node: NodeId(2) };
     let (promised, accepted) = (voters.clone(), voters);
@@ -32,16 +32,16 @@ fn died_3() -> Change {
     let decision =
         Decision { ballot, votes: 5, promised, accepted, suspect_ms, trial_ms, promise_ms, accept_ms, stalled_ms };
     let view = ViewNumber(8);
-    let course = Course { view, decision: Some(decision), finish_ms: 9, serve_ms: 14, stall_ms: Some(64) };
+    let stats = ViewStats { view, decision: Some(decision), finish_ms: 9, serve_ms: 14, stall_ms: Some(64) };
     let (replicas, witnesses) = ([NodeId(1), NodeId(2)].into(), [WitnessName::new("gateway-1")].into());
-    Change { view, primary: NodeId(2), replicas, witnesses, cause, course: Some(course) }
+    Change { view, primary: NodeId(2), replicas, witnesses, cause, stats: Some(stats) }
 }
 
 #[actix_rt::test]
 async fn why_the_view_changed_as_a_sentence_and_field_by_field() {
     let server = Server::start();
     server.get("/v1/cluster/changes").await.is_problem(503, "no_primary");
-    let older = Change { view: ViewNumber(7), course: None, ..died_3() };
+    let older = Change { view: ViewNumber(7), stats: None, ..died_3() };
     *server.fake.changes.lock().expect("changes") = Some(vec![older, died_3()]);
     let body = server.get("/v1/cluster/changes").await.body;
     let change = &body["changes"][0];
@@ -84,8 +84,8 @@ fn report(me: Peer, role: NodeRole, view: &Arc<View>, applied: u64) -> NodeAnswe
     let (log_end, applied) = (Index(applied), Index(applied));
     let status = NodeStatus { role, view: Some(view.clone()), serving, log_end, applied, ..NodeStatus::default() };
     let (decision, view_number) = (None, view.number);
-    let course = Course { view: view_number, decision, finish_ms: 1, serve_ms: 2, stall_ms: Some(140) };
-    let change = Change { course: Some(course), ..Change::new(view) };
+    let stats = ViewStats { view: view_number, decision, finish_ms: 1, serve_ms: 2, stall_ms: Some(140) };
+    let change = Change { stats: Some(stats), ..Change::new(view) };
     let answer = NodeReport {
         me: me.clone(),
         cluster: Some(view.cluster),

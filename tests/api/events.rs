@@ -28,13 +28,13 @@ fn posted_after(index: u64, text: &str) -> Feed {
     let change = Change::MessagePosted { channel: channel_name(), is_first: false };
     let event = Event { at: message.id, user: UserName::new("ada").expect("a name"), change };
     let told = vec![FeedEvent { id, event, subject: Subject::Message(message, Vec::new()) }];
-    Feed::Page(Page { told, views: Vec::new(), through: end(index + 1) })
+    Feed::Page(Page { events: told, views: Vec::new(), through: end(index + 1) })
 }
 
 /// The log ends at entry 10.
 fn server_with(feeds: impl IntoIterator<Item = Feed>) -> Server {
     let server = Server::start();
-    let begin = Feed::Page(Page { told: Vec::new(), views: vec![(Index(1), ViewNumber(3))], through: end(10) });
+    let begin = Feed::Page(Page { events: Vec::new(), views: vec![(Index(1), ViewNumber(3))], through: end(10) });
     server.fake.feeds.lock().expect("feeds").extend([begin].into_iter().chain(feeds));
     server
 }
@@ -121,7 +121,7 @@ async fn a_cluster_without_events_says_what_to_do() {
 #[actix_rt::test]
 async fn streams_leave_room_for_requests() {
     let server = Server::with(&[("LOCKSTEP__GATEWAY__CONNECTIONS_MAX", "4")]);
-    let begin = Feed::Page(Page { told: Vec::new(), views: Vec::new(), through: end(10) });
+    let begin = Feed::Page(Page { events: Vec::new(), views: Vec::new(), through: end(10) });
     server.fake.feeds.lock().expect("feeds").push_back(begin);
     let mut streams = Vec::new();
     for _ in 0..3 {

@@ -69,7 +69,7 @@ impl GatewayHandle for Fake {
     /// Takes the next prepared feed; without one, nothing happens for a while.
     fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
         let feed = self.feeds.lock().expect("feeds").pop_front();
-        let nothing = after.map(|through| Feed::Page(Page { told: Vec::new(), views: Vec::new(), through }));
+        let nothing = after.map(|through| Feed::Page(Page { events: Vec::new(), views: Vec::new(), through }));
         async move {
             if feed.is_none() {
                 tokio::time::sleep(wait.min(Duration::from_millis(20))).await;

@@ -321,7 +321,7 @@ impl Shared {
         let nodes: Vec<Address> = self.follow.borrow().nodes().iter().cloned().collect();
         let asked = nodes.iter().map(|node| timeout(PROBE_TIMEOUT, self.port.view_changes(node, limit)));
         let answered = join_all(asked).await.into_iter().filter_map(|answered| answered.ok()?.ok());
-        answered.max_by_key(|changes| changes.last().map(|last| (last.view, last.course.is_some())))
+        answered.max_by_key(|changes| changes.last().map(|last| (last.view, last.stats.is_some())))
     }
 }
 
@@ -502,7 +502,7 @@ mod tests {
                 (Node::Replica | Node::Serves | Node::Alone, number) => {
                     let through = Position::after_entry(ViewNumber(1), lockstep_protocol::ids::Index(number));
                     let is_behind = after.is_some_and(|after| after.index > through.index);
-                    let page = Page { told: Vec::new(), views: Vec::new(), through };
+                    let page = Page { events: Vec::new(), views: Vec::new(), through };
                     let feed = if is_behind { Feed::Behind } else { Feed::Page(page) };
                     std::future::ready(Ok(feed)).boxed_local()
                 }

@@ -128,14 +128,14 @@ async fn follow(mut events: Events, told: Rc<RefCell<Told>>) {
 /// Followers begin and end at different moments, so only events within the follower's own span count.
 fn gaps(told: &Told, of_all: &HashSet<Position>) -> usize {
     let own: HashSet<Position> = told.positions().collect();
-    let places = own.iter().map(Position::place);
+    let places = own.iter().map(Position::sort_key);
     let (Some(first), Some(last)) = (places.clone().min(), places.max()) else { return 0 };
-    of_all.difference(&own).filter(|at| (first..=last).contains(&at.place())).count()
+    of_all.difference(&own).filter(|at| (first..=last).contains(&at.sort_key())).count()
 }
 
 /// `of_all` has the event ids of all followers together.
 fn judge(gateway: &str, told: &Told, posted: &BTreeSet<Id>, of_all: &HashSet<Position>) -> Followed {
-    let places: Vec<_> = told.events.iter().map(|(at, _)| at.map(|at| at.place())).collect();
+    let places: Vec<_> = told.events.iter().map(|(at, _)| at.map(|at| at.sort_key())).collect();
     let seen: BTreeSet<Id> = told.events.iter().filter_map(|(_, id)| *id).collect();
     let missed: Vec<&Id> = posted.difference(&seen).collect();
     Followed {

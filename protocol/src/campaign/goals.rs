@@ -1,6 +1,6 @@
 //! A campaign's goals for the next view, and the resulting proposal.
 
-use crate::change::{Cause, LIST_MAX, Leave, Reason, Sign, Suspicion};
+use crate::change::{Cause, LIST_MAX, Leave, Reason, Suspicion, Symptom};
 use crate::ids::{Millis, NodeId, Now, Peer, Timestamp, Voter, WitnessName};
 use crate::view::{Seat, View};
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,7 @@ pub(super) struct Goals {
     leaves: bool,
     reasons: Vec<Reason>,
     /// This node's own observation of the lost primary.
-    sign: Option<Sign>,
+    sign: Option<Symptom>,
     pub since: Option<Since>,
 }
 
@@ -42,7 +42,7 @@ impl Since {
 
 impl Goals {
     /// Sets the goal of electing this node.
-    pub fn stand(&mut self, now: Now, view: &View, me: &Peer, suspicion: Option<Suspicion>) {
+    pub fn elect_self(&mut self, now: Now, view: &View, me: &Peer, suspicion: Option<Suspicion>) {
         assert!(!self.as_primary, "an election never replaces the goals of a primary");
         let since = suspicion.map_or(Since::at(now), |suspicion| {
             let ago_us = now.elapsed.since(suspicion.noticed_at).saturating_mul(1_000);
@@ -55,11 +55,12 @@ impl Goals {
         let recovered = view.cause.reasons.iter().find(made).cloned();
         let reason = recovered.unwrap_or(Reason::PrimaryLost { primary: view.primary });
         // A view's primary is a candidate only after it restarted or stepped down.
-        let sign = if view.is_primary(me) { Some(Sign::Restarted) } else { suspicion.map(|suspicion| suspicion.sign) };
+        let sign =
+            if view.is_primary(me) { Some(Symptom::Restarted) } else { suspicion.map(|suspicion| suspicion.sign) };
         *self = Self { reasons: vec![reason], sign, since: Some(since), ..Self::default() };
     }
 
-    fn as_primary(&mut self, now: Now, reason: Reason) -> &mut Since {
+    fn add_primary_reason(&mut self, now: Now, reason: Reason) -> &mut Since {
         if !self.as_primary {
             *self = Self { as_primary: true, ..Self::default() };
         }
@@ -74,7 +75,7 @@ impl Goals {
     pub fn set_offline(&mut self, now: Now, reasons: Vec<Reason>) {
         for reason in reasons {
             let voter = left_out(&reason).cloned();
-            self.as_primary(now, reason);
+            self.add_primary_reason(now, reason);
             self.offline.extend(voter);
         }
     }
@@ -82,7 +83,7 @@ impl Goals {
     ///
     pub fn add_replica(&mut self, now: Now, peer: Peer, locked_at: Millis) {
         let Voter::Replica(node) = peer.voter else { return };
-        let since = self.as_primary(now, Reason::NodeJoined { node });
+        let since = self.add_primary_reason(now, Reason::NodeJoined { node });
         since.stalled = Some(since.stalled.map_or(locked_at, |known| known.min(locked_at)));
         self.replica = Some(peer);
     }
@@ -94,7 +95,7 @@ impl Goals {
         if !room || view.witnesses.contains_key(name) || self.witnesses.contains_key(name) {
             return false;
         }
-        self.as_primary(now, Reason::WitnessJoined { name: name.clone() });
+        self.add_primary_reason(now, Reason::WitnessJoined { name: name.clone() });
         self.witnesses.insert(name.clone(), peer);
         true
     }
@@ -107,7 +108,7 @@ impl Goals {
     /// Only the latest hand-over counts and is recorded.
     pub fn hand_over(&mut self, now: Now, (from, to): (NodeId, NodeId), leaves: Option<Leave>, stopped_at: Millis) {
         self.reasons.retain(|known| !matches!(known, Reason::HandedOver { .. }));
-        let since = self.as_primary(now, Reason::HandedOver { from, to, leaves });
+        let since = self.add_primary_reason(now, Reason::HandedOver { from, to, leaves });
         since.stalled = Some(since.stalled.map_or(stopped_at, |known| known.min(stopped_at)));
         self.primary = Some(to);
         self.leaves = leaves.is_some();
@@ -150,7 +151,7 @@ impl Goals {
     }
 
     /// The cause that is decided with the view. It includes the voters' observations of a lost primary.
-    pub fn cause(&self, view: &View, me: &Peer, promised: &BTreeSet<Voter>, seen: &BTreeMap<Voter, Sign>) -> Cause {
+    pub fn cause(&self, view: &View, me: &Peer, promised: &BTreeSet<Voter>, seen: &BTreeMap<Voter, Symptom>) -> Cause {
         let at = self.since.map_or(Timestamp(0), |since| since.noticed.wall);
         let asked_by = me.voter.node().unwrap_or(view.primary);
         assert!(self.reasons.len() <= LIST_MAX, "a cause has no more reasons than other nodes accept");
@@ -162,8 +163,9 @@ impl Goals {
             seen.extend(self.sign.map(|sign| (me.voter.clone(), sign)));
             cause.seen = seen.into_iter().take(LIST_MAX).collect();
         }
-        let is_told = |voter: &Voter| promised.contains(voter) || self.offline.contains(voter) || is_lost(voter);
-        let unheard = view.voters().map(|peer| peer.voter).filter(|voter| !is_told(voter));
+        let is_accounted_for =
+            |voter: &Voter| promised.contains(voter) || self.offline.contains(voter) || is_lost(voter);
+        let unheard = view.voters().map(|peer| peer.voter).filter(|voter| !is_accounted_for(voter));
         cause.unheard = unheard.take(LIST_MAX).collect();
         cause
     }

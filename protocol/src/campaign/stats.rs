@@ -2,11 +2,11 @@
 //!
 //! No rule depends on them.
 //!
-//! Not here: the record (`change.rs`), and the new primary's additions (`coordinator/course.rs`).
+//! Not here: the record (`change.rs`), and the new primary's additions (`coordinator/view_stats.rs`).
 
 use super::Run;
 use super::goals::Since;
-use crate::change::{Decision, LIST_MAX, Sign};
+use crate::change::{Decision, LIST_MAX, Symptom};
 use crate::ids::{Ballot, Millis, Peer, ViewNumber, Voter};
 use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Stats {
     /// The sign of the primary's failure that each voter reported.
-    pub seen: BTreeMap<Voter, Sign>,
+    pub seen: BTreeMap<Voter, Symptom>,
     pub promised: BTreeSet<Voter>,
     pub trial_won_at: Millis,
     pub gathered_at: Millis,

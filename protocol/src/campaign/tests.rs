@@ -1,7 +1,7 @@
 //! at the candidate.
 
 use super::*;
-use crate::change::{Fault, Leave, Reason, Sign, Suspicion};
+use crate::change::{Fault, Leave, Reason, Suspicion, Symptom};
 use crate::ids::NodeId;
 use crate::message::BallotAnswer;
 use crate::testing::{all_sent, at, node, notes, observed, setup, suspicion, view, witness};
@@ -21,12 +21,12 @@ fn stand(campaign: &mut Campaign) -> Effects {
 
 fn set_offline(campaign: &mut Campaign, who: u32) -> Effects {
     let reasons = vec![Reason::SetOffline { voter: node(who).voter, fault: Fault::Storage }];
-    campaign.step(at(0), Input::Note(Note::SetOffline { view: V1, reasons }))
+    campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons }))
 }
 
 fn trial_answer(campaign: &mut Campaign, from: &Peer, willing: bool) -> Effects {
     let number = campaign.campaigns;
-    let (from, sign) = (from.clone(), willing.then_some(Sign::Reset));
+    let (from, sign) = (from.clone(), willing.then_some(Symptom::Reset));
     campaign.step(
         at(1),
         Input::Peer(from, PeerMessage::TrialAnswer { view: V1, campaign: number, willing, promised: None, sign }),
@@ -87,7 +87,7 @@ fn r13_a_trial_that_nobody_supports_changes_nothing() {
 
 #[test]
 fn r12_a_candidate_whose_trial_came_too_early_can_still_lead() {
-    let fails = |own: Option<Sign>| {
+    let fails = |own: Option<Symptom>| {
         let mut campaign = machine();
         let _ = stand(&mut campaign);
         for from in [node(1), node(2), witness(1), witness(2)] {
@@ -103,7 +103,7 @@ fn r12_a_candidate_whose_trial_came_too_early_can_still_lead() {
         no_quorum
     };
     assert!(!fails(None), "its own heartbeat will tell it soon");
-    assert!(fails(Some(Sign::Reset)), "it suspects, and is unwilling: its history has diverged");
+    assert!(fails(Some(Symptom::Reset)), "it suspects, and is unwilling: its history has diverged");
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn r13_a_voter_to_be_set_offline_may_still_be_needed_for_the_quorum() {
     let reason = |voter| Reason::SetOffline { voter, fault: Fault::Storage };
     let others = [node(1), node(2), witness(1), witness(2)];
     let reasons = others.iter().map(|peer| reason(peer.voter.clone())).collect();
-    let _ = campaign.step(at(0), Input::Note(Note::SetOffline { view: V1, reasons }));
+    let _ = campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons }));
     let _ = trial_answer(&mut campaign, &node(3), true);
     let effects = promised(&mut campaign, &node(3), None);
     assert!(notes(&effects).is_empty(), "nobody was asked yet: {effects:?}");
@@ -422,10 +422,10 @@ fn alone_in_its_view_it_needs_nobody() {
 fn section_12_the_cause_lists_what_each_voter_saw_and_the_decision_who_voted() {
     let mut campaign = Campaign::new(&setup(&node(2)));
     let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 2)) }));
-    let suspicion = Suspicion { sign: Sign::Reset, served_at: Millis(40), noticed_at: Millis(40) };
+    let suspicion = Suspicion { sign: Symptom::Reset, served_at: Millis(40), noticed_at: Millis(40) };
     let _ = campaign.step(at(50), Input::Note(Note::Campaign { view: V1, suspicion: Some(suspicion) }));
     let trial = |from: Peer, ms: Option<u64>| {
-        let sign = Some(ms.map_or(Sign::Reset, |ms| Sign::Silent { ms }));
+        let sign = Some(ms.map_or(Symptom::Reset, |ms| Symptom::Silent { ms }));
         Input::Peer(from, PeerMessage::TrialAnswer { view: V1, campaign: 1, willing: true, promised: None, sign })
     };
     let _ = campaign.step(at(60), trial(node(2), None));
@@ -473,7 +473,7 @@ fn section_12_a_recovery_is_recorded_by_the_first_view_that_serves() {
     let number = made.number;
     let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(made) }));
     let _ = campaign.step(at(0), Input::Note(Note::Campaign { view: number, suspicion: Some(suspicion()) }));
-    let sign = Some(Sign::Restarted);
+    let sign = Some(Symptom::Restarted);
     let answer = Input::Peer(
         node(3),
         PeerMessage::TrialAnswer { view: number, campaign: 1, willing: true, promised: None, sign },
@@ -533,7 +533,7 @@ fn r15_a_voter_that_is_still_listed_is_set_offline_in_the_next_view_for_its_firs
     let _ = set_offline(&mut campaign, 1);
     let voter = node(1).voter;
     let again = Reason::SetOffline { voter: voter.clone(), fault: Fault::Reset };
-    let _ = campaign.step(at(0), Input::Note(Note::SetOffline { view: V1, reasons: vec![again] }));
+    let _ = campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons: vec![again] }));
     let next = view(2, 3, &[1, 2, 3], 2);
     assert_eq!(
         addressed(&campaign.step(at(1), Input::Note(Note::ViewChanged { view: Arc::new(next.clone()) }))),

@@ -14,7 +14,7 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     /// Not sent in this view yet: the entry waits for its locks or for its turn.
-    Locking,
+    Unsent,
     Voting,
     /// Decided; acknowledgements of the commit come in.
     Committing,
@@ -38,7 +38,7 @@ pub(super) struct Flight {
     pub entry_lock: Option<LockOwner>,
     /// Whether `entry_lock` is granted.
     pub lock_held: bool,
-    pub own: Option<Clients>,
+    pub clients: Option<Clients>,
     /// When the latest yes vote arrived, or this stage began.
     pub heard_at: Millis,
     /// When it was first sent for votes.
@@ -55,18 +55,18 @@ pub(super) struct Flight {
 
 impl Flight {
     /// An entry that has not been sent in this view yet.
-    pub fn new(entry: Arc<Entry>, own: Option<Clients>) -> Self {
+    pub fn new(entry: Arc<Entry>, clients: Option<Clients>) -> Self {
         Self {
             entry,
             attempt: Attempt(0),
-            stage: Stage::Locking,
+            stage: Stage::Unsent,
             heard: BTreeSet::new(),
             is_apply_requested: false,
             applied: false,
             decided: false,
             entry_lock: None,
             lock_held: false,
-            own,
+            clients,
             heard_at: Millis(0),
             sent_at: None,
             resend_at: Millis(u64::MAX),
@@ -94,7 +94,7 @@ impl Flight {
     pub fn peer_message(&self, view: ViewNumber, commit_index: Index) -> Option<PeerMessage> {
         let (attempt, index) = (self.attempt, self.entry.index);
         match self.stage {
-            Stage::Locking => None,
+            Stage::Unsent => None,
             Stage::Voting => Some(PeerMessage::Prepare { view, attempt, entry: self.entry.clone(), commit_index }),
             Stage::Committing => Some(PeerMessage::Commit { view, attempt, index, hash: self.entry.hash }),
         }
@@ -102,29 +102,31 @@ impl Flight {
 
     /// Whether it may be aborted: formed here, never decided, not an abort already.
     pub fn may_abort(&self) -> bool {
-        !self.decided && self.own.as_ref().is_some_and(|own| !own.aborted)
+        !self.decided && self.clients.as_ref().is_some_and(|clients| !clients.aborted)
     }
 
     /// Returns the lock owners of a decided entry. Release them only after the store was asked to apply it.
     pub fn locks_to_release(&mut self) -> Vec<LockOwner> {
         assert!(self.decided, "an entry keeps its locks until it is decided (section 6)");
-        let tickets = self.own.as_mut().map(|own| std::mem::take(&mut own.tickets));
+        let tickets = self.clients.as_mut().map(|clients| std::mem::take(&mut clients.tickets));
         tickets.into_iter().flatten().chain(self.entry_lock.take()).collect()
     }
 
     /// Stops sending until this node leads the next view.
     pub fn pause(&mut self) {
-        self.stage = Stage::Locking;
+        self.stage = Stage::Unsent;
         (self.resend_at, self.deadline) = (Millis(u64::MAX), Millis(u64::MAX));
     }
 
     /// Turns it into an abort of the same slot, to be sent under the next attempt.
     pub fn abort(&mut self) {
         assert!(self.may_abort(), "a primary aborts only an undecided batch of its own (R-9)");
-        let (Some(own), &Batch::Operations { ref operations, keys_at, .. }) = (&mut self.own, &self.entry.batch) else {
+        let (Some(clients), &Batch::Operations { ref operations, keys_at, .. }) =
+            (&mut self.clients, &self.entry.batch)
+        else {
             return;
         };
-        own.aborted = true;
+        clients.aborted = true;
         let keys = operations.iter().map(|logged| (logged.operation.owner.clone(), logged.at)).collect();
         self.entry = Entry::new(self.entry.index, self.entry.prev_hash, Batch::Abort { keys, keys_at }).into();
     }

@@ -12,7 +12,7 @@ use std::sync::Arc;
 impl Coordinator {
     /// If the new view names this node as primary, `Lead` follows. Otherwise this node stops leading.
     pub(super) fn on_view_changed(&mut self, view: Arc<View>, out: &mut Effects) {
-        let was = self.number();
+        let was = self.view_number();
         let names_me = view.is_primary(&self.me);
         let number = view.number;
         if !names_me || number != was.next() {
@@ -22,7 +22,7 @@ impl Coordinator {
         }
         self.upgrade.founding &= number == ViewNumber(1);
         let interrupted = self.committing.iter().chain(&self.flight).find_map(|flight| flight.sent_at);
-        self.courses.view_changed(interrupted);
+        self.unlogged.view_changed(interrupted);
         // Send nothing until `Lead` arrives: the attempts in flight belong to the old view.
         self.committing.iter_mut().chain(&mut self.flight).for_each(Flight::pause);
         self.leaving.view_changed();
@@ -34,19 +34,19 @@ impl Coordinator {
 
     /// This node's entries stay its own if no other node was primary in between.
     pub(super) fn on_lead(&mut self, now: Now, tail: Vec<Arc<Entry>>, committed: (Index, Hash), out: &mut Effects) {
-        let goes_on = self.led.take().is_some_and(|led| led.next() == self.number());
+        let goes_on = self.led.take().is_some_and(|led| led.next() == self.view_number());
         if !goes_on {
             self.stop_leading(out);
             self.keys_clock_base = None;
         }
-        self.courses.led_at = now.elapsed;
+        self.unlogged.led_at = now.elapsed;
         self.phase = Phase::Recovering;
         self.attempt = Attempt(0);
-        self.view_entry_done = false;
-        self.sent.clear();
-        self.end = committed;
+        self.is_view_entry_sent = false;
+        self.recently_decided.clear();
+        self.last_decided = committed;
         self.inherit(tail, committed, out);
-        self.next(now, out);
+        self.advance(now, out);
     }
 
     /// Queues the entries to commit again, in order. This node's uncommitted batches keep their clients. The clients of
@@ -58,17 +58,18 @@ impl Coordinator {
         let in_flight = self.committing.drain(..).chain(self.flight.take());
         let mut known: Vec<Flight> = in_flight.chain(self.inherited.drain(..)).collect();
         for flight in &mut known {
-            flight.stage = Stage::Locking;
+            flight.stage = Stage::Unsent;
             if flight.entry.index <= committed.0
-                && let Some(own) = flight.own.take()
+                && let Some(clients) = flight.clients.take()
             {
-                self.settled.push((flight.entry.index, own));
+                self.settled.push((flight.entry.index, clients));
             }
         }
         let mut end = committed;
         for entry in tail {
-            let same =
-                |flight: &Flight| flight.entry.index == entry.index && flight.own.is_some() || flight.entry == entry;
+            let same = |flight: &Flight| {
+                flight.entry.index == entry.index && flight.clients.is_some() || flight.entry == entry
+            };
             let at = known.iter().position(same);
             let flight = at.map_or_else(|| Flight::new(entry.clone(), None), |at| known.remove(at));
             end = (flight.entry.index, flight.entry.hash);
@@ -76,7 +77,7 @@ impl Coordinator {
         }
         // Sent by this node, but not yet in its own log when the view changed.
         for flight in known {
-            if flight.own.is_some() && flight.entry.index == end.0.next() && flight.entry.prev_hash == end.1 {
+            if flight.clients.is_some() && flight.entry.index == end.0.next() && flight.entry.prev_hash == end.1 {
                 end = (flight.entry.index, flight.entry.hash);
                 self.inherited.push_back(flight);
             } else {
@@ -85,7 +86,7 @@ impl Coordinator {
         }
         for flight in &mut self.inherited {
             let locks = flight.entry.locks();
-            if flight.own.is_none() && flight.entry_lock.is_none() && !locks.is_empty() {
+            if flight.clients.is_none() && flight.entry_lock.is_none() && !locks.is_empty() {
                 let owner = LockOwner::Ticket(self.queue.new_ticket());
                 flight.entry_lock = Some(owner);
                 out.tell(Note::Acquire { owner, locks });
@@ -106,10 +107,10 @@ impl Coordinator {
             return;
         }
         let Some(view) = self.view.clone() else { return };
-        if !self.view_entry_done {
-            self.view_entry_done = true;
-            self.courses.finished_at = now.elapsed;
-            let entry = Entry::new(self.end.0.next(), self.end.1, Batch::View(view.as_ref().clone()));
+        if !self.is_view_entry_sent {
+            self.is_view_entry_sent = true;
+            self.unlogged.finished_at = now.elapsed;
+            let entry = Entry::new(self.last_decided.0.next(), self.last_decided.1, Batch::View(view.as_ref().clone()));
             return self.send_for_votes(now, Flight::new(entry.into(), None), out);
         }
         if std::mem::take(&mut self.upgrade.founding) {
@@ -117,8 +118,8 @@ impl Coordinator {
             return self.form_upgrade(now, out);
         }
         self.phase = Phase::Serving;
-        let took_ms = self.courses.serves(now.elapsed, view.number, self.timing.resend_ms);
-        out.announce(format!("serves as primary of view {} ({took_ms} ms after it was in force)", view.number));
+        let took_ms = self.unlogged.serves(now.elapsed, view.number, self.timing.resend_ms);
+        out.log(format!("serves as primary of view {} ({took_ms} ms after it was in force)", view.number));
         out.tell(Note::Serving { view: view.number });
         self.answer_settled(out);
         if let Some(error @ OperationError::TooFewReplicas { .. }) = self.refusal() {
@@ -136,9 +137,9 @@ impl Coordinator {
             return;
         }
         // An applied abort has an empty list of outcomes.
-        let applied: Vec<_> = self.settled.extract_if(.., |(_, own)| own.outcomes.is_some()).collect();
-        for (index, own) in applied {
-            self.answer_batch(index, own, out);
+        let applied: Vec<_> = self.settled.extract_if(.., |(_, clients)| clients.outcomes.is_some()).collect();
+        for (index, clients) in applied {
+            self.answer_batch(index, clients, out);
         }
     }
 
@@ -146,20 +147,20 @@ impl Coordinator {
     fn stop_leading(&mut self, out: &mut Effects) {
         self.reject_queued(&Answer::Failed(self.not_primary()), out);
         let flights = self.committing.drain(..).chain(self.flight.take()).chain(self.inherited.drain(..));
-        let mut owns: Vec<_> = self.settled.drain(..).map(|(_, own)| own).collect();
+        let mut batches: Vec<_> = self.settled.drain(..).map(|(_, clients)| clients).collect();
         for flight in flights {
             out.release(flight.entry_lock);
-            owns.extend(flight.own);
+            batches.extend(flight.clients);
         }
-        for own in owns {
-            out.release(own.tickets);
-            let requests = own.operations.into_iter().flat_map(|(_, pending)| pending.requests);
+        for clients in batches {
+            out.release(clients.tickets);
+            let requests = clients.operations.into_iter().flat_map(|(_, pending)| pending.requests);
             out.answer_all(requests, &Answer::Failed(OperationError::OutcomeUnknown));
         }
         self.leaving.give_up(out);
         self.upgrade.give_up(out);
         self.led = None;
-        self.courses.forget();
+        self.unlogged.forget();
         self.pace_ms = 0;
         self.paced_until = Millis(0);
     }
@@ -175,9 +176,9 @@ impl Coordinator {
         if !self.is_leading() {
             return;
         }
-        out.announce(format!("is primary of view {} no more: {reason}", self.number()));
+        out.log(format!("is primary of view {} no more: {reason}", self.view_number()));
         // Tell this before any lock is released. A waiter, above all a join, must not treat this node as primary.
-        out.tell(Note::NotServing { view: self.number(), can_lead: false });
+        out.tell(Note::NotServing { view: self.view_number(), can_lead: false });
         self.stop_leading(out);
         self.phase = Phase::Idle;
     }
@@ -191,6 +192,6 @@ impl Coordinator {
         if is_own && matches!(self.phase, Phase::HandingOver { .. }) {
             self.phase = Phase::Serving;
         }
-        self.next(now, out)
+        self.advance(now, out)
     }
 }

@@ -133,7 +133,7 @@ impl Coordinator {
         }
         self.leaving.waiting.push((request, voter));
         if self.phase == Phase::Serving {
-            self.next(now, out);
+            self.advance(now, out);
         }
     }
 
@@ -151,7 +151,7 @@ impl Coordinator {
             };
             self.leaving.done(&voter, &answer, out);
         }
-        self.next(now, out);
+        self.advance(now, out);
     }
 
     /// Answers the callers of a removal or an upgrade that every replica has committed.
@@ -159,7 +159,7 @@ impl Coordinator {
         match batch {
             Batch::Remove(voter) => self.leaving.done(voter, &OperatorAnswer::Removed, out),
             Batch::Upgrade(version) => self.upgrade.done(*version, out),
-            Batch::Operations { .. } | Batch::Abort { .. } | Batch::View(_) | Batch::Courses(_) => {}
+            Batch::Operations { .. } | Batch::Abort { .. } | Batch::View(_) | Batch::ViewStats(_) => {}
         }
     }
 
@@ -181,7 +181,7 @@ impl Coordinator {
             return out.answer(request, Answer::Operator(OperatorAnswer::Refused(refusal)));
         }
         self.leaving.draining = on;
-        out.announce(if on { "drained: leaves the view, and stays out" } else { "not drained any more" });
+        out.log(if on { "drained: leaves the view, and stays out" } else { "not drained any more" });
         out.tell(Note::Draining { on });
         let answer = if on { OperatorAnswer::Draining } else { OperatorAnswer::DrainEnded };
         out.answer(request, Answer::Operator(answer));
@@ -234,8 +234,8 @@ impl Coordinator {
         self.phase = Phase::HandingOver { to: target, leaves, since: now.elapsed };
         self.cancel_unsent(out);
         self.reject_queued(&Answer::Failed(self.not_primary()), out);
-        out.announce(format!("hands over to node {target}"));
-        self.next(now, out);
+        out.log(format!("hands over to node {target}"));
+        self.advance(now, out);
     }
 
     pub(super) fn on_take_over(&mut self, now: Now, from: &Peer, view: ViewNumber, out: &mut Effects) {

@@ -1,6 +1,6 @@
 //! An entry's way through votes, decision and acknowledgements (R-4..R-9).
 
-use super::{Coordinator, Flight, SENT_ENTRIES_MAX, Stage};
+use super::{Coordinator, Flight, RECENTLY_DECIDED_MAX, Stage};
 use crate::change::{Fault, Reason};
 use crate::ids::{Address, Attempt, Index, Millis, NodeId, Now, Peer, ViewNumber, Voter};
 use crate::lock::LockOwner;
@@ -13,8 +13,8 @@ use std::sync::Arc;
 
 /// A request is repeated at least this often before a silent replica is set offline.
 const RESENDS_MIN: u64 = 4;
-/// A node was frozen if it notices a deadline late by `vote_timeout_ms / LATE_PART`.
-const LATE_PART: u64 = 20;
+/// A node was frozen if it notices a deadline late by `vote_timeout_ms / FREEZE_DIVISOR`.
+const FREEZE_DIVISOR: u64 = 20;
 
 impl Coordinator {
     /// Sends an entry for votes under the next attempt. Aborts a batch after `attempts_max` attempts.
@@ -22,12 +22,12 @@ impl Coordinator {
         assert!(self.is_leading(), "only the primary of the view in force asks for votes (R-4)");
         assert!(self.flight.is_none(), "one entry is out for votes at a time (R-1)");
         assert!(flight.entry_lock.is_none() || flight.lock_held, "an entry is sent under its locks (section 6)");
-        let attempts = flight.own.as_ref().map_or(0, |own| own.attempts);
+        let attempts = flight.clients.as_ref().map_or(0, |clients| clients.attempts);
         if flight.may_abort() && attempts >= self.limits.attempts_max {
             flight.abort();
         }
-        if let Some(own) = &mut flight.own {
-            own.attempts += 1;
+        if let Some(clients) = &mut flight.clients {
+            clients.attempts += 1;
         }
         self.attempt = self.attempt.next();
         self.tally.attempts += 1;
@@ -50,7 +50,7 @@ impl Coordinator {
     /// Sends the stage's message to every replica that has not answered, including this node.
     fn send_stage(&self, flight: &Flight, out: &mut Effects) {
         let Some(view) = &self.view else { return };
-        let Some(peer_message) = flight.peer_message(view.number, self.end.0) else { return };
+        let Some(peer_message) = flight.peer_message(view.number, self.last_decided.0) else { return };
         for (_, seat) in view.replicas.iter().filter(|(id, _)| !flight.heard.contains(id)) {
             out.send(&seat.address, peer_message.clone());
         }
@@ -109,12 +109,12 @@ impl Coordinator {
         assert!(self.me.voter.node().is_some_and(|id| flight.heard.contains(&id)), "the primary has voted too (R-6)");
         assert_eq!(flight.attempt, self.attempt, "only votes on the latest attempt decide (R-9)");
         flight.decided = true;
-        self.end = (flight.entry.index, flight.entry.hash);
-        self.sent.push_back((flight.attempt, flight.entry.clone()));
-        if self.sent.len() > SENT_ENTRIES_MAX {
-            self.sent.pop_front();
+        self.last_decided = (flight.entry.index, flight.entry.hash);
+        self.recently_decided.push_back((flight.attempt, flight.entry.clone()));
+        if self.recently_decided.len() > RECENTLY_DECIDED_MAX {
+            self.recently_decided.pop_front();
         }
-        self.courses.on_decided(&flight.entry.batch);
+        self.unlogged.on_decided(&flight.entry.batch);
         self.paced_until = if self.pace_ms > 0 { now.elapsed.plus(self.pace_ms) } else { Millis(0) };
         self.enter(now, &mut flight, Stage::Committing, out);
         self.committing.push_back(flight);
@@ -127,7 +127,7 @@ impl Coordinator {
     fn abort(&mut self, now: Now, out: &mut Effects) {
         let Some(mut flight) = self.flight.take() else { return };
         flight.abort();
-        out.announce(format!("batch at index {} is aborted: a replica could not vote for it", flight.entry.index));
+        out.log(format!("batch at index {} is aborted: a replica could not vote for it", flight.entry.index));
         self.send_for_votes(now, flight, out);
     }
 
@@ -135,7 +135,7 @@ impl Coordinator {
     fn fill_gap(&mut self, now: Now, from: NodeId, end: Index, out: &mut Effects) {
         let Some(view) = self.view.clone() else { return };
         let Some(seat) = view.replicas.get(&from) else { return };
-        let missing: Vec<_> = self.sent.iter().filter(|(_, entry)| entry.index > end).cloned().collect();
+        let missing: Vec<_> = self.recently_decided.iter().filter(|(_, entry)| entry.index > end).cloned().collect();
         if missing.first().is_none_or(|(_, entry)| entry.index != end.next()) {
             return self.set_offline(now, &[from], Fault::Gap, out);
         }
@@ -143,7 +143,8 @@ impl Coordinator {
             let commit_index = entry.index.before();
             out.send(&seat.address, PeerMessage::Prepare { view: view.number, attempt, entry, commit_index });
         }
-        if let Some(peer_message) = self.flight.as_ref().and_then(|flight| flight.peer_message(view.number, self.end.0))
+        if let Some(peer_message) =
+            self.flight.as_ref().and_then(|flight| flight.peer_message(view.number, self.last_decided.0))
         {
             out.send(&seat.address, peer_message);
         }
@@ -165,19 +166,19 @@ impl Coordinator {
             out.release(flight.locks_to_release());
         }
         self.queue.restart_waits(now.elapsed.plus(self.timing.lock_timeout_ms));
-        self.next(now, out);
+        self.advance(now, out);
     }
 
     pub(super) fn on_applied(&mut self, now: Now, index: Index, outcomes: Vec<Outcome>, out: &mut Effects) {
         let waiting = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
         for flight in waiting.filter(|flight| flight.entry.index == index) {
             flight.applied = true;
-            if let Some(own) = &mut flight.own {
-                own.outcomes.get_or_insert_with(|| outcomes.clone());
+            if let Some(clients) = &mut flight.clients {
+                clients.outcomes.get_or_insert_with(|| outcomes.clone());
             }
         }
-        for (_, own) in self.settled.iter_mut().filter(|(at, _)| *at == index) {
-            own.outcomes.get_or_insert_with(|| outcomes.clone());
+        for (_, clients) in self.settled.iter_mut().filter(|(at, _)| *at == index) {
+            clients.outcomes.get_or_insert_with(|| outcomes.clone());
         }
         self.finish_complete(now, out);
         self.answer_settled(out);
@@ -197,11 +198,11 @@ impl Coordinator {
             self.tally.entry_ms.add(now.elapsed.since(flight.sent_at.unwrap_or(now.elapsed)));
             out.release(flight.locks_to_release());
             self.answer_operator(&flight.entry.batch, out);
-            if let Some(own) = flight.own {
-                self.answer_batch(flight.entry.index, own, out);
+            if let Some(clients) = flight.clients {
+                self.answer_batch(flight.entry.index, clients, out);
             }
         }
-        self.next(now, out);
+        self.advance(now, out);
     }
 
     pub(super) fn on_granted(&mut self, now: Now, owner: LockOwner, out: &mut Effects) {
@@ -210,12 +211,11 @@ impl Coordinator {
             flight.lock_held = true;
         }
         let leads = self.is_leading();
-        if let Some(flight) = self.flight.take_if(|flight| leads && flight.stage == Stage::Locking && flight.lock_held)
-        {
+        if let Some(flight) = self.flight.take_if(|flight| leads && flight.stage == Stage::Unsent && flight.lock_held) {
             return self.send_for_votes(now, flight, out);
         }
         match owner {
-            LockOwner::Ticket(number) if self.queue.granted(number) => self.form(now, out),
+            LockOwner::Ticket(number) if self.queue.granted(number) => self.form_batch(now, out),
             // The ticket was given up meanwhile, and its release is on its way.
             LockOwner::Ticket(_) | LockOwner::Slot(_) | LockOwner::Read(_) | LockOwner::Join(_) => {}
         }
@@ -231,7 +231,7 @@ impl Coordinator {
         for flight in self.committing.iter_mut().chain(&mut self.flight) {
             if flight.deadline <= now.elapsed {
                 // If this node notices the deadline late, it was frozen itself. Votes may be waiting unread.
-                let is_late = now.elapsed >= flight.deadline.plus((ms / LATE_PART).max(1)) && !flight.waits_again;
+                let is_late = now.elapsed >= flight.deadline.plus((ms / FREEZE_DIVISOR).max(1)) && !flight.waits_again;
                 (flight.deadline, flight.waits_again) = (now.elapsed.plus(ms), is_late);
                 if is_late {
                     flight.wait(now, resend_ms);
@@ -240,7 +240,7 @@ impl Coordinator {
                     silent.extend(flight.missing(&view));
                 }
             } else if flight.resend_at <= now.elapsed {
-                let longer = if flight.stage == Stage::Locking { 1 } else { 2 };
+                let longer = if flight.stage == Stage::Unsent { 1 } else { 2 };
                 flight.wait(now, (longer * flight.resend_ms).min(resend_ms_max));
                 due.push(flight.clone());
             }
@@ -255,12 +255,12 @@ impl Coordinator {
     }
 
     /// A primary whose own vote fails steps down.
-    pub(super) fn set_offline(&mut self, now: Now, who: &[NodeId], fault: Fault, out: &mut Effects) {
-        if who.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
+    pub(super) fn set_offline(&mut self, now: Now, replicas: &[NodeId], fault: Fault, out: &mut Effects) {
+        if replicas.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
             return self.step_down("this node's own vote failed", out);
         }
         let reason = |id: &NodeId| Reason::SetOffline { voter: Voter::Replica(*id), fault };
-        self.ask_next_view(now, who.iter().map(reason).collect(), out)
+        self.ask_next_view(now, replicas.iter().map(reason).collect(), out)
     }
 
     /// Asks the campaign for the next view, and notes when the request may be repeated.
@@ -269,7 +269,7 @@ impl Coordinator {
             return;
         }
         self.campaign_until = Some(now.elapsed.plus(self.timing.gather_timeout_ms));
-        out.tell(Note::SetOffline { view: self.number(), reasons });
+        out.tell(Note::ChangeView { view: self.view_number(), reasons });
     }
 
     pub(super) fn on_silent(&mut self, now: Now, view: ViewNumber, voter: Voter, ms: u64, out: &mut Effects) {
@@ -283,7 +283,7 @@ impl Coordinator {
     /// a replica whose answer is awaited has crashed.
     pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         let Some(view) = &self.view else { return };
-        let sent = self.committing.iter().chain(&self.flight).filter(|flight| flight.stage != Stage::Locking);
+        let sent = self.committing.iter().chain(&self.flight).filter(|flight| flight.stage != Stage::Unsent);
         let crashed = sent.flat_map(|flight| flight.missing(view)).find(|id| {
             let seat = view.replicas.get(id);
             Voter::Replica(*id) != self.me.voter && seat.is_some_and(|seat| seat.address == *address)

@@ -27,24 +27,25 @@ pub(super) struct Laggard {
 
 #[derive(Clone, Debug)]
 struct Late {
-    who: NodeId,
+    replica: NodeId,
     since: Millis,
     last: Millis,
     votes: u32,
 }
 
 impl Laggard {
-    /// Records that `who` voted last, `behind_ms` after the previous vote. Returns true if it was late for a whole
+    /// Records that `replica` voted last, `behind_ms` after the previous vote. Returns true if it was late for a whole
     /// window.
-    fn is_too_slow(&mut self, now: Millis, who: NodeId, behind_ms: u64, timing: &Timing) -> bool {
+    fn is_too_slow(&mut self, now: Millis, replica: NodeId, behind_ms: u64, timing: &Timing) -> bool {
         if behind_ms <= timing.slow_replica_limit_ms {
             self.latest = None;
             return false;
         }
         // Late votes from before a long pause in writes do not count.
-        let goes_on = |late: &Late| late.who == who && now.since(late.last) <= timing.slow_replica_window_ms;
+        let goes_on = |late: &Late| late.replica == replica && now.since(late.last) <= timing.slow_replica_window_ms;
         let late = self.latest.take().filter(goes_on);
-        let mut late = late.unwrap_or(Late { who, since: Millis(now.0 - behind_ms.min(now.0)), last: now, votes: 0 });
+        let mut late =
+            late.unwrap_or(Late { replica, since: Millis(now.0 - behind_ms.min(now.0)), last: now, votes: 0 });
         late.last = now;
         late.votes += 1;
         let is_too_slow = late.votes >= VOTES_MIN && now.since(late.since) >= timing.slow_replica_window_ms;
@@ -75,7 +76,7 @@ mod tests {
     fn judged(votes: &[(u32, u64, u64)]) -> Vec<bool> {
         let (mut laggard, timing) = (Laggard::default(), Timing::default());
         let mut judge =
-            |(who, at, behind): (u32, u64, u64)| laggard.is_too_slow(Millis(at), NodeId(who), behind, &timing);
+            |(replica, at, behind): (u32, u64, u64)| laggard.is_too_slow(Millis(at), NodeId(replica), behind, &timing);
         votes.iter().map(|vote| judge(*vote)).collect()
     }
 

@@ -1,9 +1,9 @@
 //! at the primary.
 
 mod batches;
-mod course;
 mod leaving;
 mod upgrade;
+mod view_stats;
 
 use super::*;
 use crate::change::{Fault, Leave, Reason};
@@ -136,7 +136,7 @@ impl Primary {
         let (_, entry) = self.committing();
         let outcomes = match &entry.batch {
             Batch::Operations { operations, .. } => operations.iter().map(outcome).collect(),
-            Batch::Abort { .. } | Batch::View(_) | Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_) => {
+            Batch::Abort { .. } | Batch::View(_) | Batch::ViewStats(_) | Batch::Remove(_) | Batch::Upgrade(_) => {
                 Vec::new()
             }
         };
@@ -159,14 +159,14 @@ impl Primary {
     /// Submits a write, and returns the round of its validation.
     fn look(&mut self, operation: Operation) -> u64 {
         let asked = self.machine.step(at(10), Input::Write { request: RequestId(1), operation });
-        let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
+        let [StorageRequest::Validate { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         round
     }
 
     /// Submits and validates a write, and returns the owner that requests its locks.
     fn wait_for_locks(&mut self, ms: u64, request: u64, operation: Operation) -> LockOwner {
         let asked = self.machine.step(at(ms), Input::Write { request: RequestId(request), operation });
-        let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
+        let [StorageRequest::Validate { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         let seen = self.machine.step(at(ms), examined(round, asked_about(&asked).iter().map(valid).collect()));
         let [Note::Acquire { owner, .. }] = notes(&seen)[..] else { panic!("{seen:?}") };
         owner
@@ -179,7 +179,7 @@ impl Primary {
         while let Some(effect) = queue.pop_front() {
             let input = match &effect {
                 Effect::Tell(Note::Acquire { owner, .. }) => Some(Input::Note(Note::Granted { owner: *owner })),
-                Effect::Storage(StorageRequest::Examine { round, operations }) => {
+                Effect::Storage(StorageRequest::Validate { round, operations }) => {
                     Some(examined(*round, operations.iter().map(valid).collect()))
                 }
                 _ => None,
@@ -195,7 +195,7 @@ impl Primary {
         for n in 1..=COMMITTING_MAX as u64 {
             assert!(!prepares(&self.submit(n, post(&n.to_string()))).is_empty(), "{n}");
             let _ = self.vote_all();
-            let _ = self.machine.step(at(10), Input::Note(Note::Applying { index: self.machine.end.0 }));
+            let _ = self.machine.step(at(10), Input::Note(Note::Applying { index: self.machine.last_decided.0 }));
         }
     }
 
@@ -210,7 +210,7 @@ impl Primary {
 }
 
 fn examined(round: u64, verdicts: Vec<Verdict>) -> Input {
-    Input::Storage(StorageEvent::Examined { round, verdicts, keys_at: Timestamp(0) })
+    Input::Storage(StorageEvent::Validated { round, verdicts, keys_at: Timestamp(0) })
 }
 
 fn valid(operation: &Operation) -> Verdict {
@@ -224,7 +224,7 @@ fn valid(operation: &Operation) -> Verdict {
 
 fn asked_about(effects: &Effects) -> Vec<Operation> {
     let asked = requests(effects).into_iter().filter_map(|request| match request {
-        StorageRequest::Examine { operations, .. } => Some(operations),
+        StorageRequest::Validate { operations, .. } => Some(operations),
         _ => None,
     });
     asked.flatten().collect()
@@ -243,7 +243,7 @@ fn outcome(operation: &LoggedOperation) -> Outcome {
 
 fn sets_offline(note: &Note, who: u32, why: Fault) -> bool {
     let reason = Reason::SetOffline { voter: Voter::Replica(NodeId(who)), fault: why };
-    matches!(note, Note::SetOffline { reasons, .. } if *reasons == [reason])
+    matches!(note, Note::ChangeView { reasons, .. } if *reasons == [reason])
 }
 
 fn handed_over(effects: &Effects) -> Option<(NodeId, Option<Leave>)> {
@@ -387,7 +387,7 @@ fn r8_a_silent_replica_is_set_offline_and_the_batch_continues_in_the_next_view()
     let effects = primary.machine.tick(at(deadline));
     let offline = |note: &Note| sets_offline(note, 2, Fault::Slow { ms: 2_000 });
     assert!(notes(&effects).iter().any(offline), "{effects:?}");
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     let effects = primary.next_view(view(2, 3, &[1, 3], 0), vec![e.clone()], committed);
     let sent = prepares(&effects);
     assert_eq!(
@@ -410,7 +410,7 @@ fn r8_after_the_third_attempt_comes_the_abort() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
     let (_, e) = primary.flight();
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     for number in 2..=3 {
         let _ = primary.next_view(view(number, 3, &[1, 3], 0), vec![e.clone()], committed);
         assert_eq!(primary.flight().1, e, "attempt {number}");
@@ -481,7 +481,7 @@ fn r9_d5_a_batch_cannot_be_aborted_after_another_node_was_primary() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
     let (_, e) = primary.flight();
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     let effects = primary.next_view(view(3, 3, &[1, 3], 0), vec![e], committed);
     assert_eq!(answers(&effects), [(RequestId(1), Answer::Failed(OperationError::OutcomeUnknown))]);
     let owner = primary.machine.flight.as_ref().and_then(|flight| flight.entry_lock).expect("found in the log");
@@ -541,7 +541,7 @@ fn r16_r9_an_abort_of_its_own_goes_on_though_its_log_still_holds_the_batch() {
     let _ = primary.submit(1, post("a"));
     let (_, e) = primary.flight();
     let _ = primary.vote(1, Some(Refusal::LockTimeout));
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     let _ = primary.next_view(view(2, 3, &[1, 3], 0), vec![e], committed);
     assert!(matches!(primary.flight().1.batch, Batch::Abort { .. }));
 }
@@ -662,7 +662,7 @@ fn r8_a_replica_that_votes_but_does_not_acknowledge_is_set_offline() {
 #[test]
 fn r5_r8_a_gap_is_filled_from_the_entries_of_this_view() {
     let mut primary = Primary::new(&[1, 3]);
-    let view_entry = primary.machine.sent.back().cloned().expect("the view entry").1;
+    let view_entry = primary.machine.recently_decided.back().cloned().expect("the view entry").1;
     let _ = primary.submit(1, post("a"));
     let effects = primary.vote(1, Some(Refusal::Gap(Index(0))));
     let sent: Vec<Index> = prepares(&effects).iter().map(|(_, _, entry)| entry.index).collect();
@@ -676,7 +676,7 @@ fn r5_an_accepted_next_view_is_brought_to_its_end() {
     let ballot = crate::ids::Ballot { round: 3, node: NodeId(1) };
     let effects = primary.vote(1, Some(Refusal::Accepted(ballot)));
     assert!(
-        matches!(&notes(&effects)[..], [Note::SetOffline { reasons, .. }] if matches!(reasons[..], [Reason::Unfinished { .. }]))
+        matches!(&notes(&effects)[..], [Note::ChangeView { reasons, .. }] if matches!(reasons[..], [Reason::Unfinished { .. }]))
     );
     assert!(notes(&primary.vote(1, Some(Refusal::Accepted(ballot)))).is_empty(), "once is enough for a while");
 }
@@ -769,7 +769,7 @@ fn r20_a_paced_batch_that_waited_through_a_view_change_has_a_timer() {
     let _ = primary.submit(1, post("a"));
     let _ = primary.complete();
     assert!(prepares(&primary.submit(2, post("b"))).is_empty(), "it is granted, and waits for its turn");
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     let _ = primary.next_view(view(2, 3, &[3], 0), Vec::new(), committed);
     let _ = primary.complete();
     let paced = primary.machine.deadline().expect("it waits for its turn");
@@ -785,11 +785,11 @@ fn section_4_keys_grow_old_by_the_time_that_primaries_lead_and_by_no_wall_clock(
         let now = Now { elapsed: Millis(elapsed), wall };
         let submitted = Input::Write { request: RequestId(request), operation: post(&request.to_string()) };
         let asked = primary.machine.step(now, submitted);
-        let [StorageRequest::Examine { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
+        let [StorageRequest::Validate { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         let verdicts = asked_about(&asked).iter().map(valid).collect();
         let seen = primary
             .machine
-            .step(now, Input::Storage(StorageEvent::Examined { round, verdicts, keys_at: Timestamp(applied) }));
+            .step(now, Input::Storage(StorageEvent::Validated { round, verdicts, keys_at: Timestamp(applied) }));
         let [Note::Acquire { owner, .. }] = notes(&seen)[..] else { panic!("{seen:?}") };
         drop(primary.machine.step(now, Input::Note(Note::Granted { owner })));
         let entry = primary.flight().1;
@@ -809,7 +809,7 @@ fn min_replicas_also_refuses_writes_that_waited_for_the_view() {
     let machine = Coordinator::new(&setup);
     let mut primary = Primary::leading(machine, view(1, 3, &[1, 3], 0), Vec::new(), (Index(0), Hash::default()));
     let _ = primary.submit(1, post("a"));
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     let _ = primary.next_view(view(2, 3, &[3], 0), Vec::new(), committed);
     let error = OperationError::TooFewReplicas { replicas: 1, needed: 2 };
     assert_eq!(answers(&primary.complete()), [(RequestId(1), Answer::Failed(error))]);
@@ -839,7 +839,7 @@ fn set_offline_while_late(mut primary: Primary, others: &[u32], late: u32) -> Ve
             let _ = primary.machine.step(at(ms), vote(*id));
         }
         for note in notes(&primary.machine.step(at(ms + 60), vote(late))) {
-            let Note::SetOffline { reasons, .. } = note else { continue };
+            let Note::ChangeView { reasons, .. } = note else { continue };
             offline.extend(reasons);
         }
         let _ = primary.apply();
@@ -879,7 +879,7 @@ fn r2_each_validation_has_its_own_round() {
     for n in 1..=3 {
         let effects = primary.submit(n, post(&n.to_string()));
         let round = |request: StorageRequest| match request {
-            StorageRequest::Examine { round, .. } => Some(round),
+            StorageRequest::Validate { round, .. } => Some(round),
             _ => None,
         };
         rounds.extend(requests(&effects).into_iter().find_map(round));
@@ -961,7 +961,7 @@ fn r16_a_batch_that_was_in_no_log_yet_goes_on_in_the_next_view() {
 #[test]
 fn r16_the_next_time_too_no_client_holds_locks_before_the_primary_serves() {
     let mut primary = Primary::new(&[1, 2, 3]);
-    let _ = primary.next_view(view(2, 3, &[1, 3], 0), Vec::new(), primary.machine.end);
+    let _ = primary.next_view(view(2, 3, &[1, 3], 0), Vec::new(), primary.machine.last_decided);
     let effects = primary.machine.step(at(21), Input::Write { request: RequestId(1), operation: post("a") });
     assert!(effects.as_slice().is_empty(), "{effects:?}");
     assert_eq!(asked_about(&primary.complete()), [post("a")], "it serves");
@@ -1027,7 +1027,7 @@ fn section_6_time_behind_a_batch_in_flight_does_not_count_for_the_lock_timeout()
     let _ = primary.wait_for_locks(10, 2, post("b"));
     let _ = primary.vote_all();
     let ordered_ms = 10 + lock_timeout_ms;
-    let _ = primary.machine.step(at(ordered_ms), Input::Note(Note::Applying { index: primary.machine.end.0 }));
+    let _ = primary.machine.step(at(ordered_ms), Input::Note(Note::Applying { index: primary.machine.last_decided.0 }));
     assert!(answers(&primary.machine.tick(at(ordered_ms))).is_empty(), "its time would be over");
     assert_eq!(primary.machine.queue.deadline(), Some(Millis(ordered_ms + lock_timeout_ms)));
 }

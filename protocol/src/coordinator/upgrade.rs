@@ -76,7 +76,7 @@ impl Coordinator {
         }
         self.upgrade.wanted = true;
         self.upgrade.waiting.push(request);
-        self.next(now, out);
+        self.advance(now, out);
     }
 
     /// Sends the entry, once its lock is held.
@@ -85,7 +85,7 @@ impl Coordinator {
         if self.upgrade.version >= NEWEST {
             // An earlier primary's entry was in the log.
             self.upgrade.done(NEWEST, out);
-            return self.next(now, out);
+            return self.advance(now, out);
         }
         self.lock_then_log(now, Batch::Upgrade(NEWEST), out)
     }

@@ -245,7 +245,7 @@ fn r12_an_election_restarts_if_its_campaign_never_reports() {
     let mut election = Election::new(&setup(&node(4)));
     let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3, 4], 0)) }));
     let effects = suspect(&mut election);
-    let is_told = |effect: &crate::machine::Effect| matches!(effect, crate::machine::Effect::Announce(_));
+    let is_told = |effect: &crate::machine::Effect| matches!(effect, crate::machine::Effect::Log(_));
     assert!(campaigns(&effects) && effects.as_slice().iter().any(is_told), "{effects:?}");
     let timing = setup(&node(4)).timing;
     let patience_ms = timing.vote_timeout_ms * 2 + timing.gather_timeout_ms * 3;

@@ -29,7 +29,7 @@ pub enum Heard {
     /// The buffer has not advanced. Ask the same node again.
     Nothing,
     /// The node is behind, or follows another history: another node may know more.
-    Elsewhere,
+    AskAnotherNode,
 }
 
 #[derive(Clone, Debug)]
@@ -45,7 +45,7 @@ struct Kept<T> {
 pub struct Buffer<T> {
     limits: BufferLimits,
     kept: VecDeque<Kept<T>>,
-    /// The place of the first event that is kept.
+    /// The sequence number of the first event that is kept.
     first: u64,
     /// All events between these two positions are kept. None before the first answer of a node.
     span: Option<(Position, Position)>,
@@ -59,14 +59,14 @@ pub struct Buffer<T> {
 /// A position relative to the buffered span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Found {
-    /// The next event has this place.
+    /// The next event has this sequence number.
     At(u64),
     /// Before the first event that is kept.
     Older,
     /// After the end of the buffer.
     Later,
     /// In another history.
-    Elsewhere,
+    OtherHistory,
 }
 
 impl<T> Buffer<T> {
@@ -81,25 +81,25 @@ impl<T> Buffer<T> {
     }
 
     /// The position for the next request to a data node. `None` asks for the end of the log.
-    pub fn wants(&self) -> Option<Position> {
+    pub fn next_request(&self) -> Option<Position> {
         self.through().filter(|_| !self.is_lost)
     }
 
     /// Handles the answer of a data node. `form` converts an event to its buffered form, and returns its size in bytes.
-    pub fn hear(&mut self, now: Millis, feed: Feed, mut form: impl FnMut(FeedEvent) -> (T, usize)) -> Heard {
+    pub fn on_feed(&mut self, now: Millis, feed: Feed, mut form: impl FnMut(FeedEvent) -> (T, usize)) -> Heard {
         match feed {
-            Feed::Page(page) if self.wants().is_none() => {
+            Feed::Page(page) if self.next_request().is_none() => {
                 self.begin(page.through);
                 Heard::More
             }
-            Feed::Page(Page { told, views, through }) => {
-                let end = self.through().map(|end| end.place());
-                if end >= Some(through.place()) {
-                    return if end == Some(through.place()) { Heard::Nothing } else { Heard::Elsewhere };
+            Feed::Page(Page { events, views, through }) => {
+                let end = self.through().map(|end| end.sort_key());
+                if end >= Some(through.sort_key()) {
+                    return if end == Some(through.sort_key()) { Heard::Nothing } else { Heard::AskAnotherNode };
                 }
-                for told in told.into_iter().filter(|told| Some(told.id.place()) > end) {
-                    let id = told.id;
-                    let (item, bytes) = form(told);
+                for event in events.into_iter().filter(|event| Some(event.id.sort_key()) > end) {
+                    let id = event.id;
+                    let (item, bytes) = form(event);
                     self.bytes += bytes;
                     self.kept.push_back(Kept { id, item, bytes, since: now });
                 }
@@ -112,11 +112,11 @@ impl<T> Buffer<T> {
                 self.is_lost = true;
                 Heard::Nothing
             }
-            Feed::Behind | Feed::NoEvents => Heard::Elsewhere,
+            Feed::Behind | Feed::NoEvents => Heard::AskAnotherNode,
         }
     }
 
-    /// Restarts at a position. This invalidates all places, so clients notice the gap.
+    /// Restarts at a position. This invalidates all sequence numbers, so clients notice the gap.
     fn begin(&mut self, at: Position) {
         assert!(self.is_lost || self.kept.is_empty(), "a restart drops events only after a reset");
         self.first += self.kept.len() as u64 + 1;
@@ -158,30 +158,30 @@ impl<T> Buffer<T> {
 
     pub(super) fn find(&self, after: Position) -> Found {
         let Some((begin, through)) = self.span else { return Found::Later };
-        if after.place() > through.place() {
-            return if through.view > after.view { Found::Elsewhere } else { Found::Later };
+        if after.sort_key() > through.sort_key() {
+            return if through.view > after.view { Found::OtherHistory } else { Found::Later };
         }
-        if after.place() < begin.place() {
+        if after.sort_key() < begin.sort_key() {
             return Found::Older;
         }
         if view_at(&self.views, after.index) != Some(after.view) {
-            return Found::Elsewhere;
+            return Found::OtherHistory;
         }
-        let before = self.kept.partition_point(|kept| kept.id.place() <= after.place());
+        let before = self.kept.partition_point(|kept| kept.id.sort_key() <= after.sort_key());
         Found::At(self.first + before as u64)
     }
 
-    /// The place of the next event that comes.
+    /// The sequence number of the next event that comes.
     pub(super) fn end(&self) -> u64 {
         self.first + self.kept.len() as u64
     }
 
-    pub(super) fn has_evicted(&self, place: u64) -> bool {
-        place < self.first
+    pub(super) fn has_evicted(&self, sequence: u64) -> bool {
+        sequence < self.first
     }
 
-    pub(super) fn get(&self, place: u64) -> Option<(Position, &T)> {
-        let kept = self.kept.get(usize::try_from(place.checked_sub(self.first)?).ok()?)?;
+    pub(super) fn get(&self, sequence: u64) -> Option<(Position, &T)> {
+        let kept = self.kept.get(usize::try_from(sequence.checked_sub(self.first)?).ok()?)?;
         Some((kept.id, &kept.item))
     }
 }

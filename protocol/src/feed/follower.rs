@@ -1,4 +1,4 @@
-//! One client that follows events: a position, and its place in the gateway's buffer.
+//! One client that follows events: a position, and its sequence number in the gateway's buffer.
 
 use super::buffer::{Buffer, Found};
 use super::{Feed, Position};
@@ -24,13 +24,13 @@ pub enum Step<'b, T> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Follower {
     position: Position,
-    place: Option<u64>,
+    sequence: Option<u64>,
     ahead_since: Option<Millis>,
 }
 
 impl Follower {
     pub fn after(position: Position) -> Self {
-        Self { position, place: None, ahead_since: None }
+        Self { position, sequence: None, ahead_since: None }
     }
 
     /// The client has all events up to this position.
@@ -41,31 +41,34 @@ impl Follower {
     /// Skips to the end of the buffer if the client wants none of the remaining events. `newest` is the latest event
     /// ever buffered that the client wants.
     pub fn skip<T>(&mut self, buffer: &Buffer<T>, newest: Option<Position>) {
-        let is_in_buffer = self.place.is_some_and(|place| !buffer.has_evicted(place));
-        if is_in_buffer && newest.is_none_or(|newest| newest.place() <= self.position.place()) {
-            self.place = Some(buffer.end());
+        let is_in_buffer = self.sequence.is_some_and(|sequence| !buffer.has_evicted(sequence));
+        if is_in_buffer && newest.is_none_or(|newest| newest.sort_key() <= self.position.sort_key()) {
+            self.sequence = Some(buffer.end());
         }
     }
 
     pub fn step<'b, T>(&mut self, now: Millis, buffer: &'b Buffer<T>) -> Step<'b, T> {
-        self.place.take_if(|place| buffer.has_evicted(*place));
-        if let Some(place) = self.place {
-            assert!(self.ahead_since.is_none(), "a client with a place is not ahead of the buffer");
-            let Some((id, item)) = buffer.get(place) else {
+        self.sequence.take_if(|sequence| buffer.has_evicted(*sequence));
+        if let Some(sequence) = self.sequence {
+            assert!(self.ahead_since.is_none(), "a client with a sequence number is not ahead of the buffer");
+            let Some((id, item)) = buffer.get(sequence) else {
                 self.position = buffer.through().unwrap_or(self.position);
                 return Step::Wait;
             };
-            (self.position, self.place) = (id, Some(place + 1));
+            (self.position, self.sequence) = (id, Some(sequence + 1));
             return Step::Event(id, item);
         }
         match buffer.find(self.position) {
-            Found::At(place) => {
-                assert!(!buffer.has_evicted(place) && place <= buffer.end(), "the buffer finds only its own places");
-                (self.place, self.ahead_since) = (Some(place), None);
+            Found::At(sequence) => {
+                assert!(
+                    !buffer.has_evicted(sequence) && sequence <= buffer.end(),
+                    "the buffer finds only its own sequence numbers"
+                );
+                (self.sequence, self.ahead_since) = (Some(sequence), None);
                 self.step(now, buffer)
             }
             Found::Older => Step::Read,
-            Found::Elsewhere => self.reset(buffer),
+            Found::OtherHistory => self.reset(buffer),
             Found::Later => {
                 let since = *self.ahead_since.get_or_insert(now);
                 let is_lost = now.since(since) > AHEAD_MAX_MS && buffer.through().is_some();

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 /// The private conversations of one client.
 #[derive(Clone, Debug, Default)]
-pub struct Private {
+pub struct Memberships {
     /// None for a caller without a proof.
     user: Option<UserName>,
     channels: BTreeSet<ChannelName>,
@@ -18,7 +18,7 @@ pub struct Private {
     as_of: Index,
 }
 
-impl Private {
+impl Memberships {
     /// `channels` are the user's conversations after entry `as_of`. Public ones are ignored.
     pub fn new(user: UserName, channels: impl Iterator<Item = ChannelName>, as_of: Index) -> Self {
         Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
@@ -66,7 +66,7 @@ mod tests {
             id: Timestamp(5),
         };
         let removed = |member: &str| Change::MemberRemoved { channel: channel.clone(), member: name(member) };
-        let mut bob = Private::new(name("bob"), std::iter::empty(), Index(5));
+        let mut bob = Memberships::new(name("bob"), std::iter::empty(), Index(5));
         let story = [
             (4, added("bob"), false), // Bob was removed again before entry 5.
             (6, posted(), false),
@@ -83,7 +83,7 @@ mod tests {
         for (entry, change, is_told) in story {
             assert_eq!(bob.admits(Index(entry), &change), is_told, "{entry} {change:?}");
         }
-        assert!(!Private::default().admits(Index(9), &posted()), "nobody in particular");
+        assert!(!Memberships::default().admits(Index(9), &posted()), "nobody in particular");
         let in_public = |reader: &str| Change::ConversationRead {
             channel: ChannelName::new("general").expect("a name"),
             reader: name(reader),

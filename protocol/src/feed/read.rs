@@ -27,22 +27,24 @@ pub fn read<K: ReadKv>(kv: &K, after: Option<Position>, bytes_max: usize) -> Res
     let views = events::views_from(kv, from.min(applied))?;
     let Some(newest) = views.last().map(|(_, view)| *view) else { return Ok(Feed::Reset) };
     let end = Position::after_entry(newest, applied);
-    let Some(after) = after else { return Ok(Feed::Page(Page { told: Vec::new(), views: Vec::new(), through: end })) };
+    let Some(after) = after else {
+        return Ok(Feed::Page(Page { events: Vec::new(), views: Vec::new(), through: end }));
+    };
     if after.index > applied {
         // View numbers only grow. After a newer view, this history can never reach the position.
         return Ok(if newest > after.view { Feed::Reset } else { Feed::Behind });
     }
     // The events of the entry `kept_from` itself have expired, too.
-    let is_gone = after.place() < Position::after_entry(after.view, kept_from).place();
+    let is_gone = after.sort_key() < Position::after_entry(after.view, kept_from).sort_key();
     let is_ours = view_at(&views, after.index) == Some(after.view);
     if !is_ours || is_gone || applied.0 - after.index.0 > ENTRIES_BEHIND_MAX {
         return Ok(Feed::Reset);
     }
-    let (told, last) = told(kv, after, &views, bytes_max)?;
+    let (events, last) = read_events(kv, after, &views, bytes_max)?;
     let through = last.unwrap_or(end);
-    assert!(through.place() >= after.place(), "a page never ends before the requested position");
+    assert!(through.sort_key() >= after.sort_key(), "a page never ends before the requested position");
     let began = views.into_iter().filter(|(entry, _)| (after.index.next()..=through.index).contains(entry));
-    Ok(Feed::Page(Page { told, views: began.collect(), through }))
+    Ok(Feed::Page(Page { events, views: began.collect(), through }))
 }
 
 /// The view that an entry belongs to.
@@ -54,34 +56,35 @@ pub(super) fn view_at<'v>(
 }
 
 /// The next events with their subjects. If more events follow, also returns the position of the last one read.
-fn told<K: ReadKv>(
+fn read_events<K: ReadKv>(
     kv: &K,
     after: Position,
     views: &[(Index, ViewNumber)],
     bytes_max: usize,
 ) -> Result<(Vec<FeedEvent>, Option<Position>), TableError> {
     let (mut found, mut is_all): (Vec<(Position, Event)>, bool) = (Vec::new(), true);
-    events::walk(kv, after.index, &mut |index, events| {
+    events::walk(kv, after.index, &mut |index, stored| {
         if found.len() >= EVENTS_MAX {
             is_all = false;
             return ControlFlow::Break(());
         }
         let view = view_at(views, index).unwrap_or_default();
-        let placed = (0..).zip(events).map(|(event, changed)| (Position { view, index, event: Some(event) }, changed));
-        found.extend(placed.filter(|(id, _)| id.place() > after.place()));
+        let numbered =
+            (0..).zip(stored).map(|(event, changed)| (Position { view, index, event: Some(event) }, changed));
+        found.extend(numbered.filter(|(id, _)| id.sort_key() > after.sort_key()));
         ControlFlow::Continue(())
     })?;
-    let (mut told, mut subjects, mut bytes) = (Vec::with_capacity(found.len()), Subjects::of(kv), 0);
+    let (mut events, mut subjects, mut bytes) = (Vec::with_capacity(found.len()), Subjects::of(kv), 0);
     let mut last = None;
     for (id, event) in found {
         if bytes >= bytes_max {
-            return Ok((told, last));
+            return Ok((events, last));
         }
         last = Some(id);
         let Some(subject) = subjects.read(&event)? else { continue };
         let next = FeedEvent { id, event, subject };
         bytes += next.bytes();
-        told.push(next);
+        events.push(next);
     }
-    Ok((told, last.filter(|_| !is_all)))
+    Ok((events, last.filter(|_| !is_all)))
 }

@@ -1,7 +1,7 @@
 //! Tests of event positions at data nodes, gateways and clients.
 
 use super::buffer::{Buffer, BufferLimits, Heard};
-use super::{Change, Feed, FeedEvent, Follower, NoPosition, Page, Position, Step, Subject, read};
+use super::{Change, Feed, FeedEvent, Follower, Page, ParsePositionError, Position, Step, Subject, read};
 use crate::ids::{Index, Millis, Timestamp, ViewNumber};
 use crate::log::Batch;
 use crate::operation::{Action, CreateChannel, Operation, Star, Unstar};
@@ -61,7 +61,7 @@ fn at(position: &str) -> Position {
 }
 
 fn names(page: &Page) -> Vec<(String, &'static str)> {
-    page.told.iter().map(|told| (told.id.to_string(), told.event.change.name())).collect()
+    page.events.iter().map(|told| (told.id.to_string(), told.event.change.name())).collect()
 }
 
 fn of(by: &str, key: &str, action: impl Into<Action>) -> Operation {
@@ -76,7 +76,7 @@ fn s6_a_position_is_two_or_three_numbers() {
     for text in
         ["", "3", "3-", "-3-4", "3-4-", "3-4-5-6", "a-4", "3 -4", "+3-4", "3-4294967296000000000000", "3-4-4294967296"]
     {
-        assert_eq!(text.parse::<Position>(), Err(NoPosition), "{text}");
+        assert_eq!(text.parse::<Position>(), Err(ParsePositionError), "{text}");
     }
 }
 
@@ -97,12 +97,13 @@ fn s6_each_change_is_one_event_in_the_order_of_the_log() {
     ];
     assert_eq!(names(&page), expected.map(|(id, name)| (id.to_owned(), name)), "what changes nothing has no event");
     assert_eq!(page.through, at("3-5"));
-    let firsts = page.told.iter().map(|told| matches!(told.event.change, Change::MessagePosted { is_first: true, .. }));
+    let firsts =
+        page.events.iter().map(|told| matches!(told.event.change, Change::MessagePosted { is_first: true, .. }));
     assert_eq!(firsts.collect::<Vec<_>>(), [true, false, false, false, false]);
-    let Subject::Message(message, _) = &page.told[0].subject else { panic!("{page:?}") };
+    let Subject::Message(message, _) = &page.events[0].subject else { panic!("{page:?}") };
     assert!(message.text.as_str() == "hi" && message.starred_by.is_empty(), "it is shown as it is now");
     assert_eq!(names(&bench.page("3-4-0")).len(), 2, "a client goes on in the middle");
-    assert_eq!(bench.page("3-5").told, []);
+    assert_eq!(bench.page("3-5").events, []);
 }
 
 #[test]
@@ -115,7 +116,7 @@ fn s6_a_long_page_ends_early_and_the_next_one_goes_on() {
     let (mut position, mut told) = (at("3-2"), Vec::new());
     while position != at("3-7") {
         let Ok(Feed::Page(page)) = read(&bench.disk, Some(position), 600) else { panic!("no page") };
-        assert!((1..=3).contains(&page.told.len()), "{}", page.told.len());
+        assert!((1..=3).contains(&page.events.len()), "{}", page.events.len());
         told.extend(names(&page));
         position = page.through;
     }
@@ -158,19 +159,19 @@ fn s6_before_cluster_version_9_there_are_no_events_and_no_trace_of_them() {
     assert_eq!(bench.after("1-1"), Feed::NoEvents);
     bench.add(Batch::Upgrade(9));
     assert_eq!(bench.after("1-2"), Feed::Reset, "the first position is that of the upgrade");
-    assert_eq!(bench.page("1-3").told, []);
+    assert_eq!(bench.page("1-3").events, []);
 }
 
 /// A buffer with all events of the bench. Its items are the event ids.
 fn filled(bench: &Bench, limits: BufferLimits) -> Buffer<String> {
     let mut buffer = Buffer::new(limits);
-    hear(&mut buffer, 0, Feed::Page(Page { told: Vec::new(), views: Vec::new(), through: at("3-2") }));
+    hear(&mut buffer, 0, Feed::Page(Page { events: Vec::new(), views: Vec::new(), through: at("3-2") }));
     hear(&mut buffer, 0, bench.after("3-2"));
     buffer
 }
 
 fn hear(buffer: &mut Buffer<String>, now: u64, feed: Feed) -> Heard {
-    buffer.hear(Millis(now), feed, |told: FeedEvent| (told.id.to_string(), 100))
+    buffer.on_feed(Millis(now), feed, |told: FeedEvent| (told.id.to_string(), 100))
 }
 
 /// Returns the events that the follower gets, and the step after them.
@@ -255,7 +256,7 @@ fn s6_existing_clients_notice_a_gap_in_the_buffer() {
     assert_eq!(told(&buffer, &mut follower, 0), (vec![], "wait"));
     posts(&mut bench, 3);
     hear(&mut buffer, 0, Feed::Reset);
-    assert_eq!(buffer.wants(), None);
+    assert_eq!(buffer.next_request(), None);
     hear(&mut buffer, 0, read(&bench.disk, None, MANY).expect("reads"));
     assert_eq!(told(&buffer, &mut follower, 0), (vec![], "read"));
 }

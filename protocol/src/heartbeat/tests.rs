@@ -227,15 +227,15 @@ fn section_12_a_silence_lasts_through_views_whose_primary_never_answered() {
         };
         notes(effects).iter().find_map(suspicion)
     };
-    assert_eq!(told(&heartbeats.tick(at(100 + timeout))), Some((Sign::Silent { ms: timeout }, 100)));
+    assert_eq!(told(&heartbeats.tick(at(100 + timeout))), Some((Symptom::Silent { ms: timeout }, 100)));
     let _ = heartbeats.step(at(5_000), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 2, &[1, 2], 1)) }));
     let effects = heartbeats.step(at(5_100), Input::WatchEnded { address: node(2).address });
-    assert_eq!(told(&effects), Some((Sign::Reset, 100)), "2 never said that it leads");
+    assert_eq!(told(&effects), Some((Symptom::Reset, 100)), "2 never said that it leads");
     let (from, view, beat, serving) = (node(2), ViewNumber(2), heartbeats.beats, Some(Default::default()));
     let answers = Input::Peer(from, PeerMessage::HeartbeatAnswer { view, beat, serving });
     let _ = heartbeats.step(at(5_200), answers);
     let effects = heartbeats.step(at(5_300), Input::WatchEnded { address: node(2).address });
-    assert_eq!(told(&effects), Some((Sign::Reset, 5_300)));
+    assert_eq!(told(&effects), Some((Symptom::Reset, 5_300)));
 }
 
 fn removed(peer: &Peer) -> Input {

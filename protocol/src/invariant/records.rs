@@ -3,8 +3,8 @@
 //!
 //! Not here: whether all replicas keep the same records (S5, the store's digest).
 
-use super::{Checked, Rule, require};
-use crate::change::{Cause, Change, Course, Fault, Reason, Sign};
+use super::{Checked, Invariant, require};
+use crate::change::{Cause, Change, Fault, Reason, Symptom, ViewStats};
 use crate::ids::{NodeId, ViewNumber, Voter};
 use crate::machine::Timing;
 use crate::store::VIEWS_MAX;
@@ -19,21 +19,21 @@ impl Records {
     /// Records a decided view entry. Each view has only one.
     pub fn begun(&mut self, view: &View) -> Checked {
         let before = self.0.insert(view.number, Change::new(view));
-        require(before.is_none(), Rule::BadRecord, || format!("view {} begins twice", view.number))
+        require(before.is_none(), Invariant::BadRecord, || format!("view {} begins twice", view.number))
     }
 
     /// Records how a view was decided. The view must have served, and its votes must be a quorum of the view `before`,
     /// if that is known.
-    pub fn told(&mut self, course: &Course, before: Option<&View>) -> Checked {
-        let view = course.view;
+    pub fn add_stats(&mut self, stats: &ViewStats, before: Option<&View>) -> Checked {
+        let view = stats.view;
         let Some(change) = self.0.get_mut(&view) else {
-            return require(false, Rule::BadRecord, || format!("view {view} has a record, but never served"));
+            return require(false, Invariant::BadRecord, || format!("view {view} has a record, but never served"));
         };
-        change.course.get_or_insert_with(|| course.clone());
-        let (Some(before), Some(decision)) = (before, &course.decision) else { return Ok(()) };
+        change.stats.get_or_insert_with(|| stats.clone());
+        let (Some(before), Some(decision)) = (before, &stats.decision) else { return Ok(()) };
         let votes = before.voters().count();
         let decides = before.is_quorum(&decision.accepted) && before.is_quorum(&decision.promised);
-        require(decides && decision.votes as usize == votes, Rule::BadRecord, || {
+        require(decides && decision.votes as usize == votes, Invariant::BadRecord, || {
             format!("view {view} is said to be decided by {decision:?}, out of {votes} votes")
         })
     }
@@ -44,8 +44,8 @@ impl Records {
     }
 
     /// Checks that a store keeps exactly these records.
-    pub fn are(&self, who: &Voter, kept: &[Change]) -> Checked {
-        require(self.last().eq(kept), Rule::BadRecord, || {
+    pub fn check_equal(&self, who: &Voter, kept: &[Change]) -> Checked {
+        require(self.last().eq(kept), Invariant::BadRecord, || {
             let expected: Vec<_> = self.last().collect();
             format!("{who} keeps the records {kept:?}, and should keep {expected:?}")
         })
@@ -59,7 +59,7 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
     let is_full = after.witnesses.len() + 1 == after.replicas.len();
     for peer in before.voters().filter(|peer| !after.lists(peer)) {
         let crowded = peer.voter.node().is_none() && is_full;
-        require(crowded || names_left(cause, &peer.voter), Rule::BadRecord, || {
+        require(crowded || names_left(cause, &peer.voter), Invariant::BadRecord, || {
             wrong("missing the reason why a voter left")
         })?;
     }
@@ -69,12 +69,13 @@ pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
             Reason::WitnessJoined { name } => Voter::Witness(name.clone()) == peer.voter,
             _ => false,
         });
-        require(joined, Rule::BadRecord, || wrong("missing the reason why a voter joined"))?;
+        require(joined, Invariant::BadRecord, || wrong("missing the reason why a voter joined"))?;
     }
     let is_true = cause.reasons.iter().all(|reason| can_be(reason, before, after, timing));
-    let silent = |(_, sign): &(Voter, Sign)| !matches!(sign, Sign::Silent { ms } if *ms < timing.heartbeat_timeout_ms);
-    let seers = cause.seen.iter().all(|(voter, _)| before.seat(voter).is_some());
-    require(is_true && seers && cause.seen.iter().all(silent), Rule::BadRecord, || {
+    let is_plausible =
+        |(_, sign): &(Voter, Symptom)| !matches!(sign, Symptom::Silent { ms } if *ms < timing.heartbeat_timeout_ms);
+    let observers_are_voters = cause.seen.iter().all(|(voter, _)| before.seat(voter).is_some());
+    require(is_true && observers_are_voters && cause.seen.iter().all(is_plausible), Invariant::BadRecord, || {
         wrong("recorded with an impossible cause")
     })
 }
@@ -153,7 +154,7 @@ mod tests {
     fn section_12_a_record_needs_a_view_that_served_and_a_quorum_of_votes() {
         let before = view(1, 3, &[1, 2, 3], 0);
         let voters = |ids: &[u32]| ids.iter().map(|id| Voter::Replica(NodeId(*id))).collect::<BTreeSet<_>>();
-        let course = |accepted: &[u32]| {
+        let stats = |accepted: &[u32]| {
             let ballot = Ballot { round: 1, node: NodeId(3) };
             let (promised, accepted) = (voters(&[1, 3]), voters(accepted));
             let (suspect_ms, trial_ms, promise_ms, accept_ms, stalled_ms) = (0, 0, 0, 0, 0);
@@ -168,13 +169,13 @@ mod tests {
                 accept_ms,
                 stalled_ms,
             });
-            Course { view: ViewNumber(2), decision, finish_ms: 0, serve_ms: 0, stall_ms: Some(0) }
+            ViewStats { view: ViewNumber(2), decision, finish_ms: 0, serve_ms: 0, stall_ms: Some(0) }
         };
         let mut records = Records::default();
-        assert!(records.told(&course(&[1, 3]), Some(&before)).is_err(), "it never served");
+        assert!(records.add_stats(&stats(&[1, 3]), Some(&before)).is_err(), "it never served");
         assert!(records.begun(&view(2, 3, &[1, 3], 0)).is_ok());
-        assert!(records.told(&course(&[3]), Some(&before)).is_err(), "one of three decides nothing");
-        assert!(records.are(&witness(1).voter, &[]).is_err());
+        assert!(records.add_stats(&stats(&[3]), Some(&before)).is_err(), "one of three decides nothing");
+        assert!(records.check_equal(&witness(1).voter, &[]).is_err());
         assert!(records.begun(&view(2, 3, &[1, 3], 0)).is_err(), "twice");
     }
 }

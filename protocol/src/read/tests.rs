@@ -72,7 +72,7 @@ fn lines(effects: Effects) -> Vec<String> {
                 format!("acquire {request}: {}", locks.join(", "))
             }
             Effect::Tell(Note::Release { owner: LockOwner::Read(request) }) => format!("release {request}"),
-            Effect::Tell(Note::SetOffline { view, reasons }) if matches!(reasons[..], [Reason::Unfinished { .. }]) => {
+            Effect::Tell(Note::ChangeView { view, reasons }) if matches!(reasons[..], [Reason::Unfinished { .. }]) => {
                 format!("end view {view}")
             }
             Effect::Storage(StorageRequest::Query { request, .. }) => format!("query {request}"),

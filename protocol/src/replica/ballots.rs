@@ -63,6 +63,6 @@ impl Replica {
         assert!(self.promised.is_some(), "each answer to a ballot rests on a promise (R-13)");
         assert!(self.adopting.is_none(), "a ballot never overwrites a later view on disk (section 2)");
         let after = AfterWrite::Reply { to: to.address.clone(), view: view.number, message };
-        self.write_vote(self.vote_record(view), after, out)
+        self.write_paxos_state(self.vote_record(view), after, out)
     }
 }

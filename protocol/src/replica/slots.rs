@@ -41,7 +41,7 @@ pub(super) enum Judgement {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Slots {
+pub(super) struct LogTail {
     /// The last committed entry.
     pub committed: (Index, Hash),
     /// The last entry that the store has applied.
@@ -53,7 +53,7 @@ pub(super) struct Slots {
     pub tail: VecDeque<Slot>,
 }
 
-impl Slots {
+impl LogTail {
     pub fn new(recovered: &Recovered) -> Self {
         let slot = |record: &crate::log::LogRecord| Slot {
             entry: record.entry.clone(),

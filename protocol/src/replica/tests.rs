@@ -405,9 +405,9 @@ fn section_11_a_message_of_a_later_view_waits_for_that_view() {
 fn section_11_a_node_that_is_behind_gets_the_view_or_asks_for_it() {
     let mut replica = replica();
     let known = view(1, 3, &[1, 2, 3], 2);
-    let effects = replica.step(at(1), Input::Heard { from: node(4), view: ViewNumber(0) });
+    let effects = replica.step(at(1), Input::ViewMismatch { from: node(4), view: ViewNumber(0) });
     assert_eq!(sent_to(&effects, &node(4)), [PeerMessage::ViewIs { view: known }]);
-    let effects = replica.step(at(1), Input::Heard { from: node(2), view: ViewNumber(5) });
+    let effects = replica.step(at(1), Input::ViewMismatch { from: node(2), view: ViewNumber(5) });
     assert_eq!(sent_to(&effects, &node(2)), [PeerMessage::AskView]);
 }
 
@@ -418,7 +418,7 @@ fn r11_another_history_under_the_same_index_refuses_to_serve() {
     let _ = run(&mut replica, prepare(1, 1, &e));
     let _ = replica.step(at(2), Input::Note(Note::CommitSeen { index: Index(1), hash: e.hash }));
     let effects = replica.step(at(3), Input::Note(Note::CommitSeen { index: Index(1), hash: Hash([3; 32]) }));
-    assert!(matches!(effects.as_slice(), [Effect::Announce(_)]));
+    assert!(matches!(effects.as_slice(), [Effect::Log(_)]));
     let refused = run(&mut replica, prepare(1, 2, &entry(2, e.hash, "f")));
     assert_eq!(refused[0].1, vote(1, 2, 2, Some(Refusal::Storage)));
     // D16: it joins from scratch, but only once it is set offline.
@@ -565,7 +565,7 @@ fn section_11_a_view_that_is_being_written_is_not_asked_for() {
     let mut replica = replica();
     let _ = replica.step(at(1), Input::Note(Note::Learnt { view: view(2, 3, &[1, 3], 1) }));
     let mut asks = |view: u64| {
-        let effects = replica.step(at(2), Input::Heard { from: node(3), view: ViewNumber(view) });
+        let effects = replica.step(at(2), Input::ViewMismatch { from: node(3), view: ViewNumber(view) });
         sent_to(&effects, &node(3)).contains(&PeerMessage::AskView)
     };
     assert!(!asks(2) && asks(3));

@@ -42,7 +42,7 @@ pub(super) struct LockWait {
 impl Replica {
     /// R-5: the reasons to vote no that do not depend on the log.
     fn refusal(&self, prepare: &Prepare) -> Option<Refusal> {
-        if prepare.view < self.number() || self.adopting.is_some() {
+        if prepare.view < self.view_number() || self.adopting.is_some() {
             return Some(Refusal::StaleView);
         }
         if let Some((ballot, _)) = &self.accepted {
@@ -55,7 +55,7 @@ impl Replica {
     }
 
     pub(super) fn on_prepare(&mut self, now: Now, prepare: Prepare, out: &mut Effects) {
-        assert!(prepare.view <= self.number(), "a request of a later view waits for that view (R-5)");
+        assert!(prepare.view <= self.view_number(), "a request of a later view waits for that view (R-5)");
         let Some(known) = &self.view else { return };
         let refusal = self.refusal(&prepare);
         // Only the view's primary gets a vote, but an earlier primary learns that it is behind.
@@ -122,7 +122,7 @@ impl Replica {
     }
 
     fn write(&mut self, prepare: &Prepare, out: &mut Effects) {
-        assert_eq!(prepare.view, self.number(), "a replica votes only in the view in force (R-5)");
+        assert_eq!(prepare.view, self.view_number(), "a replica votes only in the view in force (R-5)");
         assert!(self.view.as_ref().is_some_and(|view| view.lists_replica(&self.me)), "only a replica votes (R-5)");
         assert!(self.adopting.is_none(), "a replica logs no entry after it learnt a later view (R-5)");
         assert!(self.accepted.is_none(), "a replica logs no entry after it accepted the next view (R-14)");
@@ -139,7 +139,7 @@ impl Replica {
     /// Votes now that the entry and its attempt are durable, unless the slot or the view has changed. Votes no if a
     /// next view was accepted.
     pub(super) fn on_logged(&mut self, prepare: &Prepare, out: &mut Effects) {
-        if prepare.view != self.number() || self.adopting.is_some() {
+        if prepare.view != self.view_number() || self.adopting.is_some() {
             return;
         }
         let slot =
@@ -154,7 +154,7 @@ impl Replica {
         // Other grants are for a logged entry, or for a cancelled wait.
         let waited = self.waiting.take_if(|waiting| LockOwner::Slot(waiting.lock) == owner);
         let Some(LockWait { prepare, lock, .. }) = waited else { return };
-        assert_eq!(prepare.view, self.number(), "a wait for locks ends with its view (section 6)");
+        assert_eq!(prepare.view, self.view_number(), "a wait for locks ends with its view (section 6)");
         if let Some(refusal) = self.refusal(&prepare) {
             out.tell(Note::Release { owner });
             return vote(&prepare, Some(refusal), out);
@@ -228,7 +228,7 @@ impl Replica {
             Some(known) if known == hash => self.commit_through(now, index, out),
             Some(_) if index == self.slots.committed.0 && !self.diverged => {
                 self.diverged = true;
-                out.announce(format!(
+                out.log(format!(
                     "this node's history is not the primary's at index {index}: it stops voting, and joins from \
                      scratch once it is set offline (R-11)"
                 ));

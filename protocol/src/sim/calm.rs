@@ -12,7 +12,7 @@ use super::plan::{Ending, MS, SECOND};
 use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Hash, RequestId, Voter};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::operation::{Caller, Found, PAGE_MAX, Page, Proof, Query, Term};
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::store::VIEWS_MAX;
@@ -102,7 +102,7 @@ impl World {
             self.calm.enter(next, self.now);
             return Ok(());
         }
-        require(waited < WRITE_BOUND_US, Rule::Liveness, || {
+        require(waited < WRITE_BOUND_US, Invariant::Liveness, || {
             format!("no write was answered for {} s after the faults stopped", waited / SECOND)
         })?;
         self.probe(None);
@@ -118,7 +118,7 @@ impl World {
                 self.calm.enter(if survive { Phase::Survivors } else { Phase::Rest }, self.now);
                 Ok(())
             }
-            Some(missing) => require(waited < WHOLE_BOUND_US, Rule::Liveness, || {
+            Some(missing) => require(waited < WHOLE_BOUND_US, Invariant::Liveness, || {
                 format!("{missing}, {} s after the faults stopped", waited / SECOND)
             }),
         }
@@ -192,7 +192,7 @@ impl World {
 
     fn comes_to_rest(&mut self, waited: u64) -> Checked {
         let why_busy = self.why_busy();
-        require(waited < REST_BOUND_US, Rule::Liveness, || format!("the cluster stays busy: {why_busy:?}"))?;
+        require(waited < REST_BOUND_US, Invariant::Liveness, || format!("the cluster stays busy: {why_busy:?}"))?;
         self.calm.quiet = if why_busy.is_none() { self.calm.quiet + 1 } else { 0 };
         if self.calm.quiet >= 3 {
             self.compare_stores()?;
@@ -222,13 +222,13 @@ impl World {
                 continue;
             }
             let Some(process) = node.process.as_ref() else { continue };
-            let unreadable = |error| Violation::new(Rule::Stopped, format!("{}: {error}", node.me.voter));
+            let unreadable = |error| Violation::new(Invariant::Stopped, format!("{}: {error}", node.me.voter));
             let digest = process.storage.digest().map_err(unreadable)?;
-            require(*first.get_or_insert(digest) == digest, Rule::Diverged, || {
+            require(*first.get_or_insert(digest) == digest, Invariant::Diverged, || {
                 format!("the store of {} differs from the other replicas", node.me.voter)
             })?;
             let kept = process.storage.view_changes(VIEWS_MAX).map_err(unreadable)?;
-            self.checker.records.are(&node.me.voter, &kept)?;
+            self.checker.records.check_equal(&node.me.voter, &kept)?;
             self.compare_with_oracle(place, &view)?;
         }
         Ok(())
@@ -255,12 +255,12 @@ impl World {
         let node = &mut self.nodes[place];
         let Some(process) = node.process.as_mut() else { return Ok(()) };
         let served = process.storage.perform(requests);
-        let events = served.map_err(|error| Violation::new(Rule::Stopped, error.to_string()))?;
+        let events = served.map_err(|error| Violation::new(Invariant::Stopped, error.to_string()))?;
         let last = self.checker.log.last();
         for (query, event) in queries.iter().zip(events) {
             let expected: Result<Found, _> = self.checker.oracle.query(query, last);
             let StorageEvent::Queried { found, .. } = event else { continue };
-            require(found == expected, Rule::Lost, || {
+            require(found == expected, Invariant::Lost, || {
                 format!("{} of view {} answers {query:?} with {found:?}, not {expected:?}", node.me.voter, view.number)
             })?;
         }

@@ -16,7 +16,9 @@ use super::oracle::Oracle;
 use super::told::Events;
 use crate::feed::Event;
 use crate::ids::{Attempt, Hash, Incarnation, Index, Peer, Timestamp, ViewNumber, Voter};
-use crate::invariant::{Checked, DecidedLog, DecidedViews, Fate, Keys, Records, Rule, Violation, cause_fits, require};
+use crate::invariant::{
+    Checked, DecidedLog, DecidedViews, Fate, Invariant, Keys, Records, Violation, cause_fits, require,
+};
 use crate::log::{Batch, Entry};
 use crate::machine::Timing;
 use crate::operation::{
@@ -84,7 +86,7 @@ impl Checker {
             // no view adds a removed data node again. A removed witness may be listed by a view that was already
             // proposed. The next view leaves it out.
             let back = view.replica_peers().find(|peer| !before.lists(peer) && self.is_removed(peer));
-            require(back.is_none(), Rule::Returned, || format!("view {} adds the removed {back:?}", view.number))?;
+            require(back.is_none(), Invariant::Returned, || format!("view {} adds the removed {back:?}", view.number))?;
         }
         self.views.learnt(view)
     }
@@ -98,7 +100,7 @@ impl Checker {
     pub fn prepared(&mut self, view: ViewNumber, attempt: Attempt, entry: &Arc<Entry>) -> Checked {
         let first = self.entries.entry((view, attempt)).or_insert_with(|| entry.clone());
         let (first, slot) = ((first.index, first.hash), (entry.index, entry.hash));
-        require(first == slot, Rule::TwoContents, || {
+        require(first == slot, Invariant::TwoContents, || {
             format!("attempt {attempt} of view {view} names both {first:?} and {slot:?}")
         })
     }
@@ -113,7 +115,7 @@ impl Checker {
         let is_new = self.log.decide(view, index, hash)?;
         let Some(entry) = entry else {
             let what = format!("attempt {attempt} of view {view} decided slot {index} without a vote request");
-            return Err(Violation::new(Rule::TwoContents, what));
+            return Err(Violation::new(Invariant::TwoContents, what));
         };
         self.take(&entry)?;
         Ok(is_new)
@@ -145,35 +147,38 @@ impl Checker {
                 self.events.begin(entry.index);
                 Ok(())
             }
-            Batch::Courses(courses) => courses.iter().try_for_each(|course| {
-                let before = self.views.get(ViewNumber(course.view.0.saturating_sub(1)));
-                self.records.told(course, before)
+            Batch::ViewStats(all_stats) => all_stats.iter().try_for_each(|stats| {
+                let before = self.views.get(ViewNumber(stats.view.0.saturating_sub(1)));
+                self.records.add_stats(stats, before)
             }),
         }
     }
 
     fn take_operation(&mut self, (index, keys_at): (Index, Timestamp), logged: &LoggedOperation) -> Checked {
         let owner = &logged.operation.owner;
-        require(logged.at > self.last_instant, Rule::WrongAnswer, || {
+        require(logged.at > self.last_instant, Invariant::WrongAnswer, || {
             format!("R-3: slot {index} has the timestamp {}, which is not after {}", logged.at, self.last_instant)
         })?;
         self.last_instant = logged.at;
         let Some(write) = self.writes.get_mut(owner) else {
-            return Err(Violation::new(Rule::Unasked, format!("no client sent the write {owner:?} in slot {index}")));
+            return Err(Violation::new(
+                Invariant::Unasked,
+                format!("no client sent the write {owner:?} in slot {index}"),
+            ));
         };
         let is_same_request =
             write.action.as_ref().is_some_and(|action| action.is_same_request(&logged.operation.action));
-        require(is_same_request, Rule::Twice, || {
+        require(is_same_request, Invariant::Twice, || {
             format!("key {:?} was used again for another request, and that took effect", owner.key)
         })?;
-        require(write.copies > write.refused, Rule::Resurrected, || {
+        require(write.copies > write.refused, Invariant::Resurrected, || {
             format!("every copy of the request with key {:?} was refused, and it took effect", owner.key)
         })?;
-        require(index > write.floor, Rule::Stale, || {
+        require(index > write.floor, Invariant::Stale, || {
             format!("a write is decided in slot {index}, and slot {} was known before it began", write.floor)
         })?;
         let outcome = self.oracle.apply(index, logged).ok_or_else(|| {
-            Violation::new(Rule::WrongAnswer, format!("slot {index} holds an impossible operation: {logged:?}"))
+            Violation::new(Invariant::WrongAnswer, format!("slot {index} holds an impossible operation: {logged:?}"))
         })?;
         if let Some(change) = self.oracle.change.take() {
             let event = Event { at: logged.at, user: owner.user.clone(), change };
@@ -215,7 +220,7 @@ impl Checker {
     pub fn answered(&mut self, asked: &Asked, answer: &Answer) -> Checked {
         match (asked, answer) {
             (Asked::Write { operation, .. }, Answer::Written(Outcome::Aborted, _)) => {
-                self.keys.told_aborted(&operation.owner)
+                self.keys.check_aborted(&operation.owner)
             }
             (Asked::Write { operation, floor }, Answer::Written(outcome, receipt)) => {
                 self.written((operation, *floor), outcome, *receipt)
@@ -228,12 +233,12 @@ impl Checker {
                 self.check_refusal(caller.unwrap_or(&anybody), Some(query), *floor, error)
             }
             (Asked::Operator(OperatorCall::Remove { voter }), Answer::Operator(OperatorAnswer::Removed)) => {
-                require(self.removed.iter().any(|(known, _)| known == voter), Rule::Lost, || {
+                require(self.removed.iter().any(|(known, _)| known == voter), Invariant::Lost, || {
                     format!("{voter} is reported as removed, but the decided log has no such entry")
                 })
             }
             (Asked::Operator(OperatorCall::Upgrade), Answer::Operator(OperatorAnswer::Upgraded { version })) => {
-                require(self.version == *version, Rule::Lost, || {
+                require(self.version == *version, Invariant::Lost, || {
                     format!("the answer reports cluster version {version}, but the log has {}", self.version)
                 })
             }
@@ -241,7 +246,7 @@ impl Checker {
             (Asked::Write { .. }, Answer::Read(..) | Answer::Operator(_))
             | (Asked::Read { .. }, Answer::Written(..) | Answer::Operator(_))
             | (Asked::Operator(_), Answer::Written(..) | Answer::Read(..)) => {
-                Err(Violation::new(Rule::WrongAnswer, format!("{asked:?} is answered with {answer:?}")))
+                Err(Violation::new(Invariant::WrongAnswer, format!("{asked:?} is answered with {answer:?}")))
             }
         }
     }
@@ -277,21 +282,26 @@ impl Checker {
             write.answered.get_or_insert(now);
         }
         let Some(write @ Write { effect: Some((index, expected)), .. }) = self.writes.get(&operation.owner) else {
-            return Err(Violation::new(Rule::Lost, format!("key {key:?} is acknowledged, but not in the decided log")));
+            return Err(Violation::new(
+                Invariant::Lost,
+                format!("key {key:?} is acknowledged, but not in the decided log"),
+            ));
         };
         // A copy that comes before the first answer shares that answer.
         let floor = if Some(floor) <= write.answered { write.floor } else { floor };
-        require(write.action.as_ref() == Some(&operation.action), Rule::WrongAnswer, || {
+        require(write.action.as_ref() == Some(&operation.action), Invariant::WrongAnswer, || {
             format!("key {key:?} is acknowledged for a request that reused it")
         })?;
-        require(self.tells((&operation.owner.user, floor), outcome, (*index, expected)), Rule::WrongAnswer, || {
-            format!("key {key:?} is answered with {outcome:?}, and did {expected:?}; slot {floor} was known before")
-        })?;
-        require(receipt.index >= *index && receipt.index <= self.log.last(), Rule::WrongAnswer, || {
+        require(
+            self.tells((&operation.owner.user, floor), outcome, (*index, expected)),
+            Invariant::WrongAnswer,
+            || format!("key {key:?} is answered with {outcome:?}, and did {expected:?}; slot {floor} was known before"),
+        )?;
+        require(receipt.index >= *index && receipt.index <= self.log.last(), Invariant::WrongAnswer, || {
             format!("key {key:?} is in slot {index}, but its receipt names {}", receipt.index)
         })?;
         let replicas = self.views.get(receipt.view).map_or(0, |view| view.replicas.len());
-        require(receipt.copies >= 1 && receipt.copies as usize <= replicas, Rule::WrongAnswer, || {
+        require(receipt.copies >= 1 && receipt.copies as usize <= replicas, Invariant::WrongAnswer, || {
             format!("key {key:?} reports {} copies, but view {} has {replicas} replicas", receipt.copies, receipt.view)
         })?;
         self.floor = self.floor.max(*index);
@@ -302,9 +312,9 @@ impl Checker {
     fn write_failed(&mut self, operation: &Operation, floor: Index, error: &OperationError) -> Checked {
         let caller = Caller { user: operation.owner.user.clone(), proof: operation.proof };
         let (action, oracle) = (&operation.action, &self.oracle);
-        let justified = |is_right| require(is_right, Rule::WrongAnswer, || format!("{action:?}: {error}"));
+        let justified = |is_right| require(is_right, Invariant::WrongAnswer, || format!("{action:?}: {error}"));
         match error {
-            OperationError::Aborted => return self.keys.told_aborted(&operation.owner),
+            OperationError::Aborted => return self.keys.check_aborted(&operation.owner),
             OperationError::KeyReused => return self.key_reused(operation),
             OperationError::OutcomeUnknown => return Ok(()),
             OperationError::NotPrimary { .. }
@@ -338,7 +348,7 @@ impl Checker {
         let Some(write) = self.writes.get_mut(&operation.owner) else { return Ok(()) };
         if write.action.as_ref() == Some(&operation.action) {
             write.refused += 1;
-            require(write.copies > write.refused || write.effect.is_none(), Rule::Resurrected, || {
+            require(write.copies > write.refused || write.effect.is_none(), Invariant::Resurrected, || {
                 format!("every copy of the request with key {:?} is refused, and it took effect", operation.owner.key)
             })?;
         }
@@ -347,7 +357,7 @@ impl Checker {
 
     fn key_reused(&self, operation: &Operation) -> Checked {
         let first = self.writes.get(&operation.owner).and_then(|write| write.action.as_ref());
-        require(first.is_some_and(|first| *first != operation.action), Rule::WrongAnswer, || {
+        require(first.is_some_and(|first| *first != operation.action), Invariant::WrongAnswer, || {
             format!("key {:?} is refused as reused, but no other request used it", operation.owner.key)
         })
     }
@@ -376,20 +386,20 @@ impl Checker {
             | OperationError::TooManyStars { .. }
             | OperationError::UpgradeUnfinished => false,
         };
-        require(!is_there, Rule::Stale, || {
+        require(!is_there, Invariant::Stale, || {
             format!("{caller:?} got the error `{error}`, which is wrong in every state since slot {floor}")
         })
     }
 
     fn found(&mut self, query: &Query, floor: Index, found: &Found, receipt: Receipt) -> Checked {
-        require(receipt.index >= floor, Rule::Stale, || {
+        require(receipt.index >= floor, Invariant::Stale, || {
             format!("a read is answered from slot {}, and slot {floor} was known before it began", receipt.index)
         })?;
-        require(receipt.index <= self.log.last(), Rule::WrongAnswer, || {
+        require(receipt.index <= self.log.last(), Invariant::WrongAnswer, || {
             format!("a read shows slot {}, and {} is the last decided one", receipt.index, self.log.last())
         })?;
         let expected = self.oracle.query(query, receipt.index);
-        require(expected.as_ref() == Ok(found), Rule::WrongAnswer, || {
+        require(expected.as_ref() == Ok(found), Invariant::WrongAnswer, || {
             format!("{query:?} found {found:?} in slot {}, and should have found {expected:?}", receipt.index)
         })?;
         self.floor = self.floor.max(receipt.index);

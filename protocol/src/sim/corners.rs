@@ -34,7 +34,7 @@ impl World {
                         |logged: &&LoggedOperation| matches!(logged.operation.action, Action::RemoveChannel(_));
                     operations.iter().filter(removes).for_each(|_| self.met.add(Met::RemovedChannels));
                 }
-                Batch::View(_) | Batch::Courses(_) | Batch::Remove(_) => {}
+                Batch::View(_) | Batch::ViewStats(_) | Batch::Remove(_) => {}
             },
             _ => {} // No corner case.
         }

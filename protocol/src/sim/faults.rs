@@ -19,7 +19,7 @@ use super::plan::{Conditions, CrashPoint, Fault};
 use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::log::Entry;
 use crate::machine::Note;
@@ -283,7 +283,7 @@ impl World {
     /// stays down.
     pub(super) fn retire(&mut self, node: usize, why: &str) -> Checked {
         let me = &self.nodes[node].me;
-        require(self.checker.is_removed(me), Rule::Stopped, || format!("{} retires: {why}", me.voter))?;
+        require(self.checker.is_removed(me), Invariant::Stopped, || format!("{} retires: {why}", me.voter))?;
         self.observer().say(node, Verbosity::Story, || "retires".to_owned());
         let away_us = self.rng.u64(0..self.plan.beat_us());
         self.nodes[node].retired += 1;
@@ -392,7 +392,10 @@ impl World {
             let read = scan::scan(&rotten);
             let opened = Storage::open(rotten.clone(), me.voter.clone(), me.incarnation, &self.plan.limits);
             if read.is_ok() && opened.is_ok() {
-                return Err(Violation::new(Rule::Unnoticed, format!("{} missed a flipped bit on its disk", me.voter)));
+                return Err(Violation::new(
+                    Invariant::Unnoticed,
+                    format!("{} missed a flipped bit on its disk", me.voter),
+                ));
             }
             self.met.add(Met::FlippedBits);
         }

@@ -12,9 +12,9 @@ use super::people::private_channels;
 use super::plan::{MS, Plan};
 use super::story::Verbosity;
 use super::world::{Event, World};
-use crate::feed::{Buffer, BufferLimits, Change, Feed, FeedEvent, Follower, Position, Private, Step};
+use crate::feed::{Buffer, BufferLimits, Change, Feed, FeedEvent, Follower, Memberships, Position, Step};
 use crate::ids::{Index, Millis, ViewNumber};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::operation::UserName;
 use fastrand::Rng;
 use std::rc::Rc;
@@ -39,7 +39,7 @@ struct Client {
     remembered: Option<Position>,
     user: UserName,
     /// The user's private conversations, and the index at which they were read. `None` until an event needs them.
-    private: Option<(Private, Index)>,
+    private: Option<(Memberships, Index)>,
 }
 
 impl Client {
@@ -86,7 +86,7 @@ impl World {
     /// A gateway asks its data node for the next events.
     pub(super) fn follow(&mut self, gateway: usize) -> Checked {
         let known = &self.followers.gateways[gateway];
-        let (node, after) = (known.node, known.buffer.wants());
+        let (node, after) = (known.node, known.buffer.next_request());
         let feed = self.read_feed(node, after)?;
         let wait = self.followers.rng.u64(50..=2 * MS);
         self.after(wait, Event::Fed { gateway, feed: feed.map(Box::new) });
@@ -97,7 +97,8 @@ impl World {
     fn read_feed(&mut self, node: usize, after: Option<Position>) -> Result<Option<Feed>, Violation> {
         let bytes_max = self.followers.rng.usize(1..4_000);
         let Some(process) = self.nodes[node].process.as_ref() else { return Ok(None) };
-        let wrong = |error: lockstep_chat::kv::TableError| Violation::new(Rule::Stopped, format!("events: {error}"));
+        let wrong =
+            |error: lockstep_chat::kv::TableError| Violation::new(Invariant::Stopped, format!("events: {error}"));
         let feed = process.storage.feed(after, bytes_max).map_err(wrong)?;
         if let Feed::Page(page) = &feed {
             self.checker.read_events(page, process.storage.applied().0)?;
@@ -111,7 +112,7 @@ impl World {
         let (rng, data) = (&mut self.followers.rng, self.plan.data as usize);
         let known = &mut self.followers.gateways[gateway];
         let heard = feed.map(|feed| {
-            known.buffer.hear(now, feed, |told| {
+            known.buffer.on_feed(now, feed, |told| {
                 let bytes = told.bytes();
                 (Rc::new(told), bytes)
             })
@@ -204,7 +205,7 @@ impl World {
             let as_of = Index(rng.u64(told.id.index.0..=self.checker.log.last().max(told.id.index).0));
             let people = &self.checker.oracle.people;
             let own = private_channels().into_iter().filter(|channel| people.sees(channel, user, as_of));
-            (Private::new(user.clone(), own, as_of), as_of)
+            (Memberships::new(user.clone(), own, as_of), as_of)
         });
         let is_shown = private.admits(told.id.index, &told.event.change);
         self.met.add_if(!is_shown, Met::EventsHidden);
@@ -215,10 +216,10 @@ impl World {
     /// long time.
     fn reset(&mut self, position: Position, through: Option<Position>) -> Checked {
         self.met.add(Met::Resets);
-        let is_ahead = through.is_some_and(|through| through.place() < position.place());
+        let is_ahead = through.is_some_and(|through| through.sort_key() < position.sort_key());
         let events_expire = self.plan.limits.idempotency_retention_us <= self.plan.faults_end_us;
         let is_lawful = events_expire || is_ahead || !self.checker.has_events_after(position);
-        require(is_lawful, Rule::Missed, || format!("a client at {position} is reset, but its events still exist"))
+        require(is_lawful, Invariant::Missed, || format!("a client at {position} is reset, but its events still exist"))
     }
 
     /// Reads events that the buffer has dropped from a data node. Returns false if the client must wait.
@@ -239,7 +240,7 @@ impl World {
         }
         self.met.add(Met::OlderEvents);
         let mut at = before;
-        for told in &page.told {
+        for told in &page.events {
             self.checker.told_event(at, told)?;
             self.show(client, told)?;
             at = told.id;

@@ -22,7 +22,7 @@ use super::plan::{Ending, Lasting, MS, Outage, SECOND};
 use super::story::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, ViewNumber, Voter};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::view::View;
 use fastrand::Rng;
 use std::collections::BTreeSet;
@@ -291,7 +291,7 @@ impl World {
         }
         let since = *self.liveness.served_at.get_or_insert(self.now);
         match self.unreachable_voter() {
-            Some(what) => require(self.now < since + LISTED_WITHIN_US, Rule::Liveness, || what)?,
+            Some(what) => require(self.now < since + LISTED_WITHIN_US, Invariant::Liveness, || what)?,
             None if self.plan.ending == Ending::Survivors && !self.liveness.is_last => {
                 self.liveness.is_last = true;
                 self.choose(&self.liveness.core.iter().copied().filter(|place| !self.nodes[*place].gone).collect());
@@ -343,7 +343,7 @@ impl World {
         let states: Vec<String> = self.liveness.core.iter().map(|place| self.state_of(*place)).collect();
         let (waiting, states) = (waiting.join(", "), states.join("; "));
         let what = format!("the gateways beside {waiting} got no answer for {seconds} s. View {view}. Core: {states}");
-        Violation::new(Rule::Liveness, what)
+        Violation::new(Invariant::Liveness, what)
     }
 
     fn state_of(&self, place: usize) -> String {

@@ -59,7 +59,7 @@ impl Mirror {
                 return entries.clone();
             }
             StorageRequest::Locate { .. }
-            | StorageRequest::Examine { .. }
+            | StorageRequest::Validate { .. }
             | StorageRequest::Query { .. }
             | StorageRequest::Pin { .. }
             | StorageRequest::ReadChunk { .. }

@@ -12,11 +12,11 @@ use crate::change::{Cause, Reason};
 use crate::ids::{
     Address, ClusterId, Incarnation, Millis, NodeId, Now, Peer, RequestId, Timestamp, ViewNumber, Voter, WriteId,
 };
-use crate::invariant::{Rule, Violation};
+use crate::invariant::{Invariant, Violation};
 use crate::machine::{Effect, Effects, Limits, Setup};
 use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use crate::node::Machines;
-use crate::route::{self, ActorName, Delivery, Known, MachineName};
+use crate::route::{self, ActorName, Delivery, LocalView, MachineName};
 use crate::status::NodeStatus;
 use crate::storage::{Recovered, Storage, StorageRequest, VoteRecord};
 use crate::view::{Seat, View};
@@ -120,7 +120,7 @@ pub struct Process {
     /// The time of the scheduled wake-up, in microseconds.
     pub wake_at: Option<u64>,
     /// The cluster and the view number for outgoing peer messages.
-    pub known: Known,
+    pub known: LocalView,
     /// The target and the serial number of the open watch.
     pub watch: Option<(Address, u32)>,
     /// Requests not answered yet.
@@ -149,7 +149,7 @@ impl Process {
             disk_busy: false,
             turn_pending: false,
             wake_at: None,
-            known: Known { cluster: None, view: ViewNumber(0) },
+            known: LocalView { cluster: None, view: ViewNumber(0) },
             watch: None,
             requests: BTreeMap::new(),
             born,
@@ -392,7 +392,7 @@ impl Node {
     /// Opens the storage on the node's disk.
     pub fn open(&self, limits: &Limits) -> Result<(Storage<SimDisk>, Recovered), Violation> {
         Storage::open(self.disk.clone(), self.me.voter.clone(), self.me.incarnation, limits)
-            .map_err(|error| Violation::new(Rule::Stopped, format!("{}: {error}", self.me.voter)))
+            .map_err(|error| Violation::new(Invariant::Stopped, format!("{}: {error}", self.me.voter)))
     }
 
     /// Gives a cloned node its own copy of the disk.
@@ -412,7 +412,7 @@ impl Node {
 
     /// Wraps an outgoing peer message. `None` if the process is dead.
     pub(super) fn envelope(&self, message: PeerMessage) -> Option<Envelope> {
-        let Known { cluster, view } = self.process.as_ref()?.known;
+        let LocalView { cluster, view } = self.process.as_ref()?.known;
         Some(Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message })
     }
 

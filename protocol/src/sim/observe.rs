@@ -14,7 +14,7 @@ use super::node::{Mirror, Node, Request};
 use super::story::{Trace, Verbosity};
 use crate::change::join;
 use crate::ids::{Attempt, Hash, Index, RequestId, ViewNumber};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::machine::{Note, Timing};
 use crate::message::{BallotAnswer, PeerMessage};
 use crate::operation::Answer;
@@ -48,14 +48,14 @@ impl Observer<'_> {
             PeerMessage::Confirmed { view, refusal: None, .. } => self.has_not_left(node, *view),
             PeerMessage::Promised { view, ballot, answer: BallotAnswer::Yes(_) } => {
                 let known = &self.nodes[node];
-                require(known.mirror.promised(*view, *ballot), Rule::NotDurable, || {
+                require(known.mirror.promised(*view, *ballot), Invariant::NotDurable, || {
                     format!("{} promises {ballot} after view {view}, but this is not durable", known.me.voter)
                 })
             }
             PeerMessage::Accepted { view, ballot, answer: BallotAnswer::Yes(_) } => {
                 let known = &mut self.nodes[node];
                 known.left = known.left.max(Some(*view));
-                require(known.mirror.accepted(*view, *ballot), Rule::NotDurable, || {
+                require(known.mirror.accepted(*view, *ballot), Invariant::NotDurable, || {
                     format!("{} accepts {ballot} after view {view}, but this is not durable", known.me.voter)
                 })
             }
@@ -76,7 +76,7 @@ impl Observer<'_> {
             let decided = self.checker.log.get(index).is_some_and(|slot| slot.hash == entry.hash);
             decided && known.mirror.holds(index, entry.hash)
         });
-        require(is_decided || known.mirror.voted(view, attempt, index), Rule::NotDurable, || {
+        require(is_decided || known.mirror.voted(view, attempt, index), Invariant::NotDurable, || {
             format!("the vote of {} for slot {index} (view {view}, attempt {attempt}) is not durable", known.me.voter)
         })?;
         self.has_not_left(node, view)
@@ -84,7 +84,7 @@ impl Observer<'_> {
 
     fn has_not_left(&self, node: usize, view: ViewNumber) -> Checked {
         let known = &self.nodes[node];
-        require(known.left.is_none_or(|left| left < view), Rule::Lacks, || {
+        require(known.left.is_none_or(|left| left < view), Invariant::Lacks, || {
             format!("{} votes or confirms in view {view}, although it accepted a next view", known.me.voter)
         })
     }
@@ -97,7 +97,7 @@ impl Observer<'_> {
         for known in self.nodes.iter().filter(|known| known.is_data()) {
             let acts_in = known.mirror.vote.as_ref().map(|vote| &vote.view).filter(|theirs| theirs.number > view);
             let concerns = acts_in.or(self.checker.views.get(view)).is_some_and(|view| view.lists_replica(&known.me));
-            require(!concerns || known.mirror.holds(index, hash), Rule::Lacks, || {
+            require(!concerns || known.mirror.holds(index, hash), Invariant::Lacks, || {
                 format!("slot {index} is decided as {hash} in view {view}, and {} does not hold it", known.me.voter)
             })?;
         }
@@ -115,7 +115,7 @@ impl Observer<'_> {
                 // The coordinator may learn last that its view is over. No quorum confirms that view any more. The node
                 // may already have dropped its log for a snapshot.
                 let is_over = self.nodes[node].mirror.view() > *view;
-                if is_over { Ok(()) } else { self.lacks_nothing(node, view.next(), Rule::Lost) }
+                if is_over { Ok(()) } else { self.lacks_nothing(node, view.next(), Invariant::Lost) }
             }
             Note::NotServing { view, .. } => {
                 process.serving = None;
@@ -135,15 +135,15 @@ impl Observer<'_> {
             process.serving = None;
         }
         let voter = &known.me.voter;
-        require(known.mirror.view() >= view.number, Rule::NotDurable, || {
+        require(known.mirror.view() >= view.number, Invariant::NotDurable, || {
             format!("{voter} acts in view {}, which is not on its disk", view.number)
         })?;
         self.say(node, Verbosity::Story, || format!("acts in view {}", brief(view)));
         let is_listed = view.lists_replica(&self.nodes[node].me);
-        if is_listed { self.lacks_nothing(node, view.number, Rule::Lacks) } else { Ok(()) }
+        if is_listed { self.lacks_nothing(node, view.number, Invariant::Lacks) } else { Ok(()) }
     }
 
-    fn lacks_nothing(&self, node: usize, view: ViewNumber, rule: Rule) -> Checked {
+    fn lacks_nothing(&self, node: usize, view: ViewNumber, rule: Invariant) -> Checked {
         let known = &self.nodes[node];
         let lacking = self.checker.log.lacking(view, |index, hash| known.mirror.holds(index, hash));
         let Some(index) = lacking else { return Ok(()) };
@@ -170,7 +170,7 @@ impl Observer<'_> {
         let known = &mut self.nodes[node];
         let Some(request) = known.process.as_mut().and_then(|process| process.requests.remove(&id)) else {
             let what = format!("{} answers request {id}, which is not pending: {answer:?}", known.me.voter);
-            return Err(Violation::new(Rule::Unasked, what));
+            return Err(Violation::new(Invariant::Unasked, what));
         };
         self.say(node, Verbosity::Call, || format!("answers call {:?}: {answer:?}", request.call));
         self.checker.answered(&request.asked, answer)?;
@@ -184,7 +184,7 @@ impl Observer<'_> {
         if applied > Index(0) {
             self.checker.log.applied(&known.me.voter, applied, hash)?;
         }
-        require(found.identity.incarnation == known.me.incarnation, Rule::Stopped, || {
+        require(found.identity.incarnation == known.me.incarnation, Invariant::Stopped, || {
             format!("{} finds the disk of another incarnation", known.me.voter)
         })?;
         known.mirror = Mirror::recovered(found);

@@ -11,7 +11,7 @@ use super::checker::{Asked, Checker};
 use super::node::{Node, Process, Request, bootstrap};
 use super::observe::Observer;
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, RequestId, ViewNumber};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effect, Limits, Note, Setup, Timing};
 use crate::message::{Envelope, PeerMessage};
@@ -127,7 +127,7 @@ impl Stage {
 
     /// Writes view 1 of the first `count` nodes to their disks, as if an earlier run had ended cleanly. Returns the
     /// primary: the data node with the highest id, if there is one.
-    pub fn found(&mut self, count: usize) -> Option<NodeId> {
+    pub fn create_cluster(&mut self, count: usize) -> Option<NodeId> {
         bootstrap(&Vec::from_iter(&self.nodes[..count]), ClusterId(1), None, &self.limits)
     }
 
@@ -344,7 +344,7 @@ impl Stage {
                 self.serve(node, served)?;
             }
         }
-        Err(Violation::new(Rule::Liveness, "a node is in an endless loop"))
+        Err(Violation::new(Invariant::Liveness, "a node is in an endless loop"))
     }
 
     fn serve(&mut self, node: usize, count: usize) -> Checked {
@@ -380,9 +380,9 @@ impl Stage {
                 self.happened.push((node, Observation::Answered(request, answer)));
             }
             Effect::Watch(address) => process.watch = address.map(|address| (address, 0)),
-            Effect::Announce(_) => {}
+            Effect::Log(_) => {}
             Effect::Retire(why) => {
-                require(self.checker.is_removed(me), Rule::Stopped, || format!("{} retires: {why}", me.voter))?;
+                require(self.checker.is_removed(me), Invariant::Stopped, || format!("{} retires: {why}", me.voter))?;
                 self.end(node, Observation::Ended(why));
             }
             Effect::Halt(why) => self.end(node, Observation::Halted(why)),

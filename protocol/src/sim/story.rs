@@ -8,7 +8,7 @@
 use super::plan::{self, Conditions, Ending, Fault, Outage, Plan};
 use super::run_plan;
 use crate::ids::{Address, Voter};
-use crate::invariant::Rule;
+use crate::invariant::Invariant;
 use crate::message::PeerMessage;
 
 /// The verbosity level of a trace line.
@@ -98,7 +98,7 @@ pub(super) fn abridge(lines: Vec<(Verbosity, String)>) -> Vec<String> {
 const RUNS_MAX: u32 = 500;
 
 /// A smaller plan that violates the same invariant.
-pub fn shrink(plan: &Plan, rule: Rule) -> Plan {
+pub fn shrink(plan: &Plan, rule: Invariant) -> Plan {
     let mut shrinker = Shrinker { best: plan.clone(), rule, runs: 0 };
     shrinker.calm_down();
     shrinker.leave_out(|plan| &mut plan.faults);
@@ -111,7 +111,7 @@ pub fn shrink(plan: &Plan, rule: Rule) -> Plan {
 
 struct Shrinker {
     best: Plan,
-    rule: Rule,
+    rule: Invariant,
     runs: u32,
 }
 

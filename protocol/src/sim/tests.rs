@@ -7,7 +7,7 @@ use super::story::{Trace, Verbosity};
 use super::world::World;
 use crate::change::Cause;
 use crate::ids::{Address, Attempt, ClusterId, Hash, Incarnation, Index, NodeId, Timestamp, ViewNumber};
-use crate::invariant::{Checked, Rule};
+use crate::invariant::{Checked, Invariant};
 use crate::log::{Batch, Entry};
 use crate::machine::Timing;
 use crate::operation::{
@@ -118,7 +118,7 @@ impl Forger {
     }
 }
 
-fn rule(checked: Checked) -> Option<Rule> {
+fn rule(checked: Checked) -> Option<Invariant> {
     checked.err().map(|violation| violation.rule)
 }
 
@@ -139,7 +139,7 @@ fn a_lawful_history_passes() {
 fn s1_an_acknowledged_write_that_nobody_decided_is_lost() {
     let mut forger = Forger::new();
     let asked = forger.came(&post("a"));
-    assert_eq!(rule(forger.told(&asked, message("a", 1), 1)), Some(Rule::Lost));
+    assert_eq!(rule(forger.told(&asked, message("a", 1), 1)), Some(Invariant::Lost));
 }
 
 #[test]
@@ -149,9 +149,9 @@ fn s2_a_read_that_misses_a_confirmed_write_is_stale() {
     forger.posted("b", 2);
     let asked = forger.checker.read_came(&history());
     let old = Answer::Read(found(vec![message("a", 1)]), Forger::receipt(1));
-    assert_eq!(rule(forger.checker.answered(&asked, &old)), Some(Rule::Stale));
+    assert_eq!(rule(forger.checker.answered(&asked, &old)), Some(Invariant::Stale));
     let not_found = Answer::Failed(OperationError::ChannelNotFound { channel: channel() });
-    assert_eq!(rule(forger.checker.answered(&asked, &not_found)), Some(Rule::Stale));
+    assert_eq!(rule(forger.checker.answered(&asked, &not_found)), Some(Invariant::Stale));
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn s2_a_later_read_must_not_show_an_older_state() {
     assert_eq!(forger.checker.answered(&first, &seen), Ok(()));
     let second = forger.checker.read_came(&history());
     let not_found = Answer::Failed(OperationError::ChannelNotFound { channel: channel() });
-    assert_eq!(rule(forger.checker.answered(&second, &not_found)), Some(Rule::Stale));
+    assert_eq!(rule(forger.checker.answered(&second, &not_found)), Some(Invariant::Stale));
 }
 
 #[test]
@@ -175,9 +175,9 @@ fn s2_a_read_that_does_not_show_its_index_is_wrong() {
     let asked = forger.checker.read_came(&history());
     let reordered = found(vec![message("b", 2), message("a", 1)]);
     let answer = Answer::Read(reordered, Forger::receipt(2));
-    assert_eq!(rule(forger.checker.answered(&asked, &answer)), Some(Rule::WrongAnswer));
+    assert_eq!(rule(forger.checker.answered(&asked, &answer)), Some(Invariant::WrongAnswer));
     let lost = Answer::Read(found(vec![message("b", 2)]), Forger::receipt(2));
-    assert_eq!(rule(forger.checker.answered(&asked, &lost)), Some(Rule::WrongAnswer));
+    assert_eq!(rule(forger.checker.answered(&asked, &lost)), Some(Invariant::WrongAnswer));
 }
 
 #[test]
@@ -189,8 +189,8 @@ fn s2_a_write_must_not_be_ordered_before_a_confirmed_write() {
         Arc::new(Entry::new(Index(1), Hash::default(), Batch::Abort { keys: Vec::new(), keys_at: Timestamp(0) }));
     let slot = (ViewNumber(1), Attempt(99));
     forger.checker.prepared(slot.0, slot.1, &early).expect("only asked");
-    assert_eq!(rule(forger.checker.decided(slot, early.index, early.hash).map(drop)), Some(Rule::Diverged));
-    assert_eq!(rule(forger.write(&post("b"), 1)), Some(Rule::WrongAnswer), "R-3: its instant is not later");
+    assert_eq!(rule(forger.checker.decided(slot, early.index, early.hash).map(drop)), Some(Invariant::Diverged));
+    assert_eq!(rule(forger.write(&post("b"), 1)), Some(Invariant::WrongAnswer), "R-3: its instant is not later");
 }
 
 #[test]
@@ -203,7 +203,7 @@ fn s2_a_completed_request_is_ordered_before_later_requests() {
     assert_eq!(forger.checker.floor, Index(2), "a late answer does not lower the floor");
     forger.checker.floor = Index(3);
     forger.came(&post("c"));
-    assert_eq!(rule(forger.write(&post("c"), 3)), Some(Rule::Stale));
+    assert_eq!(rule(forger.write(&post("c"), 3)), Some(Invariant::Stale));
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn section_4_an_attempt_names_one_entry() {
     let entry = |version| Arc::new(Entry::new(Index(1), Hash::default(), Batch::Upgrade(version)));
     assert_eq!(checker.prepared(ViewNumber(1), Attempt(1), &entry(1)), Ok(()));
     assert_eq!(checker.prepared(ViewNumber(1), Attempt(1), &entry(1)), Ok(()));
-    assert_eq!(rule(checker.prepared(ViewNumber(1), Attempt(1), &entry(2))), Some(Rule::TwoContents));
+    assert_eq!(rule(checker.prepared(ViewNumber(1), Attempt(1), &entry(2))), Some(Invariant::TwoContents));
     assert_eq!(checker.prepared(ViewNumber(1), Attempt(2), &entry(2)), Ok(()));
 }
 
@@ -221,7 +221,7 @@ fn s3_a_key_takes_effect_once() {
     let mut forger = Forger::new();
     forger.posted("a", 1);
     let _again = forger.came(&post("a"));
-    assert_eq!(rule(forger.write(&post("a"), 2)), Some(Rule::Twice));
+    assert_eq!(rule(forger.write(&post("a"), 2)), Some(Invariant::Twice));
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn s4_an_aborted_write_never_takes_effect() {
     let asked = forger.came(&post("a"));
     forger.abort(&post("a"), 1).expect("lawful");
     assert_eq!(forger.checker.answered(&asked, &Answer::Failed(OperationError::Aborted)), Ok(()));
-    assert_eq!(rule(forger.write(&post("a"), 2)), Some(Rule::Resurrected));
+    assert_eq!(rule(forger.write(&post("a"), 2)), Some(Invariant::Resurrected));
 }
 
 #[test]
@@ -238,9 +238,9 @@ fn s4_the_answer_aborted_needs_a_decided_abort() {
     let mut forger = Forger::new();
     let asked = forger.came(&post("a"));
     let aborted = Answer::Failed(OperationError::Aborted);
-    assert_eq!(rule(forger.checker.answered(&asked, &aborted)), Some(Rule::Resurrected));
+    assert_eq!(rule(forger.checker.answered(&asked, &aborted)), Some(Invariant::Resurrected));
     forger.write(&post("a"), 1).expect("lawful");
-    assert_eq!(rule(forger.checker.answered(&asked, &aborted)), Some(Rule::Resurrected));
+    assert_eq!(rule(forger.checker.answered(&asked, &aborted)), Some(Invariant::Resurrected));
 }
 
 #[test]
@@ -248,7 +248,7 @@ fn r10_a_write_never_takes_effect_if_every_copy_was_refused() {
     let mut forger = Forger::new();
     let asked = forger.came(&post("a"));
     assert_eq!(forger.checker.answered(&asked, &Answer::Failed(OperationError::Overloaded)), Ok(()));
-    assert_eq!(rule(forger.write(&post("a"), 1)), Some(Rule::Resurrected));
+    assert_eq!(rule(forger.write(&post("a"), 1)), Some(Invariant::Resurrected));
     let mut forger = Forger::new();
     let (asked, _another_copy) = (forger.came(&post("a")), forger.came(&post("a")));
     assert_eq!(forger.checker.answered(&asked, &Answer::Failed(OperationError::Overloaded)), Ok(()));
@@ -258,7 +258,7 @@ fn r10_a_write_never_takes_effect_if_every_copy_was_refused() {
 #[test]
 fn a_logged_write_needs_a_request() {
     let mut forger = Forger::new();
-    assert_eq!(rule(forger.write(&post("a"), 1)), Some(Rule::Unasked));
+    assert_eq!(rule(forger.write(&post("a"), 1)), Some(Invariant::Unasked));
 }
 
 #[test]
@@ -266,8 +266,12 @@ fn an_answer_says_what_the_write_did() {
     let mut forger = Forger::new();
     let asked = forger.came(&post("a"));
     forger.write(&post("a"), 1).expect("lawful");
-    assert_eq!(rule(forger.told(&asked, message("a", 7), 1)), Some(Rule::WrongAnswer));
-    assert_eq!(rule(forger.told(&asked, message("a", 1), 2)), Some(Rule::WrongAnswer), "its receipt is of the future");
+    assert_eq!(rule(forger.told(&asked, message("a", 7), 1)), Some(Invariant::WrongAnswer));
+    assert_eq!(
+        rule(forger.told(&asked, message("a", 1), 2)),
+        Some(Invariant::WrongAnswer),
+        "its receipt is of the future"
+    );
     assert_eq!(forger.told(&asked, message("a", 1), 1), Ok(()));
 }
 

@@ -6,7 +6,7 @@ use super::checker::Checker;
 use super::followers::Place;
 use crate::feed::{ACCOUNTS, Change, Event, FeedEvent, Page, Position, Subject};
 use crate::ids::{Index, Timestamp, ViewNumber};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::operation::{Channel, ChannelName, Found, Note, OperationError, Query, Text, UserName};
 use std::collections::BTreeMap;
 
@@ -66,7 +66,7 @@ impl Events {
     }
 
     pub(super) fn after(&self, position: Position) -> impl Iterator<Item = (&Place, &Event)> {
-        self.all.range((std::ops::Bound::Excluded(position.place()), std::ops::Bound::Unbounded))
+        self.all.range((std::ops::Bound::Excluded(position.sort_key()), std::ops::Bound::Unbounded))
     }
 }
 
@@ -116,7 +116,7 @@ impl Checker {
 
     /// Checks the events that a data node read in the state after `applied`.
     pub(super) fn read_events(&self, page: &Page, applied: Index) -> Checked {
-        page.told.iter().try_for_each(|told| {
+        page.events.iter().try_for_each(|told| {
             let channel = told.event.change.channel();
             let expected = match message_of(&told.event) {
                 Some(id) => self.oracle.query_all(&Query::Message { id }, applied),
@@ -145,7 +145,7 @@ impl Checker {
                 }
             };
             let expected = expected.map(|found| without_later_changes(found, told.event.at));
-            require(expected.as_ref() == Ok(&shown), Rule::Missed, || {
+            require(expected.as_ref() == Ok(&shown), Invariant::Missed, || {
                 format!("event {} shows {shown:?} in slot {applied}, and should show {expected:?}", told.id)
             })
         })
@@ -153,15 +153,18 @@ impl Checker {
 
     /// Checks that this event is the next one for a client at `before`.
     pub(super) fn told_event(&mut self, before: Position, told: &FeedEvent) -> Checked {
-        let is_due = |(place, event): &(&Place, &Event)| **place == told.id.place() || !self.lacks_message(event);
+        let is_due = |(place, event): &(&Place, &Event)| **place == told.id.sort_key() || !self.lacks_message(event);
         let Some((place, event)) = self.events.after(before).find(is_due) else {
-            return Err(Violation::new(Rule::Missed, format!("a client at {before} gets the unknown event {told:?}")));
+            return Err(Violation::new(
+                Invariant::Missed,
+                format!("a client at {before} gets the unknown event {told:?}"),
+            ));
         };
-        require((*place, event) == (told.id.place(), &told.event), Rule::Missed, || {
+        require((*place, event) == (told.id.sort_key(), &told.event), Invariant::Missed, || {
             format!("a client at {before} is told {told:?}, and {place:?} {event:?} comes next")
         })?;
         let view = self.events.view_of(told.id.index);
-        require(view == Some(told.id.view), Rule::Missed, || format!("{} belongs to view {view:?}", told.id))?;
+        require(view == Some(told.id.view), Invariant::Missed, || format!("{} belongs to view {view:?}", told.id))?;
         let known = self.events.told.entry(told.event.change.channel().clone()).or_default();
         *known = (*known).max(told.id.index);
         Ok(())
@@ -171,13 +174,13 @@ impl Checker {
     pub(super) fn shown_event(&self, (user, as_of): (&UserName, Index), told: &FeedEvent, is_shown: bool) -> Checked {
         let change = &told.event.change;
         let is_news = told.id.index > as_of;
-        let until = if is_news { told.id.place() } else { (as_of, u32::MAX) };
+        let until = if is_news { told.id.sort_key() } else { (as_of, u32::MAX) };
         let is_removed = is_news && matches!(change, Change::MemberRemoved { member, .. } if member == user);
         let channel = change.channel();
         let is_foreign = matches!(change, Change::ConversationRead { reader, .. } if reader != user);
         let is_readable = !channel.is_private() || is_removed || self.events.is_member(channel, user, until);
         let may_know = is_readable && !is_foreign;
-        let rule = if may_know { Rule::Missed } else { Rule::WrongAnswer };
+        let rule = if may_know { Invariant::Missed } else { Invariant::WrongAnswer };
         require(is_shown == may_know, rule, || {
             let what = if is_shown { "is shown" } else { "is not shown" };
             format!("{user}, whose conversations were read after {as_of}, {what} {told:?}")
@@ -186,9 +189,9 @@ impl Checker {
 
     /// Checks that a client skips no event when it moves from `before` to `after`.
     pub(super) fn passed_over(&self, before: Position, after: Position) -> Checked {
-        let mut between = self.events.after(before).take_while(|(place, _)| **place <= after.place());
+        let mut between = self.events.after(before).take_while(|(place, _)| **place <= after.sort_key());
         let missed = between.find(|(_, event)| !self.lacks_message(event));
-        require(missed.is_none(), Rule::Missed, || {
+        require(missed.is_none(), Invariant::Missed, || {
             format!("a client at {before} goes on from {after}, and misses {missed:?}")
         })
     }

@@ -17,7 +17,7 @@ use super::observe::Observer;
 use super::plan::{Conditions, CrashPoint, Plan, ids_go_up};
 use super::story::{Trace, Verbosity};
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, ViewNumber, Voter, WitnessName};
-use crate::invariant::{Checked, Rule, Violation, require};
+use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::lock::LockOwner;
 use crate::machine::{Effect, Note, Setup};
 use crate::message::{Envelope, PeerMessage};
@@ -145,11 +145,11 @@ impl World {
     pub(super) fn run(&mut self) -> Checked {
         while !self.finished {
             let Some(((at, _), event)) = self.events.pop_first() else {
-                return Err(Violation::new(Rule::Liveness, "no event is scheduled, but the run has not finished"));
+                return Err(Violation::new(Invariant::Liveness, "no event is scheduled, but the run has not finished"));
             };
             self.now = at;
             self.counts.events += 1;
-            require(self.counts.events < EVENTS_MAX, Rule::Liveness, || "the run has too many events".to_owned())?;
+            require(self.counts.events < EVENTS_MAX, Invariant::Liveness, || "the run has too many events".to_owned())?;
             self.happen(event)?;
         }
         Ok(())
@@ -290,8 +290,10 @@ impl World {
         let copies_input = matches!(self.trace, Trace::To(Verbosity::Full, _));
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.turn_pending = false;
-        require(process.waiting() < WAITING_MAX, Rule::Liveness, || "a node is in an endless loop".to_owned())?;
-        require(!process.spins(), Rule::Liveness, || "a machine asks for ticks and does nothing with them".to_owned())?;
+        require(process.waiting() < WAITING_MAX, Invariant::Liveness, || "a node is in an endless loop".to_owned())?;
+        require(!process.spins(), Invariant::Liveness, || {
+            "a machine asks for ticks and does nothing with them".to_owned()
+        })?;
         if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, copies_input) {
             if let Some((name, input)) = step {
                 self.counts.turns += 1;
@@ -383,9 +385,9 @@ impl World {
             }
             Effect::Answer { request, answer } => self.answer(node, request, answer)?,
             Effect::Watch(address) => self.watch(node, address),
-            Effect::Announce(text) => self.trace.say(self.now, Verbosity::Story, || format!("{}: {text}", me.voter)),
+            Effect::Log(text) => self.trace.say(self.now, Verbosity::Story, || format!("{}: {text}", me.voter)),
             Effect::Retire(why) => self.retire(node, &why)?,
-            Effect::Halt(why) => return Err(Violation::new(Rule::Stopped, format!("{} halts: {why}", me.voter))),
+            Effect::Halt(why) => return Err(Violation::new(Invariant::Stopped, format!("{} halts: {why}", me.voter))),
         }
         Ok(())
     }
@@ -516,7 +518,7 @@ impl World {
             Some(away_us) if disk.failed_at_flush() => (Met::FailedFlushes, away_us),
             Some(away_us) => (Met::FailedWrites, away_us),
             None if disk.is_full() => (Met::FullDisks, self.plan.beat_us() / 4),
-            None => return Err(Violation::new(Rule::Stopped, format!("the disk of {}: {error}", me.voter))),
+            None => return Err(Violation::new(Invariant::Stopped, format!("the disk of {}: {error}", me.voter))),
         };
         self.met.add(met);
         self.kill(node, false, away_us);
@@ -570,7 +572,7 @@ fn peer(plan: &Plan, place: usize, rng: &mut Rng) -> Peer {
 
 /// Checks that a peer message survives encoding and decoding.
 fn recoded(envelope: &Envelope) -> Result<Envelope, Violation> {
-    let wrong = |what: &str| Violation::new(Rule::Stopped, format!("{what}: {envelope:?}"));
+    let wrong = |what: &str| Violation::new(Invariant::Stopped, format!("{what}: {envelope:?}"));
     let bytes = postcard::to_stdvec(envelope).map_err(|_| wrong("a peer message cannot be encoded"))?;
     let read: Envelope = postcard::from_bytes(&bytes).map_err(|_| wrong("a peer message cannot be decoded"))?;
     if read == *envelope { Ok(read) } else { Err(wrong("a peer message differs after decoding")) }

@@ -11,7 +11,7 @@
 use crate::ids::{Hash, Incarnation, Index, Voter};
 use crate::log::{LogRecord, seal, unseal};
 use crate::machine::Limits;
-use crate::storage::slots::{Slots, checked_tail};
+use crate::storage::slots::{LogTable, checked_tail};
 use crate::storage::{Identity, LAYOUTS, Recovered, Storage, StorageError, VoteRecord};
 use crate::store::{self, Hints};
 use crate::version::FIRST;
@@ -20,7 +20,7 @@ use serde::Deserialize;
 
 pub(super) const IDENTITY: &[u8] = b"identity";
 /// The layout number of the directory.
-pub(super) const FORMAT: &[u8] = b"format";
+pub(super) const LAYOUT: &[u8] = b"format";
 pub(super) const VOTE: &[u8] = b"vote";
 /// Present while a snapshot is being installed.
 pub(super) const INSTALLING: &[u8] = b"installing";
@@ -44,7 +44,7 @@ pub(super) fn write_meta<K: Kv>(kv: &mut K, key: &[u8], value: Option<Vec<u8>>) 
 /// Reads and checks the identity of the directory. A new directory gets `new_incarnation`.
 fn identify<K: Kv>(kv: &mut K, voter: Voter, new_incarnation: Incarnation) -> Result<Identity, StorageError> {
     if let Some(identity) = read_meta::<K, Identity>(kv, IDENTITY)? {
-        check_format(kv)?;
+        check_layout(kv)?;
         return match identity.voter == voter {
             true => Ok(identity),
             false => Err(StorageError::Owner { theirs: identity.voter, ours: voter }),
@@ -54,21 +54,21 @@ fn identify<K: Kv>(kv: &mut K, voter: Voter, new_incarnation: Incarnation) -> Re
     let identity = Identity { voter, incarnation: new_incarnation };
     let mut batch = WriteBatch::default();
     batch.put(Table::Meta, IDENTITY.to_vec(), seal(&identity));
-    batch.put(Table::Meta, FORMAT.to_vec(), seal(LAYOUTS.start()));
+    batch.put(Table::Meta, LAYOUT.to_vec(), seal(LAYOUTS.start()));
     kv.write(batch)?;
     kv.flush()?;
     Ok(identity)
 }
 
 /// The earliest layouts stored no number, and count as 0.
-fn check_format<K: Kv>(kv: &K) -> Result<(), StorageError> {
-    let theirs = read_meta(kv, FORMAT)?.unwrap_or_default();
+fn check_layout<K: Kv>(kv: &K) -> Result<(), StorageError> {
+    let theirs = read_meta(kv, LAYOUT)?.unwrap_or_default();
     if LAYOUTS.contains(&theirs) { Ok(()) } else { Err(StorageError::Format { theirs }) }
 }
 
 /// The identity is flushed before any other write. So a directory without one must be empty.
 fn refuse_without_identity<K: Kv>(kv: &K) -> Result<(), TableError> {
-    let is_empty = Slots::find(kv, Index(0))? == Slots::after(Index(0))
+    let is_empty = LogTable::find(kv, Index(0))? == LogTable::after(Index(0))
         && kv.get(Table::Meta, VOTE)?.is_none()
         && store::state(kv)? == store::State::default();
     let lost = || TableError::Damaged { place: "identity".into(), reason: "the data has no owner".into() };
@@ -96,7 +96,7 @@ fn rewrite<K: Kv>(kv: &mut K, vote: Option<&VoteRecord>, tail: &[LogRecord]) -> 
     if let Some(vote) = vote {
         batch.put(Table::Meta, VOTE.to_vec(), seal(vote));
     }
-    tail.iter().for_each(|record| Slots::restamp(&mut batch, record));
+    tail.iter().for_each(|record| LogTable::restamp(&mut batch, record));
     kv.write(batch)?;
     kv.flush()
 }
@@ -116,7 +116,7 @@ impl<K: Kv> Storage<K> {
         drop_half_installed(&mut kv)?;
         let vote = read_meta(&kv, VOTE)?;
         let state = store::state(&kv)?;
-        let slots = Slots::find(&kv, state.index)?;
+        let slots = LogTable::find(&kv, state.index)?;
         let tail = checked_tail(&kv, &slots, &state)?;
         rewrite(&mut kv, vote.as_ref(), &tail)?;
         let mut storage = Self {
@@ -128,12 +128,12 @@ impl<K: Kv> Storage<K> {
             installing: false,
             hints: Hints::default(),
             is_dirty: false,
-            has_new_members: false,
+            must_report_metadata: false,
             reported_version: FIRST,
         };
         let tail = storage.apply_committed(tail)?;
         storage.assert_invariants();
-        storage.has_new_members = false; // `Recovered` reports the members.
+        storage.must_report_metadata = false; // `Recovered` reports the members.
         let (version, members) = (store::version(&storage.kv)?, store::members(&storage.kv)?);
         storage.reported_version = version;
         let (committed, recent) = (storage.applied(), storage.recent()?);

@@ -13,7 +13,7 @@ use crate::log::{Batch, Entry, LogRecord, seal};
 use crate::machine::Limits;
 use crate::operation::Outcome;
 use crate::storage::recover::{VOTE, write_meta};
-use crate::storage::slots::{self, Slots};
+use crate::storage::slots::{self, LogTable};
 use crate::storage::{StorageEvent, StorageRequest, Writer};
 use crate::store::{self, Hints, State};
 use lockstep_chat::kv::{Kv, TableError, WriteBatch};
@@ -29,14 +29,14 @@ pub struct Storage<K> {
     pub(super) limits: Limits,
     /// Equals the state in the table, except while a snapshot is being installed.
     pub(super) state: State,
-    pub(super) slots: Slots,
+    pub(super) slots: LogTable,
     pub(super) pinned: Option<Pinned>,
     pub(super) installing: bool,
     pub(super) hints: Hints,
     /// A flush is needed before the answers are returned.
     pub(super) is_dirty: bool,
     /// A change of the members or of the cluster version may still have to be reported.
-    pub(super) has_new_members: bool,
+    pub(super) must_report_metadata: bool,
     /// The cluster version that the machines know.
     pub(super) reported_version: u16,
 }
@@ -75,7 +75,7 @@ impl<K: Kv> Storage<K> {
             if !self.installing {
                 watch(&self.kv, self.state.index);
             }
-            if std::mem::take(&mut self.has_new_members) {
+            if std::mem::take(&mut self.must_report_metadata) {
                 events.push(StorageEvent::Members { members: store::members(&self.kv)? });
                 let version = store::version(&self.kv)?;
                 if std::mem::replace(&mut self.reported_version, version) != version {
@@ -160,9 +160,9 @@ impl<K: Kv> Storage<K> {
                 let channel = if self.installing { None } else { store::locate(&self.kv, id)? };
                 Ok(Some(StorageEvent::Located { request, channel }))
             }
-            StorageRequest::Examine { round, operations } => {
-                let verdicts = if self.installing { Vec::new() } else { store::examine(&self.kv, &operations)? };
-                Ok(Some(StorageEvent::Examined { round, verdicts, keys_at: self.state.keys_at }))
+            StorageRequest::Validate { round, operations } => {
+                let verdicts = if self.installing { Vec::new() } else { store::validate(&self.kv, &operations)? };
+                Ok(Some(StorageEvent::Validated { round, verdicts, keys_at: self.state.keys_at }))
             }
             StorageRequest::Query { request, query } => {
                 let found = if self.installing { store::query_empty(&query) } else { store::query(&self.kv, &query)? };
@@ -197,7 +197,7 @@ impl<K: Kv> Storage<K> {
         }
         let mut batch = WriteBatch::default();
         if self.log_record(entry.index)?.is_some_and(|known| known.entry.hash == entry.hash) {
-            Slots::restamp(&mut batch, record);
+            LogTable::restamp(&mut batch, record);
         } else {
             self.slots.put(&mut batch, record);
         }
@@ -245,7 +245,7 @@ impl<K: Kv> Storage<K> {
         self.slots.retire(&mut self.kv, entry.index, self.pinned.map(|pinned| pinned.index), &self.limits);
         self.state = applied.state;
         assert!(self.applied() == (entry.index, entry.hash), "the store ends at the entry that it applied last");
-        self.has_new_members |= matches!(entry.batch, Batch::View(_) | Batch::Remove(_) | Batch::Upgrade(_));
+        self.must_report_metadata |= matches!(entry.batch, Batch::View(_) | Batch::Remove(_) | Batch::Upgrade(_));
         Ok(applied.outcomes)
     }
 

@@ -12,7 +12,7 @@
 use crate::ids::{Attempt, Hash, Index, ViewNumber};
 use crate::log::{Batch, Entry, LogRecord, seal, seal_record, unseal};
 use crate::machine::Limits;
-use crate::storage::recover::FORMAT;
+use crate::storage::recover::LAYOUT;
 use crate::store::State;
 use crate::version::layout;
 use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, WriteBatch};
@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 /// The filled slots are `first..=end`. In an empty log, `end` is directly before `first`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Slots {
+pub(super) struct LogTable {
     pub first: Index,
     pub end: Index,
     /// The hash of the last entry, if this process wrote it. The next entry is checked against it.
@@ -65,7 +65,7 @@ fn scan<K: ReadKv>(
     })
 }
 
-impl Slots {
+impl LogTable {
     /// An empty log, whose next record follows `applied`.
     pub(super) fn after(applied: Index) -> Self {
         Self { first: applied.next(), end: applied, end_hash: None, sizes: VecDeque::new(), bytes: 0 }
@@ -106,7 +106,7 @@ impl Slots {
         self.cut(batch, index.before());
         let bytes = seal_record(record);
         if let Batch::Upgrade(version) = record.entry.batch {
-            batch.put(Table::Meta, FORMAT.to_vec(), seal(&layout(version)));
+            batch.put(Table::Meta, LAYOUT.to_vec(), seal(&layout(version)));
         }
         self.grow(&bytes);
         batch.put(Table::Log, key(index), bytes);
@@ -171,7 +171,7 @@ impl Slots {
 }
 
 /// Checks that the log continues the history of the store. Returns the records above the last applied entry.
-pub(super) fn checked_tail<K: Kv>(kv: &K, slots: &Slots, state: &State) -> Result<Vec<LogRecord>, TableError> {
+pub(super) fn checked_tail<K: Kv>(kv: &K, slots: &LogTable, state: &State) -> Result<Vec<LogRecord>, TableError> {
     let State { index: applied, hash, .. } = *state;
     if slots.end < applied {
         return Err(damaged(applied, format!("the record is missing; the log ends at {}", slots.end)));

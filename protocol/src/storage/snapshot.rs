@@ -9,9 +9,9 @@
 use crate::ids::{Hash, Index, SessionId, WriteId};
 use crate::log::seal;
 use crate::message::Pair;
-use crate::storage::recover::{FORMAT, INSTALLING, write_meta};
+use crate::storage::recover::{INSTALLING, LAYOUT, write_meta};
 use crate::storage::serve::{Pinned, Served};
-use crate::storage::slots::Slots;
+use crate::storage::slots::LogTable;
 use crate::storage::{Storage, StorageEvent, Writer};
 use crate::store::keys::VERSION;
 use crate::store::{self, Hints, State};
@@ -65,7 +65,7 @@ impl<K: Kv> Storage<K> {
         self.kv.clear(Table::Store)?;
         self.installing = true;
         self.state = State::default();
-        self.slots = Slots::after(Index(0));
+        self.slots = LogTable::after(Index(0));
         self.hints = Hints::default();
         self.is_dirty = true;
         Ok(())
@@ -80,7 +80,7 @@ impl<K: Kv> Storage<K> {
             if key == VERSION
                 && let Ok(version) = decode(&key, &value)
             {
-                batch.put(Table::Meta, FORMAT.to_vec(), seal(&layout(version)));
+                batch.put(Table::Meta, LAYOUT.to_vec(), seal(&layout(version)));
             }
             batch.put(Table::Store, key, value);
         }
@@ -100,8 +100,8 @@ impl<K: Kv> Storage<K> {
         write_meta(&mut self.kv, INSTALLING, None)?;
         self.installing = false;
         self.state = state;
-        self.slots = Slots::after(index);
-        self.has_new_members = true;
+        self.slots = LogTable::after(index);
+        self.must_report_metadata = true;
         Ok(Some(self.durable(write, Writer::Sync)))
     }
 }

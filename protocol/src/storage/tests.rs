@@ -741,9 +741,9 @@ fn s5_a_scan_reads_everything_and_names_the_damaged_record() {
     assert_eq!((found.index, found.hash), storage.applied());
     assert_eq!((Ok(found.digest), (found.log_first, found.log_end)), (storage.digest(), (Index(1), Index(4))));
     assert!(found.pairs > 3 && found.bytes > 100, "{found:?}");
-    let other = crate::log::seal(&record(&Arc::new(Entry::new(Index(2), Hash([3; 32]), Batch::Courses(vec![]))), 1));
+    let other = crate::log::seal(&record(&Arc::new(Entry::new(Index(2), Hash([3; 32]), Batch::ViewStats(vec![]))), 1));
     let slot = |index: u64| index.to_be_bytes();
-    let changed = Arc::new(Entry { batch: Batch::Courses(vec![]), ..(*history.entries[1]).clone() });
+    let changed = Arc::new(Entry { batch: Batch::ViewStats(vec![]), ..(*history.entries[1]).clone() });
     let changed = crate::log::seal(&record(&changed, 1));
     let cases = [
         (Table::Log, slot(1).to_vec(), Some(b"rubbish".to_vec()), "log record 1"),

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 /// An entry stops dropping expired keys after this many, plus two for each of its operations. So expired keys never
 /// pile up.
-const DROPPED_KEYS_MIN: usize = 16;
+const EXPIRY_BUDGET_BASE: usize = 16;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct KeyRecord {
@@ -100,7 +100,7 @@ pub(super) fn expire(
     version: u16,
 ) -> Result<Timestamp> {
     let range = KeyRange { from: keys::expiry_from(from), to: Some(keys::expiry_from(before)) };
-    let count_max = operations.saturating_mul(2).saturating_add(DROPPED_KEYS_MIN);
+    let count_max = operations.saturating_mul(2).saturating_add(EXPIRY_BUDGET_BASE);
     let (mut old, mut count) = (Vec::new(), 0);
     changes.kv().scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
         let (stored_keys, rest): (&[StoredKey], _) = value.as_chunks();

@@ -27,7 +27,7 @@ use lockstep_chat::kv::KeyRange;
 use lockstep_chat::overlay::{damaged, encode};
 
 /// The letters of the table above.
-pub(super) const LETTERS: &[u8] = b"abefgkntvx";
+pub(super) const PREFIXES: &[u8] = b"abefgkntvx";
 
 pub(super) const STATE: &[u8] = b"a";
 

@@ -11,7 +11,7 @@ use crate::sim::disk::SimDisk;
 use crate::storage::Verdict;
 use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
 use crate::storage::tests::{History, channel, owner, posting};
-use crate::store::{Hints, State, apply, digest, examine, locate, query, state};
+use crate::store::{Hints, State, apply, digest, locate, query, state, validate};
 use lockstep_chat::keys::compose;
 use lockstep_chat::kv::TableError;
 use lockstep_chat::overlay::encode;
@@ -72,8 +72,8 @@ impl Bench {
         query(&self.disk, &asked).expect("reads")
     }
 
-    fn examine(&self, operations: &[Operation]) -> Vec<Verdict> {
-        examine(&self.disk, operations).expect("reads")
+    fn validate(&self, operations: &[Operation]) -> Vec<Verdict> {
+        validate(&self.disk, operations).expect("reads")
     }
 
     fn message(&self, id: u64) -> Message {
@@ -242,7 +242,7 @@ fn api_pages_respect_their_bounds_for_any_block_layout() {
     let mut random = fastrand::Rng::with_seed(1);
     for _ in 0..20 {
         let (mut bench, posted, asked) = busy(&mut random);
-        for ((id, name), verdict) in posted.iter().zip(bench.examine(&asked)) {
+        for ((id, name), verdict) in posted.iter().zip(bench.validate(&asked)) {
             let Verdict::Known(Outcome::Message(message), _) = verdict else { panic!("{verdict:?}") };
             assert_eq!((message.id, message.channel), (Timestamp(*id), channel(name)));
         }
@@ -518,7 +518,7 @@ fn r2_a_known_key_gives_the_first_answer_again_exactly() {
     bench.run(40, vec![starring("eve", "k9", 10, true)]);
     let indexes = [1, 3, 4, 5].map(Index);
     let expected: Vec<_> = first.into_iter().zip(indexes).map(|(outcome, at)| Verdict::Known(outcome, at)).collect();
-    assert_eq!(bench.examine(&[post, star, unstar, create]), expected);
+    assert_eq!(bench.validate(&[post, star, unstar, create]), expected);
     assert_eq!(
         expected[1],
         Verdict::Known(Outcome::Message(posted(10, "ada", "general", "hi", &["ada", "bob"])), Index(3))
@@ -529,7 +529,7 @@ fn r2_a_known_key_gives_the_first_answer_again_exactly() {
 fn r2_a_key_stands_for_one_request_of_one_caller() {
     let mut bench = Bench::new();
     bench.run(10, vec![posting("ada", "k1", "general", "hi")]);
-    let verdicts = bench.examine(&[
+    let verdicts = bench.validate(&[
         posting("ada", "k1", "general", "other text"),
         posting("ada", "k1", "other", "hi"),
         starring("ada", "k1", 10, true),
@@ -550,7 +550,7 @@ fn r2_validation_sees_only_committed_data() {
     bench.run(10, vec![posting("ada", "k1", "general", "hi")]);
     let missing = |name| Verdict::Failed(OperationError::ChannelNotFound { channel: channel(name) });
     assert_eq!(
-        bench.examine(&[
+        bench.validate(&[
             only_posting("ada", "a", "new", "hi"),
             creating("ada", "b", "new"),
             only_posting("ada", "c", "new", "hi"),
@@ -581,7 +581,7 @@ fn r9_an_aborted_key_answers_aborted_to_every_request() {
     assert_eq!(bench.apply_last(), vec![]);
     let aborted = Verdict::Known(Outcome::Aborted, Index(1));
     let copies = [posting("ada", "k1", "general", "hi"), creating("ada", "k1", "other")];
-    assert_eq!(bench.examine(&copies), vec![aborted.clone(), aborted]);
+    assert_eq!(bench.validate(&copies), vec![aborted.clone(), aborted]);
 }
 
 #[test]
@@ -591,7 +591,7 @@ fn s3_an_abort_does_not_undo_an_applied_operation() {
     bench.history.add(Batch::Abort { keys: vec![(owner("ada", "k1"), Timestamp(30))], keys_at: Timestamp(30) });
     bench.apply_last();
     assert!(matches!(
-        bench.examine(&[posting("ada", "k1", "general", "hi")])[0],
+        bench.validate(&[posting("ada", "k1", "general", "hi")])[0],
         Verdict::Known(Outcome::Message(_), _)
     ));
 }
@@ -612,7 +612,7 @@ fn s5_an_invalid_operation_has_no_effect_on_any_replica() {
 
 fn is_known(bench: &Bench, key: u64) -> bool {
     let post = posting("ada", &format!("k{key}"), "general", &format!("text {key}"));
-    matches!(bench.examine(&[post])[0], Verdict::Known(..))
+    matches!(bench.validate(&[post])[0], Verdict::Known(..))
 }
 
 #[test]
@@ -689,7 +689,7 @@ fn s5_equal_histories_are_equal_tables_and_others_are_not() {
     assert_ne!(digest(&a.disk), digest(&c.disk));
     let logged = |bench: &Bench| match &bench.history.entries[0].batch {
         Batch::Operations { operations, .. } => operations.clone(),
-        Batch::Abort { .. } | Batch::View(_) | Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_) => {
+        Batch::Abort { .. } | Batch::View(_) | Batch::ViewStats(_) | Batch::Remove(_) | Batch::Upgrade(_) => {
             Vec::<LoggedOperation>::new()
         }
     };
@@ -740,7 +740,7 @@ fn api_a_thousand_users_may_ever_star_a_message_and_each_again_and_again() {
     starred_by(&mut bench, 10, &users[..999]);
     let star = |by: &str, key: &str| starring(by, key, 10, true);
     let [known, last, late] = [users[0].as_str(), users[999].as_str(), "late"];
-    assert_eq!(bench.examine(&[star(last, "a")]), [Verdict::Valid(channel("general"))]);
+    assert_eq!(bench.validate(&[star(last, "a")]), [Verdict::Valid(channel("general"))]);
     let outcome = &bench.run(20, vec![star(last, "a"), star(late, "b")])[..];
     let [Outcome::Message(Message { starred_by, .. }), Outcome::Aborted] = outcome else { panic!("{outcome:?}") };
     assert_eq!(*starred_by, users);
@@ -748,7 +748,7 @@ fn api_a_thousand_users_may_ever_star_a_message_and_each_again_and_again() {
     let full = Verdict::Failed(OperationError::TooManyStars { id: Timestamp(10) });
     let valid = || Verdict::Valid(channel("general"));
     let asked = [star(late, "d"), star(known, "e"), starring(late, "f", 10, false)];
-    assert_eq!(bench.examine(&asked), [full, valid(), valid()], "a place is for good");
+    assert_eq!(bench.validate(&asked), [full, valid(), valid()], "a place is for good");
     bench.run(40, vec![star(known, "e")]);
     assert_eq!(bench.message(10).starred_by, users);
 }
@@ -799,7 +799,7 @@ fn s3_a_key_in_quotes_is_known_from_before_and_after_the_upgrade() {
     let mut bench = Bench::new();
     bench.run(10, vec![posting("ada", "\"old\"", "general", "hi")]);
     let verdict = |bench: &Bench, key: &str| {
-        examine(&bench.disk, &[posting("ada", key, "general", "hi")]).expect("examines").remove(0)
+        validate(&bench.disk, &[posting("ada", key, "general", "hi")]).expect("examines").remove(0)
     };
     assert!(matches!(verdict(&bench, "\"old\""), Verdict::Known(..)));
     bench.history.add(Batch::Upgrade(9));
@@ -824,7 +824,7 @@ fn api_an_empty_channel_is_removed_and_comes_back_with_a_post() {
     let create = |key: &str| of_channel(key, CreateChannel { channel: typo.clone() });
     let remove = |key: &str, channel: &ChannelName| of_channel(key, RemoveChannel { channel: channel.clone() });
     bench.run(10, vec![create("c"), posting("ada", "p", "general", "hi")]);
-    let refused = |bench: &Bench, operation: &Operation| examine(&bench.disk, std::slice::from_ref(operation));
+    let refused = |bench: &Bench, operation: &Operation| validate(&bench.disk, std::slice::from_ref(operation));
     let told = refused(&bench, &remove("r", &general)).expect("examines").remove(0);
     assert_eq!(told, Verdict::Failed(OperationError::Refused(Refusal::ChannelNotEmpty(general.clone()))));
 
@@ -864,7 +864,7 @@ fn api_a_post_says_from_version_9_on_that_it_created_its_channel() {
     bench.apply_last();
     assert!(first(bench.run(20, vec![posting("ada", "b", "new", "hi")])));
     assert!(!first(bench.run(30, vec![posting("ada", "c", "new", "hi")])));
-    let again = examine(&bench.disk, &[posting("ada", "b", "new", "hi")]).expect("examines").remove(0);
+    let again = validate(&bench.disk, &[posting("ada", "b", "new", "hi")]).expect("examines").remove(0);
     assert!(matches!(again, Verdict::Known(Outcome::FirstMessage(_), _)), "{again:?}");
 }
 
@@ -888,7 +888,7 @@ fn api_a_note_about_a_message_comes_with_every_answer_that_shows_it() {
             other => panic!("{other:?}"),
         }),
     );
-    let known = examine(&bench.disk, &[again]).expect("examines").remove(0);
+    let known = validate(&bench.disk, &[again]).expect("examines").remove(0);
     assert!(matches!(&known, Verdict::Known(outcome, _) if has_it(outcome)), "the client sent a plain post: {known:?}");
     assert!(has_it(&bench.run(30, vec![starring("bob", "s", 20, true)])[0]));
     assert!(!has_it(&bench.run(40, vec![starring("bob", "t", 10, true)])[0]), "it is about one message");

@@ -5,7 +5,7 @@
 //! - Every replica keeps the last [`VIEWS_MAX`] records.
 
 use super::keys;
-use crate::change::{Change, Course};
+use crate::change::{Change, ViewStats};
 use crate::view::View;
 use lockstep_chat::kv::{Direction, KeyRange};
 use lockstep_chat::overlay::{decode, encode};
@@ -34,12 +34,12 @@ pub(super) fn make_room(changes: &mut Overlay<'_>, range: &KeyRange) -> Result<(
 }
 
 /// Completes the records that are still kept, and not complete.
-pub(super) fn complete(changes: &mut Overlay<'_>, courses: &[Course]) -> Result<()> {
-    for course in courses {
-        let key = keys::view(course.view);
+pub(super) fn complete(changes: &mut Overlay<'_>, all_stats: &[ViewStats]) -> Result<()> {
+    for stats in all_stats {
+        let key = keys::view(stats.view);
         let known: Option<Change> = changes.read(&key)?;
-        if let Some(change) = known.filter(|change| change.course.is_none()) {
-            changes.put(key, encode(&Change { course: Some(course.clone()), ..change }));
+        if let Some(change) = known.filter(|change| change.stats.is_none()) {
+            changes.put(key, encode(&Change { stats: Some(stats.clone()), ..change }));
         }
     }
     Ok(())
@@ -71,9 +71,9 @@ pub(super) mod tests {
         disk.write(applied.changes).expect("writes");
     }
 
-    fn course(number: u64, stall_ms: u64) -> Course {
+    fn stats(number: u64, stall_ms: u64) -> ViewStats {
         let view = ViewNumber(number);
-        Course { view, decision: None, finish_ms: 0, serve_ms: 0, stall_ms: Some(stall_ms) }
+        ViewStats { view, decision: None, finish_ms: 0, serve_ms: 0, stall_ms: Some(stall_ms) }
     }
 
     #[test]
@@ -84,8 +84,8 @@ pub(super) mod tests {
         }
         let kept = last(&disk, usize::MAX).expect("reads");
         assert_eq!((kept.len(), kept[0].view), (VIEWS_MAX, ViewNumber(3)), "the oldest two went");
-        enter(&mut disk, Batch::Courses(vec![course(1, 7), course(9, 8)]));
-        enter(&mut disk, Batch::Courses(vec![course(9, 1_000)]));
+        enter(&mut disk, Batch::ViewStats(vec![stats(1, 7), stats(9, 8)]));
+        enter(&mut disk, Batch::ViewStats(vec![stats(9, 1_000)]));
         let kept = last(&disk, usize::MAX).expect("reads");
         assert_eq!((kept.len(), kept[0].view), (VIEWS_MAX, ViewNumber(3)), "what went does not come back");
         let told: Vec<_> = kept.iter().filter_map(|change| Some((change.view.0, change.stall_ms()?))).collect();

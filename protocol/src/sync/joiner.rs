@@ -13,7 +13,7 @@
 //! - If the source is silent, the joiner asks other nodes for the view. It starts over after `sync_timeout_ms`.
 //! - A node that is set offline soon after it joined waits longer each time.
 
-use super::{SCRATCH_HASH, bytes_of, chunk_checksum};
+use super::{SNAPSHOT_REQUEST_HASH, bytes_of, chunk_checksum};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
 use crate::log::Entry;
 use crate::machine::{Effects, Note, Setup};
@@ -204,7 +204,7 @@ impl Joiner {
         }
         self.needs_snapshot = true;
         if !matches!(self.state, State::Idle) {
-            self.seek(now, 0, "its history is not the primary's: it joins from scratch", out);
+            self.restart_join(now, 0, "its history is not the primary's: it joins from scratch", out);
         }
     }
 
@@ -224,7 +224,7 @@ impl Joiner {
             // a session survives only a view change that keeps its source as primary.
             let delay_ms = self.backoff_ms(now);
             let reason = format!("not listed in view {}", view.number);
-            self.seek(now, delay_ms, &reason, out);
+            self.restart_join(now, delay_ms, &reason, out);
         }
     }
 
@@ -235,7 +235,7 @@ impl Joiner {
         }
         if !matches!(state, State::Idle) {
             self.joined_at = Some(now.elapsed);
-            out.announce(format!("joined in view {view}, at entry {}", self.position.0));
+            out.log(format!("joined in view {view}, at entry {}", self.position.0));
         }
         self.owns_position = false;
     }
@@ -261,7 +261,7 @@ impl Joiner {
         }
         match on {
             true => self.stay_out(out),
-            false => self.seek(now, 0, "the drain has ended", out),
+            false => self.restart_join(now, 0, "the drain has ended", out),
         }
     }
 
@@ -274,7 +274,7 @@ impl Joiner {
     // asking for a session.
 
     /// Starts over with a new nonce, so answers to earlier requests no longer count.
-    fn seek(&mut self, now: Now, delay_ms: u64, why: &str, out: &mut Effects) {
+    fn restart_join(&mut self, now: Now, delay_ms: u64, why: &str, out: &mut Effects) {
         self.state = State::Seeking { nonce: self.rng.u64(..), ask_at: now.elapsed.plus(delay_ms), is_retry: false };
         let wait = if delay_ms > 0 { format!(", in {delay_ms} ms") } else { String::new() };
         self.report_wait(format!("{why}: asks to join{wait}"), out);
@@ -286,14 +286,14 @@ impl Joiner {
     /// Logs the reason for waiting, if it has changed.
     fn report_wait(&mut self, obstacle: String, out: &mut Effects) {
         if self.obstacle != obstacle {
-            out.announce(obstacle.clone());
+            out.log(obstacle.clone());
             self.obstacle = obstacle;
         }
     }
 
-    /// The position to continue from. Its hash is `SCRATCH_HASH` if the local data is unusable.
+    /// The position to continue from. Its hash is `SNAPSHOT_REQUEST_HASH` if the local data is unusable.
     fn base(&self) -> (Index, Hash) {
-        if self.needs_snapshot { (Index(0), SCRATCH_HASH) } else { self.position }
+        if self.needs_snapshot { (Index(0), SNAPSHOT_REQUEST_HASH) } else { self.position }
     }
 
     /// Asks the primary of the known view, which alone can admit this node. Each retry also asks another node, in turn,
@@ -335,7 +335,7 @@ impl Joiner {
             State::Idle => {}
             State::Seeking { .. } => self.report_wait(why, out), // It asks again in a while anyway.
             State::Receiving(session) if Some(session.id) == id && session.source == *from => {
-                self.seek(now, self.setup.timing.seek_interval_ms, &why, out);
+                self.restart_join(now, self.setup.timing.seek_interval_ms, &why, out);
             }
             State::Receiving(_) => {} // Late.
         }
@@ -351,19 +351,19 @@ impl Joiner {
     pub fn begin(&mut self, now: Now, source: Peer, nonce: u64, id: SessionId, start: SyncFrom, out: &mut Effects) {
         assert!(matches!(self.state, State::Seeking { .. }), "a node drops data only after it asked to join (R-18)");
         if matches!(start, SyncFrom::Log(index) if self.needs_snapshot || index > self.position.0) {
-            return self.seek(now, 0, "the offered entries no longer fit this log", out);
+            return self.restart_join(now, 0, "the offered entries no longer fit this log", out);
         }
         out.tell(Note::SyncBegan { from: start });
         self.owns_position = true;
         self.obstacle.clear();
         let phase = match start {
             SyncFrom::Log(_) => {
-                out.announce(format!("{} sends the entries after {}", source.voter, self.position.0));
+                out.log(format!("{} sends the entries after {}", source.voter, self.position.0));
                 out.storage(StorageRequest::DropTail);
                 Phase::Asking
             }
             SyncFrom::Snapshot { index, hash, last_timestamp } => {
-                out.announce(format!("{} sends a snapshot at entry {index}", source.voter));
+                out.log(format!("{} sends a snapshot at entry {index}", source.voter));
                 out.storage(StorageRequest::InstallBegin);
                 self.needs_snapshot = true;
                 self.position = (Index(0), Hash::default());
@@ -448,7 +448,7 @@ impl Joiner {
             return; // Repeated, or overtaken.
         }
         if !is_valid(&chunk) {
-            return out.announce(format!("a chunk from {} is broken: asks for it again", from.voter));
+            return out.log(format!("a chunk from {} is broken: asks for it again", from.voter));
         }
         let target = *target;
         session.bytes += bytes_of(&chunk.pairs);
@@ -484,14 +484,14 @@ impl Joiner {
                 session.heard_at = now.elapsed;
                 self.position = *target;
                 self.needs_snapshot = false;
-                out.announce(format!("the snapshot at entry {} is installed", self.position.0));
+                out.log(format!("the snapshot at entry {} is installed", self.position.0));
                 self.enter(now, Phase::Asking, out);
             }
             Phase::Writing { write, end, last } if *write == durable => {
                 let (end, last) = (*end, *last);
                 session.heard_at = now.elapsed;
                 self.position = end;
-                if last { self.end(now, out) } else { self.enter(now, Phase::Asking, out) }
+                if last { self.send_end_sync(now, out) } else { self.enter(now, Phase::Asking, out) }
             }
             // The write of a chunk, or of an earlier session.
             Phase::Installing { .. } | Phase::Asking | Phase::Writing { .. } | Phase::Ending => {}
@@ -503,11 +503,11 @@ impl Joiner {
         let delay_ms = self.setup.timing.seek_interval_ms;
         match self.session().map(|session| &session.phase) {
             Some(Phase::Installing { write, .. }) if *write == failed => {
-                self.seek(now, delay_ms, "the snapshot did not end at the announced entry", out);
+                self.restart_join(now, delay_ms, "the snapshot did not end at the announced entry", out);
             }
             Some(Phase::Writing { write, .. }) if *write == failed => {
                 self.needs_snapshot = true;
-                self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
+                self.restart_join(now, delay_ms, "the primary's entries do not follow this node's log", out);
             }
             Some(_) | None => {} // An earlier session's.
         }
@@ -525,12 +525,12 @@ impl Joiner {
         let Some(end) = end_of_chain(position, &given.entries) else {
             self.needs_snapshot = true;
             let delay_ms = self.setup.timing.seek_interval_ms;
-            return self.seek(now, delay_ms, "the primary's entries do not follow this node's log", out);
+            return self.restart_join(now, delay_ms, "the primary's entries do not follow this node's log", out);
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {
                 (true, true) => self.send_request(now, out), // Perhaps under a new lock. `Synced` was sent.
-                (true, false) => self.end(now, out),
+                (true, false) => self.send_end_sync(now, out),
                 (false, _) => {}
             }
             return;
@@ -544,14 +544,14 @@ impl Joiner {
     }
 
     /// Tells the replica machine first: once `EndSync` is out, a view may list this node and ask for its vote.
-    fn end(&mut self, now: Now, out: &mut Effects) {
+    fn send_end_sync(&mut self, now: Now, out: &mut Effects) {
         assert!(!self.needs_snapshot, "a join ends only with a whole store (R-21)");
         let (index, hash) = self.position;
         out.tell(Note::Synced { index, hash, last_timestamp: self.last_timestamp });
         if let Some(session) = self.session() {
             let took = now.elapsed.since(session.began_at);
             let (bytes, entries) = (session.bytes, session.entries);
-            out.announce(format!("all up to {index} is durable after {took} ms: {bytes} bytes, {entries} entries"));
+            out.log(format!("all up to {index} is durable after {took} ms: {bytes} bytes, {entries} entries"));
         }
         self.enter(now, Phase::Ending, out);
     }
@@ -589,17 +589,17 @@ impl Joiner {
             State::Idle | State::Seeking { .. } => {}
             State::Receiving(session) => {
                 if self.silent_at(session) <= now.elapsed {
-                    return self.seek(now, 0, &format!("{} is silent", session.source.voter), out);
+                    return self.restart_join(now, 0, &format!("{} is silent", session.source.voter), out);
                 }
                 if session.repeat_at <= now.elapsed {
                     self.send_request(now, out);
                 }
-                self.seek_when_silent(now, out);
+                self.poll_view_if_silent(now, out);
             }
         }
     }
 
-    fn seek_when_silent(&mut self, now: Now, out: &mut Effects) {
+    fn poll_view_if_silent(&mut self, now: Now, out: &mut Effects) {
         let interval = self.setup.timing.seek_interval_ms;
         let Some(session) = self.session().filter(|session| session.seek_at <= now.elapsed) else { return };
         let heard_at = if session.is_writing() { now.elapsed } else { session.heard_at };

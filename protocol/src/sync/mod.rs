@@ -31,7 +31,7 @@ use source::Source;
 use std::sync::Arc;
 
 /// A hash that no log has. With index 0 it requests a snapshot, even if the source's log would suffice.
-pub const SCRATCH_HASH: Hash = Hash([0xff; 32]);
+pub const SNAPSHOT_REQUEST_HASH: Hash = Hash([0xff; 32]);
 
 /// Separates this machine's random numbers from those of other machines with the same seed.
 const SEED_SALT: u64 = 0x7379_6e63_0000;

@@ -104,8 +104,8 @@ struct Session {
     is_answered: bool,
     heard_at: Millis,
     /// The time of the joiner's last request. Keep-alives count only for `WRITE_TIMEOUTS` after it.
-    asked_at: Millis,
-    asked: Option<Fetch>,
+    requested_at: Millis,
+    fetch: Option<Fetch>,
     /// Open requests to the storage.
     unanswered: u32,
     lock: Lock,
@@ -201,23 +201,23 @@ impl Session {
     }
 
     /// Asks the storage; an answer to an earlier question does not count any more.
-    fn ask(&mut self, asked: Fetch, bytes_max: usize, out: &mut Effects) {
+    fn ask(&mut self, fetch: Fetch, bytes_max: usize, out: &mut Effects) {
         assert!(self.is_open(), "data is read for a joiner only after `SyncOk` (R-18)");
         let session = self.id;
-        out.storage(match &asked {
+        out.storage(match &fetch {
             Fetch::Chunk(cursor) => StorageRequest::ReadChunk { session, cursor: cursor.clone(), bytes_max },
             Fetch::Entries(after) | Fetch::End(after, _) => {
                 StorageRequest::ReadLog { session, after: *after, bytes_max }
             }
         });
-        self.asked = Some(asked);
+        self.fetch = Some(fetch);
         self.unanswered += 1;
     }
 
     /// Counts an answer of the storage. Returns its request if that is the latest one.
     fn answered(&mut self) -> Option<Fetch> {
         self.unanswered = self.unanswered.saturating_sub(1);
-        if self.unanswered == 0 { self.asked.take() } else { None }
+        if self.unanswered == 0 { self.fetch.take() } else { None }
     }
 
     /// The joiner asks for the next round, so the last one is durable there.
@@ -246,7 +246,7 @@ impl Progress {
         }
         self.announced_tenths = tenths.max(self.announced_tenths);
         self.announced_at = now.elapsed;
-        out.announce(format!("joining {}: {} so far", node.voter, self.sum()));
+        out.log(format!("joining {}: {} so far", node.voter, self.sum()));
     }
 
     fn sum(&self) -> String {
@@ -284,7 +284,7 @@ impl Source {
         assert!(view.seat(&session.peer.voter).is_none(), "a listed node does not join (R-18)");
         assert!(self.adding.is_none() || session.holds(Some(view.number)), "a joiner is added under the lock (R-22)");
         assert!(session.peer.voter.node().is_some(), "a witness gets no data (R-24)");
-        assert_eq!(session.asked.is_some(), session.unanswered > 0, "the storage answers each request");
+        assert_eq!(session.fetch.is_some(), session.unanswered > 0, "the storage answers each request");
         if let Lock::Held { view: locked, .. } = session.lock {
             assert_eq!(locked, view.number, "the store's lock counts only in its view (R-22)");
             assert!(session.is_open(), "the store is locked only for the last round (R-21)");
@@ -312,7 +312,7 @@ impl Source {
         let joiner = self.session.as_ref().map(|session| session.peer.clone());
         if let Some(joiner) = joiner.filter(|joiner| self.members.is_removed(joiner)) {
             out.send(&joiner.address, PeerMessage::Removed { incarnation: joiner.incarnation });
-            self.end("it was removed", None, out);
+            self.abort_session("it was removed", None, out);
         }
     }
 
@@ -343,14 +343,14 @@ impl Source {
             let locked = locked_at.map_or(0, |at| now.elapsed.since(at));
             let (node, sent) = (&session.peer.voter, session.progress.sum());
             let line = format!("{node} has joined in view {}, after {took} ms: {sent}", view.number);
-            out.announce(format!("{line}; writes waited {locked} ms for it"));
+            out.log(format!("{line}; writes waited {locked} ms for it"));
             self.drop_session(out);
         } else if view.seat(&session.peer.voter).is_some() {
-            self.end("the view lists its id under another disk", Some(SyncRefusal::Listed), out);
+            self.abort_session("the view lists its id under another disk", Some(SyncRefusal::Listed), out);
         } else if !view.is_primary(&self.setup.me) {
-            self.end("this node is not the primary any more", Some(SyncRefusal::NotPrimary), out);
+            self.abort_session("this node is not the primary any more", Some(SyncRefusal::NotPrimary), out);
         } else if !session.is_open() {
-            self.end("the view has changed", None, out);
+            self.abort_session("the view has changed", None, out);
         }
     }
 
@@ -371,7 +371,7 @@ impl Source {
     pub fn on_not_serving(&mut self, view: ViewNumber, out: &mut Effects) {
         if self.serving == Some(view) {
             self.serving = None;
-            self.end("this node has stopped serving", Some(SyncRefusal::NotPrimary), out);
+            self.abort_session("this node has stopped serving", Some(SyncRefusal::NotPrimary), out);
         }
     }
 
@@ -393,14 +393,14 @@ impl Source {
     }
 
     /// Aborts the session, and logs the reason.
-    fn end(&mut self, why: &str, refusal: Option<SyncRefusal>, out: &mut Effects) {
+    fn abort_session(&mut self, why: &str, refusal: Option<SyncRefusal>, out: &mut Effects) {
         let Some(session) = &self.session else { return };
         if let Some(reason) = refusal {
             out.send(&session.peer.address, PeerMessage::SyncRefused { session: Some(session.id), reason });
         }
         if session.is_open() {
             let (node, sent) = (&session.peer.voter, session.progress.sum());
-            out.announce(format!("{node} has not joined: {why} ({sent})"));
+            out.log(format!("{node} has not joined: {why} ({sent})"));
         }
         self.drop_session(out);
     }
@@ -438,7 +438,7 @@ impl Source {
     pub fn on_deadline(&mut self, now: Now, out: &mut Effects) {
         let is_due = |at: Option<Millis>| at.is_some_and(|at| at <= now.elapsed);
         if is_due(self.silent_at()) {
-            self.end("it is silent", Some(SyncRefusal::NoSession), out);
+            self.abort_session("it is silent", Some(SyncRefusal::NoSession), out);
         }
         if is_due(self.unlock_at()) {
             // Writes have waited long enough. Send an ordinary round, and retry the lock later.
@@ -449,9 +449,9 @@ impl Source {
         }
         if let Some(adding) = self.adding.as_mut().filter(|adding| adding.nudge_at <= now.elapsed) {
             adding.nudge_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms);
-            out.announce(format!("writes wait for the end of the join of {}", adding.peer.voter));
+            out.log(format!("writes wait for the end of the join of {}", adding.peer.voter));
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
-            out.tell(Note::SetOffline { view: adding.view, reasons });
+            out.tell(Note::ChangeView { view: adding.view, reasons });
         }
     }
 }

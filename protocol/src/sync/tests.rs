@@ -120,7 +120,7 @@ fn place(start: SyncFrom) -> String {
 
 fn peer_message(message: &PeerMessage) -> String {
     match message {
-        PeerMessage::BeginSync { commit_index, hash, .. } if *hash == SCRATCH_HASH => {
+        PeerMessage::BeginSync { commit_index, hash, .. } if *hash == SNAPSHOT_REQUEST_HASH => {
             format!("begin {commit_index} from scratch")
         }
         PeerMessage::BeginSync { commit_index, .. } => format!("begin {commit_index}"),
@@ -148,7 +148,7 @@ fn note(note: &Note) -> String {
         Note::Release { .. } => "release".to_owned(),
         Note::Fence { view, .. } => format!("fence {view}"),
         Note::AddReplica { view, peer, .. } => format!("add {} in {view}", peer.voter),
-        Note::SetOffline { view, reasons } if matches!(reasons[..], [Reason::Unfinished { .. }]) => {
+        Note::ChangeView { view, reasons } if matches!(reasons[..], [Reason::Unfinished { .. }]) => {
             format!("end view {view}")
         }
         Note::SyncBegan { from } => format!("began {}", place(*from)),
@@ -180,7 +180,7 @@ fn lines(effects: Effects) -> Vec<String> {
         Effect::Tell(told) => Some(note(&told)),
         Effect::Storage(asked) => Some(request(&asked)),
         Effect::Halt(_) => Some("halt".to_owned()),
-        Effect::Announce(_) => None,
+        Effect::Log(_) => None,
         other @ (Effect::Answer { .. } | Effect::Watch(_) | Effect::Retire(_)) => panic!("unexpected {other:?}"),
     };
     effects.into_iter().filter_map(line).collect()
@@ -189,7 +189,7 @@ fn lines(effects: Effects) -> Vec<String> {
 /// The announcements.
 fn said(effects: &Effects) -> Vec<String> {
     let line = |effect: &Effect| match effect {
-        Effect::Announce(line) => Some(line.clone()),
+        Effect::Log(line) => Some(line.clone()),
         _ => None,
     };
     effects.as_slice().iter().filter_map(line).collect()

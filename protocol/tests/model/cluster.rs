@@ -12,7 +12,7 @@
 //! Not here: the invariants (the simulator's checker and `invariant.rs`), and the list of models (`model.rs`).
 
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Voter, WitnessName};
-use lockstep_protocol::invariant::{Rule, Violation};
+use lockstep_protocol::invariant::{Invariant, Violation};
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::Lane;
 use lockstep_protocol::operation::{Answer, ChannelName, KeyOwner, Operation, Outcome, Page, Post, Query, Text};
@@ -182,7 +182,7 @@ impl State {
         self.stage.checker().views.last().map_or(0, |view| view.number.0)
     }
 
-    pub fn broke(&self, rules: &[Rule]) -> bool {
+    pub fn broke(&self, rules: &[Invariant]) -> bool {
         self.broken.as_ref().is_some_and(|violation| rules.contains(&violation.rule))
     }
 
@@ -202,7 +202,7 @@ impl State {
                 Observation::Answered(_, Answer::Written(Outcome::Message(_), _)) => self.has_written = true,
                 Observation::Answered(_, Answer::Read(..)) => self.has_read = true,
                 Observation::Halted(why) | Observation::Ended(why) => {
-                    self.broken = Some(Violation::new(Rule::Stopped, format!("node {node}: {why}")));
+                    self.broken = Some(Violation::new(Invariant::Stopped, format!("node {node}: {why}")));
                 }
                 Observation::Sent(_)
                 | Observation::Refused(_)
@@ -396,7 +396,7 @@ impl Model for Cluster {
             prints: vec![blake3::hash(b""); count],
             print: blake3::hash(b""),
         };
-        state.stage.found(count).expect("there are data nodes");
+        state.stage.create_cluster(count).expect("there are data nodes");
         for node in 0..count {
             let done = state.stage.start(node);
             state.gather(done);
@@ -435,20 +435,20 @@ impl Model for Cluster {
     fn properties(&self) -> Vec<Property<Self>> {
         vec![
             Property::always("S1: nothing acknowledged is lost", |_, state: &State| {
-                !state.broke(&[Rule::Lost, Rule::Lacks])
+                !state.broke(&[Invariant::Lost, Invariant::Lacks])
             }),
             Property::always("S2: reads and writes are linearizable", |_, state: &State| {
-                !state.broke(&[Rule::Stale, Rule::WrongAnswer, Rule::Unasked])
+                !state.broke(&[Invariant::Stale, Invariant::WrongAnswer, Invariant::Unasked])
             }),
-            Property::always("S3: a key takes effect once", |_, state: &State| !state.broke(&[Rule::Twice])),
+            Property::always("S3: a key takes effect once", |_, state: &State| !state.broke(&[Invariant::Twice])),
             Property::always("S4: what was aborted has no effect", |_, state: &State| {
-                !state.broke(&[Rule::Resurrected])
+                !state.broke(&[Invariant::Resurrected])
             }),
             Property::always("S5: all apply the same", |_, state: &State| {
-                !state.broke(&[Rule::Diverged, Rule::TwoContents])
+                !state.broke(&[Invariant::Diverged, Invariant::TwoContents])
             }),
             Property::always("two views of one number are one view", |_, state: &State| {
-                !state.broke(&[Rule::TwoViews])
+                !state.broke(&[Invariant::TwoViews])
             }),
             Property::always("what S1 to S5 rest on", |_, state: &State| state.broken.is_none()),
             Property::sometimes("a write is acknowledged", |_, state: &State| state.has_written),

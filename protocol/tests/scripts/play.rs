@@ -337,7 +337,7 @@ impl Play {
     fn cluster(&mut self, members: &[&str]) -> Told {
         let data = members.iter().filter(|name| !name.starts_with('w')).count();
         self.set_up(members, data)?;
-        let primary = self.stage.found(members.len()).ok_or("no data node")?;
+        let primary = self.stage.create_cluster(members.len()).ok_or("no data node")?;
         members.iter().try_for_each(|name| self.start(name))?;
         self.run(BEFORE_MS)?;
         self.serves(&primary.to_string())?;

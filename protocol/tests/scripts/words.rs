@@ -51,8 +51,8 @@ fn batch(batch: &Batch) -> String {
             format!("abort {}", keys.join(" + "))
         }
         Batch::View(view) => format!("view entry {}", view.number),
-        Batch::Courses(courses) => {
-            let numbers: Vec<String> = courses.iter().map(|course| course.view.to_string()).collect();
+        Batch::ViewStats(unlogged) => {
+            let numbers: Vec<String> = unlogged.iter().map(|stats| stats.view.to_string()).collect();
             format!("course of view {}", numbers.join(" "))
         }
         Batch::Remove(gone) => format!("removal of {}", voter(gone)),
@@ -206,7 +206,7 @@ pub fn served(request: &StorageRequest) -> Option<String> {
         StorageRequest::InstallEnd { index, .. } => format!("on disk: the snapshot at {index}"),
         StorageRequest::InstallChunk { .. }
         | StorageRequest::Locate { .. }
-        | StorageRequest::Examine { .. }
+        | StorageRequest::Validate { .. }
         | StorageRequest::Query { .. }
         | StorageRequest::Pin { .. }
         | StorageRequest::ReadChunk { .. }

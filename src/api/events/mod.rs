@@ -21,7 +21,7 @@ use crate::api::caller::Caller;
 use crate::api::error::ApiError;
 use crate::api::names;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
-use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Position, Private};
+use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Memberships, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
 use lockstep_protocol::operation::{Answer, ChannelName, Found, OperationError, Proof, Query};
 use std::collections::{BTreeSet, HashMap};
@@ -157,7 +157,7 @@ impl Shared {
     }
 
     /// Like `private_of`, but retries until a primary answers. None if the caller may no longer read.
-    async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Private> {
+    async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Memberships> {
         loop {
             match self.private_of(caller, entry).await {
                 Ok(private) => return Some(private),
@@ -168,17 +168,17 @@ impl Shared {
     }
 
     /// Checks that the caller may still read after `entry`, and returns the caller's private conversations.
-    async fn private_of(&self, caller: &Caller<'_>, entry: Index) -> Result<Private, ApiError> {
+    async fn private_of(&self, caller: &Caller<'_>, entry: Index) -> Result<Memberships, ApiError> {
         if caller.proof == Proof::Claimed {
             self.ask(caller.asks_as_itself(Query::Access)?, entry).await?;
-            return Ok(Private::default());
+            return Ok(Memberships::default());
         }
         let user = names::user(caller.user.as_deref())?;
         let (found, as_of) = self.ask(caller.asks_as_itself(Query::Joined(user.clone()))?, entry).await?;
         let Found::Conversations(all) = found else {
             return Err(ApiError::Internal("unexpected answer type for a query"));
         };
-        Ok(Private::new(user, all.into_iter().map(|one| one.channel.name), as_of))
+        Ok(Memberships::new(user, all.into_iter().map(|one| one.channel.name), as_of))
     }
 
     /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
@@ -210,7 +210,7 @@ impl Shared {
         let mut state = self.state();
         let (State { groups, newest, .. }, news) = (&mut *state, *self.news.borrow());
         let has_news = |channel: &ChannelName| {
-            after.is_none_or(|after| newest.get(channel).is_some_and(|newest| newest.place() > after.place()))
+            after.is_none_or(|after| newest.get(channel).is_some_and(|newest| newest.sort_key() > after.sort_key()))
         };
         // A group without clients cannot be sent to, and is dropped.
         groups.retain(|channels, group| !channels.iter().chain([&*ACCOUNTS]).any(has_news) || group.send(news).is_ok());
@@ -220,7 +220,7 @@ impl Shared {
     async fn run(self: Arc<Self>) {
         let (mut pause, mut woken_at) = (PAUSE_MIN, Instant::now());
         while self.is_wanted() {
-            let wants = self.state().buffer.wants();
+            let wants = self.state().buffer.next_request();
             let feed = self.gateway.feed(wants, FEED_WAIT).await;
             let heard = feed.map(|feed| self.hear(feed));
             if woken_at.elapsed() >= WAKE_INTERVAL {
@@ -232,7 +232,7 @@ impl Shared {
             match heard {
                 Some(Heard::More) => pause = rest(pause).await,
                 Some(Heard::Nothing) => {}
-                Some(Heard::Elsewhere) | None => sleep(RETRY).await,
+                Some(Heard::AskAnotherNode) | None => sleep(RETRY).await,
             }
         }
     }
@@ -250,7 +250,7 @@ impl Shared {
         let is_news = state.has_events != had_events;
         let State { buffer, newest, .. } = &mut *state;
         let mut changed = HashMap::new();
-        let heard = buffer.hear(now, feed, |told| {
+        let heard = buffer.on_feed(now, feed, |told| {
             let id = told.id;
             let frame = Frame::of(told);
             match newest.get_mut(frame.channel()) {

@@ -3,7 +3,7 @@
 use super::{StreamSlot, Wakeup};
 use crate::api::caller::Caller;
 use crate::api::events::Frame;
-use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Position, Private, Step};
+use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Memberships, Position, Step};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::operation::{AccountChange, ChannelName};
 use std::collections::BTreeSet;
@@ -40,11 +40,11 @@ pub struct Subscription {
     follower: Follower,
     caller: Caller<'static>,
     /// The private conversations whose events the caller may see.
-    private: Private,
+    private: Memberships,
     /// This entry may have changed the caller's rights. They must be checked before the caller gets more events.
     recheck_at: Option<Index>,
     /// The pending result of the check of rights.
-    checked: Option<oneshot::Receiver<Option<Private>>>,
+    checked: Option<oneshot::Receiver<Option<Memberships>>>,
     /// Empty for all channels.
     channels: BTreeSet<ChannelName>,
     news: watch::Receiver<Wakeup>,
@@ -63,7 +63,7 @@ impl Subscription {
     pub(super) fn new(
         place: StreamSlot,
         follower: Follower,
-        (caller, private, channels): (Caller<'static>, Private, BTreeSet<ChannelName>),
+        (caller, private, channels): (Caller<'static>, Memberships, BTreeSet<ChannelName>),
         news: watch::Receiver<Wakeup>,
     ) -> Self {
         Self {
@@ -161,7 +161,7 @@ impl Subscription {
         if !self.channels.is_empty() {
             let all = self.channels.iter().chain([&*ACCOUNTS]);
             let newest = all.filter_map(|channel| state.newest.get(channel).copied());
-            self.follower.skip(&state.buffer, newest.max_by_key(Position::place));
+            self.follower.skip(&state.buffer, newest.max_by_key(Position::sort_key));
         }
         while items.len() < ITEMS_MAX {
             match self.follower.step(now, &state.buffer) {
@@ -192,12 +192,12 @@ impl Subscription {
         let feed = self.place.0.gateway.feed(Some(self.position()), Duration::ZERO).await;
         match feed {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
-                let mut changes = page.told.iter().filter_map(|told| told.event.change.account());
+                let mut changes = page.events.iter().filter_map(|told| told.event.change.account());
                 let needs_recheck = changes.any(|change| self.is_about_caller(change));
                 if needs_recheck && !self.is_confirmed(page.through.index, items).await {
                     return;
                 }
-                for told in &page.told {
+                for told in &page.events {
                     let change = &told.event.change;
                     let is_shown = change.account().is_none() && self.private.admits(told.id.index, change);
                     if is_shown && self.is_wanted(change.channel()) {

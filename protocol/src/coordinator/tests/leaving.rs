@@ -54,7 +54,7 @@ fn refused(refusal: OperatorRefusal) -> Option<Answer> {
 /// The voters that the campaign is asked to leave out, with the reasons.
 fn left_out(effects: &Effects) -> Vec<(Voter, Leave)> {
     let reasons = notes(effects).into_iter().filter_map(|note| match note {
-        Note::SetOffline { reasons, .. } => Some(reasons),
+        Note::ChangeView { reasons, .. } => Some(reasons),
         _ => None,
     });
     let left = |reason| match reason {
@@ -66,7 +66,7 @@ fn left_out(effects: &Effects) -> Vec<(Voter, Leave)> {
 
 /// Starts the next view, and runs until it serves.
 fn serve_next(primary: &mut Primary, next: View) -> Effects {
-    let mut effects = primary.next_view(next, Vec::new(), primary.machine.end);
+    let mut effects = primary.next_view(next, Vec::new(), primary.machine.last_decided);
     while primary.machine.flight.is_some() {
         effects.append(primary.complete());
     }

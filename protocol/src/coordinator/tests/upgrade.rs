@@ -108,7 +108,7 @@ fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
         let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
         let effects = primary.machine.step(at(10), Input::Write { request: RequestId(1), operation: quoted() });
         let asked = effects.as_slice().iter().find_map(|effect| match effect {
-            Effect::Storage(StorageRequest::Examine { operations, .. }) => operations.first().cloned(),
+            Effect::Storage(StorageRequest::Validate { operations, .. }) => operations.first().cloned(),
             _ => None,
         });
         assert_eq!(asked, Some(quoted()), "the store may know it with its quotes");

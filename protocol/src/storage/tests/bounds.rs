@@ -11,12 +11,12 @@ fn section_4_needs_flush_matches_the_actual_flushes() {
     let e = &history.entries;
     let (session, request, write) = (SessionId(1), RequestId(1), WriteId(1));
     let query = Query::Channel { channel: channel("general") };
-    let course = vec![
+    let stats = vec![
         write_vote(1, None),
         write_log(&e[0], 0),
         apply(&e[0]),
         StorageRequest::Locate { request, id: Timestamp(10) },
-        StorageRequest::Examine { round: 1, operations: vec![posting("ada", "k", "general", "hi")] },
+        StorageRequest::Validate { round: 1, operations: vec![posting("ada", "k", "general", "hi")] },
         StorageRequest::Query { request, query },
         StorageRequest::Pin { session },
         StorageRequest::ReadChunk { session, cursor: None, bytes_max: 100 },
@@ -31,7 +31,7 @@ fn section_4_needs_flush_matches_the_actual_flushes() {
     ];
     let disk = SimDisk::new();
     let (mut storage, _) = open(&disk);
-    for request in course {
+    for request in stats {
         let (_, before) = disk.counts();
         storage.perform(vec![request.clone()]).expect("performs");
         assert_eq!(disk.counts().1 > before, request.needs_flush(), "{request:?}");
@@ -197,8 +197,8 @@ fn r5_a_record_stays_as_it_was_voted_for_when_its_entry_is_applied() {
 fn section_9_a_tail_that_does_not_follow_or_was_changed_is_refused() {
     let history = posts(3);
     let e = &history.entries;
-    let stranger = Entry::new(Index(3), Hash([9; 32]), Batch::Courses(vec![]));
-    let changed = Entry { batch: Batch::Courses(vec![]), ..(*e[2]).clone() };
+    let stranger = Entry::new(Index(3), Hash([9; 32]), Batch::ViewStats(vec![]));
+    let changed = Entry { batch: Batch::ViewStats(vec![]), ..(*e[2]).clone() };
     for tail in [stranger, changed] {
         let disk = SimDisk::new();
         let (mut storage, _) = open(&disk);

@@ -46,7 +46,7 @@ impl Cluster {
         action: impl Into<Action>,
     ) -> Result<Outcome, OperationError> {
         let operation = self.operation(by, proof, action);
-        match self.bench.examine(std::slice::from_ref(&operation)).remove(0) {
+        match self.bench.validate(std::slice::from_ref(&operation)).remove(0) {
             Verdict::Valid(_) => Ok(self.bench.run(self.at, vec![operation]).remove(0)),
             Verdict::Known(outcome, _) => Ok(outcome),
             Verdict::Failed(error) => Err(error),
@@ -101,7 +101,7 @@ fn rights_a_name_is_enough_in_an_open_cluster_and_nothing_in_a_closed_one() {
     cluster.done("operator", Proof::Operator, CloseCluster {});
     assert_eq!(cluster.try_it("ada", Proof::Claimed, create("b")), refused(Refusal::Unauthenticated));
     assert_eq!(cluster.bench.ask(bare), Err(Refusal::Unauthenticated.into()));
-    let again = cluster.bench.examine(std::slice::from_ref(&first)).remove(0);
+    let again = cluster.bench.validate(std::slice::from_ref(&first)).remove(0);
     assert_eq!(again, Verdict::Failed(Refusal::Unauthenticated.into()), "a repeated request tells nothing either");
     for proof in [Proof::Claimed, Proof::Gateway, Proof::Token(token(9))] {
         assert!(!cluster.reads("ada", proof), "{proof:?}: there is no such account");
@@ -109,7 +109,7 @@ fn rights_a_name_is_enough_in_an_open_cluster_and_nothing_in_a_closed_one() {
     cluster.signed_in("ada", false, 1);
     cluster.try_it("ada", Proof::Token(token(1)), create("b")).expect("created");
     assert!(cluster.reads("ada", Proof::Token(token(1))) && !cluster.reads("bob", Proof::Token(token(1))));
-    let again = cluster.bench.examine(&[first.with_proof(Proof::Token(token(1)))]).remove(0);
+    let again = cluster.bench.validate(&[first.with_proof(Proof::Token(token(1)))]).remove(0);
     assert!(matches!(again, Verdict::Known(..)), "the messages of the name belong to the account: {again:?}");
 }
 
@@ -185,7 +185,7 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
     let password = Password::new("$argon2id$y").expect("a hash");
     let set = cluster.operation("bob", Proof::Token(token(5)), SetPassword { password: password.clone() });
     cluster.bench.run(cluster.at, vec![set.clone()]);
-    let again = cluster.bench.examine(&[set]).remove(0);
+    let again = cluster.bench.validate(&[set]).remove(0);
     assert!(matches!(again, Verdict::Known(Outcome::Done(_), _)), "its answer was lost: {again:?}");
     let again = cluster.try_it("bob", Proof::Token(token(5)), SetPassword { password });
     assert_eq!(again, refused(Refusal::Unauthenticated), "a link works once");
@@ -206,7 +206,7 @@ fn rights_the_last_admin_stays() {
     cluster.signed_in("bob", true, 2);
     // Both are valid alone. Together, the second one has no effect.
     let both = ["ada", "bob"].map(|name| cluster.operation("ada", proof, disable(name)));
-    assert!(cluster.bench.examine(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
+    assert!(cluster.bench.validate(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
     let outcomes = cluster.bench.run(cluster.at, both.to_vec());
     assert!(matches!(outcomes[..], [Outcome::Done(_), Outcome::Aborted]), "{outcomes:?}");
     let taken = AddUser { user: user("bob"), is_admin: false, link: token(9).into() };

@@ -124,7 +124,7 @@ fn rights_a_removed_member_loses_access_even_for_operations_in_flight() {
     ];
     let mut together = vec![remove];
     together.extend(late.map(|action| cluster.operation("bob", by("bob"), action)));
-    let verdicts = cluster.bench.examine(&together);
+    let verdicts = cluster.bench.validate(&together);
     assert!(verdicts.iter().all(|verdict| matches!(verdict, Verdict::Valid(_))), "{verdicts:?}");
     cluster.at += 10;
     let outcomes = cluster.bench.run(cluster.at, together);
@@ -136,7 +136,7 @@ fn rights_a_removed_member_loses_access_even_for_operations_in_flight() {
     assert!(cluster.asks("bob", Query::History { channel: secret.clone(), page: ALL }).is_err());
     let stars = cluster.asks("bob", Query::StarsOf { user: user("bob"), page: ALL });
     assert_eq!(stars, Ok(Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false }));
-    let again = cluster.bench.examine(&[first]).remove(0);
+    let again = cluster.bench.validate(&[first]).remove(0);
     assert!(matches!(again, Verdict::Known(Outcome::Done(known), _) if known == id), "the id, and no text: {again:?}");
 
     cluster.done("ada", by("ada"), AddMember { channel: secret.clone(), member: user("bob") });
@@ -234,7 +234,7 @@ fn an_export_lists_more_members_than_a_page_holds() {
 fn rights_a_former_member_removes_no_channel_with_a_request_that_was_on_its_way() {
     let (mut cluster, secret) = begin();
     let late = cluster.operation("ada", by("ada"), crate::operation::RemoveChannel { channel: secret.clone() });
-    assert_eq!(cluster.bench.examine(std::slice::from_ref(&late)), [Verdict::Valid(secret.clone())]);
+    assert_eq!(cluster.bench.validate(std::slice::from_ref(&late)), [Verdict::Valid(secret.clone())]);
     cluster.done("ada", by("ada"), RemoveMember { channel: secret, member: user("ada") });
     assert_eq!(cluster.bench.run(cluster.at + 1, vec![late]), [Outcome::Aborted]);
 }

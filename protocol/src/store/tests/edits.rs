@@ -162,7 +162,7 @@ fn edits_a_deleted_message_keeps_its_place_and_nothing_shows_its_text() {
     assert_eq!(cluster.starred_by(id), [user("bob")]);
     assert!(!holds(&cluster.bench, "secret"));
 
-    let Verdict::Known(outcome, _) = cluster.bench.examine(&[posted]).remove(0) else { panic!("it is known") };
+    let Verdict::Known(outcome, _) = cluster.bench.validate(&[posted]).remove(0) else { panic!("it is known") };
     let (outcome, notes) = outcome.split();
     let Some(Message { id: same, text, .. }) = outcome.message() else { panic!("{outcome:?}") };
     assert_eq!((*same, text.as_str(), notes), (id, "", deleted.clone()), "a repeated post brings no text back");

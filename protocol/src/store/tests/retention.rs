@@ -70,7 +70,7 @@ fn retention_removes_old_messages_and_everything_that_refers_to_them() {
     assert_eq!(try_it(post("general", "late", vec![reply])), gone);
     let to_reply = PostPart::Reply { to: Timestamp(young), is_shown: false };
     assert_eq!(try_it(post("general", "late", vec![to_reply])), gone, "the thread has lost its first message");
-    let known = cluster.bench.examine(&[repeated]).remove(0);
+    let known = cluster.bench.validate(&[repeated]).remove(0);
     assert!(matches!(known, Verdict::Known(Outcome::Done(Timestamp(id)), _) if id == old), "{known:?}");
     assert_eq!((cluster.expired(young), cluster.expired(young + KEPT_US)), (vec![], vec![channel("general")]));
 }
@@ -91,7 +91,7 @@ fn retention_drops_only_the_events_of_removed_messages() {
         let Feed::Page(next) = feed::read(&cluster.bench.disk, Some(after), 1).expect("a feed") else {
             panic!("a page")
         };
-        told.extend(next.told.iter().map(|told| told.event.at.0));
+        told.extend(next.events.iter().map(|told| told.event.at.0));
         if next.through == after {
             break;
         }

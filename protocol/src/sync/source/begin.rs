@@ -6,7 +6,7 @@ use crate::ids::{Hash, Index, Now, Peer, SessionId, ViewNumber};
 use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, SyncFrom, SyncRefusal};
 use crate::storage::StorageRequest;
-use crate::sync::SCRATCH_HASH;
+use crate::sync::SNAPSHOT_REQUEST_HASH;
 
 impl Source {
     fn refusal(&self, from: &Peer) -> Option<SyncRefusal> {
@@ -34,10 +34,10 @@ impl Source {
         if self.members.is_removed(&from) {
             return out.send(&from.address, PeerMessage::Removed { incarnation: from.incarnation });
         }
-        self.end("it begins again", None, out);
+        self.abort_session("it begins again", None, out);
         let is_slow = self.slow.contains(&from.voter);
         let id = SessionId(self.rng.u64(1..));
-        let from_scratch = commit.1 == SCRATCH_HASH;
+        let from_scratch = commit.1 == SNAPSHOT_REQUEST_HASH;
         out.storage(if from_scratch {
             StorageRequest::Pin { session: id }
         } else {
@@ -51,8 +51,8 @@ impl Source {
             phase: if from_scratch { Phase::Pinning } else { Phase::Comparing { commit } },
             is_answered: false,
             heard_at: now.elapsed,
-            asked_at: now.elapsed,
-            asked: None,
+            requested_at: now.elapsed,
+            fetch: None,
             unanswered: 0,
             lock: Lock::Free { retry_at: now.elapsed },
             acquisition: 0,
@@ -73,7 +73,7 @@ impl Source {
     fn on_begin_again(&mut self, now: Now, from: &Peer, nonce: u64, out: &mut Effects) -> bool {
         let serving = self.serving;
         let Some(session) = self.session.as_mut().filter(|s| s.peer == *from && s.nonce == nonce) else { return false };
-        if now.elapsed.since(session.asked_at) < WRITE_TIMEOUTS * self.setup.timing.sync_timeout_ms {
+        if now.elapsed.since(session.requested_at) < WRITE_TIMEOUTS * self.setup.timing.sync_timeout_ms {
             session.heard_at = now.elapsed;
         }
         if let (Phase::Open(start), false, Some(view)) = (session.phase, session.is_answered, serving) {
@@ -115,8 +115,8 @@ impl Source {
         let Phase::Fencing(start) = session.phase else { return };
         if accepted {
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
-            self.end("the next view is half decided", Some(SyncRefusal::NotPrimary), out);
-            out.tell(Note::SetOffline { view, reasons });
+            self.abort_session("the next view is half decided", Some(SyncRefusal::NotPrimary), out);
+            out.tell(Note::ChangeView { view, reasons });
             return;
         }
         assert!(self.adding.is_none(), "a joiner drops no data that a proposed view relies on (R-18)");
@@ -128,7 +128,7 @@ impl Source {
                 format!("it needs a snapshot, at entry {index}, about {} bytes", session.progress.bytes_total)
             }
         };
-        out.announce(format!("{} at {} joins: {begins}", session.peer.voter, session.peer.address));
+        out.log(format!("{} at {} joins: {begins}", session.peer.voter, session.peer.address));
         out.send(&session.peer.address, PeerMessage::SyncOk { nonce: session.nonce, view, session: id, from: start });
     }
 }

@@ -32,9 +32,9 @@ impl Source {
         if is_adding || session.is_waiting() {
             return;
         }
-        let asked = if session.holds(serving) { Fetch::End(index, hash) } else { Fetch::Entries(index) };
-        if session.asked.as_ref() != Some(&asked) {
-            session.ask(asked, bytes_max, out);
+        let fetch = if session.holds(serving) { Fetch::End(index, hash) } else { Fetch::Entries(index) };
+        if session.fetch.as_ref() != Some(&fetch) {
+            session.ask(fetch, bytes_max, out);
         }
     }
 
@@ -42,7 +42,7 @@ impl Source {
     pub(super) fn on_end_read(&mut self, now: Now, hash: Hash, read: LogRange, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
         if read.hash.is_some_and(|ours| ours != hash) {
-            return self.end("its history has diverged", Some(SyncRefusal::NoSession), out);
+            return self.abort_session("its history has diverged", Some(SyncRefusal::NoSession), out);
         }
         let is_whole = read.hash == Some(hash) && read.entries.is_empty() && read.applied == read.after;
         let Some(view) = self.serving.filter(|view| is_whole && session.holds(Some(*view))) else {

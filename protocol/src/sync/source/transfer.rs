@@ -17,7 +17,7 @@ impl Source {
             out.send(&from.address, PeerMessage::SyncRefused { session: Some(id), reason: SyncRefusal::NoSession });
             return None;
         };
-        (session.heard_at, session.asked_at) = (now.elapsed, now.elapsed);
+        (session.heard_at, session.requested_at) = (now.elapsed, now.elapsed);
         session.is_answered = true;
         is_serving.then_some(session)
     }
@@ -25,10 +25,10 @@ impl Source {
     pub fn on_give_data(&mut self, now: Now, from: &Peer, id: SessionId, cursor: Option<Vec<u8>>, out: &mut Effects) {
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
-        let asked = Fetch::Chunk(cursor);
-        let is_repeated = session.last_chunk.as_ref() == Some(&asked);
-        if !session.takes_entries && session.asked.as_ref() != Some(&asked) && !session.is_too_early(is_repeated) {
-            session.ask(asked, bytes_max, out);
+        let fetch = Fetch::Chunk(cursor);
+        let is_repeated = session.last_chunk.as_ref() == Some(&fetch);
+        if !session.takes_entries && session.fetch.as_ref() != Some(&fetch) && !session.is_too_early(is_repeated) {
+            session.ask(fetch, bytes_max, out);
         }
     }
 
@@ -47,7 +47,7 @@ impl Source {
             return;
         }
         let Some((pairs, last)) = chunk else {
-            return self.end("its snapshot is gone", Some(SyncRefusal::NoSession), out);
+            return self.abort_session("its snapshot is gone", Some(SyncRefusal::NoSession), out);
         };
         session.last_chunk = Some(Fetch::Chunk(cursor.clone()));
         session.progress.bytes += bytes_of(&pairs);
@@ -66,10 +66,10 @@ impl Source {
         if session.is_too_early(session.sent.is_some() && matches!(session.lock, Lock::Free { .. })) {
             return;
         }
-        let asked = Fetch::Entries(after);
+        let fetch = Fetch::Entries(after);
         // If the lock is pending, answer once it is granted.
-        if !session.is_waiting() && session.asked.as_ref() != Some(&asked) {
-            session.ask(asked, bytes_max, out);
+        if !session.is_waiting() && session.fetch.as_ref() != Some(&fetch) {
+            session.ask(fetch, bytes_max, out);
         }
     }
 
@@ -90,15 +90,15 @@ impl Source {
     pub(super) fn on_round(&mut self, now: Now, read: LogRange, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
         if read.hash.is_none() {
-            return self.end("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);
+            return self.abort_session("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);
         }
         let end = read.entries.last().map_or(read.after, |entry| entry.index);
         let left = read.applied.0.saturating_sub(end.0);
         let is_held = session.holds(self.serving);
-        let is_needed = self.view.as_ref().is_some_and(|view| view.replicas.len() < COPIES_MIN);
+        let has_single_copy = self.view.as_ref().is_some_and(|view| view.replicas.len() < COPIES_MIN);
         let rounds_max = self.setup.limits.sync_rounds_max;
         let is_slow = session.slow_rounds > rounds_max;
-        let is_prompt = session.slow_rounds == 0 || is_slow && is_needed || read.entries.is_empty();
+        let is_prompt = session.slow_rounds == 0 || is_slow && has_single_copy || read.entries.is_empty();
         if left == 0 && is_prompt && session.may_lock(now) {
             assert!(self.adding.is_none(), "one join locks the store at a time (R-21)");
             self.acquisitions += 1;
@@ -107,7 +107,7 @@ impl Source {
             let locks = vec![(Resource::Store, Mode::Shared)];
             return out.tell(Note::Acquire { owner: session.owner(), locks });
         }
-        if is_slow && !is_needed {
+        if is_slow && !has_single_copy {
             // The joiner itself is slow, so pausing writes would not help it.
             Self::end_pace(&mut self.pace_ms, out);
         } else if left > 0 && session.counted.replace(read.after) != Some(read.after) {

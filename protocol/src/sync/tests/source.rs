@@ -123,7 +123,11 @@ fn r18_another_history_or_a_short_log_needs_a_snapshot() {
         assert_eq!(source.hears(0, pinned), ["fence 5"]);
         assert_eq!(source.fenced(0, false), ["n1: ok to 7 in 5: snapshot 50"]);
     }
-    assert_eq!(serving().begin(0, peer(1), 7, (Index(0), SCRATCH_HASH)), ["pin"], "whatever the log could give");
+    assert_eq!(
+        serving().begin(0, peer(1), 7, (Index(0), SNAPSHOT_REQUEST_HASH)),
+        ["pin"],
+        "whatever the log could give"
+    );
 }
 
 #[test]
@@ -187,7 +191,7 @@ fn r18_begin_sync_is_repeated_until_it_is_answered() {
 /// A session of node 1, which begins from scratch: it is given the store as it was at entry 50.
 fn open_with_a_snapshot() -> Machine1 {
     let mut source = serving();
-    source.begin(0, peer(1), 7, (Index(0), SCRATCH_HASH));
+    source.begin(0, peer(1), 7, (Index(0), SNAPSHOT_REQUEST_HASH));
     let (session, (index, hash)) = (source.id(), position(50));
     source.hears(
         0,
@@ -486,7 +490,7 @@ fn r23_a_joiner_that_writes_for_ever_is_silent() {
     source.hears(1, Input::Peer(peer(1), PeerMessage::GiveMeAllData { session, cursor: None }));
     let timeout_ms = setup(peer(3)).timing.sync_timeout_ms;
     let still_writes = |source: &mut Machine1, ms| {
-        source.begin(ms, peer(1), 7, (Index(0), SCRATCH_HASH));
+        source.begin(ms, peer(1), 7, (Index(0), SNAPSHOT_REQUEST_HASH));
         drop(source.0.tick(at(ms)));
         source.sync_status().is_some()
     };
@@ -629,7 +633,7 @@ fn r18_a_session_that_is_not_open_ends_with_the_view() {
 
 #[test]
 fn r18_a_snapshot_that_was_pinned_for_an_earlier_session_is_not_given() {
-    let scratch = (Index(0), SCRATCH_HASH);
+    let scratch = (Index(0), SNAPSHOT_REQUEST_HASH);
     let mut source = serving();
     assert_eq!(source.begin(0, peer(1), 7, scratch), ["pin"]);
     let old = source.id();
@@ -663,7 +667,7 @@ fn d9_a_primary_serves_only_in_the_view_in_force_and_only_if_it_leads_that() {
 #[test]
 fn r19_progress_is_logged_each_tenth_of_a_snapshot_and_at_least_every_five_seconds() {
     let mut source = serving();
-    source.begin(0, peer(1), 7, (Index(0), SCRATCH_HASH));
+    source.begin(0, peer(1), 7, (Index(0), SNAPSHOT_REQUEST_HASH));
     let (session, (index, hash)) = (source.id(), position(50));
     source.hears(
         0,

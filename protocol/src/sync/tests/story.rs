@@ -179,7 +179,7 @@ impl World {
                         self.storage(node, event);
                     }
                 }
-                Effect::Announce(_) => {}
+                Effect::Log(_) => {}
                 other => panic!("unexpected {other:?}"),
             }
         }
@@ -209,7 +209,7 @@ impl World {
                 view: self.view.number,
                 message: message.clone(),
             };
-            let known = crate::route::Known { cluster: Some(self.view.cluster), view: self.view.number };
+            let known = crate::route::LocalView { cluster: Some(self.view.cluster), view: self.view.number };
             let arrives =
                 self.now + self.rng.u64(1..40) + if !self.is_calm && self.rng.u32(..50) == 0 { 3_000 } else { 0 };
             for delivery in crate::route::peer_message(&known, envelope).expect("well formed") {
@@ -244,7 +244,7 @@ impl World {
             }
             Note::SyncBegan { .. } => self.nodes[node].synced = None,
             Note::Synced { index, hash, .. } => self.nodes[node].synced = Some((index, hash)),
-            Note::Pace { .. } | Note::SetOffline { .. } => {}
+            Note::Pace { .. } | Note::ChangeView { .. } => {}
             other => panic!("unexpected {other:?}"),
         }
     }

@@ -1,7 +1,7 @@
 //! Section 12: the primary logs how its view began, without delaying clients.
 
 use super::*;
-use crate::change::{Course, Decision};
+use crate::change::{Decision, ViewStats};
 use crate::lock::{Mode, Resource};
 
 fn decision(stalled_ms: u64) -> Decision {
@@ -14,15 +14,15 @@ fn due() -> u64 {
     10 + setup(&node(3)).timing.resend_ms
 }
 
-fn told(primary: &Primary) -> Option<Vec<Course>> {
+fn told(primary: &Primary) -> Option<Vec<ViewStats>> {
     match &primary.machine.flight.as_ref()?.entry.batch {
-        Batch::Courses(courses) => Some(courses.clone()),
+        Batch::ViewStats(unlogged) => Some(unlogged.clone()),
         Batch::Operations { .. } | Batch::Abort { .. } | Batch::View(_) | Batch::Remove(_) | Batch::Upgrade(_) => None,
     }
 }
 
 #[test]
-fn section_12_the_course_is_logged_when_the_primary_is_idle() {
+fn section_12_the_stats_entry_is_logged_when_the_primary_is_idle() {
     let mut machine = Coordinator::new(&setup(&node(3)));
     let _ = machine.step(at(0), Input::Note(Note::Decided { view: ViewNumber(2), decision: decision(40) }));
     let mut primary = Primary::leading(machine, view(2, 3, &[1, 3], 0), Vec::new(), (Index(0), Hash::default()));
@@ -31,15 +31,15 @@ fn section_12_the_course_is_logged_when_the_primary_is_idle() {
     let effects = primary.machine.tick(at(due()));
     let locks = |note: &Note| matches!(note, Note::Acquire { locks, .. } if *locks == [(Resource::Store, Mode::IntentExclusive)]);
     assert!(notes(&effects).iter().any(locks) && prepares(&effects).is_empty(), "{effects:?}");
-    let [course] = &told(&primary).expect("the course")[..] else { panic!("one") };
-    assert_eq!((course.view, course.decision.clone()), (ViewNumber(2), Some(decision(40))));
-    assert_eq!((course.finish_ms, course.serve_ms, course.stall_ms), (0, 10, Some(10)), "the clock began at 0");
+    let [stats] = &told(&primary).expect("the course")[..] else { panic!("one") };
+    assert_eq!((stats.view, stats.decision.clone()), (ViewNumber(2), Some(decision(40))));
+    assert_eq!((stats.finish_ms, stats.serve_ms, stats.stall_ms), (0, 10, Some(10)), "the clock began at 0");
     let _ = primary.complete();
     assert!(primary.machine.flight.is_none() && primary.machine.deadline().is_none(), "once");
 }
 
 #[test]
-fn section_12_a_write_goes_before_the_course() {
+fn section_12_a_write_goes_before_the_stats_entry() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("a"));
     let _ = primary.machine.tick(at(due()));
@@ -52,7 +52,7 @@ fn section_12_a_write_goes_before_the_course() {
 }
 
 #[test]
-fn section_12_the_course_obeys_the_limit_on_unacknowledged_entries() {
+fn section_12_the_stats_entry_obeys_the_limit_on_unacknowledged_entries() {
     let mut primary = Primary::new(&[1, 3]);
     primary.leave_unacknowledged();
     let _ = primary.machine.tick(at(due()));
@@ -67,7 +67,7 @@ fn section_12_the_course_obeys_the_limit_on_unacknowledged_entries() {
 }
 
 #[test]
-fn section_12_the_course_is_logged_even_under_constant_load() {
+fn section_12_the_stats_entry_is_logged_even_under_constant_load() {
     let mut primary = Primary::new(&[1, 3]);
     let timing = setup(&node(3)).timing;
     let late = at(10 + 10 * timing.resend_ms);
@@ -85,24 +85,24 @@ fn section_12_the_course_is_logged_even_under_constant_load() {
 }
 
 #[test]
-fn section_12_an_interrupted_course_is_logged_in_the_next_view() {
+fn section_12_an_interrupted_stats_entry_is_logged_in_the_next_view() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.machine.tick(at(due()));
     assert!(told(&primary).is_some());
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     let effects = primary.next_view(view(2, 3, &[1, 3], 0), Vec::new(), committed);
     assert!(matches!(primary.flight().1.batch, Batch::View(_)), "it was in no log: {effects:?}");
     assert!(notes(&effects).iter().any(|note| matches!(note, Note::Release { .. })), "its lock goes");
     let _ = primary.complete();
     let _ = primary.machine.tick(at(due()));
-    let views: Vec<_> = told(&primary).expect("both").iter().map(|course| course.view.0).collect();
+    let views: Vec<_> = told(&primary).expect("both").iter().map(|stats| stats.view.0).collect();
     assert_eq!(views, [1, 2]);
 }
 
 #[test]
-fn section_12_r16_a_course_that_another_primary_told_is_committed_again_and_never_aborted() {
-    let course = Course { view: ViewNumber(1), decision: None, finish_ms: 0, serve_ms: 0, stall_ms: None };
-    let found = Arc::new(Entry::new(Index(1), Hash::default(), Batch::Courses(vec![course])));
+fn section_12_r16_a_stats_entry_that_another_primary_told_is_committed_again_and_never_aborted() {
+    let stats = ViewStats { view: ViewNumber(1), decision: None, finish_ms: 0, serve_ms: 0, stall_ms: None };
+    let found = Arc::new(Entry::new(Index(1), Hash::default(), Batch::ViewStats(vec![stats])));
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary =
         Primary::leading(machine, view(2, 3, &[1, 3], 0), vec![found.clone()], (Index(0), Hash::default()));
@@ -113,7 +113,7 @@ fn section_12_r16_a_course_that_another_primary_told_is_committed_again_and_neve
 }
 
 #[test]
-fn section_12_r17_a_hand_over_does_not_wait_for_a_course_that_waits_for_a_join() {
+fn section_12_r17_a_hand_over_does_not_wait_for_a_stats_entry_that_waits_for_a_join() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.machine.tick(at(due()));
     assert!(told(&primary).is_some(), "it waits for its lock");
@@ -123,7 +123,7 @@ fn section_12_r17_a_hand_over_does_not_wait_for_a_course_that_waits_for_a_join()
 }
 
 #[test]
-fn section_12_r17_a_hand_over_waits_for_a_course_that_is_out_for_votes() {
+fn section_12_r17_a_hand_over_waits_for_a_stats_entry_that_is_out_for_votes() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.machine.tick(at(due()));
     let owner = primary.machine.flight.as_ref().and_then(|flight| flight.entry_lock).expect("it takes its lock");
@@ -138,7 +138,7 @@ fn section_12_the_time_without_service_begins_with_the_batch_that_the_view_chang
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let (_, sent) = primary.flight();
-    let committed = primary.machine.end;
+    let committed = primary.machine.last_decided;
     let next = view(2, 3, &[1, 3], 0);
     let _ = primary.machine.step(at(19), Input::Note(Note::Decided { view: ViewNumber(2), decision: decision(2) }));
     let _ = primary.next_view(next, vec![sent], committed);
@@ -160,6 +160,6 @@ fn section_12_the_time_without_service_begins_with_the_batch_that_the_view_chang
             .step(at(30), Input::Peer(node(id), PeerMessage::Committed { view: ViewNumber(2), attempt, index }));
     }
     let _ = primary.machine.tick(at(30 + setup(&node(3)).timing.resend_ms));
-    let courses = told(&primary).expect("both views");
-    assert_eq!(courses.last().and_then(|course| course.stall_ms), Some(20), "sent at 10, served at 30");
+    let unlogged = told(&primary).expect("both views");
+    assert_eq!(unlogged.last().and_then(|stats| stats.stall_ms), Some(20), "sent at 10, served at 30");
 }

@@ -1,24 +1,25 @@
-//! Logs how a view began, as a [`Course`] in an entry of its own (section 12).
+//! Logs how a view began, as a [`ViewStats`] in an entry of its own (section 12).
 //!
 //! - The primary writes the entry when it serves and is idle. Under constant load it writes the entry a little later.
 //! - The entry takes IX on the store like any write: nothing may be committed during the last round of a join.
-//! - No client waits for the entry. If this node stops being primary first, the record says that the course is unknown.
+//! - No client waits for the entry. If this node stops being primary first, the record says that the statistics are
+//!   unknown.
 //!
 //! Not here: measuring the decision (`campaign/stats.rs`), and storing the record (`store/views.rs`).
 
 use super::{Coordinator, Flight, Phase, Stage};
-use crate::change::{Course, Decision, LIST_MAX};
+use crate::change::{Decision, LIST_MAX, ViewStats};
 use crate::ids::{Millis, Now, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Note};
 
-/// Under load, a course waits for an idle moment for this multiple of its usual delay.
+/// Under load, the entry waits for an idle moment for this multiple of its usual delay.
 const BUSY_WAITS: u64 = 10;
 
-/// Views whose courses are not committed yet.
+/// Views whose statistics are not committed yet.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Courses {
+pub(super) struct UnloggedStats {
     /// The last decided view, its decision, and the start of the outage according to that decision.
     decision: Option<(ViewNumber, Decision, Millis)>,
     /// The send time of the batch that this primary's last view change interrupted.
@@ -28,12 +29,12 @@ pub(super) struct Courses {
     pub finished_at: Millis,
     /// The view and the start of its service. Its decision may still be on its way.
     served: Option<(ViewNumber, Millis)>,
-    waiting: Vec<Course>,
-    /// When the courses may be logged, and when they must be.
+    waiting: Vec<ViewStats>,
+    /// When the statistics may be logged, and when they must be.
     due_at: Option<(Millis, Millis)>,
 }
 
-impl Courses {
+impl UnloggedStats {
     /// Records how a view was decided. The view may be in force already.
     pub fn decided(&mut self, now: Millis, view: ViewNumber, decision: Decision) {
         if self.decision.as_ref().is_none_or(|(known, ..)| *known < view) {
@@ -59,7 +60,7 @@ impl Courses {
         self.due_at = Some((now.plus(wait_ms), now.plus(wait_ms.saturating_mul(BUSY_WAITS))));
     }
 
-    /// Queues the course of the view that this node has led, if that view served.
+    /// Queues the statistics of the view that this node has led, if that view served.
     fn close(&mut self) {
         let Some((view, served_at)) = self.served.take() else { return };
         let known = self.decision.take_if(|(of, ..)| *of == view);
@@ -67,18 +68,18 @@ impl Courses {
         let stall_ms = stalled_at.map(|at| served_at.since(at.min(self.interrupted_at.unwrap_or(at))));
         let (finish_ms, serve_ms) = (self.finished_at.since(self.led_at), served_at.since(self.finished_at));
         if self.waiting.len() < LIST_MAX {
-            self.waiting.push(Course { view, decision, finish_ms, serve_ms, stall_ms });
+            self.waiting.push(ViewStats { view, decision, finish_ms, serve_ms, stall_ms });
         }
     }
 
-    /// Drops the waiting courses that a committed entry contains.
+    /// Drops the waiting statistics that a committed entry contains.
     pub fn on_decided(&mut self, batch: &Batch) {
-        if let Batch::Courses(told) = batch {
-            self.waiting.retain(|course| told.iter().all(|known| known.view != course.view));
+        if let Batch::ViewStats(logged) = batch {
+            self.waiting.retain(|stats| logged.iter().all(|known| known.view != stats.view));
         }
     }
 
-    /// Drops all courses, because this node is no longer primary.
+    /// Drops all statistics, because this node is no longer primary.
     pub fn forget(&mut self) {
         let decision = self.decision.take(); // It may belong to the next view.
         *self = Self { decision, ..Self::default() };
@@ -90,7 +91,7 @@ impl Courses {
 }
 
 impl Coordinator {
-    /// Sends the next batch. Sends the courses instead if no batch is ready, or if they are overdue.
+    /// Sends the next batch. Sends the statistics instead if no batch is ready, or if they are overdue.
     pub(super) fn send_next(&mut self, now: Now, out: &mut Effects) {
         if !self.may_send() {
             return; // Otherwise a decided but unanswered removal would be sent again.
@@ -101,21 +102,21 @@ impl Coordinator {
         if self.upgrade.wanted {
             return self.form_upgrade(now, out);
         }
-        let Some((idle, busy)) = self.courses.due_at else { return self.form(now, out) };
+        let Some((idle, busy)) = self.unlogged.due_at else { return self.form_batch(now, out) };
         if now.elapsed < busy {
-            self.form(now, out);
+            self.form_batch(now, out);
         }
-        if idle <= now.elapsed && self.may_log_courses() {
-            self.courses.due_at = None;
-            self.courses.close();
-            if !self.courses.waiting.is_empty() {
-                self.lock_then_log(now, Batch::Courses(self.courses.waiting.clone()), out);
+        if idle <= now.elapsed && self.may_log_stats() {
+            self.unlogged.due_at = None;
+            self.unlogged.close();
+            if !self.unlogged.waiting.is_empty() {
+                self.lock_then_log(now, Batch::ViewStats(self.unlogged.waiting.clone()), out);
             }
         }
     }
 
     /// Whether an entry may be sent that no client waits for.
-    pub(super) fn may_log_courses(&self) -> bool {
+    pub(super) fn may_log_stats(&self) -> bool {
         self.is_idle() && self.may_send()
     }
 
@@ -123,7 +124,7 @@ impl Coordinator {
     pub(super) fn lock_then_log(&mut self, now: Now, batch: Batch, out: &mut Effects) {
         assert!(self.inherited.is_empty(), "new entries follow the inherited ones (R-16)");
         assert!(self.flight.is_none(), "a new entry never replaces the one in flight (R-1)");
-        let mut flight = Flight::new(Entry::new(self.end.0.next(), self.end.1, batch).into(), None);
+        let mut flight = Flight::new(Entry::new(self.last_decided.0.next(), self.last_decided.1, batch).into(), None);
         let owner = LockOwner::Ticket(self.queue.new_ticket());
         flight.entry_lock = Some(owner);
         flight.wait(now, self.timing.resend_ms);
@@ -134,24 +135,24 @@ impl Coordinator {
     /// Lets a ready batch overtake an entry that has waited a while for its lock. That lock may be queued behind a
     /// reader of the whole store, which waits for the batch's locks.
     pub(super) fn yield_to_batch(&mut self, now: Now, out: &mut Effects) {
-        let waits = |flight: &Flight| flight.stage == Stage::Locking && flight.resend_at <= now.elapsed;
+        let waits = |flight: &Flight| flight.stage == Stage::Unsent && flight.resend_at <= now.elapsed;
         let Some(flight) = self.flight.as_ref().filter(|flight| waits(flight)) else { return };
         if self.phase != Phase::Serving || !self.queue.is_ready() {
             return;
         }
-        if let Batch::Courses(_) = flight.entry.batch {
-            self.courses.postpone(now.elapsed, self.timing.resend_ms);
+        if let Batch::ViewStats(_) = flight.entry.batch {
+            self.unlogged.postpone(now.elapsed, self.timing.resend_ms);
         }
         self.cancel_unsent(out);
-        self.form(now, out);
+        self.form_batch(now, out);
     }
 
     /// Drops an unsent entry without client operations. A hand-over does this too, so that a join that locks the
     /// store cannot delay it.
     pub(super) fn cancel_unsent(&mut self, out: &mut Effects) {
         let unsent = |flight: &mut Flight| {
-            flight.stage == Stage::Locking
-                && matches!(flight.entry.batch, Batch::Courses(_) | Batch::Remove(_) | Batch::Upgrade(_))
+            flight.stage == Stage::Unsent
+                && matches!(flight.entry.batch, Batch::ViewStats(_) | Batch::Remove(_) | Batch::Upgrade(_))
         };
         let unsent = self.flight.take_if(unsent);
         out.release(unsent.and_then(|flight| flight.entry_lock))
