@@ -5,7 +5,7 @@
 //!
 //! `LOCKSTEP_SIM_FRESH` sets the number of fresh seeds (200 by default).
 
-use lockstep_protocol::sim::met::{Met, Totals};
+use lockstep_protocol::sim::coverage::{Case, Totals};
 use lockstep_protocol::sim::plan::Shape;
 use lockstep_protocol::sim::{self, Report};
 use std::ops::Range;
@@ -29,7 +29,7 @@ struct Seeds {
     shape: Shape,
     acknowledged: AtomicU64,
     views: AtomicU64,
-    met: Mutex<Totals>,
+    coverage: Mutex<Totals>,
 }
 
 fn run_all(seeds: Range<u64>, shape: Shape) -> Seeds {
@@ -39,7 +39,7 @@ fn run_all(seeds: Range<u64>, shape: Shape) -> Seeds {
         shape,
         acknowledged: AtomicU64::new(0),
         views: AtomicU64::new(0),
-        met: Mutex::new(Totals::default()),
+        coverage: Mutex::new(Totals::default()),
     };
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
@@ -58,7 +58,7 @@ fn run_some(seeds: &Seeds) {
         }
         let run = catch_unwind(AssertUnwindSafe(|| sim::run(seed, seeds.shape)));
         let report = run.unwrap_or_else(|_| panic!("seed {seed}: a machine panicked"));
-        seeds.met.lock().expect("nobody panics while holding it").add(&report.met);
+        seeds.coverage.lock().expect("nobody panics while holding it").add(&report.coverage);
         seeds.acknowledged.fetch_add(report.acknowledged, Ordering::Relaxed);
         seeds.views.fetch_add(report.views, Ordering::Relaxed);
         keeps_every_promise(&report, seeds.shape);
@@ -73,10 +73,10 @@ fn keeps_every_promise(report: &Report, shape: Shape) {
 }
 
 /// Asserts that every selected kind of fault and corner case occurred.
-fn meets_everything(seeds: Seeds, kinds: impl Fn(Met) -> bool) {
-    let met = seeds.met.into_inner().expect("nobody panics while holding it");
+fn meets_everything(seeds: Seeds, kinds: impl Fn(Case) -> bool) {
+    let met = seeds.coverage.into_inner().expect("nobody panics while holding it");
     let missing: Vec<_> =
-        Met::ALL.into_iter().filter(|kind| kinds(*kind) && met.runs_with(*kind) == 0).map(Met::name).collect();
+        Case::ALL.into_iter().filter(|kind| kinds(*kind) && met.runs_with(*kind) == 0).map(Case::name).collect();
     assert!(missing.is_empty(), "these never occurred: {missing:?}\n{}", met.table().join("\n"));
 }
 
@@ -86,7 +86,7 @@ fn fixed_seeds_keep_every_promise() {
     let (acknowledged, views) = (seeds.acknowledged.load(Ordering::Relaxed), seeds.views.load(Ordering::Relaxed));
     assert!(acknowledged > 3_000, "the workload is too thin to show anything: {acknowledged} writes in all");
     assert!(views > 1_800, "the faults are too few to show anything: {views} views in all");
-    meets_everything(seeds, |kind| !kind.is_of_liveness() && !kind.is_of_people());
+    meets_everything(seeds, |kind| !kind.needs_liveness() && !kind.needs_accounts());
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn a_healthy_core_serves_whatever_ails_the_others() {
     let views = seeds.views.load(Ordering::Relaxed);
     assert!(views > 1_800, "the faults are too few to show anything: {views} views in all");
     // A core that is left out repeatedly is rare, and need not occur.
-    meets_everything(seeds, |kind| kind.is_of_liveness() && kind != Met::CoresWithoutDuty);
+    meets_everything(seeds, |kind| kind.needs_liveness() && kind != Case::InconclusiveRuns);
 }
 
 /// A removed member gets nothing more, even through repeated or in-flight requests. `lockstep sim --people` runs more
@@ -105,7 +105,7 @@ fn rights_members_come_and_go_while_everything_fails() {
     let seeds = run_all(0..400, PEOPLE);
     let acknowledged = seeds.acknowledged.load(Ordering::Relaxed);
     assert!(acknowledged > 6_000, "the workload is too thin to show anything: {acknowledged} writes in all");
-    meets_everything(seeds, Met::is_of_people);
+    meets_everything(seeds, Case::needs_accounts);
 }
 
 #[test]

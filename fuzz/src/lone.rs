@@ -131,7 +131,7 @@ impl Lone {
     }
 
     fn clock(&self) -> Now {
-        let born = self.process.as_ref().map_or(self.now, |process| process.born);
+        let born = self.process.as_ref().map_or(self.now, |process| process.start_us);
         Now { elapsed: Millis(self.now - born), wall: Timestamp(WALL_AT_START + self.now * 1_000) }
     }
 
@@ -143,7 +143,7 @@ impl Lone {
             if let Some(delivery) = process.queue.pop_front() {
                 let effects = process.machines.step(now, delivery);
                 effects.into_iter().for_each(|effect| self.perform(effect));
-            } else if process.asks.is_empty() || self.is_held {
+            } else if process.disk_queue.is_empty() || self.is_held {
                 return;
             } else {
                 self.serve();
@@ -154,7 +154,7 @@ impl Lone {
 
     fn serve(&mut self) {
         let Some(process) = &mut self.process else { return };
-        let asked: Vec<_> = process.asks.drain(..).collect();
+        let asked: Vec<_> = process.disk_queue.drain(..).collect();
         match process.storage.perform(asked.clone()) {
             Ok(events) => {
                 process.queue.extend(events.into_iter().flat_map(route::storage));
@@ -174,7 +174,7 @@ impl Lone {
                 }
                 process.queue.extend(route::note(note));
             }
-            Effect::Storage(request) => process.asks.push_back(request),
+            Effect::Storage(request) => process.disk_queue.push_back(request),
             Effect::Answer { request, answer } => {
                 assert!(process.open.remove(&request), "request {request} is answered twice: {answer:?}");
             }

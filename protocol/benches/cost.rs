@@ -156,7 +156,7 @@ impl Cluster {
                 turn.effects.into_iter().for_each(|effect| self.perform(node, effect));
                 continue;
             }
-            let asked: Vec<_> = process.asks.drain(..).collect();
+            let asked: Vec<_> = process.disk_queue.drain(..).collect();
             if asked.is_empty() {
                 return;
             }
@@ -178,7 +178,7 @@ impl Cluster {
                 self.packets.push_back((to, envelope));
             }
             Effect::Tell(note) => route::note(note).into_iter().for_each(|delivery| process.queue(delivery)),
-            Effect::Storage(request) => process.asks.push_back(request),
+            Effect::Storage(request) => process.disk_queue.push_back(request),
             Effect::Answer { .. } => self.answered += 1,
             Effect::Watch(_) | Effect::Log(_) => {}
             Effect::Halt(why) | Effect::Retire(why) => panic!("{why}"),

@@ -5,9 +5,9 @@
 
 use clap::Args;
 use lockstep_lab::output::{complain, say};
-use lockstep_protocol::sim::met::Totals;
+use lockstep_protocol::sim::coverage::Totals;
 use lockstep_protocol::sim::plan::Shape;
-use lockstep_protocol::sim::story::Verbosity;
+use lockstep_protocol::sim::trace::Verbosity;
 use lockstep_protocol::sim::{self, Report};
 use std::cell::Cell;
 use std::ops::Range;
@@ -102,7 +102,7 @@ fn run_traced(seed: u64, shape: Shape, trace: u8) -> ExitCode {
 }
 
 fn describe(report: &Report) -> String {
-    let Report { seed, violation, counts, acknowledged, decided, views, lasted_us, met: _ } = report;
+    let Report { seed, violation, counts, acknowledged, decided, views, lasted_us, coverage: _ } = report;
     let outcome = violation.as_ref().map_or("kept every promise".to_owned(), ToString::to_string);
     let seconds = *lasted_us as f64 / 1e6;
     format!(
@@ -121,7 +121,7 @@ struct Shared {
     views: AtomicU64,
     longest_wait_us: AtomicU64,
     stop: AtomicBool,
-    met: Mutex<Totals>,
+    coverage: Mutex<Totals>,
     failed: Mutex<Vec<Report>>,
 }
 
@@ -136,7 +136,7 @@ fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
         views: AtomicU64::new(0),
         longest_wait_us: AtomicU64::new(0),
         stop: AtomicBool::new(false),
-        met: Mutex::new(Totals::default()),
+        coverage: Mutex::new(Totals::default()),
         failed: Mutex::new(Vec::new()),
     };
     let began = Instant::now();
@@ -152,7 +152,7 @@ fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
     }
     if seeds.end - seeds.start > 1 {
         say("of these seeds, how many covered each case, and how often in total:");
-        whole(&shared.met).table().iter().for_each(say);
+        whole(&shared.coverage).table().iter().for_each(say);
     }
     let mut failed = std::mem::take(&mut *whole(&shared.failed));
     failed.sort_by_key(|report| report.seed);
@@ -172,7 +172,7 @@ fn run_thread(shared: &Shared, end: u64, shape: Shape, keep_going: bool) {
         RUNNING.set(Some(seed));
         let report = sim::run(seed, shape);
         RUNNING.set(None);
-        whole(&shared.met).add(&report.met);
+        whole(&shared.coverage).add(&report.coverage);
         shared.done.fetch_add(1, Ordering::Relaxed);
         shared.turns.fetch_add(report.counts.turns, Ordering::Relaxed);
         shared.acknowledged.fetch_add(report.acknowledged, Ordering::Relaxed);

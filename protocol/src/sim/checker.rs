@@ -10,10 +10,10 @@
 //! A request begins when it reaches a node, and ends when the node answers. The client's window is wider, so the
 //! checker misses nothing that a client could notice.
 //!
-//! Not here: the contents of each disk (`node.rs`, `observe.rs`), and liveness (`calm.rs`).
+//! Not here: the contents of each disk (`node.rs`, `observe.rs`), and liveness (`recovery.rs`).
 
+use super::event_checker::Events;
 use super::oracle::Oracle;
-use super::told::Events;
 use crate::feed::Event;
 use crate::ids::{Attempt, Hash, Incarnation, Index, Peer, Timestamp, ViewNumber, Voter};
 use crate::invariant::{
@@ -212,8 +212,8 @@ impl Checker {
             query => query.channel(),
         };
         let lacks_message = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
-        let told = if lacks_message { Index(0) } else { self.events.known(channel) };
-        Asked::Read { query: query.clone(), floor: self.floor.max(told) }
+        let reported = if lacks_message { Index(0) } else { self.events.known(channel) };
+        Asked::Read { query: query.clone(), floor: self.floor.max(reported) }
     }
 
     /// Checks a node's answer.
@@ -253,24 +253,29 @@ impl Checker {
 
     /// Whether an answer matches the effect of the write. The answer is only the id if the author is no longer a
     /// member, or if the message has expired.
-    fn tells(&self, (user, floor): (&UserName, Index), outcome: &Outcome, (index, did): (Index, &Outcome)) -> bool {
-        let people = &self.oracle.people;
+    fn answer_matches(
+        &self,
+        (user, floor): (&UserName, Index),
+        outcome: &Outcome,
+        (index, did): (Index, &Outcome),
+    ) -> bool {
+        let access = &self.oracle.access;
         match did.message() {
             Some(message) if *outcome == Outcome::Done(message.id) => {
-                people.was_hidden_since(&message.channel, user, floor) || self.oracle.is_removed(message.id)
+                access.was_hidden_since(&message.channel, user, floor) || self.oracle.is_removed(message.id)
             }
             // Another operation of the same entry may have changed the message once more.
-            Some(message) if outcome == did && index >= floor => people.was_seen_since(&message.channel, user, floor),
+            Some(message) if outcome == did && index >= floor => access.was_seen_since(&message.channel, user, floor),
             Some(message) => {
-                let ((told, notes), (did, _)) = (outcome.clone().split(), did.clone().split());
+                let ((reported, notes), (did, _)) = (outcome.clone().split(), did.clone().split());
                 // A repeated request shows the message with the text that it has by then.
                 let is_like = |now: &Message| {
                     Message { text: message.text.clone(), ..now.clone() } == *message
                         && self.oracle.was_like(now, &notes, floor)
                 };
-                std::mem::discriminant(&told) == std::mem::discriminant(&did)
-                    && told.message().is_some_and(is_like)
-                    && people.was_seen_since(&message.channel, user, floor)
+                std::mem::discriminant(&reported) == std::mem::discriminant(&did)
+                    && reported.message().is_some_and(is_like)
+                    && access.was_seen_since(&message.channel, user, floor)
             }
             None => outcome == did,
         }
@@ -293,7 +298,7 @@ impl Checker {
             format!("key {key:?} is acknowledged for a request that reused it")
         })?;
         require(
-            self.tells((&operation.owner.user, floor), outcome, (*index, expected)),
+            self.answer_matches((&operation.owner.user, floor), outcome, (*index, expected)),
             Invariant::WrongAnswer,
             || format!("key {key:?} is answered with {outcome:?}, and did {expected:?}; slot {floor} was known before"),
         )?;
@@ -330,7 +335,7 @@ impl Checker {
                 Refusal::ChannelNotEmpty(channel) => justified(oracle.has_messages(channel))?,
                 // Accounts need a proof in open clusters, too.
                 Refusal::Unauthenticated
-                    if matches!(action, Action::ChangeUser(_)) && !oracle.people.has_account(&caller.user, floor) => {}
+                    if matches!(action, Action::ChangeUser(_)) && !oracle.access.has_account(&caller.user, floor) => {}
                 Refusal::MembersFixed => justified(changed_members(action).is_some_and(ChannelName::is_direct))?,
                 Refusal::NotAuthor(_)
                 | Refusal::MessageDeleted(_)
@@ -364,9 +369,9 @@ impl Checker {
 
     /// Checks that the refusal was right for this caller in some state since `floor`.
     fn check_refusal(&self, caller: &Caller, query: Option<&Query>, floor: Index, error: &OperationError) -> Checked {
-        let people = &self.oracle.people;
-        let is_seen = |channel: &ChannelName| !people.was_hidden_since(channel, &caller.user, floor);
-        let is_there = match error {
+        let access = &self.oracle.access;
+        let is_seen = |channel: &ChannelName| !access.was_hidden_since(channel, &caller.user, floor);
+        let is_wrong = match error {
             OperationError::ChannelNotFound { channel } => {
                 self.oracle.has_channel_since(channel, floor) && is_seen(channel)
             }
@@ -374,8 +379,8 @@ impl Checker {
                 self.oracle.has_message_since(*id, floor) && self.oracle.channel_of(*id).is_some_and(is_seen)
             }
             OperationError::Refused(refusal) => {
-                !people.explains(refusal, caller, floor)
-                    && !self.oracle.uploads.explain(refusal, (&caller.user, query), floor, people)
+                !access.explains(refusal, caller, floor)
+                    && !self.oracle.uploads.explain(refusal, (&caller.user, query), floor, access)
             }
             OperationError::NotPrimary { .. }
             | OperationError::TooFewReplicas { .. }
@@ -386,7 +391,7 @@ impl Checker {
             | OperationError::TooManyStars { .. }
             | OperationError::UpgradeUnfinished => false,
         };
-        require(!is_there, Invariant::Stale, || {
+        require(!is_wrong, Invariant::Stale, || {
             format!("{caller:?} got the error `{error}`, which is wrong in every state since slot {floor}")
         })
     }

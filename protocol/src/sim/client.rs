@@ -6,13 +6,13 @@
 //!
 //! Not here: whether an answer is right (`checker.rs`).
 
+use super::access::{self, draw_channel};
 use super::checker::Asked;
 use super::network::happens;
 use super::node::{Request, WALL_AT_START};
 use super::oracle::Oracle;
-use super::people::{self, draw_channel};
 use super::plan::{MS, Plan};
-use super::story::Verbosity;
+use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::feed::Position;
 use crate::ids::{RequestId, Timestamp, ViewNumber, Voter};
@@ -30,7 +30,7 @@ use lockstep_chat::ops::draw::Targets;
 use lockstep_chat::rights::Right;
 
 #[derive(Clone, Debug, PartialEq)]
-enum Want {
+enum CallKind {
     Write { operation: Operation, is_reuse: bool },
     Read(Query),
 }
@@ -38,7 +38,7 @@ enum Want {
 /// One call with all its retries.
 #[derive(Clone, Debug)]
 struct Call {
-    want: Want,
+    kind: CallKind,
     /// The number of the latest attempt.
     attempt: u32,
     is_done: bool,
@@ -46,7 +46,7 @@ struct Call {
     probe: Option<u64>,
     /// The node to ask next.
     target: usize,
-    /// Set only for the probe writes of `lasting.rs`.
+    /// Set only for the probe writes of `liveness.rs`.
     gateway: Option<Gateway>,
 }
 
@@ -77,7 +77,7 @@ pub(super) struct Clients {
 const ATTEMPTS_MAX: u32 = 8;
 
 /// How long a gateway waits for an answer before it also asks another node.
-const GATEWAY_PATIENCE_US: u64 = 400 * MS;
+const GATEWAY_TIMEOUT_US: u64 = 400 * MS;
 
 impl Clients {
     pub(super) fn new(plan: &Plan) -> Self {
@@ -109,22 +109,22 @@ impl Clients {
         // The probe tests the cluster, not the permissions.
         let proof = if plan.has_people { Proof::Operator } else { Proof::Claimed };
         let operation = Operation::new(KeyOwner::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
-        let want = Want::Write { operation, is_reuse: false };
+        let kind = CallKind::Write { operation, is_reuse: false };
         let gateway = host.map(|host| Gateway { host, has_heard: true, hinted: ViewNumber(0) });
         let target = self.believed;
-        self.calls.push(Some(Call { want, attempt: 0, is_done: false, probe: Some(now), target, gateway }));
+        self.calls.push(Some(Call { kind, attempt: 0, is_done: false, probe: Some(now), target, gateway }));
         Some(call)
     }
 
-    fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<Want> {
-        let (mut rng, people) = (Rng::with_seed(plan.calls[call].dice), &oracle.people);
+    fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<CallKind> {
+        let (mut rng, access) = (Rng::with_seed(plan.calls[call].dice), &oracle.access);
         let has_accounts = plan.has_people && version > FIRST;
         if rng.u32(0..1_000) >= plan.writes_permille {
             let query = self.draw_query(&mut rng, oracle)?;
-            return Some(Want::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
+            return Some(CallKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
         }
         let (user, proof, action) = if has_accounts && rng.u8(0..4) > 0 {
-            people::draw(&mut rng, &self.users, people)?
+            access::draw(&mut rng, &self.users, access)?
         } else {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
@@ -135,15 +135,15 @@ impl Clients {
         if plan.limits.idempotency_retention_us >= Limits::default().idempotency_retention_us
             && rng.u8(0..40) == 0
             && let Some(first) = self.answered.get(rng.usize(0..self.answered.len().max(1)))
-            && let Some(Some(Call { want: Want::Write { operation, .. }, .. })) = self.calls.get(*first)
+            && let Some(Some(Call { kind: CallKind::Write { operation, .. }, .. })) = self.calls.get(*first)
             && operation.action != action
             && operation.proof == proof
         {
             let operation = Operation::new(operation.owner.clone(), action).with_proof(proof);
-            return Some(Want::Write { operation, is_reuse: true });
+            return Some(CallKind::Write { operation, is_reuse: true });
         }
         let owner = KeyOwner::new(user.as_str(), &format!("k{call}")).ok()?;
-        Some(Want::Write { operation: Operation::new(owner, action).with_proof(proof), is_reuse: false })
+        Some(CallKind::Write { operation: Operation::new(owner, action).with_proof(proof), is_reuse: false })
     }
 
     /// Adds a caller to the query. About half of the queries are changed to a private conversation.
@@ -208,16 +208,16 @@ impl Clients {
 /// The texts are `text 123` and `edit 123`.
 fn draw_terms(rng: &mut Rng, channel: ChannelName, user: Option<UserName>) -> Vec<Term> {
     let words = ["text", "ed", "edit 1", "2", "there"][rng.usize(0..5)];
-    let place = (rng.u8(0..4) == 0).then_some(Term::In(channel));
-    [Term::Words(words.into())].into_iter().chain(place).chain(user.map(Term::From)).collect()
+    let in_channel = (rng.u8(0..4) == 0).then_some(Term::In(channel));
+    [Term::Words(words.into())].into_iter().chain(in_channel).chain(user.map(Term::From)).collect()
 }
 
 impl World {
     pub(super) fn call(&mut self, call: usize) {
         let known = (self.checker.version.max(FIRST), &self.checker.oracle);
-        let Some(want) = self.clients.draw(&self.plan, call, known) else { return };
+        let Some(kind) = self.clients.draw(&self.plan, call, known) else { return };
         let target = self.draw_target();
-        self.clients.calls[call] = Some(Call { want, attempt: 0, is_done: false, probe: None, target, gateway: None });
+        self.clients.calls[call] = Some(Call { kind, attempt: 0, is_done: false, probe: None, target, gateway: None });
         self.try_call(call);
     }
 
@@ -246,8 +246,8 @@ impl World {
         open.attempt += 1;
         let (attempt, node, gateway) = (open.attempt, open.target, open.gateway);
         open.gateway = gateway.map(|gateway| Gateway { has_heard: false, ..gateway });
-        let (voter, want) = (&self.nodes[node].me.voter, &open.want);
-        self.trace.say(self.now, Verbosity::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {want:?}"));
+        let (voter, kind) = (&self.nodes[node].me.voter, &open.kind);
+        self.trace.say(self.now, Verbosity::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {kind:?}"));
         let is_lost = happens(&mut self.rng, self.conditions.loss_ppm);
         if let Some(wait) = self.delay_us(gateway, node, false).filter(|_| !is_lost) {
             self.after(wait, Event::Ask { call, attempt, node });
@@ -256,11 +256,11 @@ impl World {
             let (wait, node) = (self.rng.u64(0..=2 * self.conditions.late_us), self.draw_target());
             self.after(wait, Event::Ask { call, attempt, node });
         }
-        let patience = match gateway {
-            Some(_) => self.rng.u64(GATEWAY_PATIENCE_US / 2..=GATEWAY_PATIENCE_US),
-            None => self.plan.beat_us() / 2 + self.rng.u64(0..self.plan.beat_us()),
+        let timeout_us = match gateway {
+            Some(_) => self.rng.u64(GATEWAY_TIMEOUT_US / 2..=GATEWAY_TIMEOUT_US),
+            None => self.plan.timeout_us() / 2 + self.rng.u64(0..self.plan.timeout_us()),
         };
-        self.after(patience, Event::Retry { call, attempt });
+        self.after(timeout_us, Event::Retry { call, attempt });
     }
 
     /// Delivers an operator's call. Nobody waits for the answer, but it is checked.
@@ -288,12 +288,12 @@ impl World {
             return self.after(200, Event::Answered { call, attempt, answer: None });
         }
         let call = Some((call, attempt));
-        match open.want.clone() {
-            Want::Write { operation, is_reuse } => {
+        match open.kind.clone() {
+            CallKind::Write { operation, is_reuse } => {
                 let asked = self.checker.write_came(&operation, is_reuse);
                 self.submit(node, Request { call, asked }, |id| route::submit(id, operation));
             }
-            Want::Read(query) => {
+            CallKind::Read(query) => {
                 let asked = self.checker.read_came(&query);
                 self.submit(node, Request { call, asked }, |id| route::query(id, query));
             }
@@ -315,7 +315,7 @@ impl World {
     }
 
     /// An answer, or the end of a connection, reaches the client.
-    pub(super) fn told(&mut self, call: usize, attempt: u32, answer: Option<Answer>) {
+    pub(super) fn on_answer(&mut self, call: usize, attempt: u32, answer: Option<Answer>) {
         if self.clients.calls[call].as_ref().is_none_or(|open| open.is_done) {
             return;
         }
@@ -334,7 +334,7 @@ impl World {
 
     /// Schedules a retry.
     fn retry_soon(&mut self, call: usize, attempt: u32, hint: Option<(ViewNumber, usize)>) {
-        let wait = self.rng.u64(100..=1_000 + self.plan.beat_us() / 8);
+        let wait = self.rng.u64(100..=1_000 + self.plan.timeout_us() / 8);
         let data = self.plan.data as usize;
         let Some(open) = self.clients.calls[call].as_mut() else { return };
         if let Some(gateway) = open.gateway.as_mut().filter(|_| open.attempt == attempt) {
@@ -358,7 +358,7 @@ impl World {
             self.clients.known.extend(outcome.message().map(|message| message.id));
             self.clients.answered.push(call);
             if let Some(began) = self.clients.calls[call].as_ref().and_then(|open| open.probe) {
-                self.calm.written(began);
+                self.recovery.written(began);
             }
         }
         let Some(open) = self.clients.calls[call].as_mut() else { return };
@@ -369,9 +369,9 @@ impl World {
             return;
         }
         // A client that lost the answer repeats the request much later, at any node.
-        if matches!(open.want, Want::Write { .. }) && self.conditions.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
+        if matches!(open.kind, CallKind::Write { .. }) && self.conditions.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
             let attempt = open.attempt;
-            let (wait, node) = (self.rng.u64(0..=3 * self.plan.beat_us()), self.draw_target());
+            let (wait, node) = (self.rng.u64(0..=3 * self.plan.timeout_us()), self.draw_target());
             self.after(wait, Event::Ask { call, attempt, node });
         }
     }

@@ -1,9 +1,9 @@
 //! Counts the corner cases that a run reaches.
 //!
-//! Not here: their names (`met.rs`).
+//! Not here: their names (`coverage.rs`).
 
 use super::checker::Asked;
-use super::met::Met;
+use super::coverage::Case;
 use super::world::World;
 use crate::change::{Fault, Reason};
 use crate::ids::{ViewNumber, Voter};
@@ -18,21 +18,21 @@ impl World {
     pub(super) fn count_packet(&mut self, (from, to): (usize, usize), message: &PeerMessage) {
         match message {
             PeerMessage::Promised { answer: BallotAnswer::Outbid(_), .. }
-            | PeerMessage::Accepted { answer: BallotAnswer::Outbid(_), .. } => self.met.add(Met::Outbids),
+            | PeerMessage::Accepted { answer: BallotAnswer::Outbid(_), .. } => self.coverage.add(Case::Outbids),
             // A candidate sends `Accept` to itself first, and only once.
             PeerMessage::Accept { view, proposal, .. } if from == to => self.count_proposal(from, *view, proposal),
             PeerMessage::SyncOk { from, .. } => {
-                self.met.add(Met::JoinsBegun);
-                self.met.add_if(matches!(from, SyncFrom::Snapshot { .. }), Met::JoinsWithSnapshot);
+                self.coverage.add(Case::JoinsBegun);
+                self.coverage.add_if(matches!(from, SyncFrom::Snapshot { .. }), Case::JoinsWithSnapshot);
             }
-            PeerMessage::TakeOver { .. } => self.met.add(Met::TakeOvers),
+            PeerMessage::TakeOver { .. } => self.coverage.add(Case::TakeOvers),
             PeerMessage::Prepare { entry, .. } if from == to => match &entry.batch {
-                Batch::Abort { .. } => self.met.add(Met::Aborts),
-                Batch::Upgrade(_) => self.met.add(Met::Upgrades),
+                Batch::Abort { .. } => self.coverage.add(Case::Aborts),
+                Batch::Upgrade(_) => self.coverage.add(Case::Upgrades),
                 Batch::Operations { operations, .. } => {
                     let removes =
                         |logged: &&LoggedOperation| matches!(logged.operation.action, Action::RemoveChannel(_));
-                    operations.iter().filter(removes).for_each(|_| self.met.add(Met::RemovedChannels));
+                    operations.iter().filter(removes).for_each(|_| self.coverage.add(Case::RemovedChannels));
                 }
                 Batch::View(_) | Batch::ViewStats(_) | Batch::Remove(_) => {}
             },
@@ -42,10 +42,10 @@ impl World {
 
     fn count_proposal(&mut self, candidate: usize, view: ViewNumber, proposal: &View) {
         let is_own = self.nodes[candidate].me.voter == Voter::Replica(proposal.cause.asked_by);
-        self.met.add_if(!is_own, Met::AcceptedTakenOver);
+        self.coverage.add_if(!is_own, Case::AcceptedTakenOver);
         let known = self.proposals.entry(view).or_default();
         if !known.contains(proposal) {
-            self.met.add_if(!known.is_empty(), Met::ViewsWhileAnotherIsDecided);
+            self.coverage.add_if(!known.is_empty(), Case::ViewsWhileAnotherIsDecided);
             known.push(proposal.clone());
         }
     }
@@ -54,8 +54,8 @@ impl World {
     pub(super) fn count_note(&mut self, note: &Note) {
         match note {
             Note::ViewChanged { view } => self.count_view(view),
-            Note::Lead { tail, .. } if !tail.is_empty() => self.met.add(Met::Inherited),
-            Note::NotServing { can_lead: false, .. } => self.met.add(Met::StepDowns),
+            Note::Lead { tail, .. } if !tail.is_empty() => self.coverage.add(Case::Inherited),
+            Note::NotServing { can_lead: false, .. } => self.coverage.add(Case::StepDowns),
             _ => {} // No corner case.
         }
     }
@@ -69,30 +69,31 @@ impl World {
         let hands_over = reasons.iter().any(|reason| matches!(reason, Reason::HandedOver { .. }));
         let is_slow = |reason: &Reason| matches!(reason, Reason::SetOffline { fault: Fault::Late { .. }, .. });
         let is_slow = reasons.iter().any(is_slow);
-        self.met.add(Met::Views);
-        self.met.add_if(joined > 0, Met::JoinsFinished);
-        self.met.add_if(listed > 0, Met::WitnessesListed);
-        self.met.add_if(hands_over, Met::HandOvers);
-        self.met.add_if(is_slow, Met::SetOfflineSlow);
+        self.coverage.add(Case::Views);
+        self.coverage.add_if(joined > 0, Case::JoinsFinished);
+        self.coverage.add_if(listed > 0, Case::WitnessesListed);
+        self.coverage.add_if(hands_over, Case::HandOvers);
+        self.coverage.add_if(is_slow, Case::SetOfflineSlow);
     }
 
     pub(super) fn count_recovered(&mut self, found: &Recovered) {
-        self.met.add_if(!found.tail.is_empty(), Met::RestartsWithTail);
-        self.met.add_if(found.vote.as_ref().is_some_and(|vote| vote.accepted.is_some()), Met::RestartsWithAccepted);
+        self.coverage.add_if(!found.tail.is_empty(), Case::RestartsWithTail);
+        self.coverage
+            .add_if(found.vote.as_ref().is_some_and(|vote| vote.accepted.is_some()), Case::RestartsWithAccepted);
     }
 
     /// Must be called before the process dies.
     pub(super) fn count_death(&mut self, node: usize) {
         let Some(process) = self.nodes[node].process.as_ref() else { return };
         let gives = process.serving.is_some() && process.status().sync.is_some();
-        self.met.add(Met::Crashes);
-        self.met.add_if(gives, Met::JoinsWhileThePrimaryDies);
+        self.coverage.add(Case::Crashes);
+        self.coverage.add_if(gives, Case::JoinsWhileThePrimaryDies);
     }
 
     /// Called once, at the end of the run.
     pub(super) fn count_removals(&mut self) {
-        for _ in 0..self.checker.oracle.people.removals() {
-            self.met.add(Met::MembersRemoved);
+        for _ in 0..self.checker.oracle.access.removals() {
+            self.coverage.add(Case::MembersRemoved);
         }
     }
 
@@ -103,9 +104,9 @@ impl World {
             Asked::Operator(_) => None,
         };
         if let (Some(user), Answer::Failed(OperationError::ChannelNotFound { channel })) = (user, answer)
-            && self.checker.oracle.people.is_former(channel, user)
+            && self.checker.oracle.access.is_former(channel, user)
         {
-            self.met.add(Met::FormerMembersRefused);
+            self.coverage.add(Case::FormerMembersRefused);
         }
     }
 }

@@ -13,10 +13,10 @@
 //! the bootstrap founds a new cluster (section 9).
 
 use super::checker::Asked;
-use super::met::Met;
+use super::coverage::Case;
 use super::node::{Node, Request};
 use super::plan::{Conditions, CrashPoint, Fault};
-use super::story::Verbosity;
+use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, RequestId, ViewNumber, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
@@ -50,34 +50,38 @@ impl World {
             Fault::Flap { node, up_us, away_us, times } => self.begin_flapping(node, (up_us, away_us), times),
             Fault::CrashPoint(crash_point) => self.crash_points.push(crash_point),
             Fault::Partition { side, lasts_us } => {
-                self.cut_links(Met::Partitions, self.links(|from, to| side >> from & 1 != side >> to & 1), lasts_us);
+                self.cut_links(Case::Partitions, self.links(|from, to| side >> from & 1 != side >> to & 1), lasts_us);
             }
             Fault::IsolatePrimary { lasts_us } => {
                 let Some(node) = self.primary() else { return Ok(()) };
-                self.cut_links(Met::PrimaryIsolated, self.links(|from, to| from == node || to == node), lasts_us);
+                self.cut_links(Case::PrimaryIsolated, self.links(|from, to| from == node || to == node), lasts_us);
             }
-            Fault::Cut { from, to, lasts_us } => self.cut_links(Met::CutsOneWay, vec![(from, to)], lasts_us),
+            Fault::Cut { from, to, lasts_us } => self.cut_links(Case::CutsOneWay, vec![(from, to)], lasts_us),
             Fault::CutPair { one, other, lasts_us } => {
-                self.cut_links(Met::CutsOfPairs, vec![(one, other), (other, one)], lasts_us);
+                self.cut_links(Case::CutsOfPairs, vec![(one, other), (other, one)], lasts_us);
             }
-            Fault::Deaf { node, lasts_us } => self.cut_links(Met::Deaf, self.links(|_, to| to == node), lasts_us),
-            Fault::Mute { node, lasts_us } => self.cut_links(Met::Mute, self.links(|from, _| from == node), lasts_us),
+            Fault::Deaf { node, lasts_us } => self.cut_links(Case::Deaf, self.links(|_, to| to == node), lasts_us),
+            Fault::Mute { node, lasts_us } => self.cut_links(Case::Mute, self.links(|from, _| from == node), lasts_us),
             Fault::ClockStep { node, by_us } => {
-                self.met.add(if by_us.unsigned_abs() >= HOUR_US { Met::ClockStepsOfAnHour } else { Met::ClockSteps });
+                self.coverage.add(if by_us.unsigned_abs() >= HOUR_US {
+                    Case::ClockStepsOfAnHour
+                } else {
+                    Case::ClockSteps
+                });
                 self.nodes[node].clock_ahead += by_us;
             }
             Fault::SlowDisk { node, disk_us, lasts_us } => {
-                self.met.add(Met::SlowDisks);
+                self.coverage.add(Case::SlowDisks);
                 self.nodes[node].disk_us = Some(disk_us);
                 self.after(lasts_us, Event::RestoreSpeed { node });
             }
             Fault::SlowNode { node, turn_us, lasts_us } => {
-                self.met.add(Met::SlowNodes);
+                self.coverage.add(Case::SlowNodes);
                 self.nodes[node].turn_us = Some(turn_us);
                 self.after(lasts_us, Event::RestoreSpeed { node });
             }
             Fault::Hundredfold { node, lasts_us } => {
-                self.met.add(Met::HundredfoldSlow);
+                self.coverage.add(Case::HundredfoldSlow);
                 self.network.slowness[node] = HUNDREDFOLD;
                 self.after(lasts_us, Event::RestoreSpeed { node });
             }
@@ -96,7 +100,7 @@ impl World {
             Fault::Stop { node, grace_us, away_us } => self.stop(node, grace_us, away_us),
             Fault::Remove { node, times } => self.remove(node, times),
             Fault::Drain { node, lasts_us } => {
-                self.met.add(Met::Drains);
+                self.coverage.add(Case::Drains);
                 let life = self.nodes[node].life;
                 self.operate(node, life, OperatorCall::Drain { on: true });
                 self.after(lasts_us, Event::EndDrain { node, life });
@@ -111,13 +115,13 @@ impl World {
         pairs.filter(|(from, to)| is_wanted(*from, *to)).collect()
     }
 
-    fn cut_links(&mut self, met: Met, mut links: Vec<(usize, usize)>, lasts_us: u64) {
+    fn cut_links(&mut self, case: Case, mut links: Vec<(usize, usize)>, lasts_us: u64) {
         links.retain(|(from, to)| from != to);
         if links.is_empty() {
             return;
         }
-        self.met.add(met);
-        self.met.add_if(lasts_us == u64::MAX, Met::TillTheEnd);
+        self.coverage.add(case);
+        self.coverage.add_if(lasts_us == u64::MAX, Case::TillTheEnd);
         self.cut(links, lasts_us);
     }
 
@@ -135,12 +139,12 @@ impl World {
 
     /// A start on a full disk ends at once; it is tried again later.
     pub(super) fn fail_start(&mut self, node: usize) {
-        self.met.add(Met::StartsOnFullDisks);
+        self.coverage.add(Case::StartsOnFullDisks);
         let known = &mut self.nodes[node];
         known.life += 1;
         known.disk.crash(&mut self.rng);
         self.observer().say(node, Verbosity::Story, || "does not start: its disk is full".to_owned());
-        self.after(self.plan.beat_us() / 4, Event::Start { node });
+        self.after(self.plan.timeout_us() / 4, Event::Start { node });
     }
 
     pub(super) fn begin_flapping(&mut self, node: usize, cycle: (u64, u64), times: u32) {
@@ -154,7 +158,7 @@ impl World {
             return;
         }
         if self.nodes[node].process.is_some() {
-            self.met.add(Met::Flaps);
+            self.coverage.add(Case::Flaps);
             let torn = self.rng.bool();
             self.kill(node, torn, away_us);
         }
@@ -164,19 +168,19 @@ impl World {
     /// Triggers the first crash point that waits for this kind of message.
     pub(super) fn trigger_crash_point(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
         let found = self.crash_points.iter().position(|crash_point| crash_point.at.matches(message));
-        let Some(place) = found.filter(|_| sender != receiver) else { return };
-        let CrashPoint { receiver: dies_there, effects, away_us, .. } = self.crash_points.remove(place);
+        let Some(index) = found.filter(|_| sender != receiver) else { return };
+        let CrashPoint { receiver: dies_there, effects, away_us, .. } = self.crash_points.remove(index);
         let victim = if dies_there { receiver } else { sender };
         if self.nodes[victim].process.is_some() {
-            self.met.add(Met::CrashPoints);
+            self.coverage.add(Case::CrashPoints);
             self.nodes[victim].dies = Some((effects, self.rng.bool(), away_us));
         }
     }
 
     /// The serving primary with the highest view number.
     pub(super) fn primary(&self) -> Option<usize> {
-        let serving = |place: &usize| self.nodes[*place].serving();
-        (0..self.nodes.len()).filter(|place| serving(place).is_some()).max_by_key(serving)
+        let serving = |index: &usize| self.nodes[*index].serving();
+        (0..self.nodes.len()).filter(|index| serving(index).is_some()).max_by_key(serving)
     }
 
     /// Some cuts end open watches at once, like a connection reset. Other cuts are silent.
@@ -217,7 +221,7 @@ impl World {
         let owner = LockOwner::Read(RequestId(u64::MAX - self.now));
         let is_new = !self.held.iter().any(|(.., known)| *known == owner); // An owner asks only once.
         let Some(channel) = self.clients.channel(channel).filter(|_| is_new) else { return };
-        self.met.add(Met::HeldLocks);
+        self.coverage.add(Case::HeldLocks);
         let locks = vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel), Mode::Exclusive)];
         let life = self.nodes[node].life;
         self.deliver(node, life, route::note(Note::Acquire { owner, locks }));
@@ -232,7 +236,7 @@ impl World {
         }
         if let PeerMessage::Prepare { entry, .. } = message {
             self.nodes[node].garble -= 1;
-            self.met.add(Met::GarbledEntries);
+            self.coverage.add(Case::GarbledEntries);
             let mut hash = entry.hash;
             hash.0[0] ^= 1;
             *entry = Arc::new(Entry { hash, ..Entry::clone(entry) });
@@ -241,7 +245,7 @@ impl World {
 
     /// SIGTERM: a primary hands over, then the process ends.
     fn stop(&mut self, node: usize, grace_us: u64, away_us: u64) {
-        self.met.add(Met::Stops);
+        self.coverage.add(Case::Stops);
         let life = self.nodes[node].life;
         self.deliver(node, life, route::note(Note::HandOver { to: None }));
         self.after(grace_us, Event::Die { node, life, away_us });
@@ -255,13 +259,14 @@ impl World {
         if times == 0 {
             return;
         }
-        self.after(self.plan.beat_us() / 3, Event::Remove { node, times: times - 1 });
-        let is_listed = |view: &View, place: usize| view.lists(&self.nodes[place].me) && !self.nodes[place].unwanted;
-        let mut others = (0..self.plan.seeds as usize).filter(|place| *place != node);
-        let is_found = self.checker.views.last().is_some_and(|view| others.any(|place| is_listed(view, place)));
+        self.after(self.plan.timeout_us() / 3, Event::Remove { node, times: times - 1 });
+        let is_listed =
+            |view: &View, index: usize| view.lists(&self.nodes[index].me) && !self.nodes[index].is_removal_requested;
+        let mut others = (0..self.plan.seeds as usize).filter(|index| *index != node);
+        let is_found = self.checker.views.last().is_some_and(|view| others.any(|index| is_listed(view, index)));
         let Some(primary) = self.primary().filter(|_| is_found && !self.nodes[node].gone) else { return };
-        self.met.add(Met::Removals);
-        self.nodes[node].unwanted = true;
+        self.coverage.add(Case::Removals);
+        self.nodes[node].is_removal_requested = true;
         let (voter, life) = (self.nodes[node].me.voter.clone(), self.nodes[primary].life);
         self.operate(primary, life, OperatorCall::Remove { voter });
     }
@@ -271,7 +276,7 @@ impl World {
         if times == 0 || self.checker.version >= NEWEST {
             return;
         }
-        self.after(self.plan.beat_us(), Event::Upgrade { times: times - 1 });
+        self.after(self.plan.timeout_us(), Event::Upgrade { times: times - 1 });
         let Some(primary) = self.primary() else { return };
         let heard = self.nodes.iter().filter(|node| node.process.is_some());
         let versions = heard.map(|node| (node.me.voter.process_name(), NEWEST)).collect();
@@ -285,13 +290,13 @@ impl World {
         let me = &self.nodes[node].me;
         require(self.checker.is_removed(me), Invariant::Stopped, || format!("{} retires: {why}", me.voter))?;
         self.observer().say(node, Verbosity::Story, || "retires".to_owned());
-        let away_us = self.rng.u64(0..self.plan.beat_us());
+        let away_us = self.rng.u64(0..self.plan.timeout_us());
         self.nodes[node].retired += 1;
-        let is_tried = self.nodes[node].retired < 3 && self.rng.bool();
+        let restarts_on_same_disk = self.nodes[node].retired < 3 && self.rng.bool();
         let view = self.checker.views.last().map(|view| view.number);
         let may_return = view.is_some_and(|view| self.is_known_to_another(node, view));
-        let is_emptied = !is_tried && self.rng.bool() && may_return;
-        self.nodes[node].gone = self.calm.has_begun() || !(is_tried || is_emptied);
+        let is_emptied = !restarts_on_same_disk && self.rng.bool() && may_return;
+        self.nodes[node].gone = self.recovery.has_begun() || !(restarts_on_same_disk || is_emptied);
         self.kill(node, false, away_us);
         if is_emptied && !self.nodes[node].gone {
             self.wipe(node);
@@ -309,14 +314,14 @@ impl World {
     /// Whether all other seeds were removed for good.
     pub(super) fn has_no_seeds(&self, node: usize) -> bool {
         let mut seeds = self.nodes.iter().enumerate().take(self.plan.seeds as usize);
-        seeds.all(|(place, seed)| place == node || seed.gone)
+        seeds.all(|(index, seed)| index == node || seed.gone)
     }
 
     /// Whether another seed, which stays, knows this view.
     fn is_known_to_another(&self, node: usize, view: ViewNumber) -> bool {
         let seeds = self.nodes.iter().enumerate().take(self.plan.seeds as usize);
-        let stays = |known: &Node| !known.gone && !known.unwanted && known.mirror.view() == view;
-        seeds.filter(|(place, _)| *place != node).any(|(_, known)| stays(known))
+        let stays = |known: &Node| !known.gone && !known.is_removal_requested && known.mirror.view() == view;
+        seeds.filter(|(index, _)| *index != node).any(|(_, known)| stays(known))
     }
 
     /// Kills the process. The disk keeps a random prefix of the unflushed batches. With `torn`, the crash interrupts
@@ -328,10 +333,10 @@ impl World {
         known.life += 1;
         known.dies = None;
         known.disk_away = None;
-        if torn && !process.asks.is_empty() {
-            self.met.add(Met::TornGroups);
-            let count = self.rng.usize(1..=process.asks.len());
-            let asked = process.asks.drain(..count).collect();
+        if torn && !process.disk_queue.is_empty() {
+            self.coverage.add(Case::TornGroups);
+            let count = self.rng.usize(1..=process.disk_queue.len());
+            let asked = process.disk_queue.drain(..count).collect();
             known.disk.fail_next(if self.rng.bool() { disk::Fault::Write } else { disk::Fault::Flush });
             // The process is dead, so no machine gets the result.
             let _unheard = process.storage.perform(asked);
@@ -339,7 +344,7 @@ impl World {
         let unflushed = known.disk.unflushed();
         let kept = self.rng.usize(0..=unflushed);
         known.disk.crash_keeping(kept);
-        self.met.add_if(kept < unflushed, Met::LostUnflushed);
+        self.coverage.add_if(kept < unflushed, Case::LostUnflushed);
         self.observer().say(node, Verbosity::Story, || "dies".to_owned());
         for request in process.requests.into_values() {
             if let Some((call, attempt)) = request.call.filter(|_| self.rng.bool()) {
@@ -370,7 +375,7 @@ impl World {
             self.newcomer_lost = Some(view.number);
         }
         self.wipe(node);
-        self.met.add(Met::LostDisks);
+        self.coverage.add(Case::LostDisks);
     }
 
     /// Flips a bit, and checks that the damage is detected. The node then gets an empty disk, so it must be allowed to
@@ -397,7 +402,7 @@ impl World {
                     format!("{} missed a flipped bit on its disk", me.voter),
                 ));
             }
-            self.met.add(Met::FlippedBits);
+            self.coverage.add(Case::FlippedBits);
         }
         self.replace_disk(node);
         Ok(())

@@ -5,12 +5,12 @@
 //!
 //! This module has its own random generator, so that it does not affect the rest of a run.
 //!
-//! Not here: the expected events (`told.rs`).
+//! Not here: the expected events (`event_checker.rs`).
 
-use super::met::Met;
-use super::people::private_channels;
+use super::access::private_channels;
+use super::coverage::Case;
 use super::plan::{MS, Plan};
-use super::story::Verbosity;
+use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::feed::{Buffer, BufferLimits, Change, Feed, FeedEvent, Follower, Memberships, Position, Step};
 use crate::ids::{Index, Millis, ViewNumber};
@@ -112,9 +112,9 @@ impl World {
         let (rng, data) = (&mut self.followers.rng, self.plan.data as usize);
         let known = &mut self.followers.gateways[gateway];
         let heard = feed.map(|feed| {
-            known.buffer.on_feed(now, feed, |told| {
-                let bytes = told.bytes();
-                (Rc::new(told), bytes)
+            known.buffer.on_feed(now, feed, |item| {
+                let bytes = item.bytes();
+                (Rc::new(item), bytes)
             })
         });
         if heard != Some(crate::feed::Heard::More) && rng.u8(0..4) == 0 {
@@ -124,7 +124,7 @@ impl World {
         self.after(pause, Event::Follow { gateway });
         for client in 0..self.followers.clients.len() {
             if self.followers.clients[client].gateway == gateway {
-                self.tell(client)?;
+                self.deliver_events(client)?;
             }
         }
         self.disturb_followers(gateway);
@@ -133,7 +133,7 @@ impl World {
 
     /// Gateways die, and clients leave and come back, while there are faults.
     fn disturb_followers(&mut self, gateway: usize) {
-        if self.calm.has_begun() {
+        if self.recovery.has_begun() {
             return;
         }
         let Followers { rng, gateways, clients, .. } = &mut self.followers;
@@ -158,7 +158,7 @@ impl World {
     }
 
     /// Delivers all events that the gateway has for a client.
-    fn tell(&mut self, client: usize) -> Checked {
+    fn deliver_events(&mut self, client: usize) -> Checked {
         let now = self.elapsed();
         if self.followers.clients[client].follower.is_none() {
             let buffer = &self.followers.gateways[self.followers.clients[client].gateway].buffer;
@@ -170,12 +170,12 @@ impl World {
             let Client { gateway, follower: Some(follower), .. } = &mut clients[client] else { return Ok(()) };
             let (buffer, before) = (&gateways[*gateway].buffer, follower.position());
             match follower.step(now, buffer) {
-                Step::Event(_, told) => {
-                    self.met.add(Met::Events);
-                    let told = Rc::clone(told);
-                    self.trace.say(self.now, Verbosity::Call, || format!("client {client} is told {told:?}"));
-                    self.checker.told_event(before, &told)?;
-                    self.show(client, &told)?;
+                Step::Event(_, item) => {
+                    self.coverage.add(Case::Events);
+                    let item = Rc::clone(item);
+                    self.trace.say(self.now, Verbosity::Call, || format!("client {client} is told {item:?}"));
+                    self.checker.check_next_event(before, &item)?;
+                    self.show(client, &item)?;
                 }
                 Step::Wait => return self.checker.passed_over(before, follower.position()),
                 Step::Reset => {
@@ -193,29 +193,29 @@ impl World {
     }
 
     /// The gateway passes an event on, if the client's user may know of it.
-    fn show(&mut self, client: usize, told: &FeedEvent) -> Checked {
-        let is_personal = matches!(told.event.change, Change::ConversationRead { .. });
-        if !told.event.change.channel().is_private() && !is_personal {
+    fn show(&mut self, client: usize, item: &FeedEvent) -> Checked {
+        let is_personal = matches!(item.event.change, Change::ConversationRead { .. });
+        if !item.event.change.channel().is_private() && !is_personal {
             return Ok(());
         }
         let Followers { rng, clients, .. } = &mut self.followers;
         let Client { user, private, .. } = &mut clients[client];
         let (private, as_of) = private.get_or_insert_with(|| {
             // The primary answers from a state that holds this entry, and perhaps later ones.
-            let as_of = Index(rng.u64(told.id.index.0..=self.checker.log.last().max(told.id.index).0));
-            let people = &self.checker.oracle.people;
-            let own = private_channels().into_iter().filter(|channel| people.sees(channel, user, as_of));
+            let as_of = Index(rng.u64(item.id.index.0..=self.checker.log.last().max(item.id.index).0));
+            let access = &self.checker.oracle.access;
+            let own = private_channels().into_iter().filter(|channel| access.sees(channel, user, as_of));
             (Memberships::new(user.clone(), own, as_of), as_of)
         });
-        let is_shown = private.admits(told.id.index, &told.event.change);
-        self.met.add_if(!is_shown, Met::EventsHidden);
-        self.checker.shown_event((user, *as_of), told, is_shown)
+        let is_shown = private.admits(item.id.index, &item.event.change);
+        self.coverage.add_if(!is_shown, Case::EventsHidden);
+        self.checker.shown_event((user, *as_of), item, is_shown)
     }
 
     /// Checks a `reset`. It is allowed if the client's events are gone, or if no node could confirm its position for a
     /// long time.
     fn reset(&mut self, position: Position, through: Option<Position>) -> Checked {
-        self.met.add(Met::Resets);
+        self.coverage.add(Case::Resets);
         let is_ahead = through.is_some_and(|through| through.sort_key() < position.sort_key());
         let events_expire = self.plan.limits.idempotency_retention_us <= self.plan.faults_end_us;
         let is_lawful = events_expire || is_ahead || !self.checker.has_events_after(position);
@@ -238,12 +238,12 @@ impl World {
         if !page.goes_beyond(before) {
             return Ok(false);
         }
-        self.met.add(Met::OlderEvents);
+        self.coverage.add(Case::OlderEvents);
         let mut at = before;
-        for told in &page.events {
-            self.checker.told_event(at, told)?;
-            self.show(client, told)?;
-            at = told.id;
+        for item in &page.events {
+            self.checker.check_next_event(at, item)?;
+            self.show(client, item)?;
+            at = item.id;
         }
         self.checker.passed_over(at, page.through)?;
         Ok(true)
@@ -253,11 +253,11 @@ impl World {
     pub(super) fn uninformed(&self) -> Option<String> {
         self.followers.clients.iter().find_map(|client| {
             let position = client.follower.as_ref()?.position();
-            let (place, event) = self.checker.events.after(position).next()?;
-            Some(format!("a client at {position} waits for event {place:?} {event:?}"))
+            let (key, event) = self.checker.events.after(position).next()?;
+            Some(format!("a client at {position} waits for event {key:?} {event:?}"))
         })
     }
 }
 
 /// The log index of an event, and its number within the entry.
-pub(super) type Place = (Index, u32);
+pub(super) type EventKey = (Index, u32);

@@ -5,48 +5,48 @@
 //!
 //! # Reading order
 //!
-//! - The inputs of a run: [`plan`], `deal`.
+//! - The inputs of a run: [`plan`], `fault_plan`.
 //! - The simulation: `world`, `schedule`, `node`, [`disk`], `network`, `faults`, `client`.
-//! - Safety: [`checker`], [`oracle`] and [`people`] (S1 to S5), `followers` and `told` (S6), `observe` (the rules
-//!   behind them).
-//! - Liveness: [`calm`] (after the faults), `lasting` (under permanent faults).
-//! - Reports: [`met`] and `corners` (coverage), [`story`] (traces).
+//! - Safety: [`checker`], [`oracle`] and [`access`] (S1 to S5), `followers` and `event_checker` (S6), `observe` (the
+//!   rules behind them).
+//! - Liveness: [`recovery`] (after the faults), `liveness` (under permanent faults).
+//! - Reports: [`coverage`] and `corners`, [`trace`].
 //! - [`stage`]: the same nodes without randomness, driven by golden scripts and the model checker.
 //!
 //! Not here: threads, clocks and printing. They belong to the caller.
 
-pub mod calm;
+pub mod access;
 pub mod checker;
 mod client;
 mod corners;
-mod deal;
+pub mod coverage;
 pub mod disk;
+mod event_checker;
+mod fault_plan;
 mod faults;
 mod followers;
-mod lasting;
-pub mod met;
+mod liveness;
 mod mirror;
 mod network;
 pub mod node;
 mod observe;
 pub mod oracle;
-pub mod people;
 pub mod plan;
+pub mod recovery;
 mod schedule;
 pub mod stage;
-pub mod story;
 #[cfg(test)]
 mod tests;
-mod told;
+pub mod trace;
 pub mod uploads;
 mod world;
 
 use crate::invariant::Violation;
-use met::Coverage;
+use coverage::Coverage;
 use plan::{Outage, Plan, Shape};
 use std::cell::RefCell;
 use std::rc::Rc;
-use story::{Sink, Trace, Verbosity};
+use trace::{Sink, Trace, Verbosity};
 use world::World;
 
 pub use world::Counts;
@@ -58,7 +58,7 @@ pub struct Report {
     pub violation: Option<Violation>,
     pub counts: Counts,
     /// How often each fault and corner case occurred.
-    pub met: Coverage,
+    pub coverage: Coverage,
     /// Acknowledged writes.
     pub acknowledged: u64,
     /// Decided slots of the log.
@@ -83,7 +83,7 @@ pub fn run_traced(seed: u64, shape: Shape, most: Verbosity, sink: Sink) -> Repor
 pub fn shrunk_trace(seed: u64, shape: Shape) -> Vec<String> {
     let plan = Plan::new(seed, shape);
     let Some(violation) = run_plan(plan.clone(), Trace::Off).violation else { return Vec::new() };
-    let plan = story::shrink(&plan, violation.rule);
+    let plan = trace::shrink(&plan, violation.rule);
     let (data, witnesses, faults, calls) = (plan.data, plan.witnesses, plan.faults.len(), plan.calls.len());
     let story = Rc::new(RefCell::new(Vec::new()));
     let sink = Rc::clone(&story);
@@ -91,12 +91,14 @@ pub fn shrunk_trace(seed: u64, shape: Shape) -> Vec<String> {
         Verbosity::Packet,
         Box::new(move |verbosity, line| sink.borrow_mut().push((verbosity, line.to_owned()))),
     );
-    let ill = plan.lasting.iter().flat_map(|lasting| &lasting.outages).filter(|ill| **ill != Outage::Well).count();
-    let kept =
-        format!("{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, up to {ill} faulty nodes");
+    let faulty =
+        plan.lasting.iter().flat_map(|lasting| &lasting.outages).filter(|faulty| **faulty != Outage::Well).count();
+    let kept = format!(
+        "{data} data nodes, {witnesses} witnesses, {faults} faults, {calls} calls, up to {faulty} faulty nodes"
+    );
     let report = run_plan(plan, trace);
     let mut lines = vec![format!("seed {seed}, made smaller: {kept}")];
-    lines.extend(story::abridge(story.take()));
+    lines.extend(trace::abridge(story.take()));
     lines.extend(report.violation.map(|violation| violation.to_string()));
     lines
 }
@@ -110,7 +112,7 @@ pub fn run_plan(plan: Plan, trace: Trace) -> Report {
         seed,
         violation,
         counts: world.counts,
-        met: world.met,
+        coverage: world.coverage,
         acknowledged: world.checker.acknowledged,
         decided: world.checker.log.last().0,
         views: world.checker.views.last().map_or(0, |view| view.number.0),

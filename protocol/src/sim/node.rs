@@ -57,7 +57,7 @@ impl Executor {
         ActorName::ALL.into_iter().map(Self::Actor).chain([Self::Disk, Self::Packets, Self::Network])
     }
 
-    fn place(self) -> usize {
+    fn index(self) -> usize {
         match self {
             Self::Actor(actor) => actor as usize,
             Self::Disk => ACTORS,
@@ -104,7 +104,7 @@ pub struct Process {
     queues: [VecDeque<Delivery>; MACHINES],
     executors: [VecDeque<Piece>; Executor::COUNT],
     /// Until when each executor is paused, in microseconds.
-    rests: [u64; Executor::COUNT],
+    paused_until_us: [u64; Executor::COUNT],
     /// Pending updates of the log state for each actor. They are delivered with its next input, or before its next
     /// tick.
     states: [Vec<Delivery>; ACTORS],
@@ -113,7 +113,7 @@ pub struct Process {
     /// For each machine, the ticks in this millisecond that had no effect and left the deadline due.
     idle_ticks: [(Millis, u32); MACHINES],
     /// Pending storage requests.
-    pub asks: VecDeque<StorageRequest>,
+    pub disk_queue: VecDeque<StorageRequest>,
     pub disk_busy: bool,
     /// Whether a turn is scheduled.
     pub turn_pending: bool,
@@ -126,13 +126,13 @@ pub struct Process {
     /// Requests not answered yet.
     pub requests: BTreeMap<RequestId, Request>,
     /// When it started. Microseconds.
-    pub born: u64,
+    pub start_us: u64,
     /// The view in which it serves as primary.
     pub serving: Option<ViewNumber>,
 }
 
 impl Process {
-    pub fn new(setup: &Setup, storage: Storage<SimDisk>, recovered: &Recovered, born: u64) -> Self {
+    pub fn new(setup: &Setup, storage: Storage<SimDisk>, recovered: &Recovered, start_us: u64) -> Self {
         let machines = Machines::new(setup, recovered);
         let deadlines = MachineName::ALL.map(|name| machines.deadline(name));
         Self {
@@ -140,19 +140,19 @@ impl Process {
             storage,
             queues: Default::default(),
             executors: Default::default(),
-            rests: [0; Executor::COUNT],
+            paused_until_us: [0; Executor::COUNT],
             states: Default::default(),
             due: deadlines.map(|deadline| deadline == Some(Millis(0))),
             deadlines,
             idle_ticks: [(Millis(0), 0); MACHINES],
-            asks: VecDeque::new(),
+            disk_queue: VecDeque::new(),
             disk_busy: false,
             turn_pending: false,
             wake_at: None,
             known: LocalView { cluster: None, view: ViewNumber(0) },
             watch: None,
             requests: BTreeMap::new(),
-            born,
+            start_us,
             serving: None,
         }
     }
@@ -183,13 +183,13 @@ impl Process {
     /// Appends inputs to the executor's work.
     pub fn give(&mut self, executor: Executor, deliveries: Vec<Delivery>) {
         let pieces = route::by_actor(deliveries).into_iter().map(|(_, inputs)| Piece::Inputs(inputs));
-        self.executors[executor.place()].extend(pieces);
+        self.executors[executor.index()].extend(pieces);
     }
 
     /// Puts inputs in front of the executor's work.
     pub fn give_first(&mut self, executor: Executor, deliveries: Vec<Delivery>) {
         for (_, inputs) in route::by_actor(deliveries).into_iter().rev() {
-            self.executors[executor.place()].push_front(Piece::Inputs(inputs));
+            self.executors[executor.index()].push_front(Piece::Inputs(inputs));
         }
     }
 
@@ -197,7 +197,7 @@ impl Process {
     /// once.
     pub fn bundle(&mut self, executor: Executor) {
         let mut inputs = Vec::new();
-        let pieces = &mut self.executors[executor.place()];
+        let pieces = &mut self.executors[executor.index()];
         while let Some(Piece::Inputs(more)) = pieces.front_mut() {
             inputs.append(more);
             pieces.pop_front();
@@ -206,16 +206,16 @@ impl Process {
     }
 
     /// Pauses the executor.
-    pub fn rest(&mut self, executor: Executor, until: u64) {
-        self.rests[executor.place()] = until;
+    pub fn pause(&mut self, executor: Executor, until: u64) {
+        self.paused_until_us[executor.index()] = until;
     }
 
     pub fn next_piece(&mut self, executor: Executor) -> Option<Piece> {
-        self.executors[executor.place()].pop_front()
+        self.executors[executor.index()].pop_front()
     }
 
     pub fn has_work(&self, executor: Executor) -> bool {
-        !self.executors[executor.place()].is_empty()
+        !self.executors[executor.index()].is_empty()
     }
 
     /// Marks the machines whose deadline has come.
@@ -243,13 +243,13 @@ impl Process {
 
     /// Whether any machine or executor can run now.
     pub fn is_busy(&self, now_us: u64) -> bool {
-        (0..MACHINES).any(|place| self.is_ready(place))
+        (0..MACHINES).any(|index| self.is_ready(index))
             || Executor::all().any(|executor| self.has_turn(executor, now_us))
     }
 
     /// Whether the executor has work and is not paused.
     fn has_turn(&self, executor: Executor, now_us: u64) -> bool {
-        self.has_work(executor) && self.rests[executor.place()] <= now_us
+        self.has_work(executor) && self.paused_until_us[executor.index()] <= now_us
     }
 
     /// How many inputs wait in all.
@@ -260,7 +260,7 @@ impl Process {
     /// Gives a random ready machine or executor its turn. The effects of a step go to the actor's executor. With
     /// `copies_input`, the result has a copy of the input.
     pub fn turn(&mut self, rng: &mut Rng, now_us: u64, now: Now, copies_input: bool) -> Option<Begun> {
-        let ready = (0..MACHINES).filter(|place| self.is_ready(*place)).count();
+        let ready = (0..MACHINES).filter(|index| self.is_ready(*index)).count();
         let busy = Executor::all().filter(|executor| self.has_turn(*executor, now_us)).count();
         if ready + busy == 0 {
             return None;
@@ -270,47 +270,47 @@ impl Process {
             let executor = Executor::all().filter(|executor| self.has_turn(*executor, now_us)).nth(number)?;
             return Some(Begun { executor, step: None });
         }
-        let place = (0..MACHINES).filter(|place| self.is_ready(*place)).nth(drawn)?;
-        let ticks = self.due[place] && (self.queues[place].is_empty() || rng.bool());
-        let Turn { name, input, effects } = self.take_turn(place, ticks, now, copies_input)?;
+        let index = (0..MACHINES).filter(|index| self.is_ready(*index)).nth(drawn)?;
+        let ticks = self.due[index] && (self.queues[index].is_empty() || rng.bool());
+        let Turn { name, input, effects } = self.take_turn(index, ticks, now, copies_input)?;
         effects.views().for_each(|view| self.known.learn(view));
         let executor = Executor::Actor(ActorName::hosting(name));
-        self.executors[executor.place()].extend(effects.into_iter().map(Piece::Effect));
+        self.executors[executor.index()].extend(effects.into_iter().map(Piece::Effect));
         Some(Begun { executor, step: Some((name, input)) })
     }
 
     /// Runs the first ready machine. A due tick comes before queued inputs.
     pub fn first_turn(&mut self, now: Now) -> Option<Turn> {
-        let place = (0..MACHINES).find(|place| self.is_ready(*place))?;
-        self.take_turn(place, self.due[place], now, false)
+        let index = (0..MACHINES).find(|index| self.is_ready(*index))?;
+        self.take_turn(index, self.due[index], now, false)
     }
 
     pub fn status(&self) -> NodeStatus {
         self.machines.status()
     }
 
-    fn is_ready(&self, place: usize) -> bool {
-        let executor = Executor::Actor(ActorName::hosting(MachineName::ALL[place]));
-        !self.has_work(executor) && (self.due[place] || !self.queues[place].is_empty())
+    fn is_ready(&self, index: usize) -> bool {
+        let executor = Executor::Actor(ActorName::hosting(MachineName::ALL[index]));
+        !self.has_work(executor) && (self.due[index] || !self.queues[index].is_empty())
     }
 
-    fn take_turn(&mut self, place: usize, ticks: bool, now: Now, copies_input: bool) -> Option<Turn> {
-        let name = MachineName::ALL[place];
-        let has_state_update = ticks && self.queue_states(ActorName::hosting(name)) && !self.queues[place].is_empty();
+    fn take_turn(&mut self, index: usize, ticks: bool, now: Now, copies_input: bool) -> Option<Turn> {
+        let name = MachineName::ALL[index];
+        let has_state_update = ticks && self.queue_states(ActorName::hosting(name)) && !self.queues[index].is_empty();
         let has_ticked = ticks && !has_state_update;
         let (input, effects) = if has_ticked {
-            self.due[place] = false;
+            self.due[index] = false;
             (None, self.machines.tick(now, name))
         } else {
-            let delivery = self.queues[place].pop_front()?;
+            let delivery = self.queues[index].pop_front()?;
             (copies_input.then(|| delivery.clone()), self.machines.step(now, delivery))
         };
-        self.deadlines[place] = self.machines.deadline(name);
+        self.deadlines[index] = self.machines.deadline(name);
         if has_ticked {
-            let is_idle = effects.as_slice().is_empty() && self.deadlines[place].is_some_and(|at| at <= now.elapsed);
-            let (at, ticks) = self.idle_ticks[place];
+            let is_idle = effects.as_slice().is_empty() && self.deadlines[index].is_some_and(|at| at <= now.elapsed);
+            let (at, ticks) = self.idle_ticks[index];
             let before = if at == now.elapsed { ticks } else { 0 };
-            self.idle_ticks[place] = (now.elapsed, if is_idle { before + 1 } else { 0 });
+            self.idle_ticks[index] = (now.elapsed, if is_idle { before + 1 } else { 0 });
         }
         Some(Turn { name, input, effects })
     }
@@ -349,13 +349,13 @@ pub struct Node {
     /// The last view in which it asked for promises.
     pub campaigned: ViewNumber,
     /// The last view in which the node reported an accepted next view. It must not vote there any more.
-    pub left: Option<ViewNumber>,
+    pub accepted_after: Option<ViewNumber>,
     /// The downtime after a pending disk fault, in microseconds.
     pub disk_away: Option<u64>,
     /// The node never starts again.
     pub gone: bool,
     /// An operator asked for its removal.
-    pub unwanted: bool,
+    pub is_removal_requested: bool,
     /// It was restarted with other seeds.
     pub is_reseeded: bool,
     /// How often its process ended because it was removed.
@@ -380,10 +380,10 @@ impl Node {
             dies: None,
             garble: 0,
             campaigned: ViewNumber(0),
-            left: None,
+            accepted_after: None,
             disk_away: None,
             gone: false,
-            unwanted: false,
+            is_removal_requested: false,
             is_reseeded: false,
             retired: 0,
         }
@@ -407,7 +407,7 @@ impl Node {
     pub(super) fn wipe(&mut self, incarnation: Incarnation) {
         self.disk.wipe();
         self.me.incarnation = incarnation;
-        (self.mirror, self.left, self.unwanted, self.retired) = Default::default();
+        (self.mirror, self.accepted_after, self.is_removal_requested, self.retired) = Default::default();
     }
 
     /// Wraps an outgoing peer message. `None` if the process is dead.
@@ -422,9 +422,9 @@ impl Node {
 
     /// Both clocks of its process.
     pub fn now(&self, run_us: u64) -> Now {
-        let born = self.process.as_ref().map_or(run_us, |process| process.born);
+        let start_us = self.process.as_ref().map_or(run_us, |process| process.start_us);
         let wall = WALL_AT_START.saturating_add(run_us).saturating_add_signed(self.clock_ahead);
-        Now { elapsed: Millis(shown_us(run_us - born, self.drift_ppm) / 1_000), wall: Timestamp(wall) }
+        Now { elapsed: Millis(shown_us(run_us - start_us, self.drift_ppm) / 1_000), wall: Timestamp(wall) }
     }
 
     /// The view in which it serves as primary.
@@ -471,14 +471,14 @@ fn shown_us(elapsed_us: u64, drift_ppm: i32) -> u64 {
     if drift_ppm == 0 { elapsed_us } else { elapsed_us.saturating_mul(speed) / TRUE_SECOND.unsigned_abs() }
 }
 
-/// When the timer of a process that started at `born` first reaches `deadline`. Microseconds of the run.
-pub(super) fn when_shows(born: u64, deadline: Millis, drift_ppm: i32) -> u64 {
+/// When the timer of a process that started at `start_us` first reaches `deadline`. Microseconds of the run.
+pub(super) fn when_shows(start_us: u64, deadline: Millis, drift_ppm: i32) -> u64 {
     let wanted = deadline.0.saturating_mul(1_000);
     if drift_ppm == 0 {
-        return born.saturating_add(wanted);
+        return start_us.saturating_add(wanted);
     }
     let speed = (TRUE_SECOND + i64::from(drift_ppm)).unsigned_abs();
-    born.saturating_add(wanted.saturating_mul(TRUE_SECOND.unsigned_abs()).div_ceil(speed))
+    start_us.saturating_add(wanted.saturating_mul(TRUE_SECOND.unsigned_abs()).div_ceil(speed))
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@
 
 use super::checker::Checker;
 use super::node::{Mirror, Node, Request};
-use super::story::{Trace, Verbosity};
+use super::trace::{Trace, Verbosity};
 use crate::change::join;
 use crate::ids::{Attempt, Hash, Index, RequestId, ViewNumber};
 use crate::invariant::{Checked, Invariant, Violation, require};
@@ -54,7 +54,7 @@ impl Observer<'_> {
             }
             PeerMessage::Accepted { view, ballot, answer: BallotAnswer::Yes(_) } => {
                 let known = &mut self.nodes[node];
-                known.left = known.left.max(Some(*view));
+                known.accepted_after = known.accepted_after.max(Some(*view));
                 require(known.mirror.accepted(*view, *ballot), Invariant::NotDurable, || {
                     format!("{} accepts {ballot} after view {view}, but this is not durable", known.me.voter)
                 })
@@ -84,7 +84,7 @@ impl Observer<'_> {
 
     fn has_not_left(&self, node: usize, view: ViewNumber) -> Checked {
         let known = &self.nodes[node];
-        require(known.left.is_none_or(|left| left < view), Invariant::Lacks, || {
+        require(known.accepted_after.is_none_or(|accepted_after| accepted_after < view), Invariant::Lacks, || {
             format!("{} votes or confirms in view {view}, although it accepted a next view", known.me.voter)
         })
     }

@@ -7,7 +7,7 @@
 
 mod query;
 
-use super::people::{People, holds, value_at};
+use super::access::{Access, holds, value_at};
 use super::uploads::Uploads;
 use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
@@ -160,7 +160,7 @@ pub struct Oracle {
     messages: BTreeMap<Timestamp, Posted>,
     /// The change of the last operation, as its event reports it. The checker takes it.
     pub(super) change: Option<Change>,
-    pub(super) people: People,
+    pub(super) access: Access,
     pub(super) uploads: Uploads,
     /// How far users have read conversations.
     reads: BTreeMap<(UserName, ChannelName), Vec<(Index, Timestamp)>>,
@@ -200,29 +200,29 @@ impl Oracle {
             }
             Action::RemoveChannel(RemoveChannel { channel }) => Some(self.remove_channel(index, channel, user)),
             Action::CloseCluster(_) => {
-                self.change = self.people.close(index).then_some(Change::Account(AccountChange::Closed));
+                self.change = self.access.close(index).then_some(Change::Account(AccountChange::Closed));
                 Some(Outcome::Done(logged.at))
             }
             Action::AddUser(AddUser { user, is_admin, .. }) => {
                 let added = AccountChange::Added { user: user.clone(), is_admin: *is_admin };
-                self.change = self.people.add(user, index).then_some(Change::Account(added));
+                self.change = self.access.add(user, index).then_some(Change::Account(added));
                 done_if(self.change.is_some())
             }
             Action::OpenConversation(open) => self.open(index, logged, open),
             Action::AddMember(AddMember { channel, member }) => {
-                let may = self.people.has_account(member, index) && self.people.sees(channel, user, index);
+                let may = self.access.has_account(member, index) && self.access.sees(channel, user, index);
                 done_if(may && self.set_member(index, channel, member, true))
             }
             Action::RemoveMember(RemoveMember { channel, member }) => {
                 let created_by = self.channels.get(channel).map(|known| &known.channel.created_by);
-                let may = (member == user || created_by == Some(user)) && self.people.sees(channel, user, index);
+                let may = (member == user || created_by == Some(user)) && self.access.sees(channel, user, index);
                 done_if(may && self.set_member(index, channel, member, false))
             }
             Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel)),
             Action::BeginFile(begun) => done_if(
                 self.may_upload(&begun.channel, user, index) && self.uploads.begin((index, logged.at), user, begun),
             ),
-            Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.people)),
+            Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
             Action::MarkRead(read) => Some(self.mark_read(index, logged, read)),
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
             Action::CreatePasswordLink(_)
@@ -235,22 +235,22 @@ impl Oracle {
             | Action::ImportFile(_)
             | Action::RecordTokenUse(_) => None,
             Action::ChangeUser(ChangeUser { user, .. }) => {
-                self.change = self.people.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });
+                self.change = self.access.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });
                 done_if(self.change.is_some())
             }
             Action::AddMemberAsOperator(AddMemberAsOperator { channel, member }) => {
-                let may = self.people.has_account(member, index) && self.has_channel(channel, index);
+                let may = self.access.has_account(member, index) && self.has_channel(channel, index);
                 done_if(may && self.set_member(index, channel, member, true))
             }
         }
     }
 
     fn remove_channel(&mut self, index: Index, channel: &ChannelName, user: &UserName) -> Outcome {
-        let may = !self.has_messages(channel) && self.people.sees(channel, user, index);
+        let may = !self.has_messages(channel) && self.access.sees(channel, user, index);
         let known = self.channels.get_mut(channel).filter(|known| may && known.is_there(index));
         let Some(known) = known else { return Outcome::Aborted };
         known.changes.push((index, false));
-        self.people.forget(channel, index);
+        self.access.forget(channel, index);
         self.change = Some(Change::ChannelRemoved { channel: channel.clone() });
         Outcome::Channel { channel: known.channel.clone(), created: false }
     }
@@ -258,7 +258,7 @@ impl Oracle {
     /// The messages of one entry expire together, when the newest of them is too old.
     fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName) -> Outcome {
         self.uploads.expire(index, at);
-        if let Some(retention_us) = self.people.details(channel, index).retention_us {
+        if let Some(retention_us) = self.access.details(channel, index).retention_us {
             let newest = Timestamp(at.0.saturating_sub(retention_us));
             let there =
                 self.messages.values().filter(|posted| posted.message.channel == *channel && posted.index < index);
@@ -276,13 +276,13 @@ impl Oracle {
 
     fn may_upload(&self, channel: &ChannelName, user: &UserName, at: Index) -> bool {
         self.has_channel(channel, at)
-            && self.people.sees(channel, user, at)
-            && !self.people.details(channel, at).is_archived
+            && self.access.sees(channel, user, at)
+            && !self.access.details(channel, at).is_archived
     }
 
     fn mark_read(&mut self, index: Index, logged: &LoggedOperation, MarkRead { channel, id }: &MarkRead) -> Outcome {
         let reader = &logged.operation.owner.user;
-        if !self.has_channel(channel, index) || !self.people.sees(channel, reader, index) {
+        if !self.has_channel(channel, index) || !self.access.sees(channel, reader, index) {
             return Outcome::Aborted;
         }
         let reads = self.reads.entry((reader.clone(), channel.clone())).or_default();
@@ -298,8 +298,8 @@ impl Oracle {
         let OpenConversation { channel, opening } = open;
         let members = &opening.members;
         let is_there = self.has_channel(channel, index);
-        let is_possible = self.people.is_closed(index)
-            && members.iter().all(|member| self.people.has_account(member, index))
+        let is_possible = self.access.is_closed(index)
+            && members.iter().all(|member| self.access.has_account(member, index))
             && (!is_there || channel.is_direct());
         if !is_possible {
             return Some(Outcome::Aborted);
@@ -307,9 +307,9 @@ impl Oracle {
         let created = self.create(index, channel, logged);
         if created {
             for member in members {
-                self.people.set_member(channel, member, index, true);
+                self.access.set_member(channel, member, index, true);
             }
-            self.people.describe(channel, index, Details { title: opening.title.clone(), ..Details::default() });
+            self.access.describe(channel, index, Details { title: opening.title.clone(), ..Details::default() });
             self.change = Some(Change::ConversationOpened { channel: channel.clone(), members: members.clone() });
         }
         Some(Outcome::Channel { channel: self.channels.get(channel)?.channel.clone(), created })
@@ -318,19 +318,19 @@ impl Oracle {
     fn change_channel(&mut self, index: Index, logged: &LoggedOperation, asked: &ChangeChannel) -> Outcome {
         let (ChangeChannel { channel, change }, user) = (asked, &logged.operation.owner.user);
         let needs_operator = matches!(**change, ChannelChange::Retention(_));
-        let may = self.people.sees(channel, user, index) && self.people.manages(user, index);
+        let may = self.access.sees(channel, user, index) && self.access.manages(user, index);
         let is_possible = self.has_channel(channel, index) && (needs_operator || may);
         if !is_possible {
             return Outcome::Aborted;
         }
-        let mut details = self.people.details(channel, index);
+        let mut details = self.access.details(channel, index);
         match &**change {
             ChannelChange::Title(title) => details.title.clone_from(title),
             ChannelChange::Topic(topic) => details.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
             ChannelChange::Retention(retention_us) => details.retention_us = *retention_us,
         }
-        self.people.describe(channel, index, details);
+        self.access.describe(channel, index, details);
         self.change = Some(Change::ChannelChanged { channel: channel.clone() });
         Outcome::Done(logged.at)
     }
@@ -341,7 +341,7 @@ impl Oracle {
             return false;
         }
         let (channel, member) = (channel.clone(), member.clone());
-        if self.people.set_member(&channel, &member, index, is) {
+        if self.access.set_member(&channel, &member, index, is) {
             let added = Change::MemberAdded { channel: channel.clone(), member: member.clone() };
             self.change = Some(if is { added } else { Change::MemberRemoved { channel, member } });
         }
@@ -350,14 +350,14 @@ impl Oracle {
 
     fn post(&mut self, index: Index, logged: &LoggedOperation, post: &Post, with: &[PostPart]) -> Option<Outcome> {
         let Post { channel, text, create_channel } = post;
-        if !self.people.sees(channel, &logged.operation.owner.user, index) {
+        if !self.access.sees(channel, &logged.operation.owner.user, index) {
             return Some(Outcome::Aborted);
         }
         if !create_channel && !self.has_channel(channel, index) {
             // This is possible only if the channel was removed after the validation.
             return self.is_upgraded.then_some(Outcome::Aborted);
         }
-        if self.people.details(channel, index).is_archived {
+        if self.access.details(channel, index).is_archived {
             return Some(Outcome::Aborted);
         }
         let (mut posted_at, mut thread, mut mentions, mut extras) = (None, None, Vec::new(), None);
@@ -383,8 +383,8 @@ impl Oracle {
             }
         }
         mentions.retain(|user| {
-            let is_there = !self.people.is_closed(index) || self.people.has_account(user, index);
-            *user != logged.operation.owner.user && is_there && self.people.sees(channel, user, index)
+            let is_there = !self.access.is_closed(index) || self.access.has_account(user, index);
+            *user != logged.operation.owner.user && is_there && self.access.sees(channel, user, index)
         });
         let is_first = self.create(index, channel, logged);
         let (id, channel, user, text) = (logged.at, channel.clone(), logged.operation.owner.user.clone(), text.clone());
@@ -428,7 +428,7 @@ impl Oracle {
 
     fn star(&mut self, index: Index, id: Timestamp, user: &UserName, starred: bool) -> Option<Outcome> {
         let posted = self.messages.get_mut(&id)?;
-        if posted.removed.is_some() || !self.people.sees(&posted.message.channel, user, index) {
+        if posted.removed.is_some() || !self.access.sees(&posted.message.channel, user, index) {
             return Some(Outcome::Aborted);
         }
         let (is_news, channel) = (posted.is_starred_by(user, index) != starred, posted.message.channel.clone());
@@ -443,11 +443,11 @@ impl Oracle {
         let React { id, name, on, is_strict } = asked;
         let posted = self.messages.get_mut(id)?;
         let channel = posted.message.channel.clone();
-        let may = self.people.sees(&channel, user, index)
+        let may = self.access.sees(&channel, user, index)
             && posted.removed.is_none()
             && !posted.is_deleted(index)
             && !(*is_strict && posted.has_reaction(user, name, index) == *on)
-            && !self.people.details(&channel, index).is_archived;
+            && !self.access.details(&channel, index).is_archived;
         if !may {
             return Some(Outcome::Aborted);
         }
@@ -467,16 +467,16 @@ impl Oracle {
         let posted = self.messages.get_mut(&id)?;
         let (channel, is_deleted) = (posted.message.channel.clone(), posted.is_deleted(index));
         let may = match edit {
-            None => posted.message.user == *user || self.people.is_admin(user, index),
+            None => posted.message.user == *user || self.access.is_admin(user, index),
             Some(EditMessage { known_edit, .. }) => {
                 let last = posted.last_edit(index).map(|(_, at, _)| *at);
                 posted.message.user == *user
                     && !is_deleted
                     && known_edit.is_none_or(|known| known == last)
-                    && !self.people.details(&channel, index).is_archived
+                    && !self.access.details(&channel, index).is_archived
             }
         };
-        if !may || posted.removed.is_some() || !self.people.sees(&channel, user, index) {
+        if !may || posted.removed.is_some() || !self.access.sees(&channel, user, index) {
             return Some(Outcome::Aborted);
         }
         if !is_deleted {
@@ -509,7 +509,7 @@ impl Oracle {
     /// Whether this refusal to change a message is justified in some state since `floor`.
     pub fn forbids(&self, refusal: &Refusal, operation: &Operation, floor: Index) -> bool {
         let user = &operation.owner.user;
-        let may_as_admin = matches!(operation.action, Action::DeleteMessage(_)) && self.people.is_admin(user, floor);
+        let may_as_admin = matches!(operation.action, Action::DeleteMessage(_)) && self.access.is_admin(user, floor);
         let posted = |id| self.messages.get(id);
         match refusal {
             Refusal::NotAuthor(id) => !may_as_admin && posted(id).is_some_and(|posted| posted.message.user != *user),

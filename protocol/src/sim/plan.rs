@@ -2,11 +2,11 @@
 //! calls.
 //!
 //! All times scale with the heartbeat, so a fast cluster sees as many failures as a slow one. A plan is plain data, so
-//! a failing plan can be shrunk and run again (`story.rs`).
+//! a failing plan can be shrunk and run again (`trace.rs`).
 //!
-//! Not here: how faults are drawn (`deal.rs`).
+//! Not here: how faults are drawn (`fault_plan.rs`).
 
-use super::deal::{self, Bounds};
+use super::fault_plan::{self, Bounds};
 use crate::machine::{Limits, Timing};
 use crate::message::PeerMessage;
 use fastrand::Rng;
@@ -27,7 +27,7 @@ pub struct Shape {
     pub data: Option<u32>,
     /// Witnesses, 0 to 3; drawn when not given.
     pub witnesses: Option<u32>,
-    /// Whether faults become permanent at the end, and leave a core that has to serve (`lasting.rs`).
+    /// Whether faults become permanent at the end, and leave a core that has to serve (`liveness.rs`).
     pub is_lasting: bool,
     /// Whether there are accounts and a private channel, and the cluster is closed during the run.
     pub has_people: bool,
@@ -123,7 +123,7 @@ pub enum Fault {
 
 impl Fault {
     /// The affected nodes, if the plan names them.
-    pub fn places(&self) -> [Option<usize>; 2] {
+    pub fn nodes(&self) -> [Option<usize>; 2] {
         match *self {
             Self::Crash { node, .. }
             | Self::Deaf { node, .. }
@@ -308,20 +308,20 @@ impl Plan {
         let channels = rng.u32(1..=4);
         let highest = if ids_go_up(seed) { data as usize - 1 } else { 0 };
         let bounds = Bounds { nodes, highest, beat, channels, end: faults_end_us };
-        let faults = deal::faults(&mut rng, &bounds);
+        let faults = fault_plan::faults(&mut rng, &bounds);
         let limits = limits(&mut rng, faults_end_us);
         let mut calls = calls(&mut rng, faults_end_us);
         let writes_permille = pick(&mut rng, &[300, 500, 500, 700]);
         let conditions = conditions(&mut rng, beat);
         let ending = if rng.u8(0..4) == 0 { Ending::Survivors } else { Ending::All };
-        let drifts_ppm = deal::drifts_ppm(&mut rng, nodes);
+        let drifts_ppm = fault_plan::drifts_ppm(&mut rng, nodes);
         if shape.has_people {
             // Much has to happen before a member can be removed.
             let more = (0..100).map(|_| Call { at_us: rng.u64(0..faults_end_us), dice: rng.u64(..) });
             calls.extend(more);
             calls.sort_by_key(|call| call.at_us);
         }
-        let lasting = shape.is_lasting.then(|| deal::lasting(&mut rng, &bounds));
+        let lasting = shape.is_lasting.then(|| fault_plan::lasting(&mut rng, &bounds));
         Self {
             seed,
             data,
@@ -351,7 +351,7 @@ impl Plan {
         }
         self.witnesses -= 1;
         let nodes = self.nodes();
-        self.faults.retain(|(_, fault)| fault.places().into_iter().flatten().all(|place| place < nodes));
+        self.faults.retain(|(_, fault)| fault.nodes().into_iter().flatten().all(|index| index < nodes));
         self.starts.truncate(nodes);
         self.drifts_ppm.truncate(nodes);
         if let Some(lasting) = &mut self.lasting {
@@ -365,7 +365,7 @@ impl Plan {
     }
 
     /// The heartbeat timeout. All waits of a run scale with it.
-    pub fn beat_us(&self) -> u64 {
+    pub fn timeout_us(&self) -> u64 {
         self.timing.heartbeat_timeout_ms * MS
     }
 }

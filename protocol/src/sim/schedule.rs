@@ -16,7 +16,7 @@ pub(super) enum Event {
     /// A machine of this node has its deadline.
     Wake { node: usize, life: u32 },
     /// The pause of an executor ends.
-    Rested { node: usize, life: u32 },
+    Resume { node: usize, life: u32 },
     /// The disk serves some pending requests.
     Disk { node: usize, life: u32 },
     /// A peer message arrives. `life` is the sender's.

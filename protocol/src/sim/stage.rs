@@ -278,9 +278,9 @@ impl Stage {
 
     /// When the next machine wants its tick, and at which node. Microseconds.
     pub fn next_deadline(&self) -> Option<(u64, usize)> {
-        let deadline = |(place, node): (usize, &Node)| {
+        let deadline = |(index, node): (usize, &Node)| {
             let process = node.process.as_ref()?;
-            process.next_deadline().map(|at| ((process.born + at.0 * 1_000).max(self.now), place))
+            process.next_deadline().map(|at| ((process.start_us + at.0 * 1_000).max(self.now), index))
         };
         self.nodes.iter().enumerate().filter_map(deadline).min()
     }
@@ -305,7 +305,7 @@ impl Stage {
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(false) };
         let Some(deadline) = process.deadline(name) else { return Ok(false) };
         process.mark_one_due(name);
-        self.now = self.now.max(process.born + deadline.0 * 1_000);
+        self.now = self.now.max(process.start_us + deadline.0 * 1_000);
         self.settle(node)?;
         Ok(true)
     }
@@ -337,7 +337,8 @@ impl Stage {
             } else if process.deadline(MachineName::Replica).is_some_and(|at| at <= now.elapsed) {
                 process.mark_one_due(MachineName::Replica); // The replica has all inputs that arrived together.
             } else {
-                let served = process.asks.iter().take_while(|ask| !self.held_disks[node] || only_reads(ask)).count();
+                let served =
+                    process.disk_queue.iter().take_while(|ask| !self.held_disks[node] || only_reads(ask)).count();
                 if served == 0 {
                     return Ok(());
                 }
@@ -349,7 +350,7 @@ impl Stage {
 
     fn serve(&mut self, node: usize, count: usize) -> Checked {
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
-        let asked: Vec<_> = process.asks.drain(..count).collect();
+        let asked: Vec<_> = process.disk_queue.drain(..count).collect();
         match process.storage.perform(asked.clone()) {
             Ok(events) => {
                 events.into_iter().flat_map(route::storage).for_each(|delivery| process.queue(delivery));
@@ -374,7 +375,7 @@ impl Stage {
             // No machine owns this lock, so none needs the grant.
             Effect::Tell(Note::Granted { owner: EXTERNAL_OWNER }) => {}
             Effect::Tell(note) => self.tell(node, note)?,
-            Effect::Storage(request) => process.asks.push_back(request),
+            Effect::Storage(request) => process.disk_queue.push_back(request),
             Effect::Answer { request, answer } => {
                 self.observer().answered(node, request, &answer)?;
                 self.happened.push((node, Observation::Answered(request, answer)));

@@ -1,9 +1,9 @@
 //! Tests that the checker refuses forged histories for the right reason, and that runs are deterministic.
 
 use super::checker::{Asked, Checker};
-use super::met::Met;
+use super::coverage::Case;
 use super::plan::{Fault, Plan, Shape};
-use super::story::{Trace, Verbosity};
+use super::trace::{Trace, Verbosity};
 use super::world::World;
 use crate::change::Cause;
 use crate::ids::{Address, Attempt, ClusterId, Hash, Incarnation, Index, NodeId, Timestamp, ViewNumber};
@@ -320,7 +320,7 @@ fn two_newcomers_that_lose_their_disks_cost_the_next_view_no_quorum() {
             world.nodes[seed].mirror.vote = Some(vote);
         }
         world.fault(Fault::Wipe { node, away_us: 0 }).expect("lawful");
-        lost.push(world.met.count(Met::LostDisks));
+        lost.push(world.coverage.count(Case::LostDisks));
     }
     assert_eq!(lost, [1, 1, 2]);
 }

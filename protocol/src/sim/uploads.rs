@@ -1,6 +1,6 @@
 //! The oracle's model of uploaded files.
 
-use super::people::People;
+use super::access::Access;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{AddPart, BeginFile, ChannelName, File, FileInfo, Found, Query, Refusal, UserName};
 use fastrand::Rng;
@@ -66,9 +66,9 @@ impl Uploads {
     }
 
     /// Returns true if the part is the next one, or is already stored.
-    pub fn add(&mut self, index: Index, user: &UserName, added: &AddPart, people: &People) -> bool {
+    pub fn add(&mut self, index: Index, user: &UserName, added: &AddPart, access: &Access) -> bool {
         let Some(upload) = self.0.get_mut(&added.id).filter(|upload| upload.is_there(index)) else { return false };
-        if upload.user != *user || !people.sees(&upload.channel, user, index) {
+        if upload.user != *user || !access.sees(&upload.channel, user, index) {
             return false;
         }
         let (received, bytes) = (upload.received(index), u32::try_from(added.part.0.len()).unwrap_or(u32::MAX));
@@ -134,7 +134,7 @@ impl Uploads {
         refusal: &Refusal,
         (user, query): (&UserName, Option<&Query>),
         floor: Index,
-        people: &People,
+        access: &Access,
     ) -> bool {
         let there = |id: &Timestamp| self.0.get(id).filter(|upload| upload.index <= floor);
         match refusal {
@@ -144,7 +144,7 @@ impl Uploads {
                     Some(_) => false,
                     None => upload.user != *user, // Only the uploader may extend or attach a file.
                 };
-                is_unavailable || upload.removed.is_some() || people.was_hidden_since(&upload.channel, user, floor)
+                is_unavailable || upload.removed.is_some() || access.was_hidden_since(&upload.channel, user, floor)
             }),
             Refusal::FileIncomplete(id) => there(id).is_none_or(|upload| upload.received(floor) < upload.info.bytes),
             Refusal::FileTaken(id) => self.0.get(id).is_some_and(|upload| upload.message.is_some()),
@@ -172,15 +172,15 @@ mod tests {
 
     #[test]
     fn a_visible_file_is_missing_only_where_no_part_begins() {
-        let (mut uploads, people, id) = (Uploads::default(), People::default(), Timestamp(1));
+        let (mut uploads, access, id) = (Uploads::default(), Access::default(), Timestamp(1));
         let [ada, bob] = ["ada", "bob"].map(|name| UserName::new(name).expect("a name"));
         let (name, kind) = (FileName::new("a.pdf").expect("a name"), MimeType::new("application/pdf").expect("a kind"));
         let info = FileInfo { name, kind, bytes: 2, pixels: None }.into();
         let begun = BeginFile { channel: ChannelName::new("general").expect("a name"), info, bytes_max: 9 };
         assert!(uploads.begin((Index(1), id), &ada, &begun));
-        assert!(uploads.add(Index(2), &ada, &AddPart { id, offset: 0, part: Packed(vec![1, 2]).into() }, &people));
+        assert!(uploads.add(Index(2), &ada, &AddPart { id, offset: 0, part: Packed(vec![1, 2]).into() }, &access));
         let explains = |user, query: Option<Query>, floor| {
-            uploads.explain(&Refusal::FileNotFound(id), (user, query.as_ref()), Index(floor), &people)
+            uploads.explain(&Refusal::FileNotFound(id), (user, query.as_ref()), Index(floor), &access)
         };
         assert!(explains(&ada, None, 0) && !explains(&ada, None, 1) && explains(&bob, None, 1));
         assert!(!explains(&bob, Some(Query::File(id)), 2));

@@ -3,19 +3,19 @@
 //! A run is deterministic: simultaneous events keep their order of creation, all randomness comes from the seed, and
 //! nothing reads a clock. Inputs reach the machines through the crate's `route.rs` and `node.rs`, as in a real node.
 //!
-//! Not here: faults (`faults.rs`), clients (`client.rs`), checks (`observe.rs`), and the end of a run (`calm.rs`).
+//! Not here: faults (`faults.rs`), clients (`client.rs`), checks (`observe.rs`), and the end of a run (`recovery.rs`).
 
-use super::calm::Calm;
 use super::checker::Checker;
 use super::client::Clients;
+use super::coverage::{Case, Coverage};
 use super::followers::Followers;
-use super::lasting::Liveness;
-use super::met::{Coverage, Met};
+use super::liveness::Liveness;
 use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, bootstrap, when_shows};
 use super::observe::Observer;
 use super::plan::{Conditions, CrashPoint, Plan, ids_go_up};
-use super::story::{Trace, Verbosity};
+use super::recovery::Recovery;
+use super::trace::{Trace, Verbosity};
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, ViewNumber, Voter, WitnessName};
 use crate::invariant::{Checked, Invariant, Violation, require};
 use crate::lock::LockOwner;
@@ -55,10 +55,10 @@ pub(super) struct World {
     pub(super) checker: Checker,
     pub(super) clients: Clients,
     pub(super) followers: Followers,
-    pub(super) calm: Calm,
+    pub(super) recovery: Recovery,
     pub(super) trace: Trace,
     pub(super) counts: Counts,
-    pub(super) met: Coverage,
+    pub(super) coverage: Coverage,
     pub(super) crash_points: Vec<CrashPoint>,
     /// The proposed successors of each view.
     pub(super) proposals: BTreeMap<ViewNumber, Vec<View>>,
@@ -84,7 +84,7 @@ const WAITING_MAX: usize = 20_000;
 impl World {
     pub(super) fn new(plan: Plan, trace: Trace) -> Self {
         let mut rng = Rng::with_seed(plan.seed ^ 0x10c4_57e9_5eed_0002);
-        let nodes = (0..plan.nodes()).map(|place| Node::new(peer(&plan, place, &mut rng))).collect();
+        let nodes = (0..plan.nodes()).map(|index| Node::new(peer(&plan, index, &mut rng))).collect();
         let clients = Clients::new(&plan);
         let mut world = Self {
             rng,
@@ -97,10 +97,10 @@ impl World {
             checker: Checker::default(),
             followers: Followers::new(&plan, &clients.users),
             clients,
-            calm: Calm::default(),
+            recovery: Recovery::default(),
             trace,
             counts: Counts::default(),
-            met: Coverage::default(),
+            coverage: Coverage::default(),
             crash_points: Vec::new(),
             proposals: BTreeMap::new(),
             liveness: Liveness::default(),
@@ -122,7 +122,7 @@ impl World {
         }
         for node in 0..self.nodes.len() {
             self.nodes[node].drift_ppm = self.plan.drifts_ppm.get(node).copied().unwrap_or(0);
-            self.met.add_if(self.nodes[node].drift_ppm != 0, Met::ClocksThatDrift);
+            self.coverage.add_if(self.nodes[node].drift_ppm != 0, Case::ClocksThatDrift);
             let at = self.plan.starts.get(node).copied().unwrap_or(0);
             self.at(at, Event::Start { node });
         }
@@ -161,7 +161,7 @@ impl World {
             Event::Turn { node, life }
             | Event::Disk { node, life }
             | Event::Wake { node, life }
-            | Event::Rested { node, life }
+            | Event::Resume { node, life }
             | Event::WatchEnded { node, life, .. }
             | Event::Die { node, life, .. }
                 if !self.lives(node, life) => {}
@@ -171,9 +171,9 @@ impl World {
             | Event::Heal(_)
             | Event::RestoreSpeed { .. }
             | Event::FreeDisk { .. }
-                if self.calm.has_begun() => {}
+                if self.recovery.has_begun() => {}
             // A pending stop is cancelled when the healthy core has to serve.
-            Event::Die { .. } if self.plan.lasting.is_some() && self.calm.has_begun() => {}
+            Event::Die { .. } if self.plan.lasting.is_some() && self.recovery.has_begun() => {}
             Event::Turn { node, .. } => self.turn(node)?,
             Event::Disk { node, .. } => self.disk(node)?,
             Event::Start { node } => self.start(node)?,
@@ -182,7 +182,7 @@ impl World {
             Event::Follow { gateway } => self.follow(gateway)?,
             Event::Fed { gateway, feed } => self.fed(gateway, feed.map(|feed| *feed))?,
             Event::Wake { node, .. } => self.wake(node),
-            Event::Rested { node, .. } => self.schedule_turn(node),
+            Event::Resume { node, .. } => self.schedule_turn(node),
             Event::Packet { from, life, to, envelope } => self.peer_message(from, life, to, *envelope),
             Event::Unreachable { node, life, address } => self.deliver(node, life, route::unreachable(&address)),
             Event::WatchEnded { node, watch, .. } => self.watch_ended(node, watch),
@@ -195,7 +195,7 @@ impl World {
             Event::Unlock { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
             Event::Call { call } => self.call(call),
             Event::Ask { call, attempt, node } => self.ask(call, attempt, node),
-            Event::Answered { call, attempt, answer } => self.told(call, attempt, answer.map(|answer| *answer)),
+            Event::Answered { call, attempt, answer } => self.on_answer(call, attempt, answer.map(|answer| *answer)),
             Event::Retry { call, attempt } => self.retry(call, attempt),
             Event::Remove { node, times } => self.remove(node, times),
             Event::Upgrade { times } => self.upgrade(times),
@@ -220,7 +220,7 @@ impl World {
         self.nodes[node].life == life && self.nodes[node].process.is_some()
     }
 
-    pub(super) fn place_of(&self, address: &Address) -> Option<usize> {
+    pub(super) fn node_of(&self, address: &Address) -> Option<usize> {
         self.nodes.iter().position(|node| node.me.address == *address)
     }
 
@@ -261,10 +261,10 @@ impl World {
         let turn_us = known.turn_us.unwrap_or(self.conditions.turn_us * u64::from(self.network.slowness[node]));
         let (life, drift_ppm) = (known.life, known.drift_ppm);
         let Some(process) = known.process.as_mut() else { return };
-        let (busy, born) = (process.is_busy(self.now), process.born);
+        let (busy, start_us) = (process.is_busy(self.now), process.start_us);
         let needs_turn = busy && !process.turn_pending;
         process.turn_pending |= needs_turn;
-        let wake = process.next_deadline().map(|at| when_shows(born, at, drift_ppm).max(self.now + 1));
+        let wake = process.next_deadline().map(|at| when_shows(start_us, at, drift_ppm).max(self.now + 1));
         let wake = wake.filter(|at| process.wake_at.is_none_or(|set| *at < set));
         process.wake_at = wake.or(process.wake_at);
         if needs_turn {
@@ -341,15 +341,15 @@ impl World {
         if !happens(&mut self.rng, self.conditions.preempt_ppm) {
             return false;
         }
-        self.met.add(Met::Preemptions);
+        self.coverage.add(Case::Preemptions);
         let life = self.nodes[node].life;
         if self.rng.u8(..16) == 0 {
-            let until = self.now + self.rng.u64(0..=2 * self.plan.beat_us());
+            let until = self.now + self.rng.u64(0..=2 * self.plan.timeout_us());
             if let Some(process) = self.nodes[node].process.as_mut() {
-                process.rest(executor, until);
+                process.pause(executor, until);
             }
-            self.met.add(Met::LongPreemptions);
-            self.at(until, Event::Rested { node, life });
+            self.coverage.add(Case::LongPreemptions);
+            self.at(until, Event::Resume { node, life });
         }
         true
     }
@@ -380,7 +380,7 @@ impl World {
                 }
             }
             Effect::Storage(request) => {
-                process.asks.push_back(request);
+                process.disk_queue.push_back(request);
                 self.schedule_disk(node);
             }
             Effect::Answer { request, answer } => self.answer(node, request, answer)?,
@@ -421,7 +421,7 @@ impl World {
         let voter = &self.nodes[node].me.voter;
         self.trace.peer_message(self.now, voter, to, &message);
         let Some(mut envelope) = self.nodes[node].envelope(message) else { return Ok(()) };
-        let Some(target) = self.place_of(to) else { return Ok(()) };
+        let Some(target) = self.node_of(to) else { return Ok(()) };
         self.count_packet((node, target), &envelope.message);
         self.trigger_crash_point(node, target, &envelope.message);
         if target == node {
@@ -484,7 +484,7 @@ impl World {
     fn watch(&mut self, node: usize, address: Option<Address>) {
         self.watches += 1;
         let (watch, life) = (self.watches, self.nodes[node].life);
-        let target = address.as_ref().and_then(|address| self.place_of(address));
+        let target = address.as_ref().and_then(|address| self.node_of(address));
         if let Some(process) = self.nodes[node].process.as_mut() {
             process.watch = address.map(|address| (address, watch));
         }
@@ -492,9 +492,9 @@ impl World {
         let is_open = self.network.is_open(node, target) && self.network.is_open(target, node);
         if is_open && self.nodes[target].process.is_none() {
             // A real node also pauses before it opens the watch again.
-            self.after(self.plan.beat_us() / 16, Event::WatchEnded { node, life, watch });
+            self.after(self.plan.timeout_us() / 16, Event::WatchEnded { node, life, watch });
         } else if !is_open && self.rng.bool() {
-            let wait = self.rng.u64(0..=self.plan.beat_us());
+            let wait = self.rng.u64(0..=self.plan.timeout_us());
             self.after(wait, Event::WatchEnded { node, life, watch });
         }
     }
@@ -514,13 +514,13 @@ impl World {
     /// Ends the process after a disk error. An error that the plan did not inject is a violation.
     fn disk_failed(&mut self, node: usize, error: &lockstep_chat::kv::TableError) -> Checked {
         let Node { me, disk, disk_away, .. } = &mut self.nodes[node];
-        let (met, away_us) = match disk_away.take() {
-            Some(away_us) if disk.failed_at_flush() => (Met::FailedFlushes, away_us),
-            Some(away_us) => (Met::FailedWrites, away_us),
-            None if disk.is_full() => (Met::FullDisks, self.plan.beat_us() / 4),
+        let (case, away_us) = match disk_away.take() {
+            Some(away_us) if disk.failed_at_flush() => (Case::FailedFlushes, away_us),
+            Some(away_us) => (Case::FailedWrites, away_us),
+            None if disk.is_full() => (Case::FullDisks, self.plan.timeout_us() / 4),
             None => return Err(Violation::new(Invariant::Stopped, format!("the disk of {}: {error}", me.voter))),
         };
-        self.met.add(met);
+        self.coverage.add(case);
         self.kill(node, false, away_us);
         Ok(())
     }
@@ -530,7 +530,7 @@ impl World {
         let slowness = u64::from(self.network.slowness[node]);
         let (life, most) = (known.life, known.disk_us.unwrap_or(self.conditions.disk_us * slowness));
         let Some(process) = known.process.as_mut() else { return };
-        if process.disk_busy || process.asks.is_empty() {
+        if process.disk_busy || process.disk_queue.is_empty() {
             return;
         }
         process.disk_busy = true;
@@ -542,8 +542,8 @@ impl World {
     fn disk(&mut self, node: usize) -> Checked {
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.disk_busy = false;
-        let count = self.rng.usize(1..=process.asks.len().max(1)).min(process.asks.len());
-        let asked: Vec<_> = process.asks.drain(..count).collect();
+        let count = self.rng.usize(1..=process.disk_queue.len().max(1)).min(process.disk_queue.len());
+        let asked: Vec<_> = process.disk_queue.drain(..count).collect();
         let copy = asked.clone();
         match process.storage.perform(asked) {
             Ok(events) => {
@@ -558,9 +558,9 @@ impl World {
 }
 
 /// Data nodes get ids from 1, in list order or reversed. So a joiner may have the highest or the lowest id.
-fn peer(plan: &Plan, place: usize, rng: &mut Rng) -> Peer {
+fn peer(plan: &Plan, index: usize, rng: &mut Rng) -> Peer {
     let incarnation = Incarnation(rng.u64(..));
-    let number = u32::try_from(place).unwrap_or(0);
+    let number = u32::try_from(index).unwrap_or(0);
     if number < plan.data {
         let id = if ids_go_up(plan.seed) { number + 1 } else { plan.data - number };
         let address = Address::new(&format!("node-{id}"));

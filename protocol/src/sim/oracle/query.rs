@@ -7,7 +7,7 @@ use crate::operation::{
     UserName,
 };
 use crate::page::Messages;
-use crate::sim::people::value_at;
+use crate::sim::access::value_at;
 
 /// Whether the caller of a query may see a channel.
 type Sees<'a> = &'a dyn Fn(&ChannelName) -> bool;
@@ -29,13 +29,13 @@ impl Oracle {
         let (caller, query) = query.split();
         let is_known = caller.is_some_and(|caller| match caller.proof {
             Proof::Operator => true,
-            Proof::Gateway => self.people.has_account(&caller.user, at),
+            Proof::Gateway => self.access.has_account(&caller.user, at),
             Proof::Claimed | Proof::Token(_) => false,
         });
-        if self.people.is_closed(at) && !is_known {
+        if self.access.is_closed(at) && !is_known {
             return Err(Refusal::Unauthenticated.into());
         }
-        let is_member = |channel: &_| caller.is_some_and(|caller| self.people.sees(channel, &caller.user, at));
+        let is_member = |channel: &_| caller.is_some_and(|caller| self.access.sees(channel, &caller.user, at));
         self.answer(query, &|channel| !channel.is_private() || is_member(channel), at)
     }
 
@@ -81,14 +81,14 @@ impl Oracle {
             Query::File(id) => Ok(file(*id, None)?),
             Query::FilePart(id, offset) => Ok(file(*id, Some(*offset))?),
             Query::Channels { limit, after } => Ok(self.list(*limit, after.as_ref(), at)),
-            Query::Channel { channel } => Ok(self.people.described(visible(channel)?, at)),
+            Query::Channel { channel } => Ok(self.access.described(visible(channel)?, at)),
             Query::By(_, query) => self.answer(query, sees, at),
             Query::Members { channel, .. } => {
                 visible(channel)?;
-                Ok(Found::Members { members: self.people.members(channel, at), has_more: false })
+                Ok(Found::Members { members: self.access.members(channel, at), has_more: false })
             }
             Query::Joined(user) => {
-                let joined = self.people.joined(user, at).filter(|channel| self.has_channel(channel, at));
+                let joined = self.access.joined(user, at).filter(|channel| self.has_channel(channel, at));
                 Ok(Found::Conversations(joined.filter_map(|channel| self.conversation(user, channel, at)).collect()))
             }
             // The simulator's clients do not ask these.
@@ -117,8 +117,8 @@ impl Oracle {
         let mentions = unread.filter(|posted| posted.mentions.contains(user) && !posted.is_deleted(at));
         Some(Conversation {
             channel: self.channels.get(name)?.channel.clone(),
-            details: self.people.details(name, at),
-            members: if name.is_direct() { self.people.members(name, at) } else { Vec::new() },
+            details: self.access.details(name, at),
+            members: if name.is_direct() { self.access.members(name, at) } else { Vec::new() },
             newest: shown.map(|posted| posted.message.id).max(),
             read,
             mentions: u32::try_from(mentions.count()).ok()?,
@@ -143,7 +143,7 @@ impl Oracle {
         let channels: Vec<Channel> = wanted.by_ref().take(limit as usize).collect();
         let names: Vec<_> = channels.iter().map(|channel| channel.name.clone()).collect();
         let found = Found::Channels { channels, has_more: wanted.next().is_some() };
-        self.people.with_details(found, &names, at)
+        self.access.with_details(found, &names, at)
     }
 
     fn page(&self, channel: &Channel, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {

@@ -3,7 +3,7 @@
 //! Not here: the clients (`followers.rs`).
 
 use super::checker::Checker;
-use super::followers::Place;
+use super::followers::EventKey;
 use crate::feed::{ACCOUNTS, Change, Event, FeedEvent, Page, Position, Subject};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::invariant::{Checked, Invariant, Violation, require};
@@ -13,12 +13,12 @@ use std::collections::BTreeMap;
 /// The events of a run, and which view each entry belongs to.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Events {
-    all: BTreeMap<Place, Event>,
+    all: BTreeMap<EventKey, Event>,
     views: BTreeMap<Index, ViewNumber>,
     /// The entry that raised the cluster version to the one that has events.
     began: Option<Index>,
     /// For each channel, the last entry whose event reached a client.
-    told: BTreeMap<ChannelName, Index>,
+    delivered: BTreeMap<ChannelName, Index>,
 }
 
 impl Events {
@@ -43,8 +43,8 @@ impl Events {
     /// The last entry whose event in this channel reached a client. `None` stands for all channels.
     pub(super) fn known(&self, channel: Option<&ChannelName>) -> Index {
         match channel {
-            Some(channel) => self.told.get(channel).copied().unwrap_or_default(),
-            None => self.told.values().max().copied().unwrap_or_default(),
+            Some(channel) => self.delivered.get(channel).copied().unwrap_or_default(),
+            None => self.delivered.values().max().copied().unwrap_or_default(),
         }
     }
 
@@ -53,8 +53,8 @@ impl Events {
     }
 
     /// Whether the user was a member of a private conversation after this event, as the events say.
-    fn is_member(&self, channel: &ChannelName, user: &UserName, place: Place) -> bool {
-        let changes = self.all.range(..=place).rev().map(|(_, event)| &event.change);
+    fn is_member(&self, channel: &ChannelName, user: &UserName, key: EventKey) -> bool {
+        let changes = self.all.range(..=key).rev().map(|(_, event)| &event.change);
         let mut changes = changes.filter(|change| change.channel() == channel);
         let is = changes.find_map(|change| match change {
             Change::ConversationOpened { members, .. } => Some(members.contains(user)),
@@ -65,7 +65,7 @@ impl Events {
         is.unwrap_or(false)
     }
 
-    pub(super) fn after(&self, position: Position) -> impl Iterator<Item = (&Place, &Event)> {
+    pub(super) fn after(&self, position: Position) -> impl Iterator<Item = (&EventKey, &Event)> {
         self.all.range((std::ops::Bound::Excluded(position.sort_key()), std::ops::Bound::Unbounded))
     }
 }
@@ -116,9 +116,9 @@ impl Checker {
 
     /// Checks the events that a data node read in the state after `applied`.
     pub(super) fn read_events(&self, page: &Page, applied: Index) -> Checked {
-        page.events.iter().try_for_each(|told| {
-            let channel = told.event.change.channel();
-            let expected = match message_of(&told.event) {
+        page.events.iter().try_for_each(|item| {
+            let channel = item.event.change.channel();
+            let expected = match message_of(&item.event) {
                 Some(id) => self.oracle.query_all(&Query::Message { id }, applied),
                 None if *channel == *ACCOUNTS => return Ok(()), // The oracle does not model the subjects of accounts.
                 None => {
@@ -126,12 +126,12 @@ impl Checker {
                     // Events of private conversations show no titles.
                     let shown = |known: Channel| match channel.is_private() {
                         true => Found::Channel(known),
-                        false => self.oracle.people.described(&known, applied),
+                        false => self.oracle.access.described(&known, applied),
                     };
                     known.map(shown).ok_or_else(|| OperationError::ChannelNotFound { channel: channel.clone() })
                 }
             };
-            let shown = match &told.subject {
+            let shown = match &item.subject {
                 Subject::Channel(channel) => Found::Channel(channel.clone()),
                 Subject::WithDetails(channel, details) => {
                     let details = BTreeMap::from([(channel.name.clone(), details.clone())]);
@@ -144,37 +144,37 @@ impl Checker {
                     Found::WithNotes(Box::new(Found::Message(message.clone())), notes)
                 }
             };
-            let expected = expected.map(|found| without_later_changes(found, told.event.at));
+            let expected = expected.map(|found| without_later_changes(found, item.event.at));
             require(expected.as_ref() == Ok(&shown), Invariant::Missed, || {
-                format!("event {} shows {shown:?} in slot {applied}, and should show {expected:?}", told.id)
+                format!("event {} shows {shown:?} in slot {applied}, and should show {expected:?}", item.id)
             })
         })
     }
 
     /// Checks that this event is the next one for a client at `before`.
-    pub(super) fn told_event(&mut self, before: Position, told: &FeedEvent) -> Checked {
-        let is_due = |(place, event): &(&Place, &Event)| **place == told.id.sort_key() || !self.lacks_message(event);
-        let Some((place, event)) = self.events.after(before).find(is_due) else {
+    pub(super) fn check_next_event(&mut self, before: Position, item: &FeedEvent) -> Checked {
+        let is_due = |(key, event): &(&EventKey, &Event)| **key == item.id.sort_key() || !self.lacks_message(event);
+        let Some((key, event)) = self.events.after(before).find(is_due) else {
             return Err(Violation::new(
                 Invariant::Missed,
-                format!("a client at {before} gets the unknown event {told:?}"),
+                format!("a client at {before} gets the unknown event {item:?}"),
             ));
         };
-        require((*place, event) == (told.id.sort_key(), &told.event), Invariant::Missed, || {
-            format!("a client at {before} is told {told:?}, and {place:?} {event:?} comes next")
+        require((*key, event) == (item.id.sort_key(), &item.event), Invariant::Missed, || {
+            format!("a client at {before} is told {item:?}, and {key:?} {event:?} comes next")
         })?;
-        let view = self.events.view_of(told.id.index);
-        require(view == Some(told.id.view), Invariant::Missed, || format!("{} belongs to view {view:?}", told.id))?;
-        let known = self.events.told.entry(told.event.change.channel().clone()).or_default();
-        *known = (*known).max(told.id.index);
+        let view = self.events.view_of(item.id.index);
+        require(view == Some(item.id.view), Invariant::Missed, || format!("{} belongs to view {view:?}", item.id))?;
+        let known = self.events.delivered.entry(item.event.change.channel().clone()).or_default();
+        *known = (*known).max(item.id.index);
         Ok(())
     }
 
     /// Checks a gateway's decision to show or hide an event. The gateway read the user's conversations at `as_of`.
-    pub(super) fn shown_event(&self, (user, as_of): (&UserName, Index), told: &FeedEvent, is_shown: bool) -> Checked {
-        let change = &told.event.change;
-        let is_news = told.id.index > as_of;
-        let until = if is_news { told.id.sort_key() } else { (as_of, u32::MAX) };
+    pub(super) fn shown_event(&self, (user, as_of): (&UserName, Index), item: &FeedEvent, is_shown: bool) -> Checked {
+        let change = &item.event.change;
+        let is_news = item.id.index > as_of;
+        let until = if is_news { item.id.sort_key() } else { (as_of, u32::MAX) };
         let is_removed = is_news && matches!(change, Change::MemberRemoved { member, .. } if member == user);
         let channel = change.channel();
         let is_foreign = matches!(change, Change::ConversationRead { reader, .. } if reader != user);
@@ -183,13 +183,13 @@ impl Checker {
         let rule = if may_know { Invariant::Missed } else { Invariant::WrongAnswer };
         require(is_shown == may_know, rule, || {
             let what = if is_shown { "is shown" } else { "is not shown" };
-            format!("{user}, whose conversations were read after {as_of}, {what} {told:?}")
+            format!("{user}, whose conversations were read after {as_of}, {what} {item:?}")
         })
     }
 
     /// Checks that a client skips no event when it moves from `before` to `after`.
     pub(super) fn passed_over(&self, before: Position, after: Position) -> Checked {
-        let mut between = self.events.after(before).take_while(|(place, _)| **place <= after.sort_key());
+        let mut between = self.events.after(before).take_while(|(key, _)| **key <= after.sort_key());
         let missed = between.find(|(_, event)| !self.lacks_message(event));
         require(missed.is_none(), Invariant::Missed, || {
             format!("a client at {before} goes on from {after}, and misses {missed:?}")

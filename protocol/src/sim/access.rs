@@ -26,14 +26,14 @@ pub(super) fn holds(changes: Option<&Changes>, at: Index) -> bool {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct People {
+pub struct Access {
     closed: Option<Index>,
     accounts: BTreeMap<UserName, Index>,
     members: BTreeMap<(ChannelName, UserName), Changes>,
     details: BTreeMap<ChannelName, Vec<(Index, Option<Details>)>>,
 }
 
-impl People {
+impl Access {
     /// The cluster was closed. False when it was closed before.
     pub fn close(&mut self, at: Index) -> bool {
         self.closed.replace(self.closed.unwrap_or(at)).is_none()
@@ -90,12 +90,12 @@ impl People {
     }
 
     /// The next setup step before members can change, by its number in [`draw`].
-    fn lack(&self, users: &[UserName]) -> Option<usize> {
+    fn next_setup_step(&self, users: &[UserName]) -> Option<usize> {
         let [channel, _] = private_channels();
         let without_account = users.iter().position(|user| !self.accounts.contains_key(user));
         let is_open = self.closed.is_none().then_some(0);
         let is_missing = !self.members.keys().any(|(known, _)| *known == channel);
-        without_account.map(|place| place + 1).or(is_open).or(is_missing.then_some(4))
+        without_account.map(|index| index + 1).or(is_open).or(is_missing.then_some(4))
     }
 
     /// How often a member was removed, or left.
@@ -105,15 +105,15 @@ impl People {
 
     /// Whether the user could not see the channel after this entry, or after some later one.
     pub fn was_hidden_since(&self, channel: &ChannelName, user: &UserName, floor: Index) -> bool {
-        self.has_changed_since(channel, user, floor, false)
+        self.had_visibility_since(channel, user, floor, false)
     }
 
     /// Whether the user could see the channel after this entry, or after some later one.
     pub fn was_seen_since(&self, channel: &ChannelName, user: &UserName, floor: Index) -> bool {
-        self.has_changed_since(channel, user, floor, true)
+        self.had_visibility_since(channel, user, floor, true)
     }
 
-    fn has_changed_since(&self, channel: &ChannelName, user: &UserName, floor: Index, to: bool) -> bool {
+    fn had_visibility_since(&self, channel: &ChannelName, user: &UserName, floor: Index, to: bool) -> bool {
         let changes = self.members.get(&(channel.clone(), user.clone())).map_or(&[][..], Vec::as_slice);
         self.sees(channel, user, floor) == to || changes.iter().any(|(index, is)| *index > floor && *is == to)
     }
@@ -203,11 +203,11 @@ pub fn draw_channel(rng: &mut Rng) -> ChannelName {
 }
 
 /// Draws a caller, a proof and an action. While a setup step is missing, half of the draws pick that step.
-pub fn draw(rng: &mut Rng, users: &[UserName], people: &People) -> Option<(UserName, Proof, Action)> {
+pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access) -> Option<(UserName, Proof, Action)> {
     let operator = UserName::new("operator").ok()?;
     let (caller, other) = (users[rng.usize(0..users.len())].clone(), users[rng.usize(0..users.len())].clone());
     let channel = draw_channel(rng);
-    Some(match people.lack(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..28)) {
+    Some(match access.next_setup_step(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..28)) {
         0 => (operator, Proof::Operator, CloseCluster {}.into()),
         number @ 1..=3 => {
             let (user, is_admin) = (users.get(number - 1)?.clone(), number == 1);

@@ -7,9 +7,9 @@
 //!
 //! Not here: the invariants that hold at every moment (`checker.rs`, `observe.rs`).
 
-use super::met::Met;
+use super::coverage::Case;
 use super::plan::{Ending, MS, SECOND};
-use super::story::Verbosity;
+use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Hash, RequestId, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
@@ -22,9 +22,9 @@ use std::collections::BTreeSet;
 /// How long a write may take after the faults stop.
 pub const WRITE_BOUND_US: u64 = 30 * SECOND;
 /// How long it may take to list every data node. Nodes join one at a time, and with back-off.
-pub const WHOLE_BOUND_US: u64 = 180 * SECOND;
+pub const ALL_LISTED_BOUND_US: u64 = 180 * SECOND;
 /// How long the cluster may take to become idle.
-pub const REST_BOUND_US: u64 = 60 * SECOND;
+pub const IDLE_BOUND_US: u64 = 60 * SECOND;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Phase {
@@ -34,18 +34,18 @@ enum Phase {
     /// Until a write is answered.
     Writes,
     /// Until every data node is listed.
-    Whole,
+    AllListed,
     /// Until the survivors answer a write.
     Survivors,
     /// Until nothing is in flight.
-    Rest,
-    /// Some of the faults stay for ever, and a healthy core serves (`lasting.rs`).
+    Idle,
+    /// Some of the faults stay for ever, and a healthy core serves (`liveness.rs`).
     Core,
 }
 
 /// The progress of the recovery.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Calm {
+pub(super) struct Recovery {
     phase: Phase,
     since: u64,
     /// Whether a probe write of this phase was answered.
@@ -54,7 +54,7 @@ pub(super) struct Calm {
     quiet: u32,
 }
 
-impl Calm {
+impl Recovery {
     /// Whether the faults are over.
     pub(super) fn has_begun(&self) -> bool {
         self.phase != Phase::Faults
@@ -73,33 +73,33 @@ impl Calm {
 impl World {
     /// Checks the progress, and schedules the next check.
     pub(super) fn check_recovery(&mut self) -> Checked {
-        let waited = self.now - self.calm.since;
-        match self.calm.phase {
+        let waited = self.now - self.recovery.since;
+        match self.recovery.phase {
             Phase::Faults => {
                 self.end_faults();
                 if self.plan.lasting.is_some() {
-                    self.calm.enter(Phase::Core, self.now);
+                    self.recovery.enter(Phase::Core, self.now);
                     self.begin_outages();
                 } else {
-                    self.calm.enter(Phase::Writes, self.now);
+                    self.recovery.enter(Phase::Writes, self.now);
                     self.probe(None);
                 }
             }
             Phase::Core => self.check_core()?,
-            Phase::Writes => self.writes_resume(waited, Phase::Whole)?,
-            Phase::Whole => self.becomes_whole(waited)?,
-            Phase::Survivors => self.writes_resume(waited, Phase::Rest)?,
-            Phase::Rest => self.comes_to_rest(waited)?,
+            Phase::Writes => self.writes_resume(waited, Phase::AllListed)?,
+            Phase::AllListed => self.check_all_listed(waited)?,
+            Phase::Survivors => self.writes_resume(waited, Phase::Idle)?,
+            Phase::Idle => self.check_idle(waited)?,
         }
-        let pause = (self.plan.beat_us() / 8).max(10 * MS);
+        let pause = (self.plan.timeout_us() / 8).max(10 * MS);
         self.after(pause, Event::CheckRecovery);
         Ok(())
     }
 
     fn writes_resume(&mut self, waited: u64, next: Phase) -> Checked {
-        if self.calm.is_answered {
+        if self.recovery.is_answered {
             self.trace.say(self.now, Verbosity::Story, || format!("a write is answered after {} ms", waited / MS));
-            self.calm.enter(next, self.now);
+            self.recovery.enter(next, self.now);
             return Ok(());
         }
         require(waited < WRITE_BOUND_US, Invariant::Liveness, || {
@@ -109,16 +109,16 @@ impl World {
         Ok(())
     }
 
-    fn becomes_whole(&mut self, waited: u64) -> Checked {
+    fn check_all_listed(&mut self, waited: u64) -> Checked {
         self.give_seeds();
         match self.missing() {
             None => {
                 let survive = self.plan.ending == Ending::Survivors && self.lose_all_but_a_quorum();
-                self.met.add_if(survive, Met::Survivors);
-                self.calm.enter(if survive { Phase::Survivors } else { Phase::Rest }, self.now);
+                self.coverage.add_if(survive, Case::Survivors);
+                self.recovery.enter(if survive { Phase::Survivors } else { Phase::Idle }, self.now);
                 Ok(())
             }
-            Some(missing) => require(waited < WHOLE_BOUND_US, Invariant::Liveness, || {
+            Some(missing) => require(waited < ALL_LISTED_BOUND_US, Invariant::Liveness, || {
                 format!("{missing}, {} s after the faults stopped", waited / SECOND)
             }),
         }
@@ -148,7 +148,7 @@ impl World {
         let witnesses = self.nodes.iter().filter(|node| !node.is_data() && view.lists(&node.me)).count();
         let lives = self.nodes.iter().filter(|node| !node.is_data() && !node.gone).count();
         let room = (view.replicas.len() - 1).min(lives);
-        let primary = self.primary().filter(|place| self.nodes[*place].serving() == Some(view.number));
+        let primary = self.primary().filter(|index| self.nodes[*index].serving() == Some(view.number));
         let removed = view.voters().find(|peer| self.checker.is_removed(peer));
         match (unlisted, behind, primary) {
             _ if removed.is_some() => Some(format!("view {} lists {removed:?}, which was removed", view.number)),
@@ -181,20 +181,20 @@ impl World {
                 stay.insert(voter);
             }
         }
-        for place in 0..self.nodes.len() {
-            if dead.contains(&self.nodes[place].me.voter) {
-                self.nodes[place].gone = true;
-                self.kill(place, false, 0);
+        for index in 0..self.nodes.len() {
+            if dead.contains(&self.nodes[index].me.voter) {
+                self.nodes[index].gone = true;
+                self.kill(index, false, 0);
             }
         }
         !dead.is_empty()
     }
 
-    fn comes_to_rest(&mut self, waited: u64) -> Checked {
+    fn check_idle(&mut self, waited: u64) -> Checked {
         let why_busy = self.why_busy();
-        require(waited < REST_BOUND_US, Invariant::Liveness, || format!("the cluster stays busy: {why_busy:?}"))?;
-        self.calm.quiet = if why_busy.is_none() { self.calm.quiet + 1 } else { 0 };
-        if self.calm.quiet >= 3 {
+        require(waited < IDLE_BOUND_US, Invariant::Liveness, || format!("the cluster stays busy: {why_busy:?}"))?;
+        self.recovery.quiet = if why_busy.is_none() { self.recovery.quiet + 1 } else { 0 };
+        if self.recovery.quiet >= 3 {
             self.compare_stores()?;
             self.finished = true;
         }
@@ -216,8 +216,8 @@ impl World {
     fn compare_stores(&mut self) -> Checked {
         let Some(view) = self.checker.views.last().cloned() else { return Ok(()) };
         let mut first: Option<Hash> = None;
-        for place in 0..self.nodes.len() {
-            let node = &self.nodes[place];
+        for index in 0..self.nodes.len() {
+            let node = &self.nodes[index];
             if node.gone || !node.is_data() || !view.lists(&node.me) {
                 continue;
             }
@@ -229,13 +229,13 @@ impl World {
             })?;
             let kept = process.storage.view_changes(VIEWS_MAX).map_err(unreadable)?;
             self.checker.records.check_equal(&node.me.voter, &kept)?;
-            self.compare_with_oracle(place, &view)?;
+            self.compare_with_oracle(index, &view)?;
         }
         Ok(())
     }
 
     /// S1: checks every channel and message of a replica against the decided log.
-    fn compare_with_oracle(&mut self, place: usize, view: &View) -> Checked {
+    fn compare_with_oracle(&mut self, index: usize, view: &View) -> Checked {
         let page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
         let mut queries: Vec<Query> = vec![Query::Channels { limit: PAGE_MAX, after: None }];
         for channel in self.checker.oracle.channels() {
@@ -252,7 +252,7 @@ impl World {
         }
         let request = |query| StorageRequest::Query { request: RequestId(0), query };
         let requests = queries.iter().cloned().map(request).collect();
-        let node = &mut self.nodes[place];
+        let node = &mut self.nodes[index];
         let Some(process) = node.process.as_mut() else { return Ok(()) };
         let served = process.storage.perform(requests);
         let events = served.map_err(|error| Violation::new(Invariant::Stopped, error.to_string()))?;

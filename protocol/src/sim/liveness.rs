@@ -16,10 +16,10 @@
 //!
 //! Not here: safety, which is checked as in any run.
 
+use super::coverage::Case;
 use super::faults::HUNDREDFOLD;
-use super::met::Met;
 use super::plan::{Ending, Lasting, MS, Outage, SECOND};
-use super::story::Verbosity;
+use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, ViewNumber, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
@@ -41,7 +41,7 @@ const CHOICES_MAX: u32 = 6;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Liveness {
     core: BTreeSet<usize>,
-    ill: BTreeSet<usize>,
+    faulty: BTreeSet<usize>,
     /// When the core was chosen. `view` was the last view then.
     since: u64,
     view: ViewNumber,
@@ -60,7 +60,7 @@ pub(super) struct Liveness {
 impl World {
     /// Begins the permanent faults.
     pub(super) fn begin_outages(&mut self) {
-        let all = (0..self.nodes.len()).filter(|place| !self.nodes[*place].gone).collect();
+        let all = (0..self.nodes.len()).filter(|index| !self.nodes[*index].gone).collect();
         self.choose(&all);
     }
 
@@ -70,45 +70,49 @@ impl World {
         self.liveness.choices += 1;
         let mut rng = Rng::with_seed(dice.wrapping_add(self.liveness.choices.into()));
         let Some(core) = self.draw_core(&mut rng, among) else {
-            self.met.add(Met::CoresWithoutDuty);
+            self.coverage.add(Case::InconclusiveRuns);
             self.finished = true;
             return;
         };
-        self.met.add(Met::CoresChosen);
-        let names: Vec<String> = core.iter().map(|place| self.nodes[*place].me.voter.to_string()).collect();
+        self.coverage.add(Case::CoresChosen);
+        let names: Vec<String> = core.iter().map(|index| self.nodes[*index].me.voter.to_string()).collect();
         self.trace
             .say(self.now, Verbosity::Story, || format!("permanent faults begin; the core is {}", names.join(", ")));
         let (choices, is_last) = (self.liveness.choices, self.liveness.is_last);
-        let ill =
-            among.difference(&core).chain(&self.liveness.ill).copied().filter(|place| !core.contains(place)).collect();
+        let faulty = among
+            .difference(&core)
+            .chain(&self.liveness.faulty)
+            .copied()
+            .filter(|index| !core.contains(index))
+            .collect();
         let view = self.checker.views.last().map_or(ViewNumber(0), |view| view.number);
-        self.liveness = Liveness { core, ill, since: self.now, view, choices, is_last, ..Liveness::default() };
+        self.liveness = Liveness { core, faulty, since: self.now, view, choices, is_last, ..Liveness::default() };
         let isolates = self.partial_links_suffice(&outages);
-        for place in self.liveness.ill.clone() {
-            let ill = outages.get(place).copied().unwrap_or(Outage::Well);
-            let ill = if isolates && matches!(ill, Outage::Partial { .. }) { Outage::Cut } else { ill };
-            if among.contains(&place) {
-                self.begin_outage(place, ill, &mut rng);
+        for index in self.liveness.faulty.clone() {
+            let outage = outages.get(index).copied().unwrap_or(Outage::Well);
+            let outage = if isolates && matches!(outage, Outage::Partial { .. }) { Outage::Cut } else { outage };
+            if among.contains(&index) {
+                self.begin_outage(index, outage, &mut rng);
             }
         }
         self.begin_round();
     }
 
-    /// The views in which `places` must be a quorum: the latest one that they know, all later ones, and proposals that
+    /// The views in which `nodes` must be a quorum: the latest one that they know, all later ones, and proposals that
     /// may be decided.
     ///
     /// A node may decide a view and die before it tells anybody. Its vote is then missing in the previous view.
-    fn views_in_doubt(&self, places: &BTreeSet<usize>) -> Vec<View> {
+    fn views_in_doubt(&self, nodes: &BTreeSet<usize>) -> Vec<View> {
         let Some(last) = self.checker.views.last().map(|view| view.number) else { return Vec::new() };
-        let known = places.iter().map(|place| self.nodes[*place].mirror.view()).max().unwrap_or_default();
+        let known = nodes.iter().map(|index| self.nodes[*index].mirror.view()).max().unwrap_or_default();
         let numbers = || (known.min(last).0..=last.0).map(ViewNumber);
         let decided = numbers().filter_map(|number| self.checker.views.get(number)).cloned();
         let proposed = numbers().filter_map(|number| self.proposals.get(&number)).flatten().cloned();
         decided.chain(proposed.filter(|view| view.number > last)).collect()
     }
 
-    fn is_quorum(&self, view: &View, places: &BTreeSet<usize>) -> bool {
-        let listed = places.iter().map(|place| &self.nodes[*place].me).filter(|me| view.lists(me));
+    fn is_quorum(&self, view: &View, nodes: &BTreeSet<usize>) -> bool {
+        let listed = nodes.iter().map(|index| &self.nodes[*index].me).filter(|me| view.lists(me));
         let votes: BTreeSet<Voter> = listed.map(|me| me.voter.clone()).collect();
         view.is_quorum(&votes) && votes.iter().any(|voter| voter.node().is_some())
     }
@@ -127,10 +131,10 @@ impl World {
         let mut order: Vec<usize> = among.iter().copied().collect();
         rng.shuffle(&mut order);
         let mut core = among.clone();
-        for place in order {
-            core.remove(&place);
+        for index in order {
+            core.remove(&index);
             if !suffices(&core) || rng.u8(0..8) == 0 {
-                core.insert(place);
+                core.insert(index);
             }
         }
         Some(core)
@@ -139,50 +143,50 @@ impl World {
     /// Whether the faulty nodes form a quorum with the core nodes that they reach. A faulty node could then rightly be
     /// primary, out of reach for the rest of the core.
     fn partial_links_suffice(&self, outages: &[Outage]) -> bool {
-        let two_way = |place: &usize| match outages.get(*place) {
+        let two_way = |index: &usize| match outages.get(*index) {
             Some(Outage::Partial { hears, heard_by }) => hears & heard_by,
             _ => 0,
         };
-        let seen = self.liveness.ill.iter().map(two_way).fold(0, |all, some| all | some);
-        let mut places = self.liveness.ill.clone();
-        places.extend(self.liveness.core.iter().filter(|place| seen >> **place & 1 == 1));
-        self.views_in_doubt(&self.liveness.core).iter().any(|view| self.is_quorum(view, &places))
+        let seen = self.liveness.faulty.iter().map(two_way).fold(0, |all, some| all | some);
+        let mut nodes = self.liveness.faulty.clone();
+        nodes.extend(self.liveness.core.iter().filter(|index| seen >> **index & 1 == 1));
+        self.views_in_doubt(&self.liveness.core).iter().any(|view| self.is_quorum(view, &nodes))
     }
 
-    fn begin_outage(&mut self, place: usize, ill: Outage, rng: &mut Rng) {
-        let voter = &self.nodes[place].me.voter;
-        self.trace.say(self.now, Verbosity::Story, || format!("permanent fault: {voter} {ill:?}"));
+    fn begin_outage(&mut self, index: usize, outage: Outage, rng: &mut Rng) {
+        let voter = &self.nodes[index].me.voter;
+        self.trace.say(self.now, Verbosity::Story, || format!("permanent fault: {voter} {outage:?}"));
         let core: Vec<usize> = self.liveness.core.iter().copied().collect();
-        let to = |mask: u8| core.iter().filter(move |other| mask >> **other & 1 == 1).map(move |other| (place, *other));
-        let from = |mask: u8| to(mask).map(|(place, other)| (other, place));
+        let to = |mask: u8| core.iter().filter(move |other| mask >> **other & 1 == 1).map(move |other| (index, *other));
+        let from = |mask: u8| to(mask).map(|(index, other)| (other, index));
         let all = || to(u8::MAX).chain(from(u8::MAX)).collect();
-        let (met, links): (Met, Vec<(usize, usize)>) = match ill {
-            Outage::Well => (Met::IllWell, Vec::new()),
-            Outage::Dead => (Met::IllDead, if rng.bool() { all() } else { Vec::new() }),
-            Outage::Cut => (Met::IllCut, all()),
-            Outage::Deaf => (Met::IllDeaf, from(u8::MAX).collect()),
-            Outage::Mute => (Met::IllMute, to(u8::MAX).collect()),
-            Outage::Partial { hears, heard_by } => (Met::IllPartial, to(!heard_by).chain(from(!hears)).collect()),
-            Outage::Hundredfold => (Met::IllSlow, Vec::new()),
-            Outage::Flaps { .. } => (Met::IllFlapping, Vec::new()),
-            Outage::DiskFull => (Met::IllFullDisk, Vec::new()),
-            Outage::Lossy => (Met::IllLossy, Vec::new()),
-            Outage::Blinks { .. } => (Met::IllBlinking, Vec::new()),
+        let (case, links): (Case, Vec<(usize, usize)>) = match outage {
+            Outage::Well => (Case::OutageWell, Vec::new()),
+            Outage::Dead => (Case::OutageDead, if rng.bool() { all() } else { Vec::new() }),
+            Outage::Cut => (Case::OutageCut, all()),
+            Outage::Deaf => (Case::OutageDeaf, from(u8::MAX).collect()),
+            Outage::Mute => (Case::OutageMute, to(u8::MAX).collect()),
+            Outage::Partial { hears, heard_by } => (Case::OutagePartial, to(!heard_by).chain(from(!hears)).collect()),
+            Outage::Hundredfold => (Case::OutageSlow, Vec::new()),
+            Outage::Flaps { .. } => (Case::OutageFlapping, Vec::new()),
+            Outage::DiskFull => (Case::OutageFullDisk, Vec::new()),
+            Outage::Lossy => (Case::OutageLossy, Vec::new()),
+            Outage::Blinks { .. } => (Case::OutageBlinking, Vec::new()),
         };
-        self.met.add(met);
+        self.coverage.add(case);
         self.cut(links, u64::MAX);
-        match ill {
+        match outage {
             Outage::Dead => {
-                self.nodes[place].is_off = true;
-                self.kill(place, false, 0);
+                self.nodes[index].is_off = true;
+                self.kill(index, false, 0);
             }
-            Outage::Hundredfold => self.network.slowness[place] = HUNDREDFOLD,
-            Outage::Flaps { up_us, away_us } => self.begin_flapping(place, (up_us, away_us), u32::MAX),
-            Outage::DiskFull => self.nodes[place].disk.fill(true),
-            Outage::Lossy => self.network.is_lossy[place] = true,
+            Outage::Hundredfold => self.network.slowness[index] = HUNDREDFOLD,
+            Outage::Flaps { up_us, away_us } => self.begin_flapping(index, (up_us, away_us), u32::MAX),
+            Outage::DiskFull => self.nodes[index].disk.fill(true),
+            Outage::Lossy => self.network.is_lossy[index] = true,
             Outage::Blinks { up_us, away_us } => {
-                self.nodes[place].flapping += 1;
-                self.blink(place, self.nodes[place].flapping, (up_us, away_us), true);
+                self.nodes[index].flapping += 1;
+                self.blink(index, self.nodes[index].flapping, (up_us, away_us), true);
             }
             Outage::Well | Outage::Cut | Outage::Deaf | Outage::Mute | Outage::Partial { .. } => {}
         }
@@ -218,7 +222,7 @@ impl World {
             known.disk.fill(false);
             self.after(1, Event::Start { node });
         }
-        self.liveness.ill.clear();
+        self.liveness.faulty.clear();
     }
 
     /// The core nodes that can learn the last view: it lists them, or they know the address of an informed node. An
@@ -226,11 +230,11 @@ impl World {
     fn informed(&self) -> BTreeSet<usize> {
         let Some(last) = self.checker.views.last() else { return self.liveness.core.clone() };
         let (mut informed, mut lost): (BTreeSet<usize>, BTreeSet<usize>) =
-            self.liveness.core.iter().partition(|place| last.lists(&self.nodes[**place].me));
+            self.liveness.core.iter().partition(|index| last.lists(&self.nodes[**index].me));
         loop {
-            let finds = |place: &usize| {
-                let voters = self.nodes[*place].mirror.vote.iter().flat_map(|vote| vote.view.voters());
-                let known: BTreeSet<Address> = voters.map(|peer| peer.address).chain(self.seeds_of(*place)).collect();
+            let finds = |index: &usize| {
+                let voters = self.nodes[*index].mirror.vote.iter().flat_map(|vote| vote.view.voters());
+                let known: BTreeSet<Address> = voters.map(|peer| peer.address).chain(self.seeds_of(*index)).collect();
                 informed.iter().any(|other| known.contains(&self.nodes[*other].me.address))
             };
             let Some(found) = lost.iter().copied().find(finds) else { return informed };
@@ -242,7 +246,7 @@ impl World {
     fn begin_round(&mut self) {
         self.liveness.rounds += 1;
         self.liveness.asked_at = self.now;
-        self.liveness.waiting = self.informed().into_iter().filter(|place| !self.nodes[*place].gone).collect();
+        self.liveness.waiting = self.informed().into_iter().filter(|index| !self.nodes[*index].gone).collect();
         for host in self.liveness.waiting.clone() {
             self.probe(Some(host));
         }
@@ -262,7 +266,7 @@ impl World {
         if self.liveness.waiting.is_empty() {
             let took_ms = (self.now - self.liveness.asked_at) / MS;
             self.trace.say(self.now, Verbosity::Story, || format!("the core answered all probes in {took_ms} ms"));
-            self.liveness.next_round_at = self.now + self.rng.u64(0..=3 * self.plan.beat_us());
+            self.liveness.next_round_at = self.now + self.rng.u64(0..=3 * self.plan.timeout_us());
         }
     }
 
@@ -270,18 +274,18 @@ impl World {
     pub(super) fn check_core(&mut self) -> Checked {
         if self.is_left_out() && (self.now < self.liveness.since + self.grace_us() || self.is_outvoted()) {
             if self.liveness.choices < CHOICES_MAX {
-                self.met.add(Met::CoresChosenAnew);
+                self.coverage.add(Case::CoresChosenAnew);
                 self.recover_all();
                 self.begin_outages();
             } else {
-                self.met.add(Met::CoresWithoutDuty);
+                self.coverage.add(Case::InconclusiveRuns);
                 self.finished = true;
             }
             return Ok(());
         }
         if !self.liveness.waiting.is_empty() {
-            let is_served = self.now < self.liveness.asked_at + SERVED_WITHIN_US;
-            return if is_served { Ok(()) } else { Err(self.stall()) };
+            let is_within_deadline = self.now < self.liveness.asked_at + SERVED_WITHIN_US;
+            return if is_within_deadline { Ok(()) } else { Err(self.stall()) };
         }
         if self.liveness.rounds < ROUNDS {
             if self.now >= self.liveness.next_round_at {
@@ -294,7 +298,7 @@ impl World {
             Some(what) => require(self.now < since + LISTED_WITHIN_US, Invariant::Liveness, || what)?,
             None if self.plan.ending == Ending::Survivors && !self.liveness.is_last => {
                 self.liveness.is_last = true;
-                self.choose(&self.liveness.core.iter().copied().filter(|place| !self.nodes[*place].gone).collect());
+                self.choose(&self.liveness.core.iter().copied().filter(|index| !self.nodes[*index].gone).collect());
             }
             None => self.finished = true,
         }
@@ -311,43 +315,43 @@ impl World {
         let views = &self.checker.views;
         let last = views.last().map_or(ViewNumber(0), |view| view.number);
         let mut since = (self.liveness.view.0 + 1..=last.0).filter_map(|number| views.get(ViewNumber(number)));
-        since.any(|view| self.is_quorum(view, &self.liveness.ill))
+        since.any(|view| self.is_quorum(view, &self.liveness.faulty))
     }
 
     /// How long failures from before the choice of the core may still have effects.
     fn grace_us(&self) -> u64 {
-        2 * self.plan.beat_us() + 2 * self.plan.timing.vote_timeout_ms * MS
+        2 * self.plan.timeout_us() + 2 * self.plan.timing.vote_timeout_ms * MS
     }
 
     /// Describes a listed voter that a primary in the core cannot reach. A full disk does not count, because only a
     /// write reveals it.
     fn unreachable_voter(&self) -> Option<String> {
         let view = self.checker.views.last()?;
-        let place_of = |voter: &Voter| self.nodes.iter().position(|node| node.me.voter == *voter);
-        let primary = place_of(&Voter::Replica(view.primary)).filter(|place| self.liveness.core.contains(place))?;
-        let is_lost = |place: &usize| {
-            let is_cut = !self.network.is_open(primary, *place) || !self.network.is_open(*place, primary);
-            let known = &self.nodes[*place];
+        let node_of = |voter: &Voter| self.nodes.iter().position(|node| node.me.voter == *voter);
+        let primary = node_of(&Voter::Replica(view.primary)).filter(|index| self.liveness.core.contains(index))?;
+        let is_lost = |index: &usize| {
+            let is_cut = !self.network.is_open(primary, *index) || !self.network.is_open(*index, primary);
+            let known = &self.nodes[*index];
             view.lists(&known.me) && (is_cut || known.is_off)
         };
-        let lost = self.liveness.ill.iter().copied().find(is_lost)?;
+        let lost = self.liveness.faulty.iter().copied().find(is_lost)?;
         let (voter, number) = (&self.nodes[lost].me.voter, view.number);
         Some(format!("view {number} still lists {voter}, with which its primary {} cannot talk", view.primary))
     }
 
     fn stall(&self) -> Violation {
         let seconds = (self.now - self.liveness.asked_at) / SECOND;
-        let name = |place: &usize| self.nodes[*place].me.voter.to_string();
+        let name = |index: &usize| self.nodes[*index].me.voter.to_string();
         let waiting: Vec<String> = self.liveness.waiting.iter().map(name).collect();
         let view = self.checker.views.last().map_or("none".to_owned(), super::observe::brief);
-        let states: Vec<String> = self.liveness.core.iter().map(|place| self.state_of(*place)).collect();
+        let states: Vec<String> = self.liveness.core.iter().map(|index| self.state_of(*index)).collect();
         let (waiting, states) = (waiting.join(", "), states.join("; "));
         let what = format!("the gateways beside {waiting} got no answer for {seconds} s. View {view}. Core: {states}");
         Violation::new(Invariant::Liveness, what)
     }
 
-    fn state_of(&self, place: usize) -> String {
-        let node = &self.nodes[place];
+    fn state_of(&self, index: usize) -> String {
+        let node = &self.nodes[index];
         let Some(process) = node.process.as_ref() else { return format!("{} is not running", node.me.voter) };
         let status = process.status();
         let view = process.known.view;

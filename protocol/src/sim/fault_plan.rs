@@ -40,7 +40,7 @@ struct Generator<'a> {
 pub(super) fn faults(rng: &mut Rng, bounds: &Bounds) -> Vec<(u64, Fault)> {
     let kinds_percent = pick(rng, &[0, 8, 16, 25, 25, 35, 50]);
     let mut generator = Generator { rng, bounds: *bounds, kinds_percent, faults: Vec::new() };
-    generator.deal();
+    generator.draw_all();
     let mut faults = generator.faults;
     faults.sort_by_key(|(at, _)| *at);
     faults
@@ -79,7 +79,7 @@ fn outage(rng: &mut Rng, bounds: &Bounds) -> Outage {
 
 impl Generator<'_> {
     /// Kinds and fields are drawn in the order in which they are written. Another order changes the run of every seed.
-    fn deal(&mut self) {
+    fn draw_all(&mut self) {
         let Bounds { beat, channels, .. } = self.bounds;
         self.some(4, |draw| Fault::Crash {
             node: draw.node(),

@@ -155,14 +155,14 @@ impl Shrinker {
     /// Reduces the crashes of flapping nodes. Extends other faults until all faults end, so that their duration does
     /// not matter.
     fn simplify_faults(&mut self) {
-        for place in 0..self.best.faults.len() {
+        for index in 0..self.best.faults.len() {
             while self.attempt(|plan| {
-                if let Fault::Flap { times, .. } = &mut plan.faults[place].1 {
+                if let Fault::Flap { times, .. } = &mut plan.faults[index].1 {
                     *times = (*times / 2).max(1);
                 }
             }) {}
             self.attempt(|plan| {
-                if let Some(lasts_us) = plan.faults[place].1.lasts_us_mut() {
+                if let Some(lasts_us) = plan.faults[index].1.lasts_us_mut() {
                     *lasts_us = plan.faults_end_us;
                 }
             });
@@ -171,10 +171,10 @@ impl Shrinker {
 
     /// Tries to remove each permanent fault, or to replace it with `Outage::Dead`.
     fn simplify_outages(&mut self) {
-        for place in 0..self.best.nodes() {
+        for index in 0..self.best.nodes() {
             for outage in [Outage::Well, Outage::Dead] {
                 let kept = self.attempt(|plan| {
-                    if let Some(known) = plan.lasting.as_mut().and_then(|lasting| lasting.outages.get_mut(place)) {
+                    if let Some(known) = plan.lasting.as_mut().and_then(|lasting| lasting.outages.get_mut(index)) {
                         *known = outage;
                     }
                 });

@@ -3,30 +3,30 @@
 //! The simulator proves nothing about a case that it never reaches. So `lockstep sim` prints the counters, and a test
 //! demands that each case occurs.
 //!
-//! Not here: the counting (`corners.rs`, `faults.rs`, `lasting.rs`).
+//! Not here: the counting (`corners.rs`, `faults.rs`, `liveness.rs`).
 
 /// Defines the enum, its list and its display names from one table.
-macro_rules! met {
-    ($($met:ident => $name:literal,)*) => {
+macro_rules! case {
+    ($($case:ident => $name:literal,)*) => {
         /// A kind of fault that took effect, or a corner case that was reached.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum Met {
-            $($met,)*
+        pub enum Case {
+            $($case,)*
         }
 
-        impl Met {
-            pub const ALL: [Self; [$($name),*].len()] = [$(Self::$met),*];
+        impl Case {
+            pub const ALL: [Self; [$($name),*].len()] = [$(Self::$case),*];
 
             pub fn name(self) -> &'static str {
                 match self {
-                    $(Self::$met => $name,)*
+                    $(Self::$case => $name,)*
                 }
             }
         }
     };
 }
 
-met! {
+case! {
     Crashes => "crashes",
     TornGroups => "crashes in the middle of a write or flush",
     LostUnflushed => "crashes that lost unflushed writes",
@@ -83,58 +83,58 @@ met! {
     Survivors => "all but a quorum dead at once",
     CoresChosen => "healthy cores that had to serve",
     CoresChosenAnew => "cores chosen anew: an earlier campaign left them out",
-    CoresWithoutDuty => "runs whose core was left out again and again",
-    IllDead => "for ever: dead",
-    IllCut => "for ever: cut off",
-    IllDeaf => "for ever: hears nobody",
-    IllMute => "for ever: nobody hears it",
-    IllPartial => "for ever: some links, some directions",
-    IllSlow => "for ever: 100 times slower",
-    IllFlapping => "for ever: crashes and restarts",
-    IllFullDisk => "for ever: disk full",
-    IllLossy => "for ever: loses peer messages",
-    IllBlinking => "for ever: cut off now and then",
-    IllWell => "outside the core, and well",
+    InconclusiveRuns => "runs whose core was left out again and again",
+    OutageDead => "for ever: dead",
+    OutageCut => "for ever: cut off",
+    OutageDeaf => "for ever: hears nobody",
+    OutageMute => "for ever: nobody hears it",
+    OutagePartial => "for ever: some links, some directions",
+    OutageSlow => "for ever: 100 times slower",
+    OutageFlapping => "for ever: crashes and restarts",
+    OutageFullDisk => "for ever: disk full",
+    OutageLossy => "for ever: loses peer messages",
+    OutageBlinking => "for ever: cut off now and then",
+    OutageWell => "outside the core, and well",
     MembersRemoved => "members removed from a private channel",
     FormerMembersRefused => "requests of former members, refused",
     EventsHidden => "private events that a client was not told",
 }
 
-impl Met {
+impl Case {
     /// Whether only runs for liveness meet it.
-    pub fn is_of_liveness(self) -> bool {
-        self >= Self::CoresChosen && !self.is_of_people()
+    pub fn needs_liveness(self) -> bool {
+        self >= Self::CoresChosen && !self.needs_accounts()
     }
 
     /// Whether only runs with accounts meet it.
-    pub fn is_of_people(self) -> bool {
+    pub fn needs_accounts(self) -> bool {
         self >= Self::MembersRemoved
     }
 }
 
 /// The counters of one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Coverage([u64; Met::ALL.len()]);
+pub struct Coverage([u64; Case::ALL.len()]);
 
 impl Default for Coverage {
     fn default() -> Self {
-        Self([0; Met::ALL.len()])
+        Self([0; Case::ALL.len()])
     }
 }
 
 impl Coverage {
-    pub fn add(&mut self, met: Met) {
-        self.0[met as usize] += 1;
+    pub fn add(&mut self, case: Case) {
+        self.0[case as usize] += 1;
     }
 
-    pub fn add_if(&mut self, is_met: bool, met: Met) {
-        if is_met {
-            self.add(met);
+    pub fn add_if(&mut self, has_occurred: bool, case: Case) {
+        if has_occurred {
+            self.add(case);
         }
     }
 
-    pub fn count(&self, met: Met) -> u64 {
-        self.0[met as usize]
+    pub fn count(&self, case: Case) -> u64 {
+        self.0[case as usize]
     }
 }
 
@@ -150,29 +150,29 @@ pub struct Totals {
 impl Totals {
     pub fn add(&mut self, run: &Coverage) {
         self.runs += 1;
-        for met in Met::ALL {
-            self.runs_with.add_if(run.count(met) > 0, met);
-            self.times.0[met as usize] += run.count(met);
+        for case in Case::ALL {
+            self.runs_with.add_if(run.count(case) > 0, case);
+            self.times.0[case as usize] += run.count(case);
         }
     }
 
     /// In how many runs this was met.
-    pub fn runs_with(&self, met: Met) -> u64 {
-        self.runs_with.count(met)
+    pub fn runs_with(&self, case: Case) -> u64 {
+        self.runs_with.count(case)
     }
 
     /// One line for each counter: percentage of runs, total count, name.
     pub fn table(&self) -> Vec<String> {
-        let is_possible = |met: &Met| {
-            (!met.is_of_liveness() || self.runs_with(Met::CoresChosen) > 0)
-                && (!met.is_of_people() || self.runs_with(*met) > 0)
+        let is_possible = |case: &Case| {
+            (!case.needs_liveness() || self.runs_with(Case::CoresChosen) > 0)
+                && (!case.needs_accounts() || self.runs_with(*case) > 0)
         };
-        let met = Met::ALL.into_iter().filter(is_possible);
-        let line = |met: Met| {
-            let (runs, times) = (self.runs_with(met), self.times.count(met));
-            format!("{:>6.2} % {times:>9}  {}", 100.0 * runs as f64 / self.runs.max(1) as f64, met.name())
+        let case = Case::ALL.into_iter().filter(is_possible);
+        let line = |case: Case| {
+            let (runs, times) = (self.runs_with(case), self.times.count(case));
+            format!("{:>6.2} % {times:>9}  {}", 100.0 * runs as f64 / self.runs.max(1) as f64, case.name())
         };
-        met.map(line).collect()
+        case.map(line).collect()
     }
 }
 
@@ -182,8 +182,8 @@ mod tests {
 
     #[test]
     fn all_are_listed_in_order_and_have_names_of_their_own() {
-        assert!(Met::ALL.iter().enumerate().all(|(place, met)| *met as usize == place));
-        let names: std::collections::BTreeSet<_> = Met::ALL.iter().map(|met| met.name()).collect();
-        assert_eq!(names.len(), Met::ALL.len());
+        assert!(Case::ALL.iter().enumerate().all(|(index, case)| *case as usize == index));
+        let names: std::collections::BTreeSet<_> = Case::ALL.iter().map(|case| case.name()).collect();
+        assert_eq!(names.len(), Case::ALL.len());
     }
 }
