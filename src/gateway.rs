@@ -13,7 +13,7 @@ use crate::peer::certificates::Certificates;
 use crate::peer::key::PeerKey;
 use crate::system::unix_seconds;
 use crate::tls::TlsFiles;
-use lockstep_actors::gateway::{Gateway, GatewayActor, GatewayConfig, GatewayFigures, GatewayHandle};
+use lockstep_actors::gateway::{Gateway, GatewayActor, GatewayConfig, GatewayHandle, GatewayMetrics};
 use lockstep_protocol::ids::ViewNumber;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub struct GatewayPlan {
 pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> ClientApi) -> Result<Stopped, String> {
     let started_at = unix_seconds();
     let GatewayPlan { mut config, name, url, listen, key, witness, tls, metrics } = plan;
-    let tls = tls.map(|files| Tls::read(&files, Plain::FromHere)).transpose()?.map(Arc::new);
+    let tls = tls.map(|files| Tls::read(&files, Plain::LocalOnly)).transpose()?.map(Arc::new);
     let mut signals = Signals::new()?;
     let listener = node::listen_on(listen)?;
     let mut witness = match witness {
@@ -51,8 +51,8 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     config.cluster = witness.as_ref().and_then(|witness| witness.node.leading(ViewNumber(0)).cluster);
     let seed = getrandom::u64().map_err(|error| format!("cannot get random numbers: {error}"))?;
     let gateway = Gateway::default();
-    let figures = Arc::<GatewayFigures>::default();
-    let counts = figures.clone();
+    let gateway_metrics = Arc::<GatewayMetrics>::default();
+    let counts = gateway_metrics.clone();
     let certificates = Certificates::new(tls.clone(), &key);
     let shown = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
@@ -61,7 +61,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
     let node = witness.as_ref().map(|witness| witness.source.clone());
-    let api = api(handle).telling(figures, Sources { node, gateway: None, certificates, started_at });
+    let api = api(handle).with_metrics(gateway_metrics, Sources { node, gateway: None, certificates, started_at });
     node::serve_metrics(metrics, api.sources())?;
     let service = api.service();
     let server = client_server::serve(listener, api, tls, on_thread).map_err(|error| format!("{listen}: {error}"))?;
@@ -73,7 +73,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
             log::info!("{why}: stopping");
             Stopped::Signal
         }
-        () = is_removed(witness.as_mut()) => Stopped::Removed,
+        () = wait_until_removed(witness.as_mut()) => Stopped::Removed,
     };
     // Requests in flight are answered first, so that clients see no error when a gateway is replaced.
     let stop = async {
@@ -89,9 +89,9 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     Ok(stopped)
 }
 
-async fn is_removed(witness: Option<&mut Running>) {
+async fn wait_until_removed(witness: Option<&mut Running>) {
     match witness {
-        Some(witness) => witness.is_removed().await,
+        Some(witness) => witness.wait_until_removed().await,
         None => std::future::pending().await,
     }
 }

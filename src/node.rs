@@ -30,7 +30,7 @@ pub const EXIT_HALTED: i32 = 70;
 pub const EXIT_REMOVED: u8 = 71;
 
 /// The timeout of a handover. After it the process stops anyway, and the other nodes hold an election.
-const HAND_OVER_PATIENCE: Duration = Duration::from_secs(5);
+const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The time for the last answers to be sent.
 const DRAIN_DELAY: Duration = Duration::from_millis(20);
@@ -78,7 +78,7 @@ pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped,
     log::info!("{} runs at {}", running.node.me().voter, running.node.me().address);
     let why = tokio::select! {
         why = signals.next() => why,
-        () = running.is_removed() => {
+        () = running.wait_until_removed() => {
             running.stop().await;
             return Ok(Stopped::Removed);
         }
@@ -146,7 +146,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let (vital, bulk) = (Arbiter::new(), Arbiter::new());
     let arbiters = Arbiters { work, vital: vital.handle(), bulk: bulk.handle() };
     let outbox = PeerClient::new(&key, &own_name, node.clone(), arbiters.clone());
-    let envelopes = outbox.envelopes();
+    let envelopes = outbox.lane_counters();
     let started = opened.start(&arbiters, outbox).map_err(|error| error.to_string())?;
     let _ = node.set(started.clone()); // This is the only call of `set`.
     let source = NodeSource { node: started.clone(), data_dir, envelopes, peers };
@@ -187,7 +187,7 @@ pub fn halt_on_panic() {
 
 impl Running {
     /// Waits until the node learns that it was removed from its cluster.
-    pub async fn is_removed(&mut self) {
+    pub async fn wait_until_removed(&mut self) {
         if self.removed.wait_for(|is_removed| *is_removed).await.is_err() {
             std::future::pending::<()>().await; // The node ended for another reason.
         }
@@ -195,7 +195,7 @@ impl Running {
 
     /// Hands over the primary role, ends the watch requests of peers, and closes the port and the storage.
     pub async fn stop(self) {
-        self.node.hand_over(HAND_OVER_PATIENCE).await;
+        self.node.hand_over(HAND_OVER_TIMEOUT).await;
         self.stop.send_replace(true);
         // All answers are written by now. A graceful stop would wait in vain for connections that peers keep open.
         sleep(DRAIN_DELAY).await;

@@ -11,7 +11,7 @@ use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct ProcessFigures {
+pub struct ProcessUsage {
     pub resident_bytes: Option<u64>,
     /// User time plus system time.
     pub cpu_seconds: Option<f64>,
@@ -20,8 +20,8 @@ pub struct ProcessFigures {
 }
 
 /// Asks the system. Reads a few lines of `/proc`.
-pub fn process_figures() -> ProcessFigures {
-    ProcessFigures { resident_bytes: resident_bytes(), cpu_seconds: cpu_seconds(), open_files: open_files() }
+pub fn process_usage() -> ProcessUsage {
+    ProcessUsage { resident_bytes: resident_bytes(), cpu_seconds: cpu_seconds(), open_files: open_files() }
 }
 
 fn resident_bytes() -> Option<u64> {
@@ -51,18 +51,18 @@ pub fn raise_open_files_max() -> Option<u64> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct DiskFigures {
+pub struct DiskUsage {
     pub size_bytes: u64,
     /// The space that is available to this user.
     pub free_bytes: u64,
 }
 
 /// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.
-pub fn disk_figures(directory: &Path) -> Option<DiskFigures> {
+pub fn disk_usage(directory: &Path) -> Option<DiskUsage> {
     let room = statvfs(directory).ok()?;
     let block_bytes = room.fragment_size();
     let bytes = |blocks: u64| blocks.saturating_mul(block_bytes);
-    Some(DiskFigures { size_bytes: bytes(room.blocks()), free_bytes: bytes(room.blocks_available()) })
+    Some(DiskUsage { size_bytes: bytes(room.blocks()), free_bytes: bytes(room.blocks_available()) })
 }
 
 /// The disk usage of a directory and its subdirectories. Skips files that vanish during the scan. Blocks if the disk
@@ -101,14 +101,14 @@ mod tests {
 
     #[test]
     fn the_system_tells_of_this_process_and_its_disk() {
-        let before = process_figures();
+        let before = process_usage();
         assert!(before.resident_bytes.is_some_and(|bytes| bytes > 100_000), "{before:?}");
         assert!(before.cpu_seconds.is_some_and(|seconds| (0.0..1e6).contains(&seconds)), "{before:?}");
         let file = std::fs::File::open("Cargo.toml").expect("a file that is there");
-        assert!(process_figures().open_files.is_some_and(|count| count >= 4), "three streams and this: {before:?}");
+        assert!(process_usage().open_files.is_some_and(|count| count >= 4), "three streams and this: {before:?}");
         drop(file);
-        let disk = disk_figures(Path::new(".")).expect("there is a disk");
+        let disk = disk_usage(Path::new(".")).expect("there is a disk");
         assert!(disk.size_bytes > 0 && disk.free_bytes <= disk.size_bytes, "{disk:?}");
-        assert_eq!(disk_figures(Path::new("/nowhere")), None);
+        assert_eq!(disk_usage(Path::new("/nowhere")), None);
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! Not here: which connections use TLS (`acceptor/tls.rs`, `peer/key.rs`).
 
-mod end;
+mod expiry;
 
 use std::fmt::Display;
 use std::fs;
@@ -55,9 +55,9 @@ impl TlsFiles {
 
     /// The earliest expiry among the certificates that connections depend on, in seconds since 1970. None if it cannot
     /// be read.
-    pub fn end(&self) -> Option<u64> {
+    pub fn expires_at(&self) -> Option<u64> {
         let roots = self.authority.as_deref().map_or(Ok(Vec::new()), certificates);
-        let end = self.chain().and_then(|chain| end::first_end(&chain, &roots?));
+        let end = self.chain().and_then(|chain| expiry::first_end(&chain, &roots?));
         end.unwrap_or_else(|reason| {
             log::warn!("the expiry of the certificate {} cannot be read: {reason}", self.certificate.display());
             None

@@ -52,7 +52,7 @@ pub struct Executor {
     pub mailboxes: Mailboxes,
     ask_storage: AskStorage,
     outbox: Arc<dyn Outbox>,
-    pub pending: Pending,
+    pub pending: OpenRequests,
     pub observer: Observer,
     on_end: OnEnd,
     /// Set after a hand-over, shortly before the stop. The node then sends nothing, in particular no request to join.
@@ -81,7 +81,7 @@ impl Executor {
             mailboxes,
             ask_storage,
             outbox,
-            pending: Pending::default(),
+            pending: OpenRequests::default(),
             observer: Observer::new(view),
             on_end,
             is_silent: AtomicBool::new(false),
@@ -164,12 +164,12 @@ impl Executor {
 
 /// Clients' requests that wait for their answer.
 #[derive(Debug, Default)]
-pub struct Pending {
+pub struct OpenRequests {
     last: AtomicU64,
     waiting: Mutex<HashMap<RequestId, oneshot::Sender<Answer>>>,
 }
 
-impl Pending {
+impl OpenRequests {
     pub fn open(&self) -> (RequestId, oneshot::Receiver<Answer>) {
         let request = RequestId(self.last.fetch_add(1, Ordering::Relaxed) + 1);
         let (sender, receiver) = oneshot::channel();
@@ -282,7 +282,7 @@ pub(crate) mod tests {
 
     #[test]
     fn a_request_is_answered_once() {
-        let pending = Pending::default();
+        let pending = OpenRequests::default();
         let (request, mut receiver) = pending.open();
         let answer = Answer::Failed(OperationError::Aborted);
         pending.answer(request, answer.clone());

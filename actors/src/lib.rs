@@ -12,7 +12,7 @@
 //! | [`storage`] | log, store and vote, in the [`engine`] | a thread of its own, not an actor |
 //!
 //! Each of the five actors is a [`shell::Shell`] around different machines. [`executor`] carries out their effects,
-//! [`mailboxes`] delivers their inputs, and [`figures`] holds metrics. A witness is the same node without a log.
+//! [`mailboxes`] delivers their inputs, and [`metrics`] counts their work. A witness is the same node without a log.
 //! [`gateway`] connects a gateway to the cluster.
 //!
 //! This crate has no sockets, settings or HTTP. The binary provides plain values and an [`executor::Outbox`]. The rules
@@ -21,11 +21,11 @@
 pub mod clock;
 pub mod engine;
 pub mod executor;
-pub mod figures;
 pub mod gateway;
 pub mod heard;
 pub mod hosted;
 pub mod mailboxes;
+pub mod metrics;
 pub mod node;
 pub mod observe;
 pub mod shell;

@@ -7,11 +7,11 @@
 
 use crate::engine::{FaultPlan, Frozen};
 use crate::executor::{End, Executor, OnEnd, Outbox};
-use crate::figures::StorageFigures;
 use crate::gateway::{CallReplies, ClientCall, Leading, NodeReport};
 use crate::hosted::{ElectionActor, HeartbeatActor, LockManager, SyncActor, TransactionCoordinator};
 use crate::lock;
 use crate::mailboxes::Mailboxes;
+use crate::metrics::StorageMetrics;
 use crate::shell::{Observe, Unstarted};
 use crate::storage::{self, Freeze, StorageHandle};
 use actix::Recipient;
@@ -316,8 +316,8 @@ impl Node {
         let mut pending = PendingCalls { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
         let deliveries = calls.into_iter().map(|call| pending.open(call)).collect();
         let answers = if self.executor.mailboxes.try_deliver(deliveries) {
-            let told = pending.answers(CALL_TIMEOUT).await.into_iter();
-            told.map(|(is_write, answer)| answer.unwrap_or_else(|| self.unanswered(is_write))).collect()
+            let answered = pending.answers(CALL_TIMEOUT).await.into_iter();
+            answered.map(|(is_write, answer)| answer.unwrap_or_else(|| self.unanswered(is_write))).collect()
         } else {
             vec![Answer::Failed(OperationError::Overloaded); count]
         };
@@ -351,8 +351,8 @@ impl Node {
         self.executor.observer.view_changes()
     }
 
-    pub fn storage_figures(&self) -> &StorageFigures {
-        self.storage.figures()
+    pub fn storage_metrics(&self) -> &StorageMetrics {
+        self.storage.metrics()
     }
 
     /// The current time on the monotonic clock that the status uses.

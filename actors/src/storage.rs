@@ -14,8 +14,8 @@
 mod walks;
 
 use crate::engine::{Engine, FaultPlan, Freezer, Frozen, threads};
-use crate::figures::StorageFigures;
 use crate::lock;
+use crate::metrics::StorageMetrics;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{self, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Voter};
@@ -105,7 +105,7 @@ impl Freezes {
 pub struct StorageHandle {
     calls: Sender<Call>,
     thread: Arc<Mutex<Option<JoinHandle<()>>>>,
-    figures: Arc<StorageFigures>,
+    metrics: Arc<StorageMetrics>,
     applied: watch::Receiver<Index>,
     /// None once the thread has ended.
     freezer: Arc<Mutex<Option<Freezer>>>,
@@ -180,8 +180,8 @@ impl StorageHandle {
         let _ = self.calls.send(Call::Inspection(inspect)); // If the thread has ended, the reply channel closes.
     }
 
-    pub fn figures(&self) -> &StorageFigures {
-        &self.figures
+    pub fn metrics(&self) -> &StorageMetrics {
+        &self.metrics
     }
 
     /// Stops the storage for all handles. Waits until all requests are served and flushed, and the directory is
@@ -227,14 +227,14 @@ pub fn start_with_faults(
     engine.watch(move |error| watched.report(error))?;
     let (mut storage, recovered) = Storage::open(engine, voter, new_incarnation, limits)?;
     let (calls, waiting) = channel();
-    let figures = Arc::<StorageFigures>::default();
+    let metrics = Arc::<StorageMetrics>::default();
     let freezer = Arc::new(Mutex::new(Some(storage.kv_mut().freezer())));
     let (report, applied) = watch::channel(storage.applied().0);
     let kept = freezer.clone();
     let on_events = Arc::new(on_events);
     let walks = Walks::start(on_events.clone(), failure.clone())?;
     let freezes = Freezes::default();
-    let mut server = Server { walks, storage, freezes, figures: figures.clone(), on_events, applied: report };
+    let mut server = Server { walks, storage, freezes, metrics: metrics.clone(), on_events, applied: report };
     let thread = threads::spawn("storage", move || {
         if let Err(error) = server.serve_all(&waiting) {
             failure.report(server.storage.kv_mut().cause(error));
@@ -243,7 +243,7 @@ pub fn start_with_faults(
         *lock(&kept) = None;
     })?;
     let thread = Arc::new(Mutex::new(Some(thread)));
-    Ok((StorageHandle { calls, thread, figures, applied, freezer }, recovered))
+    Ok((StorageHandle { calls, thread, metrics, applied, freezer }, recovered))
 }
 
 /// The state of the storage thread.
@@ -252,7 +252,7 @@ struct Server {
     walks: Walks,
     storage: Storage<Engine>,
     freezes: Freezes,
-    figures: Arc<StorageFigures>,
+    metrics: Arc<StorageMetrics>,
     on_events: Arc<OnEvents>,
     applied: watch::Sender<Index>,
 }
@@ -288,7 +288,7 @@ impl Server {
     fn serve(&mut self, requests: Vec<StorageRequest>) -> Result<(), TableError> {
         let count = requests.len();
         let events = self.storage.perform_watched(requests, &mut |engine, at| self.freezes.reached(engine, at))?;
-        self.figures.served(count, self.storage.kv_mut().take_flush_time());
+        self.metrics.served(count, self.storage.kv_mut().take_flush_time());
         if !events.is_empty() {
             (self.on_events)(events);
         }

@@ -6,7 +6,7 @@
 //! Some targets read their bytes as choices (`node`, `cluster`, `disk`, ...). Their seeds come from a corpus:
 //! `run.sh --keep`.
 
-use lockstep_fuzz::letters::node;
+use lockstep_fuzz::messages::node;
 use lockstep_fuzz::{client, store};
 use lockstep_protocol::ids::{Attempt, ViewNumber};
 use lockstep_protocol::log::LogRecord;
@@ -40,13 +40,15 @@ impl Play {
         let end = self.stage.now() + us;
         loop {
             loop {
-                let letters = self.stage.take_packets();
-                if letters.is_empty() {
+                let peer_messages = self.stage.take_packets();
+                if peer_messages.is_empty() {
                     break;
                 }
-                for letter in letters {
-                    self.heard.entry(kind(&letter.envelope.message)).or_insert_with(|| letter.envelope.clone());
-                    self.stage.deliver(letter).expect("no promise is broken");
+                for peer_message in peer_messages {
+                    self.heard
+                        .entry(kind(&peer_message.envelope.message))
+                        .or_insert_with(|| peer_message.envelope.clone());
+                    self.stage.deliver(peer_message).expect("no promise is broken");
                 }
             }
             let Some((at, place)) = self.stage.next_deadline().filter(|(at, _)| *at <= end) else { return };
@@ -56,7 +58,7 @@ impl Play {
     }
 }
 
-fn letters() -> BTreeMap<String, Envelope> {
+fn peer_messages() -> BTreeMap<String, Envelope> {
     let limits = Limits { log_retain_entries: 2, chunk_bytes: 200, ..Limits::default() };
     let stage = Stage::new((1..=4).map(node).collect(), 4, Timing::default(), limits);
     let mut play = Play { stage, heard: BTreeMap::new() };
@@ -76,8 +78,8 @@ fn letters() -> BTreeMap<String, Envelope> {
 }
 
 fn main() {
-    for (name, letter) in letters() {
-        put("peer_letters", &name, &postcard::to_stdvec(&vec![letter]).expect("it encodes"));
+    for (name, peer_message) in peer_messages() {
+        put("peer_messages", &name, &postcard::to_stdvec(&vec![peer_message]).expect("it encodes"));
     }
     for entry in store::entries() {
         let index = entry.index;

@@ -7,7 +7,7 @@
 
 use arbitrary::Unstructured;
 use libfuzzer_sys::fuzz_target;
-use lockstep_fuzz::letters::node;
+use lockstep_fuzz::messages::node;
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Address, Incarnation, Peer, Voter, WitnessName};
 use lockstep_protocol::invariant::{Checked, Invariant};

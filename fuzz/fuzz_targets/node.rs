@@ -6,8 +6,8 @@
 
 use arbitrary::Unstructured;
 use libfuzzer_sys::fuzz_target;
-use lockstep_fuzz::letters::{node, peer};
 use lockstep_fuzz::lone::Lone;
+use lockstep_fuzz::messages::{node, peer};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{NodeId, Timestamp, WriteId};
 use lockstep_protocol::machine::{Limits, Note};
@@ -92,9 +92,9 @@ fn event(bytes: &mut Unstructured<'_>, lone: &mut Lone) -> arbitrary::Result<()>
             lone.start();
         }
         _ => {
-            let letter = lone.pool.letter(bytes)?;
-            if letter.from.address != lone.me().address {
-                lone.open(letter);
+            let peer_message = lone.pool.peer_message(bytes)?;
+            if peer_message.from.address != lone.me().address {
+                lone.open(peer_message);
             }
         }
     }

@@ -2,10 +2,10 @@
 //!
 //! - [`client`]: the client API over a mock cluster
 //! - [`store`]: a storage in memory, with sample data
-//! - [`letters`]: nearly valid peer messages
+//! - [`messages`]: nearly valid peer messages
 //! - [`lone`]: one node, whose peers the fuzzer plays
 
 pub mod client;
-pub mod letters;
 pub mod lone;
+pub mod messages;
 pub mod store;

@@ -5,7 +5,7 @@
 //!
 //! Cluster invariants are not checked. Lying peers can break them, and are outside the fault model.
 
-use crate::letters::Pool;
+use crate::messages::Pool;
 use lockstep_protocol::ids::{Millis, Now, Peer, RequestId, Timestamp, ViewNumber};
 use lockstep_protocol::machine::{Effect, Limits, Note, Setup, Timing};
 use lockstep_protocol::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage};
@@ -68,7 +68,7 @@ impl Lone {
         let Ok((storage, recovered)) = opened else { return };
         self.lives += 1;
         self.mirror = Mirror::recovered(&recovered);
-        let seeds = vec![crate::letters::node(1).address, crate::letters::node(3).address];
+        let seeds = vec![crate::messages::node(1).address, crate::messages::node(3).address];
         let setup = Setup { me: self.me.clone(), seeds, timing: Timing::default(), limits, seed: self.lives };
         self.process = Some(Process {
             machines: Machines::new(&setup, &recovered),
@@ -104,9 +104,9 @@ impl Lone {
     }
 
     /// Delivers a peer message.
-    pub fn open(&mut self, letter: Envelope) {
+    pub fn open(&mut self, peer_message: Envelope) {
         let Some(process) = &mut self.process else { return };
-        if let Ok(deliveries) = route::peer_message(&process.known, letter) {
+        if let Ok(deliveries) = route::peer_message(&process.known, peer_message) {
             process.queue.extend(deliveries);
         }
         self.settle();
@@ -188,8 +188,8 @@ impl Lone {
         let Some(process) = &mut self.process else { return };
         if *to == self.me.address {
             let LocalView { cluster, view } = process.known;
-            let letter = Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message };
-            if let Ok(deliveries) = route::peer_message(&process.known, letter) {
+            let peer_message = Envelope { version: PROTOCOL_VERSION, cluster, from: self.me.clone(), view, message };
+            if let Ok(deliveries) = route::peer_message(&process.known, peer_message) {
                 process.queue.extend(deliveries);
             }
         } else {

@@ -24,9 +24,9 @@ pub(super) struct Open {
     pub(super) count: Cell<usize>,
     addresses: RefCell<HashMap<Option<IpAddr>, usize>>,
     /// The number of connections with a request in progress.
-    pub(super) served: Cell<usize>,
+    pub(super) requests_in_progress: Cell<usize>,
     /// Notified when a connection closes or a request ends.
-    pub(super) left: Notify,
+    pub(super) released: Notify,
 }
 
 impl Open {
@@ -58,13 +58,18 @@ impl Connection {
         Rc::new(Self { open: open.clone(), address, activity, is_served, is_trusted })
     }
 
-    /// Runs `served` in a new task until it ends or the connection falls silent. Its result concerns only the client.
-    pub(super) fn spawn<T>(self: Rc<Self>, served: impl Future<Output = T> + 'static, silence_max: Duration) {
+    /// Runs `requests_in_progress` in a new task until it ends or the connection falls silent. Its result concerns only
+    /// the client.
+    pub(super) fn spawn<T>(
+        self: Rc<Self>,
+        requests_in_progress: impl Future<Output = T> + 'static,
+        silence_max: Duration,
+    ) {
         let connection = self.clone();
         actix_rt::spawn(CONNECTION.scope(self, async move {
             tokio::select! {
-                _ = served => {}
-                () = connection.is_silent(silence_max) => {}
+                _ = requests_in_progress => {}
+                () = connection.wait_until_silent(silence_max) => {}
             }
         }));
     }
@@ -72,11 +77,15 @@ impl Connection {
     fn record_activity(&self, is_served: bool) {
         self.activity.set(self.activity.get() + 1);
         self.is_served.set(is_served);
-        self.open.served.set(if is_served { self.open.served.get() + 1 } else { self.open.served.get() - 1 });
+        self.open.requests_in_progress.set(if is_served {
+            self.open.requests_in_progress.get() + 1
+        } else {
+            self.open.requests_in_progress.get() - 1
+        });
     }
 
     /// Returns after no request was served for one to two times `silence_max`.
-    async fn is_silent(&self, silence_max: Duration) {
+    async fn wait_until_silent(&self, silence_max: Duration) {
         loop {
             let activity = self.activity.get();
             tokio::time::sleep(silence_max).await;
@@ -98,7 +107,7 @@ impl Drop for Connection {
             Some(count) if *count > 1 => *count -= 1,
             _ => drop(addresses.remove(&self.address)),
         }
-        self.open.left.notify_one();
+        self.open.released.notify_one();
     }
 }
 
@@ -117,7 +126,7 @@ impl Serving {
 impl Drop for Serving {
     fn drop(&mut self) {
         self.0.record_activity(false);
-        self.0.open.left.notify_one();
+        self.0.open.released.notify_one();
     }
 }
 

@@ -37,10 +37,10 @@ use tokio::sync::oneshot;
 use tokio_util::either::Either;
 
 /// How long idle connections may stay when the port stops. Requests in progress have no time limit.
-const STOP_PATIENCE: Duration = Duration::from_secs(5);
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long closing a connection may take.
-const DISCONNECT_PATIENCE: Duration = Duration::from_secs(1);
+const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The pause after `accept` fails for lack of file descriptors or memory.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
@@ -151,7 +151,7 @@ where
         .keep_alive(limits.idle_timeout)
         .on_connect_ext(move |_: &Io, data: &mut Extensions| connections.count(data))
         .client_request_timeout(limits.header_timeout)
-        .client_disconnect_timeout(DISCONNECT_PATIENCE)
+        .client_disconnect_timeout(DISCONNECT_TIMEOUT)
         .h1(map_config(app, |()| AppConfig::default()));
     let service = service.new_service(()).await.map_err(|_| io::Error::other("cannot create the HTTP service"))?;
     let acceptor = Acceptor { service: Rc::new(service), open: Rc::default(), limits, tls };
@@ -188,21 +188,21 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
         drop(port);
         is_closed.store(true, Ordering::Relaxed);
         // A connection that is open after this time is idle, or waits for its last answer.
-        let _ = tokio::time::timeout(STOP_PATIENCE, self.until_none(|open| &open.count)).await;
-        self.until_none(|open| &open.served).await;
+        let _ = tokio::time::timeout(STOP_TIMEOUT, self.until_none(|open| &open.count)).await;
+        self.until_none(|open| &open.requests_in_progress).await;
         Ok(())
     }
 
     async fn until_none(&self, of: impl Fn(&Open) -> &Cell<usize>) {
         while of(&self.open).get() > 0 {
-            self.open.left.notified().await;
+            self.open.released.notified().await;
         }
     }
 
     async fn accept_all(&self, listener: &TcpListener) -> Infallible {
         loop {
             if self.open.count.get() >= self.limits.connections_max {
-                self.open.left.notified().await;
+                self.open.released.notified().await;
                 continue;
             }
             match listener.accept().await {
@@ -228,7 +228,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
             return;
         }
         let (service, tls, patience) = (self.service.clone(), self.tls.clone(), self.limits.header_timeout);
-        let served = async move {
+        let requests_in_progress = async move {
             let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.
             let io = match tls {
                 Some(tls) => tls.accept(stream, patience).await.ok()?,
@@ -236,7 +236,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
             };
             Some(service.call((io, address)).await)
         };
-        connection.spawn(served, self.limits.silence_max);
+        connection.spawn(requests_in_progress, self.limits.silence_max);
     }
 }
 

@@ -26,7 +26,7 @@ pub type Io = Either<TcpStream, Box<TlsStream<TcpStream>>>;
 pub enum Plain {
     Never,
     /// Programs of this machine, such as health checks.
-    FromHere,
+    LocalOnly,
     /// All clients, while a cluster migrates to TLS.
     Always,
 }
@@ -44,12 +44,12 @@ pub struct Tls {
 
 impl Tls {
     pub fn read(files: &TlsFiles, plain: Plain) -> Result<Self, String> {
-        let make = |files: &TlsFiles| Ok(Loaded { config: files.server()?.into(), end: files.end() });
+        let make = |files: &TlsFiles| Ok(Loaded { config: files.server()?.into(), end: files.expires_at() });
         Ok(Self { made: Reloadable::read(files, make)?, plain })
     }
 
     /// The expiry of the certificate, or of its authority if that is earlier. Seconds since 1970.
-    pub fn end(&self) -> Option<u64> {
+    pub fn expires_at(&self) -> Option<u64> {
         self.made.get().end
     }
 
@@ -60,7 +60,7 @@ impl Tls {
             if stream.peek(&mut first).await? == 1 && first[0] != HANDSHAKE {
                 let is_allowed = match self.plain {
                     Plain::Never => false,
-                    Plain::FromHere => is_local(stream.peer_addr()?.ip(), stream.local_addr()?.ip()),
+                    Plain::LocalOnly => is_local(stream.peer_addr()?.ip(), stream.local_addr()?.ip()),
                     Plain::Always => true,
                 };
                 if is_allowed {

@@ -114,8 +114,8 @@ impl<'a> UserRequest<'a> {
         request: &'a HttpRequest,
     ) -> Result<Self, ApiError> {
         let caller = caller::of(api, request).await?;
-        if found.route.method != Method::GET && caller.is_from_cookie {
-            api.origins.check_own(request.headers())?;
+        if found.route.method != Method::GET && caller.needs_origin_check {
+            api.origins.refuse_cross_site(request.headers())?;
         }
         let me = names::user(caller.user.as_deref())?;
         Ok(Self { api, request, caller, me, subject: &found.subject })
@@ -129,7 +129,7 @@ impl UserRequest<'_> {
             Call::Audit => query::audit(self.request.query_string())?,
             _ => Query::Tokens(self.me.clone()),
         };
-        let reading = self.api.service.read(self.caller.asks(query)?).await?;
+        let reading = self.api.service.read(self.caller.attach_if_authenticated(query)?).await?;
         let json = json_of(&reading.found).ok_or(ApiError::Internal("unexpected answer type for a query"))?;
         Ok(HttpResponse::Ok().json(json))
     }
@@ -158,7 +158,7 @@ impl UserRequest<'_> {
         user: &UserName,
         action: impl FnOnce(TokenHash) -> Action,
     ) -> Result<HttpResponse, ApiError> {
-        let secret = caller::draw_token()?;
+        let secret = caller::generate_token()?;
         self.write(action(caller::hash(&secret))).await?;
         let link = is_stored(self.api, caller::hash(&secret)).await;
         let link = link.then(|| caller::link(&self.api.url, user, &secret));
@@ -187,7 +187,7 @@ impl UserRequest<'_> {
         let expected = r#"{"name": "backup", "scope": "read"}"#;
         let asked: NewToken = body(self.api, self.request, payload, expected).await?;
         let kind = TokenKind::Program { name: Label::new(asked.name.trim())?, scope: scope(asked.scope.as_deref())? };
-        let secret = caller::draw_token()?;
+        let secret = caller::generate_token()?;
         let token = caller::hash(&secret);
         let id = self.write(CreateToken { user: self.me.clone(), token: token.into(), kind: kind.into() }).await?;
         let secret = is_stored(self.api, token).await.then_some(secret);
@@ -195,7 +195,7 @@ impl UserRequest<'_> {
     }
 
     async fn revoke_token(&self) -> Result<HttpResponse, ApiError> {
-        let id = names::message(self.subject)?;
+        let id = names::id(self.subject)?;
         self.write(RevokeToken { user: self.me.clone(), id }).await?;
         Ok(HttpResponse::Ok().json(json!({ "id": id.to_string(), "revoked": true })))
     }

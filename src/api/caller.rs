@@ -31,7 +31,7 @@ pub struct Caller<'a> {
     pub user: Option<Cow<'a, str>>,
     pub proof: Proof,
     /// Whether the identity comes from a cookie. Browsers also send cookies with requests that the user did not intend.
-    pub is_from_cookie: bool,
+    pub needs_origin_check: bool,
 }
 
 impl Caller<'_> {
@@ -41,8 +41,8 @@ impl Caller<'_> {
 
     /// Attaches the caller to a query. Without a proof the query stays unchanged, so that unauthenticated callers can
     /// share one read (`pages.rs`).
-    pub fn asks(&self, query: Query) -> Result<Query, ApiError> {
-        if self.proof == Proof::Claimed { Ok(query) } else { self.asks_as_itself(query) }
+    pub fn attach_if_authenticated(&self, query: Query) -> Result<Query, ApiError> {
+        if self.proof == Proof::Claimed { Ok(query) } else { self.attach_or_anonymous(query) }
     }
 
     /// Attaches the caller to a query. `user` is the caller's validated name.
@@ -52,7 +52,7 @@ impl Caller<'_> {
 
     /// Attaches the caller even without a proof. Such a caller is anonymous, because reads do not depend on an unproven
     /// name.
-    pub fn asks_as_itself(&self, query: Query) -> Result<Query, ApiError> {
+    pub fn attach_or_anonymous(&self, query: Query) -> Result<Query, ApiError> {
         let user = self.user.as_deref().filter(|_| self.proof != Proof::Claimed);
         Ok(self.asks_as(&names::user(user)?, query))
     }
@@ -64,7 +64,7 @@ pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], ApiError> {
     Ok(bytes)
 }
 
-pub fn draw_token() -> Result<String, ApiError> {
+pub fn generate_token() -> Result<String, ApiError> {
     Ok(random::<TOKEN_BYTES>()?.iter().fold(TOKEN_PREFIX.to_owned(), |token, byte| format!("{token}{byte:02x}")))
 }
 
@@ -100,31 +100,31 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
     let named = single(headers, USER_HEADER)?;
     let is_by_proxy = named.is_some() && api.proxies.trusts(request.peer_addr()) && service.learn_closed().await;
     // A browser may still have the cookie of an earlier sign-in. The name from the proxy takes precedence.
-    let token = token(headers).filter(|(_, is_from_cookie)| !(is_by_proxy && *is_from_cookie));
-    let Some((hash, is_from_cookie)) = token else {
+    let token = token(headers).filter(|(_, needs_origin_check)| !(is_by_proxy && *needs_origin_check));
+    let Some((hash, needs_origin_check)) = token else {
         if is_by_proxy {
             // The proxy adds the name to each request of a browser, as the browser adds a cookie.
-            return Ok(Caller { user: named.map(Cow::Borrowed), proof: Proof::Gateway, is_from_cookie: true });
+            return Ok(Caller { user: named.map(Cow::Borrowed), proof: Proof::Gateway, needs_origin_check: true });
         }
         let in_cookie = if named.is_none() { cookie(headers, USER_COOKIE) } else { None };
-        let is_from_cookie = in_cookie.is_some();
+        let needs_origin_check = in_cookie.is_some();
         let user = named.map(Cow::Borrowed).or(in_cookie.map(Cow::Owned));
-        return Ok(Caller { user, proof: Proof::Claimed, is_from_cookie });
+        return Ok(Caller { user, proof: Proof::Claimed, needs_origin_check });
     };
     let user = service.resolve_token(hash).await?.user;
     if named.is_some_and(|named| named != user.as_str()) {
         return Err(Invalid::new(USER_HEADER, "names another user than the token does; leave this header out").into());
     }
-    Ok(Caller { user: Some(Cow::Owned(user.as_str().to_owned())), proof: Proof::Token(hash), is_from_cookie })
+    Ok(Caller { user: Some(Cow::Owned(user.as_str().to_owned())), proof: Proof::Token(hash), needs_origin_check })
 }
 
 /// How long the cluster page waits for the primary's answer. The page must work without a primary.
-const PATIENCE: Duration = Duration::from_millis(200);
+const TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Checks that the caller may see the cluster's state. A closed cluster requires a valid token. While there is no
 /// primary, a token in this gateway's cache is enough.
 pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
-    let asked = tokio::time::timeout(PATIENCE, service.read(caller.asks_as_itself(Query::Access)?)).await;
+    let asked = tokio::time::timeout(TIMEOUT, service.read(caller.attach_or_anonymous(Query::Access)?)).await;
     let is_known = match asked {
         Ok(Ok(_)) => return Ok(()),
         Ok(Err(failure @ Failure::Operation(OperationError::Refused(_)))) => return Err(failure.into()),

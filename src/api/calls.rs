@@ -77,19 +77,19 @@ pub async fn answer(
         Call::Post => post(service, request, sent).await,
         Call::EditMessage => edit(service, request, sent).await,
         Call::React | Call::Unreact => {
-            let (id, name) = (names::message(request.subject)?, query::reaction(request.query)?);
+            let (id, name) = (names::id(request.subject)?, query::reaction(request.query)?);
             write(service, request, React { id, name, on: call == Call::React, is_strict: false }.into()).await
         }
         Call::DeleteMessage => {
-            let id = names::message(request.subject)?;
+            let id = names::id(request.subject)?;
             may_edit(service, request.caller.proof, request.rules).await?;
             write(service, request, DeleteMessage { id }.into()).await
         }
-        Call::Star => write(service, request, Action::Star(Star { id: names::message(request.subject)? })).await,
-        Call::Unstar => write(service, request, Action::Unstar(Unstar { id: names::message(request.subject)? })).await,
-        Call::Message => read(service, request, Query::Message { id: names::message(request.subject)? }).await,
+        Call::Star => write(service, request, Action::Star(Star { id: names::id(request.subject)? })).await,
+        Call::Unstar => write(service, request, Action::Unstar(Unstar { id: names::id(request.subject)? })).await,
+        Call::Message => read(service, request, Query::Message { id: names::id(request.subject)? }).await,
         Call::Search => read(service, request, query::search(request.query)?).await,
-        Call::Replies => read(service, request, query::replies(request.query, names::message(request.subject)?)?).await,
+        Call::Replies => read(service, request, query::replies(request.query, names::id(request.subject)?)?).await,
         Call::CreateChannel => {
             write(service, request, Action::CreateChannel(CreateChannel { channel: names::channel(request.subject)? }))
                 .await
@@ -103,10 +103,10 @@ pub async fn answer(
         Call::Cluster => {
             let (report, allowed) = join(service.cluster(), caller::may_see_cluster(service, request.caller)).await;
             allowed?;
-            status(&ClusterJson::from(&report))
+            json_reply(&ClusterJson::from(&report))
         }
         Call::ClusterChanges => view_changes(service, request).await,
-        Call::Healthz => status(&json!({ "status": "ok" })),
+        Call::Healthz => json_reply(&json!({ "status": "ok" })),
         Call::Readyz => ready(service).await,
         // The other calls work over HTTP only.
         _ => Err(ApiError::Internal("the call reached the wrong handler")),
@@ -118,7 +118,7 @@ async fn mark_read(service: &ClientService, request: Request<'_>) -> CallResult 
     let reader = (names::user(request.caller.user.as_deref())?, request.caller.proof);
     service.mark_read(reader, channel.clone(), id).await?;
     let json = json!({ "channel": channel.as_str(), "read": id.to_string() });
-    Ok(Reply { status: StatusCode::ACCEPTED, ..status(&json)? })
+    Ok(Reply { status: StatusCode::ACCEPTED, ..json_reply(&json)? })
 }
 
 async fn post(
@@ -129,7 +129,7 @@ async fn post(
     let (channel, owner) = (names::channel(request.subject)?, request.owner()?);
     let PostBody { text, options } = sent.await?;
     let post = Post { channel, text, create_channel: request.rules.creates };
-    let with = options.with()?;
+    let with = options.parts()?;
     // The first release does not know `RichPost`.
     let action = if with.is_empty() { post.into() } else { RichPost { post: post.into(), with }.into() };
     execute(service, request, owner, action).await
@@ -140,7 +140,7 @@ async fn edit(
     request: Request<'_>,
     sent: impl Future<Output = Result<PostBody, ApiError>>,
 ) -> CallResult {
-    let (id, owner) = (names::message(request.subject)?, request.owner()?);
+    let (id, owner) = (names::id(request.subject)?, request.owner()?);
     may_edit(service, request.caller.proof, request.rules).await?;
     let PostBody { text, options } = sent.await?;
     let (known_edit, extras) = (options.known_edit()?, options.extras()?.map(Box::new));
@@ -150,7 +150,7 @@ async fn edit(
 /// In an open cluster anybody can claim to be the author, so edits need the setting `channels.edit`.
 pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: Rules) -> Result<(), ApiError> {
     let is_allowed = proof != Proof::Claimed || rules.edits;
-    if is_allowed || service.is_closed_by_now().await { Ok(()) } else { Err(ApiError::EditsOff) }
+    if is_allowed || service.refresh_is_closed().await { Ok(()) } else { Err(ApiError::EditsOff) }
 }
 
 async fn write(service: &ClientService, request: Request<'_>, action: Action) -> CallResult {
@@ -169,7 +169,7 @@ async fn execute(service: &ClientService, request: Request<'_>, owner: KeyOwner,
 }
 
 async fn read(service: &ClientService, request: Request<'_>, query: Query) -> CallResult {
-    let reading = service.read(request.caller.asks(query)?).await?;
+    let reading = service.read(request.caller.attach_if_authenticated(query)?).await?;
     let json = reading.json().ok_or(NO_JSON)?;
     Ok(Reply { status: StatusCode::OK, receipt: Some(reading.receipt), json })
 }
@@ -177,18 +177,18 @@ async fn read(service: &ClientService, request: Request<'_>, query: Query) -> Ca
 async fn view_changes(service: &ClientService, request: Request<'_>) -> CallResult {
     caller::may_see_cluster(service, request.caller).await?;
     let changes = service.view_changes(query::limit(request.query)?).await?;
-    status(&ChangesJson::from(&changes[..]))
+    json_reply(&ChangesJson::from(&changes[..]))
 }
 
 async fn ready(service: &ClientService) -> CallResult {
     service.ready().await?;
-    status(&json!({ "status": "ready" }))
+    json_reply(&json!({ "status": "ready" }))
 }
 
 const NO_JSON: ApiError = ApiError::Internal("cannot serialize the answer as JSON");
 
 /// An answer that is not about stored data.
-fn status(body: &impl Serialize) -> CallResult {
+fn json_reply(body: &impl Serialize) -> CallResult {
     let json = serde_json::to_vec(body).map_err(|_| NO_JSON)?.into();
     Ok(Reply { status: StatusCode::OK, receipt: None, json })
 }

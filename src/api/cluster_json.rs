@@ -118,9 +118,10 @@ struct CertificateJson<'a> {
 /// One certificate for each process and port. Some nodes may know a gateway's certificate from before its renewal, so
 /// the latest expiry counts.
 fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
-    let told = report.nodes.iter().filter_map(|node| node.report.as_ref().ok()).flat_map(|report| &report.certificates);
+    let reported =
+        report.nodes.iter().filter_map(|node| node.report.as_ref().ok()).flat_map(|report| &report.certificates);
     let mut ends: BTreeMap<(&str, &str), u64> = BTreeMap::new();
-    for CertificateSeen { process, port, ends_at } in told.chain(&report.certificates) {
+    for CertificateSeen { process, port, ends_at } in reported.chain(&report.certificates) {
         let end = ends.entry((process, port)).or_default();
         *end = (*end).max(*ends_at);
     }

@@ -71,7 +71,7 @@ impl UserRequest<'_> {
             return Err(Invalid::new("title", "is empty; leave it out for a direct conversation").into());
         }
         let opening = Opening { title, members: [members, vec![self.me.clone()]].concat() };
-        let open = named(opening)?;
+        let open = open_operation(opening)?;
         let owner = names::owner(Some(self.me.as_str()), single(self.request.headers(), KEY_HEADER)?)?;
         let key = owner.key.clone();
         let written = self.api.service.write(Operation::new(owner, open).with_proof(self.caller.proof)).await;
@@ -89,7 +89,7 @@ impl UserRequest<'_> {
 
     async fn members(&self) -> Result<HttpResponse, ApiError> {
         let query = query::members(self.request.query_string(), self.channel()?)?;
-        let reading = self.api.service.read(self.caller.asks(query)?).await?;
+        let reading = self.api.service.read(self.caller.attach_if_authenticated(query)?).await?;
         let Found::Members { members, has_more } = &reading.found else { return Err(UNEXPECTED_ANSWER) };
         let names: Vec<_> = members.iter().map(UserName::as_str).collect();
         let next = names.last().filter(|_| *has_more);
@@ -126,7 +126,7 @@ impl UserRequest<'_> {
 const UNEXPECTED_ANSWER: ApiError = ApiError::Internal("unexpected answer type for a request");
 
 /// Names a conversation. A direct conversation of the same users always gets the same name.
-pub(super) fn named(mut opening: Opening) -> Result<OpenConversation, ApiError> {
+pub(super) fn open_operation(mut opening: Opening) -> Result<OpenConversation, ApiError> {
     opening.members.sort_unstable();
     opening.members.dedup();
     let is_direct = opening.title.is_none();

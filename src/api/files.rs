@@ -63,8 +63,8 @@ impl UserRequest<'_> {
         let info = FileInfo { name, kind, bytes, pixels };
         let begun = BeginFile { channel, info: info.clone().into(), bytes_max: self.api.files_bytes_max };
         let file = File { id: self.begin(begun).await?, info };
-        let is_repeated = single(self.request.headers(), KEY_HEADER)?.is_some();
-        let known = if is_repeated { self.find(file.id).await?.1 } else { 0 };
+        let has_key = single(self.request.headers(), KEY_HEADER)?.is_some();
+        let known = if has_key { self.find(file.id).await?.1 } else { 0 };
         self.add(file.id, known, (first, parts)).await?;
         Ok(HttpResponse::Created().json(json!({ "file": crate::api::json::FileJson::from(&file) })))
     }
@@ -104,7 +104,7 @@ impl UserRequest<'_> {
     /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
     /// files.
     async fn compare(&self, (id, offset): (Timestamp, u32), part: &[u8]) -> Result<(), ApiError> {
-        match &self.api.service.read(self.caller.asks(Query::FilePart(id, offset))?).await?.found {
+        match &self.api.service.read(self.caller.attach_if_authenticated(Query::FilePart(id, offset))?).await?.found {
             Found::FilePart(stored) if stored.0 == part => Ok(()),
             _ => Err(ApiError::Operation { error: OperationError::KeyReused, key: None }),
         }
@@ -124,14 +124,14 @@ impl UserRequest<'_> {
 
     /// A file, and how many of its bytes are stored.
     async fn find(&self, id: Timestamp) -> Result<(File, u32), ApiError> {
-        match &self.api.service.read(self.caller.asks(Query::File(id))?).await?.found {
+        match &self.api.service.read(self.caller.attach_if_authenticated(Query::File(id))?).await?.found {
             Found::File { file, received } => Ok((file.clone(), *received)),
             _ => Err(ApiError::Internal("unexpected answer type for a query")),
         }
     }
 
     async fn download(&self) -> Result<HttpResponse, ApiError> {
-        let id = names::message(self.subject)?;
+        let id = names::id(self.subject)?;
         let (File { info, .. }, received) = self.find(id).await?;
         if received < info.bytes {
             let error = OperationError::Refused(Refusal::FileIncomplete(id));
@@ -141,7 +141,7 @@ impl UserRequest<'_> {
         if known.is_some_and(|known| known.as_bytes() == tag.as_bytes()) {
             return Ok(head(StatusCode::NOT_MODIFIED, tag, &info).finish());
         }
-        let first = self.caller.asks(Query::FilePart(id, 0))?;
+        let first = self.caller.attach_if_authenticated(Query::FilePart(id, 0))?;
         let parts = try_unfold((self.api.service.clone(), 0), move |(service, offset)| {
             next_part(service, first.clone(), (id, offset, info.bytes))
         });

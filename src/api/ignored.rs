@@ -17,7 +17,7 @@ const BYTES_MAX: usize = 1_024;
 const SPECIAL: &AsciiSet = &CONTROLS.add(b' ').add(b',').add(b'%');
 
 /// The query parameters that the route does not read, plus `body` for an unexpected body. A strict route fails instead.
-pub fn before_the_body(route: &Route, query: &str, has_body: bool) -> Result<BTreeSet<String>, Invalid> {
+pub fn unused_parameters(route: &Route, query: &str, has_body: bool) -> Result<BTreeSet<String>, Invalid> {
     let mut ignored = BTreeSet::new();
     if !query.is_empty() {
         let names = form_urlencoded::parse(query.as_bytes()).map(|(name, _)| name.into_owned());

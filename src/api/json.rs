@@ -326,11 +326,11 @@ impl<'a> Body<'a> {
     }
 
     pub fn json(&self) -> serde_json::Result<Vec<u8>> {
-        plain_json::write(self, self.room())
+        plain_json::write(self, self.size_hint())
     }
 
     /// The estimated size of the JSON in bytes. Without it, a growing page would be copied twice.
-    fn room(&self) -> usize {
+    fn size_hint(&self) -> usize {
         match self {
             Self::Messages { messages: MessagesJson(page, _), .. } => {
                 BODY_BYTES + page.bytes() + page.len() * MESSAGE_BYTES

@@ -59,7 +59,7 @@ pub fn serve(
     on_thread: impl FnOnce() + Send + 'static,
 ) -> io::Result<ClientServer> {
     let (service, events, stop_delay) = (api.service.clone(), api.events.clone(), api.stop_delay);
-    let (limits, connections, is_closed) = (api.limits.into(), api.clients.clone(), api.is_closed.clone());
+    let (limits, connections, is_closed) = (api.limits.into(), api.clients.clone(), api.is_port_closed.clone());
     let port = Port { listener, limits, connections, tls, is_closed };
     let app = || App::new().app_data(web::Data::new(api)).configure(configure);
     Ok(ClientServer { server: acceptor::serve(port, on_thread, app)?, service, events, stop_delay })
@@ -142,7 +142,7 @@ mod tests {
     async fn requests_and_connections_appear_in_the_metrics() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address: SocketAddr = listener.local_addr().expect("bound");
-        let api = api().telling(Arc::default(), Sources::default());
+        let api = api().with_metrics(Arc::default(), Sources::default());
         let clients = api.clients.clone();
         let server = serve(listener, api, None, || {}).expect("serves");
         let mut kept = TcpStream::connect(address).await.expect("taken");
@@ -150,15 +150,15 @@ mod tests {
         for path in ["/nowhere", "/v1/channels/general/messages", "/healthz"] {
             ask_once(address, path).await;
         }
-        let told = ask_once(address, "/metrics").await;
-        assert!(told.contains("content-type: text/plain; version=0.0.4"), "{told}");
+        let response = ask_once(address, "/metrics").await;
+        assert!(response.contains("content-type: text/plain; version=0.0.4"), "{response}");
         for sample in [
             "lockstep_request_seconds_count{call=\"healthz\",class=\"2xx\"} 2",
             "lockstep_request_seconds_count{call=\"history\",class=\"5xx\"} 1",
             "lockstep_request_seconds_count{call=\"other\",class=\"4xx\"} 1",
             "lockstep_ready 1",
         ] {
-            assert!(told.contains(&format!("\n{sample}\n")), "{sample} is missing: {told}");
+            assert!(response.contains(&format!("\n{sample}\n")), "{sample} is missing: {response}");
         }
         drop(kept);
         // The server's thread counts closed connections a little later.

@@ -31,7 +31,7 @@ pub fn channel(text: &str) -> Result<ChannelName, ApiError> {
     Ok(ChannelName::new(text)?)
 }
 
-pub fn message(text: &str) -> Result<Timestamp, ApiError> {
+pub fn id(text: &str) -> Result<Timestamp, ApiError> {
     Timestamp::parse(text).map_err(|reason| Invalid::new("id", reason).into())
 }
 

@@ -64,7 +64,7 @@ impl Origins {
 
     /// Refuses any cross-site request, unless its origin is allowed. Browsers open web sockets without a preflight.
     /// They also send this gateway's cookie with requests from other pages under the same domain.
-    pub fn check_own(&self, headers: &HeaderMap) -> Result<(), ApiError> {
+    pub fn refuse_cross_site(&self, headers: &HeaderMap) -> Result<(), ApiError> {
         if !is_from_another_site(headers) || self.allowed(headers).is_some() {
             return Ok(());
         }
@@ -72,7 +72,7 @@ impl Origins {
     }
 
     /// Tells the browser whether the page may read this answer.
-    pub fn tell(&self, asked: &HeaderMap, answer: &mut HeaderMap) {
+    pub fn add_cors_headers(&self, asked: &HeaderMap, answer: &mut HeaderMap) {
         if self.0.is_empty() {
             return;
         }

@@ -22,11 +22,11 @@ use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 /// How long later requests wait for a running read. Then their own read starts in parallel.
-const PATIENCE: Duration = Duration::from_millis(50);
+const TIMEOUT: Duration = Duration::from_millis(50);
 
 /// The result of a query.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Reading {
+pub struct QueryResult {
     pub query: Query,
     pub found: Found,
     /// The state of the store that the result shows.
@@ -34,7 +34,7 @@ pub struct Reading {
     json: OnceLock<Option<Bytes>>,
 }
 
-impl Reading {
+impl QueryResult {
     pub fn new(query: Query, found: Found, receipt: Receipt) -> Self {
         Self { query, found, receipt, json: OnceLock::new() }
     }
@@ -46,7 +46,7 @@ impl Reading {
     }
 }
 
-pub type ReadResult = Result<Arc<Reading>, Failure>;
+pub type ReadResult = Result<Arc<QueryResult>, Failure>;
 
 /// The requests that wait for the next read of a page.
 type Waiters = Vec<oneshot::Sender<ReadResult>>;
@@ -58,22 +58,22 @@ pub struct Pages(Mutex<HashMap<Query, Waiters>>);
 impl Pages {
     /// The result of a `read` of this query that begins after this call. Needs an actix thread.
     pub async fn get(self: &Arc<Self>, query: Query, read: impl AsyncFn(Query) -> ReadResult + 'static) -> ReadResult {
-        let (tell, told) = oneshot::channel();
-        if self.ask(&query, tell) {
+        let (sender, result) = oneshot::channel();
+        if self.ask(&query, sender) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
         }
-        told.await.unwrap_or(Err(Failure::Internal("the read of a page was cancelled")))
+        result.await.unwrap_or(Err(Failure::Internal("the read of a page was cancelled")))
     }
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.
-    fn ask(&self, query: &Query, tell: oneshot::Sender<ReadResult>) -> bool {
+    fn ask(&self, query: &Query, sender: oneshot::Sender<ReadResult>) -> bool {
         let mut read = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match read.get_mut(query) {
             Some(waiters) => {
-                waiters.push(tell);
+                waiters.push(sender);
                 false
             }
-            None => read.insert(query.clone(), vec![tell]).is_none(),
+            None => read.insert(query.clone(), vec![sender]).is_none(),
         }
     }
 
@@ -83,12 +83,12 @@ impl Pages {
         while let Some(waiters) = self.next(&query) {
             let (read, query) = (read.clone(), query.clone());
             let reading = actix_rt::spawn(async move {
-                let told = read(query).await;
+                let result = read(query).await;
                 for waiter in waiters {
-                    let _ = waiter.send(told.clone()); // Its client may have gone.
+                    let _ = waiter.send(result.clone()); // Its client may have gone.
                 }
             });
-            let _ = timeout(PATIENCE, reading).await; // A slow read continues by itself.
+            let _ = timeout(TIMEOUT, reading).await; // A slow read continues by itself.
         }
     }
 
@@ -144,10 +144,10 @@ mod tests {
         Query::History { channel: ChannelName::new(channel).expect("a name"), page }
     }
 
-    fn reading(index: u64) -> Arc<Reading> {
+    fn reading(index: u64) -> Arc<QueryResult> {
         let receipt = Receipt { view: ViewNumber(1), index: Index(index), copies: 0 };
         let messages = Messages::of(ChannelName::new("general").expect("a name"), &[]);
-        Arc::new(Reading::new(newest("general"), Found::Messages { messages, has_more: false }, receipt))
+        Arc::new(QueryResult::new(newest("general"), Found::Messages { messages, has_more: false }, receipt))
     }
 
     fn nobody_leads() -> Failure {
@@ -168,8 +168,8 @@ mod tests {
         asked
     }
 
-    fn told(asked: actix_rt::task::JoinHandle<ReadResult>) -> Option<ReadResult> {
-        asked.now_or_never().map(|told| told.expect("no panic"))
+    fn result_of(asked: actix_rt::task::JoinHandle<ReadResult>) -> Option<ReadResult> {
+        asked.now_or_never().map(|result| result.expect("no panic"))
     }
 
     #[actix_rt::test]
@@ -182,10 +182,10 @@ mod tests {
         let third = ask(&pages, &cluster, "general").await;
         assert_eq!(cluster.readings.borrow().len(), 1, "one reading at a time");
         cluster.answer(true).await;
-        assert_eq!(told(first), Some(Ok(reading(0))));
+        assert_eq!(result_of(first), Some(Ok(reading(0))));
         assert_eq!(cluster.readings.borrow().len(), 1, "one reading for both");
         cluster.answer(true).await;
-        assert_eq!((told(second), told(third)), (Some(Ok(reading(2))), Some(Ok(reading(2)))));
+        assert_eq!((result_of(second), result_of(third)), (Some(Ok(reading(2))), Some(Ok(reading(2)))));
         assert!(pages.0.lock().expect("nobody panicked").is_empty(), "the page is forgotten");
     }
 
@@ -203,14 +203,14 @@ mod tests {
         let (first, second) = (ask(&pages, &cluster, "general").await, ask(&pages, &cluster, "general").await);
         let second_reads = async {
             while cluster.readings.borrow().len() < 2 {
-                tokio::time::sleep(PATIENCE).await;
+                tokio::time::sleep(TIMEOUT).await;
             }
         };
         timeout(Duration::from_secs(60), second_reads).await.expect("it gets a reading of its own");
         cluster.answer(false).await;
-        assert_eq!(told(first), Some(Err(nobody_leads())), "it alone was tried for so long");
+        assert_eq!(result_of(first), Some(Err(nobody_leads())), "it alone was tried for so long");
         cluster.answer(true).await;
-        assert_eq!(told(second), Some(Ok(reading(0))));
+        assert_eq!(result_of(second), Some(Ok(reading(0))));
     }
 
     #[actix_rt::test]
@@ -220,7 +220,7 @@ mod tests {
         second.abort();
         settle().await;
         cluster.answer(true).await;
-        assert_eq!(told(first), Some(Ok(reading(0))));
+        assert_eq!(result_of(first), Some(Ok(reading(0))));
         assert!(cluster.readings.borrow().is_empty());
     }
 }

@@ -56,12 +56,12 @@ impl ClientService {
         if self.positions.keep(&reader, &channel, id) {
             return Ok(());
         }
-        let (service, (tell, told)) = (self.clone(), oneshot::channel());
+        let (service, (sender, receiver)) = (self.clone(), oneshot::channel());
         // The task continues if the client disconnects.
         actix_rt::spawn(async move {
             let stored = service.store_position(&reader, channel, id).await;
             let is_refused = stored.is_err();
-            let _ = tell.send(stored);
+            let _ = sender.send(stored);
             if is_refused {
                 service.positions.all().remove(&reader);
                 return;
@@ -74,7 +74,7 @@ impl ClientService {
                 sleep(PAUSE).await;
             }
         });
-        told.await.unwrap_or(Err(Failure::Internal("a read position was not stored")))
+        receiver.await.unwrap_or(Err(Failure::Internal("a read position was not stored")))
     }
 
     async fn store_position(&self, reader: &Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {

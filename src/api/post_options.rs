@@ -60,7 +60,7 @@ impl PostOptions {
     }
 
     /// The thread, files and extras of a post.
-    pub fn with(&self) -> Result<Vec<PostPart>, ApiError> {
+    pub fn parts(&self) -> Result<Vec<PostPart>, ApiError> {
         let extras = self.extras()?.flatten().map(PostPart::Extras);
         Ok([self.reply()?, self.files()?, extras].into_iter().flatten().collect())
     }

@@ -204,7 +204,7 @@ pub fn member(query: &str) -> Result<UserName, ApiError> {
 pub fn last_read(query: &str) -> Result<Timestamp, ApiError> {
     let parameters = Parameters::of(query)?;
     let id = parameters.get("id")?;
-    names::message(id.ok_or_else(|| Invalid::new("id", "is missing: the last message that you have read"))?)
+    names::id(id.ok_or_else(|| Invalid::new("id", "is missing: the last message that you have read"))?)
 }
 
 /// `PUT` and `DELETE /v1/messages/{id}/reactions`. People may write `:tada:`.

@@ -185,7 +185,7 @@ const PAGE: &[&str] = &["limit", "before", "after", "order", "cursor"];
 const HISTORY: &[&str] = &["limit", "before", "after", "order", "cursor", "replies"];
 const SEARCH: &[&str] = &["q", "limit", "before", "after", "order", "cursor"];
 const STARS: &[&str] = &["limit", "before", "after", "order", "cursor", "user"];
-const CHANNELS: &[&str] = &["limit", "cursor"];
+const LIMIT_AND_CURSOR: &[&str] = &["limit", "cursor"];
 
 const EVENTS: &[&str] = &["after", "channel"];
 const SOCKET: &[&str] = &["after", "channel", "events"];
@@ -207,7 +207,7 @@ pub static ROUTES: &[Route] = &[
     strict(route(Method::PUT, "/v1/channels/{channel}/read", (Call::MarkRead, "mark_read"), &["id"])),
     strict(route(Method::DELETE, "/v1/channels/{channel}", (Call::RemoveChannel, "remove_channel"), &[])),
     route(Method::GET, "/v1/channels/{channel}", (Call::Channel, "channel"), &[]),
-    route(Method::GET, "/v1/channels", (Call::Channels, "channels"), CHANNELS),
+    route(Method::GET, "/v1/channels", (Call::Channels, "channels"), LIMIT_AND_CURSOR),
     strict(route(Method::POST, "/v1/channels/{channel}/files", (Call::Upload, "upload"), &["name"])),
     strict(route(Method::GET, "/v1/files/{id}", (Call::File, "file"), &[])),
     strict(route(Method::GET, "/v1/stars", (Call::OwnStars, "own_stars"), PAGE)),
@@ -218,7 +218,7 @@ pub static ROUTES: &[Route] = &[
     strict(route(Method::POST, "/v1/session", (Call::SignIn, "sign_in"), &[])),
     strict(route(Method::DELETE, "/v1/session", (Call::SignOut, "sign_out"), &[])),
     strict(route(Method::POST, "/v1/password", (Call::SetPassword, "set_password"), &[])),
-    strict(route(Method::GET, "/v1/users", (Call::Users, "users"), CHANNELS)),
+    strict(route(Method::GET, "/v1/users", (Call::Users, "users"), LIMIT_AND_CURSOR)),
     strict(route(Method::POST, "/v1/users", (Call::AddUser, "add_user"), &[])),
     strict(route(Method::POST, "/v1/users/{handle}/link", (Call::CreatePasswordLink, "link_user"), &[])),
     strict(route(Method::DELETE, "/v1/users/{handle}", (Call::DisableUser, "disable_user"), &[])),
@@ -227,10 +227,10 @@ pub static ROUTES: &[Route] = &[
     strict(route(Method::GET, "/v1/tokens", (Call::Tokens, "tokens"), &[])),
     strict(route(Method::POST, "/v1/tokens", (Call::CreateToken, "create_token"), &[])),
     strict(route(Method::DELETE, "/v1/tokens/{id}", (Call::RevokeToken, "revoke_token"), &[])),
-    strict(route(Method::GET, "/v1/audit", (Call::Audit, "audit"), CHANNELS)),
+    strict(route(Method::GET, "/v1/audit", (Call::Audit, "audit"), LIMIT_AND_CURSOR)),
     strict(route(Method::GET, "/v1/me", (Call::Me, "me"), &[])),
     strict(route(Method::POST, "/v1/conversations", (Call::OpenConversation, "open_conversation"), &[])),
-    strict(route(Method::GET, "/v1/channels/{channel}/members", (Call::Members, "members"), CHANNELS)),
+    strict(route(Method::GET, "/v1/channels/{channel}/members", (Call::Members, "members"), LIMIT_AND_CURSOR)),
     strict(route(Method::POST, "/v1/channels/{channel}/members", (Call::AddMember, "add_member"), &[])),
     strict(route(Method::DELETE, "/v1/channels/{channel}/members", (Call::RemoveMember, "remove_member"), &["user"])),
     strict(route(Method::PATCH, "/v1/channels/{channel}", (Call::ChangeChannel, "change_channel"), &[])),

@@ -5,7 +5,7 @@
 
 use crate::api::instants::now;
 use crate::api::names;
-use crate::api::pages::{Pages, ReadResult, Reading};
+use crate::api::pages::{Pages, QueryResult, ReadResult};
 use crate::api::positions::Positions;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
@@ -107,7 +107,7 @@ impl ClientService {
                     self.is_closed.fetch_or(*is_closed, Ordering::Relaxed);
                     self.is_access_known.store(true, Ordering::Relaxed);
                 }
-                Ok(Arc::new(Reading::new(query, found, receipt)))
+                Ok(Arc::new(QueryResult::new(query, found, receipt)))
             }
             Answer::Failed(error) => {
                 let failure = Failure::Operation(error);
@@ -137,7 +137,7 @@ impl ClientService {
     }
 
     /// Whether the cluster is closed now. An open one may have been closed since it was asked last.
-    pub async fn is_closed_by_now(&self) -> bool {
+    pub async fn refresh_is_closed(&self) -> bool {
         if !self.is_closed() {
             let _ = self.ask(Query::Access).await; // Without an answer, the cached state applies.
         }
@@ -199,7 +199,7 @@ impl ClientService {
         let Found::Token(token) = &reading.found else {
             return Err(Failure::Internal("unexpected answer type for a token query"));
         };
-        self.is_closed_by_now().await; // Refreshes `is_closed`, which turns on the default rate limit.
+        self.refresh_is_closed().await; // Refreshes `is_closed`, which turns on the default rate limit.
         Ok(token.clone())
     }
 

@@ -26,7 +26,7 @@ use std::time::Duration;
 const MAX_AGE_S: u64 = 365 * 24 * 3_600;
 
 /// The timeout for `Query::Access`. The page must also open while there is no primary.
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Deserialize)]
 struct SignIn {
@@ -53,9 +53,9 @@ pub async fn answer(
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
     if call == Call::Session {
-        return shown(api, request).await;
+        return get_session(api, request).await;
     }
-    api.origins.check_own(request.headers())?;
+    api.origins.refuse_cross_site(request.headers())?;
     match call {
         Call::SignOut => sign_out(api, request).await,
         Call::SetPassword => {
@@ -69,9 +69,9 @@ pub async fn answer(
 /// Whether the cluster is closed, and the account of a caller with a proof.
 type Access = (bool, Option<Account>);
 
-/// None if the cluster gives no answer within `PATIENCE`.
+/// None if the cluster gives no answer within `TIMEOUT`.
 async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, ApiError> {
-    let asked = tokio::time::timeout(PATIENCE, api.service.read(caller.asks(Query::Access)?)).await;
+    let asked = tokio::time::timeout(TIMEOUT, api.service.read(caller.attach_if_authenticated(Query::Access)?)).await;
     match asked {
         Ok(Ok(reading)) => match &reading.found {
             Found::Access { is_closed, account } => Ok(Some((*is_closed, account.clone()))),
@@ -86,7 +86,7 @@ async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, 
 }
 
 /// Answers `GET /v1/session`.
-async fn shown(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
+async fn get_session(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
     let (caller, access) = match known(api, request).await {
         // The token is invalid, so the browser must sign in again.
         Err(error) if error.is_unauthenticated() => (Caller::default(), access(api, &Caller::default()).await?),
@@ -171,7 +171,7 @@ async fn check(
 /// Begins the session of a user whose password was checked. The password is read again after the token is created, so a
 /// concurrent password change also ends this session.
 async fn begin(api: &ClientApi, user: UserName, checked: Option<Password>) -> Result<HttpResponse, ApiError> {
-    let token = caller::draw_token()?;
+    let token = caller::generate_token()?;
     let create =
         CreateToken { user: user.clone(), token: caller::hash(&token).into(), kind: TokenKind::Browser.into() };
     let id = accounts::write(api, None, (user.clone(), Proof::Gateway), create).await?;

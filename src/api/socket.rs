@@ -60,7 +60,7 @@ struct Socket {
 }
 
 pub async fn open(api: &Api, request: &HttpRequest, body: web::Payload) -> Result<HttpResponse, ApiError> {
-    api.origins.check_own(request.headers())?;
+    api.origins.refuse_cross_site(request.headers())?;
     let caller = caller::of(api, request).await?.into_owned();
     let wanted = query::events(request.query_string(), None)?;
     let events = match wanted.has_events {
@@ -173,7 +173,7 @@ async fn execute(
     if found.route.call.is_http_only() {
         return (index, Err(ApiError::Malformed("this call works over HTTP only".to_owned())));
     }
-    match ignored::before_the_body(found.route, query, asked.body.is_some()) {
+    match ignored::unused_parameters(found.route, query, asked.body.is_some()) {
         Ok(mut names) => ignored.append(&mut names),
         Err(invalid) => return (index, Err(invalid.into())),
     }

@@ -25,7 +25,7 @@ use crate::api::slack::refused::SlackError;
 use crate::api::slack::tickets::Tickets;
 use crate::api::slack::{self, webhook};
 use crate::api::{accounts, body, files, posted, session, socket, web as page};
-use crate::metrics::calls::CallFigures;
+use crate::metrics::calls::CallMetrics;
 use crate::metrics::server as metrics_server;
 use crate::metrics::sources::{Connections, GatewaySource, Sources};
 use crate::settings::Settings;
@@ -35,7 +35,7 @@ use actix_web::http::header::{
 };
 use actix_web::http::{ConnectionType, Method};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
-use lockstep_actors::gateway::{GatewayFigures, GatewayHandle};
+use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
 use lockstep_protocol::operation::Receipt;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -50,7 +50,7 @@ pub struct ClientApi {
     pub(super) limits: ClientLimits,
     pub(super) stop_delay: Duration,
     /// Whether the client port has closed for a stop. This is unrelated to a closed cluster.
-    pub(super) is_closed: Arc<AtomicBool>,
+    pub(super) is_port_closed: Arc<AtomicBool>,
     pub(super) clients: Connections,
     gateway: Arc<dyn GatewayHandle>,
     pub(super) rules: Rules,
@@ -64,7 +64,7 @@ pub struct ClientApi {
     pub(super) tickets: Tickets,
     /// The URL at which browsers reach this gateway. Links begin with it.
     pub(super) url: Arc<str>,
-    pub(super) calls: Arc<CallFigures>,
+    pub(super) calls: Arc<CallMetrics>,
     sources: Sources,
 }
 
@@ -76,7 +76,7 @@ impl ClientApi {
             service: ClientService::new(gateway.clone()),
             limits: ClientLimits::from(&settings.gateway),
             stop_delay: Duration::from_millis(settings.gateway.stop_delay_ms),
-            is_closed: Arc::default(),
+            is_port_closed: Arc::default(),
             clients: Connections::default(),
             events: Events::new(gateway.clone(), streams_max),
             passwords: Passwords::default(),
@@ -95,12 +95,12 @@ impl ClientApi {
         }
     }
 
-    /// Exposes `figures` and `others` at `/metrics`, together with the request counts.
+    /// Exposes `metrics` and `others` at `/metrics`, together with the request counts.
     #[must_use]
-    pub fn telling(mut self, figures: Arc<GatewayFigures>, others: Sources) -> Self {
+    pub fn with_metrics(mut self, metrics: Arc<GatewayMetrics>, others: Sources) -> Self {
         let (calls, clients) = (self.calls.clone(), self.clients.clone());
         let (handle, events) = (self.gateway.clone(), self.events.clone());
-        let gateway = GatewaySource { handle, figures, calls, clients, events };
+        let gateway = GatewaySource { handle, metrics, calls, clients, events };
         self.sources = Sources { gateway: Some(gateway), ..others };
         self
     }
@@ -130,7 +130,7 @@ async fn serve(api: Api, request: HttpRequest, body: web::Payload) -> HttpRespon
     let call = found.as_ref().map(|found| found.route.call);
     // The route's own path, because a request can spell it in several ways.
     let path = found.as_ref().map_or(request.path(), |found| found.route.path);
-    let answered = match api.limits.check(&request, call).and_then(|()| count(&api, &request, path)) {
+    let answered = match api.limits.check(&request, call).and_then(|()| check_rate_limit(&api, &request, path)) {
         Ok(()) => answer(&api, &request, found, body).await,
         Err(error) => Err(error),
     };
@@ -153,7 +153,7 @@ fn refusal(call: Option<Call>, error: ApiError) -> HttpResponse {
 const COUNTED: [&str; 4] = ["/v1/", "/api/", "/services/", "/hooks/"];
 
 /// Applies the rate limit.
-fn count(api: &ClientApi, request: &HttpRequest, path: &str) -> Result<(), ApiError> {
+fn check_rate_limit(api: &ClientApi, request: &HttpRequest, path: &str) -> Result<(), ApiError> {
     let is_counted = COUNTED.iter().any(|counted| path.starts_with(counted));
     if !api.rates.is_on(api.service.is_closed()) || !is_counted {
         return Ok(());
@@ -168,8 +168,8 @@ fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpRespon
         headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     }
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    api.origins.tell(request.headers(), headers);
-    if api.is_closed.load(Ordering::Relaxed) {
+    api.origins.add_cors_headers(request.headers(), headers);
+    if api.is_port_closed.load(Ordering::Relaxed) {
         response.head_mut().set_connection_type(ConnectionType::Close);
     }
 }
@@ -182,7 +182,7 @@ async fn answer(
 ) -> Result<HttpResponse, ApiError> {
     let Some(found) = found else { return no_route(api, request) };
     let has_body = announced_bytes(request) > 0;
-    let ignored = RefCell::new(ignored::before_the_body(found.route, request.query_string(), has_body)?);
+    let ignored = RefCell::new(ignored::unused_parameters(found.route, request.query_string(), has_body)?);
     if found.route.call.is_http_only() {
         return Box::pin(of_http(api, request, &found, body)).await;
     }
@@ -244,8 +244,8 @@ async fn caller<'a>(api: &ClientApi, request: &'a HttpRequest, found: &Match<'_>
         return Ok(Caller::default());
     }
     let caller = caller::of(api, request).await?;
-    if !is_read && caller.is_from_cookie {
-        api.origins.check_own(headers)?;
+    if !is_read && caller.needs_origin_check {
+        api.origins.refuse_cross_site(headers)?;
     }
     Ok(caller)
 }

@@ -67,8 +67,8 @@ fn is_of_system(path: &str) -> bool {
 }
 
 /// The name of a file in a zip. The flag that says its encoding is often wrong, so the bytes decide.
-fn name_of(raw: &[u8], told: impl FnOnce() -> Option<String>) -> String {
-    let name = std::str::from_utf8(raw).map(str::to_owned).ok().or_else(told);
+fn name_of(raw: &[u8], decoded: impl FnOnce() -> Option<String>) -> String {
+    let name = std::str::from_utf8(raw).map(str::to_owned).ok().or_else(decoded);
     name.unwrap_or_else(|| String::from_utf8_lossy(raw).into_owned()).replace('\\', "/")
 }
 

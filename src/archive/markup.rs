@@ -17,7 +17,7 @@ const PARAMETERS: [&str; 6] = ["?t=", "&t=", "&amp;t=", "?token=", "&token=", "&
 
 impl Ids {
     /// The text with our ids. An unknown id stays readable, and mentions nobody.
-    pub fn ours(&self, text: &str) -> String {
+    pub fn translate_ids(&self, text: &str) -> String {
         let (mut ours, mut rest) = (String::with_capacity(text.len()), text);
         while let Some((before, behind)) = rest.split_once('<') {
             ours.push_str(before);
@@ -36,7 +36,7 @@ impl Ids {
     /// Rewrites each string of a JSON value: with our ids, and without tokens.
     pub fn rewrite(&self, value: &mut Value) {
         match value {
-            Value::String(text) => *text = self.ours(&without_tokens(text)),
+            Value::String(text) => *text = self.translate_ids(&without_tokens(text)),
             Value::Array(all) => all.iter_mut().for_each(|value| self.rewrite(value)),
             Value::Object(all) => all.values_mut().for_each(|value| self.rewrite(value)),
             Value::Null | Value::Bool(_) | Value::Number(_) => {}
@@ -123,7 +123,7 @@ mod tests {
             ("<@U9> and <@U8|eve> in <#C9|old>", "@U9 and @eve in #old"),
             ("a < b", "a < b"),
         ] {
-            assert_eq!(ids.ours(theirs), ours);
+            assert_eq!(ids.translate_ids(theirs), ours);
         }
     }
 

@@ -186,7 +186,7 @@ impl<'a> Reader<'a> {
             self.walk.report.leave_out("message without an author", place);
             return None;
         };
-        let mut with = self.beside(record, (at, kind), place);
+        let mut with = self.details(record, (at, kind), place);
         with.extend(content.1.map(ImportedDetail::Extras));
         Some(ImportedMessage { posted_at: at, user, text: content.0, with })
     }
@@ -215,7 +215,7 @@ impl<'a> Reader<'a> {
             }
         }
         let Content { text, extras } = content.ok()?;
-        let text = self.cut(self.walk.ids.ours(&without_tokens(text.as_str())), place);
+        let text = self.cut(self.walk.ids.translate_ids(&without_tokens(text.as_str())), place);
         // Slack adds `rich_text` blocks to every typed message. They only repeat its text.
         let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text")
             || parameters.0.get("attachments").is_some_and(|all| !all[0].is_null())
@@ -281,7 +281,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Thread, edit, reactions and stars.
-    fn beside(&mut self, record: &Value, (at, kind): (Timestamp, &str), place: &str) -> Vec<ImportedDetail> {
+    fn details(&mut self, record: &Value, (at, kind): (Timestamp, &str), place: &str) -> Vec<ImportedDetail> {
         let mut with = Vec::new();
         if let Some(first) = instant(&record["thread_ts"]).filter(|first| *first != at) {
             with.push(ImportedDetail::Reply { first, is_shown: kind == "thread_broadcast" });

@@ -17,7 +17,7 @@ pub struct Names(BTreeSet<String>);
 
 impl Names {
     /// `first` goes before a name that does not begin with a letter or digit.
-    fn give(&mut self, (first, name): (char, String), id: &str, bytes_max: usize) -> String {
+    fn unique_name(&mut self, (first, name): (char, String), id: &str, bytes_max: usize) -> String {
         let id = plain(id, &[]);
         let name = match name.find(|letter: char| letter.is_ascii_alphanumeric()) {
             Some(0) => name,
@@ -33,11 +33,11 @@ impl Names {
 
     /// A name for a channel. Each call gives another one.
     pub fn channel(&mut self, name: &str, id: &str) -> Result<ChannelName, Invalid> {
-        ChannelName::new(&self.give(('c', plain(name, &['_'])), id, CHANNEL_BYTES_MAX))
+        ChannelName::new(&self.unique_name(('c', plain(name, &['_'])), id, CHANNEL_BYTES_MAX))
     }
 
     pub fn handle(&mut self, name: &str, id: &str) -> Result<UserName, Invalid> {
-        UserName::handle(&self.give(('u', plain(name.trim(), &['.', '_'])), id, HANDLE_BYTES_MAX))
+        UserName::handle(&self.unique_name(('u', plain(name.trim(), &['.', '_'])), id, HANDLE_BYTES_MAX))
     }
 }
 

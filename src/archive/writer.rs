@@ -7,7 +7,7 @@ use super::channels::LISTS;
 use super::markup::escaped;
 use super::{OURS, UPLOADS};
 use crate::api::json::notes_about;
-use crate::api::slack::json::{View, layers, user};
+use crate::api::slack::json::{Renderer, unwrap_found, user};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, Listed};
 use lockstep_protocol::operation::{
@@ -73,7 +73,7 @@ fn walk<K: ReadKv>(
     let mut page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
     loop {
         let Ok(found) = export::query(kv, &query(page))? else { return Ok(()) };
-        let (Found::Messages { messages, has_more }, notes, looked) = layers(&found) else { return Ok(()) };
+        let (Found::Messages { messages, has_more }, notes, looked) = unwrap_found(&found) else { return Ok(()) };
         for message in messages.iter() {
             let mut notes = notes_about(message.id, notes).to_vec();
             if let Some(note) = notes.iter_mut().find(|note| matches!(note, Note::Reactions(_))) {
@@ -111,7 +111,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         lists.insert("integration_logs.json", Vec::new());
         for Listed { channel, details, members } in channels {
             self.users.extend(members.iter().cloned().chain([channel.created_by.clone()]));
-            let mut json = View { me: &self.me, url: "" }.channel(channel, details, members);
+            let mut json = Renderer { me: &self.me, url: "" }.channel(channel, details, members);
             let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
             json["members"] = json!(ids);
             let list = match (channel.name.is_private(), json["is_im"] == true, json["is_mpim"] == true) {
@@ -164,7 +164,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         notes: &[Note],
     ) -> Result<(), ExportError> {
         let ts = self.ts(channel.name, message.id, notes)?;
-        let Some(mut json) = (View { me: &self.me, url: "" }).message(message, notes) else { return Ok(()) };
+        let Some(mut json) = (Renderer { me: &self.me, url: "" }).message(message, notes) else { return Ok(()) };
         if ts.0 / DAY_US > channel.day || channel.messages.len() > DAY_BYTES_MAX {
             self.end_day(channel)?;
             channel.day = (ts.0 / DAY_US).max(channel.day + 1);

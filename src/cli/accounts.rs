@@ -4,7 +4,7 @@
 //! any admin, and after the last password was lost.
 
 use super::operator::Operator;
-use super::people::{field, moment, print};
+use super::terminal::{field, moment, print};
 use super::{Failure, block_on};
 use crate::api::accounts::json_of;
 use crate::api::caller;
@@ -241,7 +241,7 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
                 ScopeName::Read => Scope::Read,
                 ScopeName::Post => Scope::Post,
             };
-            let secret = caller::draw_token().map_err(|error| Failure::new(error.to_string()))?;
+            let secret = caller::generate_token().map_err(|error| Failure::new(error.to_string()))?;
             let kind = TokenKind::Program { name: Label::new(name)?, scope };
             let id = target.write(CreateToken {
                 user: named(handle)?,
@@ -363,7 +363,7 @@ impl Target {
 }
 
 /// Closes a cluster, and adds its first admin. Returns the admin's link; none when there is such a user already.
-pub async fn found(operator: &Operator, admin: &str) -> Result<Option<String>, Failure> {
+pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<Option<String>, Failure> {
     let user = UserName::handle(admin)?;
     let add = |link: TokenHash| AddUser { user: user.clone(), is_admin: true, link: link.into() }.into();
     let link = if is_known(operator, &user).await? { None } else { Some(link(operator, &user, add).await?) };
@@ -414,7 +414,7 @@ async fn link(
     user: &UserName,
     action: impl FnOnce(TokenHash) -> Action,
 ) -> Result<String, Failure> {
-    let secret = caller::draw_token().map_err(|error| Failure::new(error.to_string()))?;
+    let secret = caller::generate_token().map_err(|error| Failure::new(error.to_string()))?;
     write(operator, action(caller::hash(&secret))).await?;
     Ok(caller::link(&gateway_url(operator).await, user, &secret))
 }

@@ -1,7 +1,7 @@
 //! The arguments that all client commands share: the gateways, the user, and how long to retry.
 
 use super::Failure;
-use super::people::{self, safe};
+use super::terminal::{self, safe};
 use clap::Args;
 use lockstep_client::call::Call;
 use lockstep_client::{Client, Error, Gateway, OneMessage};
@@ -11,9 +11,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 /// How long a call is retried by default.
-const PATIENCE_S: u64 = 30;
+const TIMEOUT_S: u64 = 30;
 /// How long a read is retried by default while no gateway accepts a connection.
-const NOBODY_PATIENCE: Duration = Duration::from_secs(1);
+const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug, Args)]
 pub struct Target {
@@ -35,13 +35,13 @@ impl Target {
     /// Changes a message, and prints the result.
     pub async fn change(&self, call: Call<OneMessage>, key: Option<String>) -> Result<ExitCode, Failure> {
         let answer = self.writer()?.ask(&call.with_key(key).as_json()).await?;
-        people::print(self.json, &answer, [people::message(&answer["message"])]);
+        terminal::print(self.json, &answer, [terminal::message(&answer["message"])]);
         Ok(ExitCode::SUCCESS)
     }
 
     /// A client for writes. It waits for a gateway that is still starting.
     pub fn writer(&self) -> Result<Client, Failure> {
-        let patience_s = self.patience.unwrap_or(PATIENCE_S);
+        let patience_s = self.patience.unwrap_or(TIMEOUT_S);
         let client = Client::of(Gateway::named_or_default(self.gateway.as_deref())?);
         let client = client.patient_for(Duration::from_secs(patience_s)).telling(move |error| {
             complain(format_args!("lockstep: {}; retrying for {patience_s} s", explain(error)));
@@ -64,9 +64,9 @@ impl Target {
         if self.patience.is_some() {
             return Ok(client);
         }
-        Ok(client.patient_with_nobody_for(NOBODY_PATIENCE).telling(|error| {
+        Ok(client.patient_with_nobody_for(UNREACHABLE_TIMEOUT).telling(|error| {
             if !matches!(error, Error::Unreachable(_)) {
-                complain(format_args!("lockstep: {}; retrying for {PATIENCE_S} s", explain(error)));
+                complain(format_args!("lockstep: {}; retrying for {TIMEOUT_S} s", explain(error)));
             }
         }))
     }

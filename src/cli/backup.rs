@@ -5,7 +5,7 @@
 //! Not here: the file format (`crate::backup`) and the restore (`restore.rs`).
 
 use super::operator::Operator;
-use super::people::{moment, print};
+use super::terminal::{moment, print};
 use super::verify::{last_applied, places};
 use super::{Failure, block_on};
 use crate::api::instants::now;

@@ -1,7 +1,7 @@
 //! `lockstep channels`: lists the channels by name, creates one, or changes one.
 
 use super::api::{Target, all_pages};
-use super::{Failure, people};
+use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::{ChannelChange, call};
 use serde_json::{Value, json};
@@ -50,32 +50,32 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let Arguments { channel, create, changes, target } = arguments;
     if let Some(name) = create {
         let answer = target.writer()?.ask(&call::create_channel(&name).as_json()).await?;
-        people::print(target.json, &answer, [line(&answer["channel"])]);
+        terminal::print(target.json, &answer, [line(&answer["channel"])]);
     } else if let Some(name) = channel {
         for change in changes.all() {
             target.writer()?.change_channel(&name, &change).await?;
         }
         let answer = target.reader()?.ask(&call::channel(&name).as_json()).await?;
-        people::print(target.json, &answer, [line(&answer["channel"])]);
+        terminal::print(target.json, &answer, [line(&answer["channel"])]);
     } else {
         let page = |cursor: Option<&str>| call::channels(cursor).as_json();
         let channels = all_pages(&target.reader()?, "channels", page).await?;
         let lines: Vec<_> = channels.iter().map(line).collect();
-        people::print(target.json, &json!({ "channels": channels }), lines);
+        terminal::print(target.json, &json!({ "channels": channels }), lines);
     }
     Ok(ExitCode::SUCCESS)
 }
 
 /// The details come last, because scripts read the first word.
 fn line(channel: &Value) -> String {
-    let at = people::moment(&people::field(channel, "created_at"));
+    let at = terminal::moment(&terminal::field(channel, "created_at"));
     let mut line =
-        format!("{}  (created {at} by {})", people::field(channel, "name"), people::field(channel, "created_by"));
+        format!("{}  (created {at} by {})", terminal::field(channel, "name"), terminal::field(channel, "created_by"));
     if channel["archived"] == true {
         line.push_str("  archived");
     }
     for name in ["title", "topic"] {
-        let text = people::field(channel, name);
+        let text = terminal::field(channel, name);
         if !text.is_empty() {
             line.push_str(&format!("  {name}: {text}"));
         }

@@ -1,7 +1,7 @@
 //! `lockstep conversations`: lists the caller's conversations, begins a private one, or changes its members.
 
 use super::api::{Target, all_pages};
-use super::{Failure, people};
+use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::{Value, json};
@@ -39,25 +39,26 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
             Some(change) => {
                 let answer = target.writer()?.ask(&change).await?;
                 let done = if add.is_some() { "is a member of" } else { "is no longer a member of" };
-                let line = format!("{} {done} {}", people::field(&answer, "member"), people::field(&answer, "channel"));
-                people::print(target.json, &answer, [line]);
+                let line =
+                    format!("{} {done} {}", terminal::field(&answer, "member"), terminal::field(&answer, "channel"));
+                terminal::print(target.json, &answer, [line]);
             }
             None => {
                 let page = |cursor: Option<&str>| call::members(&channel, cursor);
                 let members = all_pages(&target.reader()?, "members", page).await?;
-                let lines: Vec<_> = members.iter().filter_map(Value::as_str).map(people::safe).collect();
-                people::print(target.json, &json!({ "members": members }), lines);
+                let lines: Vec<_> = members.iter().filter_map(Value::as_str).map(terminal::safe).collect();
+                terminal::print(target.json, &json!({ "members": members }), lines);
             }
         }
     } else if create.is_some() || !members.is_empty() {
         let members: Vec<_> = members.iter().map(|member| member.trim()).collect();
         let call = call::begin_conversation(create.as_deref(), &members).as_json();
         let answer = target.writer()?.ask(&call).await?;
-        people::print(target.json, &answer, [people::field(&answer["channel"], "name")]);
+        terminal::print(target.json, &answer, [terminal::field(&answer["channel"], "name")]);
     } else {
         let answer = target.reader()?.ask(&call::conversations()).await?;
         let lines: Vec<_> = answer["conversations"].as_array().into_iter().flatten().map(line).collect();
-        people::print(target.json, &answer, lines);
+        terminal::print(target.json, &answer, lines);
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -65,11 +66,11 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
 /// The name comes first, because other commands take it.
 fn line(conversation: &Value) -> String {
     let members = conversation["members"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let members: Vec<_> = members.map(|name| format!("@{}", people::safe(name))).collect();
+    let members: Vec<_> = members.map(|name| format!("@{}", terminal::safe(name))).collect();
     let is_private = conversation["private"] == true && members.is_empty();
     let archived = if conversation["archived"] == true { "archived" } else { "" };
     let kind = if is_private { "private" } else { "" };
-    let parts = [people::field(conversation, "name"), people::field(conversation, "title"), members.join(" ")];
+    let parts = [terminal::field(conversation, "name"), terminal::field(conversation, "title"), members.join(" ")];
     let parts = parts.into_iter().chain([kind, archived].map(str::to_owned));
     parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join("  ")
 }

@@ -123,7 +123,7 @@ async fn serve(layout: &Layout, children: &mut Children, has_accounts: bool) -> 
     wait_until_ready(layout, children).await?;
     let operator = Operator::new(&layout.members[0].config, START)?;
     let joined = wait_until_joined(layout, &operator).await;
-    let link = if has_accounts { accounts::found(&operator, ADMIN).await? } else { None };
+    let link = if has_accounts { accounts::close_with_first_admin(&operator, ADMIN).await? } else { None };
     welcome(layout, joined, accounts::is_closed(&operator).await.unwrap_or_default(), link);
     loop {
         for (name, how) in children.reap() {
@@ -144,7 +144,7 @@ async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<()
     let mut waited_for: Vec<&Member> = layout.gateways().collect();
     while let Some(gateway) = waited_for.last() {
         if let Some((name, how)) = children.reap().first() {
-            let (log, removed) = (layout.log(name), way_back(layout, name));
+            let (log, removed) = (layout.log(name), rejoin_advice(layout, name));
             return Err(Failure::new(format!(
                 "{name} {how} before the cluster served; its last lines:\n{}{}",
                 tail(&log),
@@ -221,7 +221,7 @@ fn invite(layout: &Layout, link: Option<String>) {
 }
 
 /// Advice for a node that an operator removed. With its old directory, the node would only exit again.
-fn way_back(layout: &Layout, name: &str) -> Option<String> {
+fn rejoin_advice(layout: &Layout, name: &str) -> Option<String> {
     let was_removed = tail(&layout.log(name)).contains("was removed from cluster");
     let data = layout.data_dir(name);
     was_removed.then(|| format!("To let {name} join as a new node, delete {} first.", data.display()))
@@ -229,7 +229,7 @@ fn way_back(layout: &Layout, name: &str) -> Option<String> {
 
 fn say_lost(layout: &Layout, name: &str, how: &str) {
     say(format_args!("\n{name} {how}; its log: {}", layout.log(name).display()));
-    if let Some(way) = way_back(layout, name) {
+    if let Some(way) = rejoin_advice(layout, name) {
         say(way);
     }
     if let Some(member) = layout.members.iter().find(|member| member.name == name) {

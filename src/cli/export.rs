@@ -5,8 +5,8 @@
 //! Not here: the form of the files (`crate::archive::writer`).
 
 use super::backup::Source;
-use super::people::print;
-use super::restore::Target;
+use super::restore::Installer;
+use super::terminal::print;
 use super::{Failure, block_on};
 use crate::archive::writer::{ExportError, Writer, lines};
 use crate::backup::folder_of;
@@ -83,8 +83,8 @@ fn write(what: &ExportCommand, wanted: &ExportArguments, file: File) -> Result<(
     let mut copy = tempfile::Builder::new();
     let copy = copy.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
     let copy = copy.tempdir_in(folder_of(&wanted.file)).map_err(ExportError::File)?;
-    let mut target = copy_to(copy.path(), &wanted.config)?;
-    let kv = target.storage.kv_mut().freeze();
+    let mut installer = copy_to(copy.path(), &wanted.config)?;
+    let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {
         channels.extend(list(&kv, true).map_err(StorageError::from)?);
@@ -97,14 +97,14 @@ fn write(what: &ExportCommand, wanted: &ExportArguments, file: File) -> Result<(
     Ok((channels.len(), messages))
 }
 
-fn copy_to(place: &Path, config: &Path) -> Result<Target, Failure> {
-    let mut target = Target::begin(place, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
+fn copy_to(directory: &Path, config: &Path) -> Result<Installer, Failure> {
+    let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
     let (end, _) = block_on(async {
         let source = Source::freeze(config).await?;
-        source.pairs(&mut |record| target.put(record)).await
+        source.pairs(&mut |record| installer.put(record)).await
     })?;
-    target.end(end)?;
-    Ok(target)
+    installer.end(end)?;
+    Ok(installer)
 }
 
 /// The requested channels, or all channels if none was named.

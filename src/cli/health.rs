@@ -7,8 +7,8 @@
 //!
 //! Not here: the health of the cluster (`status.rs`).
 
-use super::people::safe;
 use super::process::peer_key;
+use super::terminal::safe;
 use super::{Failure, block_on};
 use crate::peer::calls::CallClient;
 use crate::peer::key::PeerKey;
@@ -25,7 +25,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 /// How long the process may take to answer.
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -52,15 +52,15 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
 }
 
 async fn gateway(listen: SocketAddr) -> Result<String, Failure> {
-    let client = Client::new(&here(listen).to_string())?.asking_once(PATIENCE);
+    let client = Client::new(&here(listen).to_string())?.asking_once(TIMEOUT);
     client.ask(&call::ready()).await.map_err(|error| Failure::new(safe(&error.to_string())))?;
     Ok("ready".to_owned())
 }
 
 async fn node(address: Address, key: PeerKey) -> Result<String, Failure> {
     let asked = CallClient::new(&key, "health", None).leading(&address, ViewNumber(u64::MAX));
-    let answer = tokio::time::timeout(PATIENCE, asked).await;
-    let answer = answer.map_err(|_| Failure::new(format!("{address}: no answer in {} s", PATIENCE.as_secs())))?;
+    let answer = tokio::time::timeout(TIMEOUT, asked).await;
+    let answer = answer.map_err(|_| Failure::new(format!("{address}: no answer in {} s", TIMEOUT.as_secs())))?;
     describe(&answer.map_err(|error| Failure::new(format!("{address}: {error}")))?)
 }
 

@@ -1,7 +1,7 @@
 //! `lockstep history`: shows the messages of a channel, the latest last.
 
 use super::api::Target;
-use super::{Failure, people};
+use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::Value;
@@ -43,19 +43,19 @@ impl Page {
 
     /// Prints a `line` for each message, oldest first, and how to see more.
     pub fn print(&self, json: bool, answer: &Value, line: fn(&Value) -> String) {
-        let mut lines = people::messages(answer, !self.oldest, line);
+        let mut lines = terminal::messages(answer, !self.oldest, line);
         if answer["has_more"] == Value::Bool(true) {
             let last = answer["messages"].as_array().and_then(|messages| messages.last());
-            let id = last.map(|last| people::field(last, "id")).unwrap_or_default();
+            let id = last.map(|last| terminal::field(last, "id")).unwrap_or_default();
             let more = if self.oldest {
                 format!("later ones: --oldest --after {id}")
             } else {
                 format!("earlier ones: --before {id}")
             };
-            let place = if self.oldest { lines.len() } else { 0 };
-            lines.insert(place, format!("({more})"));
+            let index = if self.oldest { lines.len() } else { 0 };
+            lines.insert(index, format!("({more})"));
         }
-        people::print(json, answer, lines);
+        terminal::print(json, answer, lines);
     }
 }
 
@@ -68,7 +68,7 @@ fn instant(typed: &str) -> String {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let Arguments { channel, page, target } = arguments;
     let call = call::history(&channel, &page.asked()).as_json();
-    page.print(target.json, &target.reader()?.ask(&call).await?, people::message);
+    page.print(target.json, &target.reader()?.ask(&call).await?, terminal::message);
     Ok(ExitCode::SUCCESS)
 }
 
@@ -76,7 +76,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
 mod tests {
     use super::*;
     use crate::api::instants;
-    use crate::cli::people::moment;
+    use crate::cli::terminal::moment;
 
     #[test]
     fn a_time_is_read_as_messages_show_it() {

@@ -7,7 +7,7 @@
 
 mod cluster;
 
-use super::people::print;
+use super::terminal::print;
 use super::{Failure, block_on};
 use crate::api::caller;
 use crate::api::conversations::direct_name;
@@ -94,12 +94,12 @@ async fn import(Slack { archive, config, dry_run, stars_of, .. }: &Slack) -> Res
     }
     let (sender, mut steps) = mpsc::channel(STEPS_MAX);
     let reading = std::thread::spawn(move || walk.run(&channels, &sender));
-    let mut told_at = Instant::now();
+    let mut reported_at = Instant::now();
     while let Some(step) = steps.recv().await {
         cluster.take(step).await?;
-        if told_at.elapsed() > PROGRESS {
+        if reported_at.elapsed() > PROGRESS {
             complain(format_args!("{} messages so far", cluster.messages()));
-            told_at = Instant::now();
+            reported_at = Instant::now();
         }
     }
     let report = reading.join().ok().flatten().map(|report| cluster.complete(report));

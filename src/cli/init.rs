@@ -28,10 +28,10 @@ pub struct Arguments {
     #[arg(value_parser = typed_path())]
     dir: PathBuf,
     /// The hosts of the data nodes, with commas between them. Several on one host need ports, such as 10.0.0.1:7102
-    #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = place(NODE_PORT))]
+    #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = parse_endpoint(NODE_PORT))]
     nodes: Vec<Endpoint>,
     /// The hosts of the gateways. Clients use port 8080, or the one that is given
-    #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = place(CLIENT_PORT))]
+    #[arg(long, value_name = "HOST", value_delimiter = ',', required = true, value_parser = parse_endpoint(CLIENT_PORT))]
     gateways: Vec<Endpoint>,
 }
 
@@ -58,7 +58,7 @@ impl Endpoint {
     }
 }
 
-fn place(default: u16) -> impl Fn(&str) -> Result<Endpoint, String> + Clone + Send + Sync + 'static {
+fn parse_endpoint(default: u16) -> impl Fn(&str) -> Result<Endpoint, String> + Clone + Send + Sync + 'static {
     move |typed| {
         let typed = typed.trim();
         let url = url::Url::parse(&format!("http://{typed}")).ok().filter(|url| url.path() == "/");
@@ -78,7 +78,7 @@ fn place(default: u16) -> impl Fn(&str) -> Result<Endpoint, String> + Clone + Se
 struct Member {
     name: String,
     command: &'static str,
-    place: Endpoint,
+    endpoint: Endpoint,
     own: String,
 }
 
@@ -98,7 +98,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let seeds: Vec<_> = nodes.iter().map(|node| node.address(node.port)).collect();
     for member in &members {
         let folder = dir.join(&member.name);
-        let (certificate, key) = authority.issue(&member.place.host)?;
+        let (certificate, key) = authority.issue(&member.endpoint.host)?;
         let files = [
             ("secret", secret.clone() + "\n"),
             ("authority.pem", authority.certificate.clone()),
@@ -131,31 +131,31 @@ fn refuse_doubles(nodes: &[Endpoint], gateways: &[Endpoint]) -> Result<(), Failu
 }
 
 fn members(dir: &Path, nodes: &[Endpoint], gateways: &[Endpoint]) -> Vec<Member> {
-    let node = |(id, place): (u32, &Endpoint)| {
+    let node = |(id, endpoint): (u32, &Endpoint)| {
         let name = format!("node-{id}");
         let own = format!(
             "[node]\nid = {id}\ndata_dir = {:?}\nlisten = {:?}\naddress = {:?}\n",
             dir.join(&name).join("data"),
-            place.listen(place.port),
-            place.address(place.port)
+            endpoint.listen(endpoint.port),
+            endpoint.address(endpoint.port)
         );
-        Member { name, command: "node", place: place.clone(), own }
+        Member { name, command: "node", endpoint: endpoint.clone(), own }
     };
-    let gateway = |(number, place): (u32, &Endpoint)| {
-        let (name, witness) = (format!("gateway-{number}"), place.port.saturating_add(WITNESS_OFFSET));
+    let gateway = |(number, endpoint): (u32, &Endpoint)| {
+        let (name, witness) = (format!("gateway-{number}"), endpoint.port.saturating_add(WITNESS_OFFSET));
         let folder = dir.join(&name);
         let own = format!(
             "[gateway]\nname = {name:?}\nlisten = {:?}\nurl = {:?}\ntls_certificate = {:?}\ntls_key = {:?}\n\n\
              [witness]\ndata_dir = {:?}\nlisten = {:?}\naddress = {:?}\n",
-            place.listen(place.port),
-            format!("https://{}", place.address(place.port)),
+            endpoint.listen(endpoint.port),
+            format!("https://{}", endpoint.address(endpoint.port)),
             folder.join("certificate.pem"),
             folder.join("key.pem"),
             folder.join("data"),
-            place.listen(witness),
-            place.address(witness)
+            endpoint.listen(witness),
+            endpoint.address(witness)
         );
-        Member { name, command: "gateway", place: place.clone(), own }
+        Member { name, command: "gateway", endpoint: endpoint.clone(), own }
     };
     (1..).zip(nodes).map(node).chain((1..).zip(gateways).map(gateway)).collect()
 }
@@ -235,8 +235,8 @@ fn next_steps(dir: &Path, members: &[Member]) {
     say(format_args!(
         "{dir} has a folder for each process. Start them, each on its machine, where its folder has the same path:\n"
     ));
-    for Member { name, command, place, .. } in members {
-        say(format_args!("  lockstep {command} --config {dir}/{name}/lockstep.toml    # {}", place.host));
+    for Member { name, command, endpoint, .. } in members {
+        say(format_args!("  lockstep {command} --config {dir}/{name}/lockstep.toml    # {}", endpoint.host));
     }
     say(format_args!(
         "\nThen add the first admin, and close the cluster:\n\n  lockstep user add admin --admin --config {dir}/node-1/lockstep.toml\n  \
@@ -250,7 +250,7 @@ mod tests {
 
     #[test]
     fn a_place_is_a_host_with_or_without_a_port() {
-        let read = |typed: &str| place(7101)(typed).map(|place| (place.host, place.port));
+        let read = |typed: &str| parse_endpoint(7101)(typed).map(|endpoint| (endpoint.host, endpoint.port));
         assert_eq!(read("10.0.0.1"), Ok(("10.0.0.1".to_owned(), 7101)));
         assert_eq!(read(" db1.example.com:80 "), Ok(("db1.example.com".to_owned(), 80)));
         assert_eq!(read("[::1]"), Ok(("::1".to_owned(), 7101)));

@@ -32,7 +32,7 @@ use std::time::{Duration, Instant};
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long the node itself may take to answer.
-const NODE_PATIENCE: Duration = Duration::from_secs(5);
+const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The arguments that these commands share.
 #[derive(Debug, Args)]
@@ -147,7 +147,8 @@ impl Operator {
     async fn remove(&self, voter: Voter) -> Result<String, Failure> {
         let call = OperatorCall::Remove { voter: voter.clone() };
         judge(self.gateway.call(ClientCall::Operator(call)).await)?;
-        let view = self.leaves(&voter, "it is removed, and leaves as soon as another copy is there").await?;
+        let view =
+            self.wait_until_out_of_view(&voter, "it is removed, and leaves as soon as another copy is there").await?;
         let is_data = voter.node().is_some();
         let rest = if is_data { "; its data is not needed any more" } else { "" };
         Ok(format!("{voter} is removed for good, and out of view {}: {}{rest}", view.number, copies(&view)))
@@ -172,13 +173,15 @@ impl Operator {
         let voter = Voter::Replica(id);
         let address = self.address_of(&voter).await?;
         let asked = self.port.call(&address, ViewNumber(u64::MAX), ClientCall::Operator(OperatorCall::Drain { on }));
-        let answer = tokio::time::timeout(NODE_PATIENCE, asked).await;
+        let answer = tokio::time::timeout(NODE_TIMEOUT, asked).await;
         let answer = answer.map_err(|_| Failure::new(format!("{voter} does not answer at {address}")))?;
         judge(answer.map_err(|failed| Failure::new(format!("{voter} at {address}: {failed}")))?.answer)?;
         if !on {
             return Ok(format!("{voter} joins again; `lockstep status` says when it is in the view"));
         }
-        let view = self.leaves(&voter, "it leaves as soon as the view can spare it; `--end` takes that back").await?;
+        let view = self
+            .wait_until_out_of_view(&voter, "it leaves as soon as the view can spare it; `--end` takes that back")
+            .await?;
         let back = "It comes back when it is restarted, or with --end.";
         Ok(format!("{voter} is out of view {}: {}; stop it when you like. {back}", view.number, copies(&view)))
     }
@@ -193,7 +196,7 @@ impl Operator {
         // now.
         let members = report.primary().map(|primary| primary.status.members.clone()).unwrap_or_default();
         for member in members.iter().filter(|member| member.peer.voter == *voter && !member.removed) {
-            let report = tokio::time::timeout(NODE_PATIENCE, self.port.report(&member.peer.address)).await;
+            let report = tokio::time::timeout(NODE_TIMEOUT, self.port.report(&member.peer.address)).await;
             if matches!(report, Ok(Ok(report)) if report.me.voter == *voter) {
                 return Ok(member.peer.address.clone());
             }
@@ -202,7 +205,7 @@ impl Operator {
     }
 
     /// Waits until a primary serves in a view without `voter`.
-    async fn leaves(&self, voter: &Voter, else_what: &str) -> Result<Arc<View>, Failure> {
+    async fn wait_until_out_of_view(&self, voter: &Voter, timeout_advice: &str) -> Result<Arc<View>, Failure> {
         let begin = Instant::now();
         loop {
             let report = self.gateway.cluster().await;
@@ -211,7 +214,7 @@ impl Operator {
             }
             if begin.elapsed() > self.patience {
                 let waited = self.patience.as_secs();
-                return Err(Failure::new(format!("{voter} is still in the view after {waited} s: {else_what}")));
+                return Err(Failure::new(format!("{voter} is still in the view after {waited} s: {timeout_advice}")));
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }

@@ -1,7 +1,7 @@
 //! `lockstep post`: posts a message.
 
 use super::api::Target;
-use super::{Command, CommandLine, Failure, people};
+use super::{Command, CommandLine, Failure, terminal};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
 use lockstep_client::{PostOptions, call, fresh_key};
@@ -41,10 +41,10 @@ const PLACEHOLDER: &str = "\0";
 /// Parses a refused command line again, and takes an argument that looks like a flag as the text. So
 /// `post general --json` posts `--json`.
 pub fn read_again(typed: &[OsString]) -> Option<Arguments> {
-    let may_be_text = |place: &usize| typed[*place].as_encoded_bytes().starts_with(b"-") && !is_help(&typed[*place]);
-    (2..typed.len()).rev().filter(may_be_text).find_map(|place| {
+    let may_be_text = |index: &usize| typed[*index].as_encoded_bytes().starts_with(b"-") && !is_help(&typed[*index]);
+    (2..typed.len()).rev().filter(may_be_text).find_map(|index| {
         let mut typed = typed.to_vec();
-        let text = std::mem::replace(&mut typed[place], PLACEHOLDER.into()).into_string().ok()?;
+        let text = std::mem::replace(&mut typed[index], PLACEHOLDER.into()).into_string().ok()?;
         let Command::Post(arguments) = CommandLine::try_parse_from(typed).ok()?.command else { return None };
         (arguments.text == PLACEHOLDER).then_some(Arguments { text, ..arguments })
     })
@@ -86,9 +86,9 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
         beside.files.extend(answer["file"]["id"].as_str().map(str::to_owned));
     }
     let answer = client.ask(&call::post_with(&channel, &text, &beside).with_key(key).as_json()).await?;
-    people::print(target.json, &answer, [people::message(&answer["message"])]);
+    terminal::print(target.json, &answer, [terminal::message(&answer["message"])]);
     if answer["channel_created"] == Value::Bool(true) {
-        let name = people::field(&answer["message"], "channel");
+        let name = terminal::field(&answer["message"], "channel");
         complain(format_args!("lockstep: there was no channel {name}; this message created it"));
     }
     Ok(ExitCode::SUCCESS)

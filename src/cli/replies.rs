@@ -2,7 +2,7 @@
 
 use super::api::Target;
 use super::history::Page;
-use super::{Failure, people};
+use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
@@ -22,7 +22,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     page.print(
         target.json,
         &target.reader()?.ask(&call::replies(&id, &page.asked()).as_json()).await?,
-        people::message,
+        terminal::message,
     );
     Ok(ExitCode::SUCCESS)
 }

@@ -4,8 +4,8 @@
 
 use super::Failure;
 use super::backup::describe;
-use super::people::print;
 use super::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
+use super::terminal::print;
 use crate::backup::{Summary, read};
 use crate::settings::{Role, Settings};
 use clap::Args;
@@ -43,15 +43,15 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     let Restore { files, config, json } = arguments;
     let settings = Settings::load(Some(config), Role::Node)?;
     let last = check(files)?;
-    let place = &settings.node.data_dir;
-    refuse_used(place)?;
-    let draft = place.join(DRAFT);
+    let directory = &settings.node.data_dir;
+    refuse_used(directory)?;
+    let draft = directory.join(DRAFT);
     remove(&draft)?;
     let cluster = install(&settings, &draft, files, &last)?;
-    Engine::relocate(&draft, place).map_err(StorageError::from)?;
+    Engine::relocate(&draft, directory).map_err(StorageError::from)?;
     remove(&draft)?;
     let lines = [
-        format!("{} has {}.", place.display(), describe(&last)),
+        format!("{} has {}.", directory.display(), describe(&last)),
         format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
         "Then start the other data nodes, each with an empty data directory.".to_owned(),
     ];
@@ -82,12 +82,12 @@ fn check(files: &[PathBuf]) -> Result<Summary, Failure> {
     last.ok_or_else(|| Failure::new("name a backup"))
 }
 
-fn refuse_used(place: &Path) -> Result<(), Failure> {
-    let mut names = fs::read_dir(place).into_iter().flatten().flatten().map(|entry| entry.file_name());
+fn refuse_used(directory: &Path) -> Result<(), Failure> {
+    let mut names = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.file_name());
     match names.all(|name| name == DRAFT || name == "lost+found") {
         true => Ok(()),
         false => {
-            Err(Failure::new(format!("{} must be empty: stop its node, and move its files away", place.display())))
+            Err(Failure::new(format!("{} must be empty: stop its node, and move its files away", directory.display())))
         }
     }
 }
@@ -102,15 +102,15 @@ fn remove(folder: &Path) -> Result<(), Failure> {
 }
 
 /// A data directory that is being filled.
-pub struct Target {
+pub struct Installer {
     pub storage: Storage<Engine>,
     writes: u64,
 }
 
-impl Target {
+impl Installer {
     /// Begins a directory of this voter.
-    pub fn begin(place: &Path, voter: Voter, incarnation: Incarnation, limits: &Limits) -> Result<Self, Failure> {
-        let engine = Engine::open(place, FaultPlan::default()).map_err(StorageError::from)?;
+    pub fn begin(directory: &Path, voter: Voter, incarnation: Incarnation, limits: &Limits) -> Result<Self, Failure> {
+        let engine = Engine::open(directory, FaultPlan::default()).map_err(StorageError::from)?;
         let (mut storage, _) = Storage::open(engine, voter, incarnation, limits)?;
         storage.perform(vec![StorageRequest::InstallBegin]).map_err(StorageError::from)?;
         Ok(Self { storage, writes: 0 })
@@ -150,13 +150,13 @@ impl Target {
     }
 }
 
-fn install(settings: &Settings, place: &Path, files: &[PathBuf], last: &Summary) -> Result<ClusterId, Failure> {
+fn install(settings: &Settings, directory: &Path, files: &[PathBuf], last: &Summary) -> Result<ClusterId, Failure> {
     let (voter, incarnation) = (settings.node_voter(), fresh_incarnation()?);
-    let mut target = Target::begin(place, voter.clone(), incarnation, &settings.limits())?;
+    let mut installer = Installer::begin(directory, voter.clone(), incarnation, &settings.limits())?;
     for file in files {
-        let part = read(file, |record| target.put(record))?;
+        let part = read(file, |record| installer.put(record))?;
         if part.head.since.is_none() {
-            let events = target.end((part.end.index, part.end.hash))?;
+            let events = installer.end((part.end.index, part.end.hash))?;
             let has_left =
                 |event: &StorageEvent| matches!(event, StorageEvent::Members { members } if members.has_left(&voter));
             if events.iter().any(has_left) {
@@ -167,7 +167,7 @@ fn install(settings: &Settings, place: &Path, files: &[PathBuf], last: &Summary)
     }
     let view = first_view(settings, incarnation, last)?;
     let cluster = view.cluster;
-    write_vote(&mut target.storage, VoteRecord { view, promised: None, accepted: None })?;
+    write_vote(&mut installer.storage, VoteRecord { view, promised: None, accepted: None })?;
     Ok(cluster)
 }
 

@@ -1,7 +1,7 @@
 //! `lockstep search`: finds messages by their words, the latest last.
 
 use super::api::Target;
-use super::{Failure, people};
+use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::{Value, json};
@@ -37,14 +37,14 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
             break page.cursor.is_some();
         }
     };
-    let last = found.last().map(|last| people::field(last, "id")).filter(|_| has_more);
+    let last = found.last().map(|last| terminal::field(last, "id")).filter(|_| has_more);
     let answer = json!({ "messages": found, "has_more": has_more });
-    let mut lines = people::messages(&answer, true, people::message_with_channel);
+    let mut lines = terminal::messages(&answer, true, terminal::message_with_channel);
     lines.splice(0..0, last.map(|id| format!("(earlier ones: --before {id})")));
     if found_nothing(&answer) {
         lines.push("No message has all of this.".to_owned());
     }
-    people::print(target.json, &answer, lines);
+    terminal::print(target.json, &answer, lines);
     Ok(ExitCode::SUCCESS)
 }
 

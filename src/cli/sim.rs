@@ -152,9 +152,9 @@ fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
     }
     if seeds.end - seeds.start > 1 {
         say("of these seeds, how many covered each case, and how often in total:");
-        whole(&shared.coverage).table().iter().for_each(say);
+        lock(&shared.coverage).table().iter().for_each(say);
     }
-    let mut failed = std::mem::take(&mut *whole(&shared.failed));
+    let mut failed = std::mem::take(&mut *lock(&shared.failed));
     failed.sort_by_key(|report| report.seed);
     failed.iter().for_each(|report| say(describe(report)));
     if let Some(first) = failed.first().filter(|_| !args.no_story) {
@@ -172,7 +172,7 @@ fn run_thread(shared: &Shared, end: u64, shape: Shape, keep_going: bool) {
         RUNNING.set(Some(seed));
         let report = sim::run(seed, shape);
         RUNNING.set(None);
-        whole(&shared.coverage).add(&report.coverage);
+        lock(&shared.coverage).add(&report.coverage);
         shared.done.fetch_add(1, Ordering::Relaxed);
         shared.turns.fetch_add(report.counts.turns, Ordering::Relaxed);
         shared.acknowledged.fetch_add(report.acknowledged, Ordering::Relaxed);
@@ -180,13 +180,13 @@ fn run_thread(shared: &Shared, end: u64, shape: Shape, keep_going: bool) {
         shared.longest_wait_us.fetch_max(report.counts.longest_wait_us, Ordering::Relaxed);
         if report.violation.is_some() {
             shared.stop.store(!keep_going, Ordering::Relaxed);
-            whole(&shared.failed).push(report);
+            lock(&shared.failed).push(report);
         }
     }
 }
 
 /// Ignores poisoning, because no thread panics while it holds the lock.
-fn whole<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -3,7 +3,7 @@
 
 use super::api::Target;
 use super::history::Page;
-use super::{Failure, people};
+use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::Value;
@@ -26,8 +26,8 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     let Arguments { channel, by, page, target } = arguments;
     let asked = page.asked();
     let (call, line): (_, fn(&Value) -> String) = match channel {
-        Some(channel) => (call::stars(&channel, by.as_deref(), &asked), people::message),
-        None => (call::own_stars(&asked), people::message_with_channel),
+        Some(channel) => (call::stars(&channel, by.as_deref(), &asked), terminal::message),
+        None => (call::own_stars(&asked), terminal::message_with_channel),
     };
     page.print(target.json, &target.reader()?.ask(&call.as_json()).await?, line);
     Ok(ExitCode::SUCCESS)

@@ -4,7 +4,7 @@ mod screen;
 
 use super::Failure;
 use super::api::Target;
-use super::people::{field, print};
+use super::terminal::{field, print};
 use clap::Args;
 use lockstep_client::{Client, call};
 use lockstep_lab::output::{self, complain};

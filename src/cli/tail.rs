@@ -1,7 +1,7 @@
 //! `lockstep tail`: follows channels in the terminal, through failovers of data nodes and gateways.
 
 use super::api::Target;
-use super::{Failure, people};
+use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::Event;
 use lockstep_lab::output::{complain, say, until_gone};
@@ -64,38 +64,38 @@ impl Paint {
 
 /// `20:46:42  #general  ada  hello`
 fn line(event: &Event, paint: Paint) -> String {
-    let (at, user) = (people::field(&event.json, "at"), paint.name(&people::field(&event.json, "user")));
-    let at = paint.faint(&people::moment(&at).split_off(11));
+    let (at, user) = (terminal::field(&event.json, "at"), paint.name(&terminal::field(&event.json, "user")));
+    let at = paint.faint(&terminal::moment(&at).split_off(11));
     let message = &event.json["message"];
     let channel = match &event.message {
-        Some(_) => people::field(message, "channel"),
-        None => people::field(&event.json["channel"], "name"),
+        Some(_) => terminal::field(message, "channel"),
+        None => terminal::field(&event.json["channel"], "name"),
     };
-    let place = paint.faint(&format!("#{channel}"));
+    let channel_label = paint.faint(&format!("#{channel}"));
     let text = || {
         if message["deleted_at"].is_string() {
             return "(deleted)".to_owned();
         }
         let text = message["text"].as_str().unwrap_or_default();
-        text.split('\n').map(|line| people::safe(line.trim_end_matches('\r'))).collect::<Vec<_>>().join("\n    ")
+        text.split('\n').map(|line| terminal::safe(line.trim_end_matches('\r'))).collect::<Vec<_>>().join("\n    ")
     };
     let what = match event.r#type.as_str() {
         "message_posted" => text(),
         "message_starred" => paint.faint(&format!("starred: {}", text())),
         "message_unstarred" => paint.faint(&format!("took the star back: {}", text())),
         "message_edited" => paint.faint(&format!("changed the text: {}", text())),
-        "reaction_added" => paint.faint(&format!(":{}: to: {}", people::field(&event.json, "reaction"), text())),
+        "reaction_added" => paint.faint(&format!(":{}: to: {}", terminal::field(&event.json, "reaction"), text())),
         "reaction_removed" => {
-            paint.faint(&format!("took :{}: back: {}", people::field(&event.json, "reaction"), text()))
+            paint.faint(&format!("took :{}: back: {}", terminal::field(&event.json, "reaction"), text()))
         }
         "message_deleted" => paint.faint("deleted a message"),
         "channel_created" => paint.faint("created the channel"),
         "channel_removed" => paint.faint("removed the channel"),
         "conversation_read" => paint.faint("read the channel"),
         "messages_imported" => paint.faint("imported messages"),
-        other => paint.faint(&people::safe(other)),
+        other => paint.faint(&terminal::safe(other)),
     };
-    format!("{at}  {place}  {user}  {what}")
+    format!("{at}  {channel_label}  {user}  {what}")
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@
 
 use super::Failure;
 use super::operator::Operator;
-use super::people::{print, safe};
+use super::terminal::{print, safe};
 use clap::Args;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{CallFailed, ClusterReport, GatewayHandle, NodeAnswer};
@@ -52,7 +52,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
 }
 
 /// Where a data node is, or why it cannot be asked.
-pub(super) type Place = Result<Address, String>;
+pub(super) type ReplicaAddress = Result<Address, String>;
 
 /// One comparison.
 struct Run {
@@ -74,37 +74,37 @@ impl Run {
     async fn report(&self) -> Result<Report, Failure> {
         let cluster = self.operator.gateway.cluster().await;
         let Some(view) = cluster.view.clone() else { return Err(Failure::new("no data node answers")) };
-        let mut places = places(&cluster, &view);
-        let (index, tickets) = self.freeze(&mut places, last_applied(&cluster)).await?;
-        let held = self.scan(&places, &tickets).await;
+        let mut addresses = places(&cluster, &view);
+        let (index, tickets) = self.freeze(&mut addresses, last_applied(&cluster)).await?;
+        let held = self.scan(&addresses, &tickets).await;
         let verdict = judge(&held, Some(view.primary));
-        let since = self.search(&places, &held, &verdict, index).await;
+        let since = self.search(&addresses, &held, &verdict, index).await;
         Ok(Report { view, index, held, verdict, since })
     }
 
     /// Freezes a snapshot on all replicas at one index. A replica that does not answer is not asked again.
     async fn freeze(
         &self,
-        places: &mut BTreeMap<NodeId, Place>,
+        addresses: &mut BTreeMap<NodeId, ReplicaAddress>,
         mut at: Index,
     ) -> Result<(Index, BTreeMap<NodeId, u64>), Failure> {
         for _ in 0..ROUNDS_MAX {
-            let asked = places.iter().filter_map(|(id, place)| Some((*id, place.as_ref().ok()?)));
+            let asked = addresses.iter().filter_map(|(id, address)| Some((*id, address.as_ref().ok()?)));
             let asked = asked.map(|(id, address)| {
                 let answer = self.operator.port.freeze(address, at, FREEZE_WAIT);
                 async move { (id, answer.await) }
             });
-            let (mut tickets, mut told) = (BTreeMap::new(), Vec::new());
+            let (mut tickets, mut freezes) = (BTreeMap::new(), Vec::new());
             for (id, answer) in join_all(asked).await {
                 match &answer {
                     Ok(FreezeAnswer::Frozen { ticket, .. }) => drop(tickets.insert(id, *ticket)),
                     Ok(FreezeAnswer::Passed { .. }) => {}
-                    Ok(FreezeAnswer::NoStore) => drop(places.insert(id, Err("the node is still syncing".into()))),
-                    Err(failed) => drop(places.insert(id, Err(failed.to_string()))),
+                    Ok(FreezeAnswer::NoStore) => drop(addresses.insert(id, Err("the node is still syncing".into()))),
+                    Err(failed) => drop(addresses.insert(id, Err(failed.to_string()))),
                 }
-                told.extend(answer.ok());
+                freezes.extend(answer.ok());
             }
-            match next_target(at, &told) {
+            match next_target(at, &freezes) {
                 Target::Reached(index) => return Ok((index, tickets)),
                 Target::Again(later) => at = later,
             }
@@ -114,12 +114,12 @@ impl Run {
 
     async fn scan(
         &self,
-        places: &BTreeMap<NodeId, Place>,
+        addresses: &BTreeMap<NodeId, ReplicaAddress>,
         tickets: &BTreeMap<NodeId, u64>,
     ) -> BTreeMap<NodeId, ScanResult> {
-        let each = places.iter().map(|(id, place)| async move {
-            let (Ok(address), Some(ticket)) = (place, tickets.get(id)) else {
-                let why = place.as_ref().err().cloned().unwrap_or_else(|| "the node has no snapshot".to_owned());
+        let each = addresses.iter().map(|(id, address)| async move {
+            let (Ok(address), Some(ticket)) = (address, tickets.get(id)) else {
+                let why = address.as_ref().err().cloned().unwrap_or_else(|| "the node has no snapshot".to_owned());
                 return (*id, ScanResult::NotAsked(why));
             };
             (*id, held(self.operator.port.scan(address, *ticket, self.patience).await))
@@ -130,7 +130,7 @@ impl Run {
     /// Bisects for the first differing entry of each replica with a different history.
     async fn search(
         &self,
-        places: &BTreeMap<NodeId, Place>,
+        addresses: &BTreeMap<NodeId, ReplicaAddress>,
         held: &BTreeMap<NodeId, ScanResult>,
         verdict: &Comparison,
         index: Index,
@@ -139,7 +139,7 @@ impl Run {
         let Some(reference) = verdict.reference else { return found };
         let differing = verdict.findings.iter().filter(|(_, finding)| **finding == Finding::OtherHistory);
         for (id, _) in differing {
-            let (Some(Ok(here)), Some(Ok(there))) = (places.get(id), places.get(&reference)) else { continue };
+            let (Some(Ok(here)), Some(Ok(there))) = (addresses.get(id), addresses.get(&reference)) else { continue };
             let (Some(ScanResult::Scanned(one)), Some(ScanResult::Scanned(other))) =
                 (held.get(id), held.get(&reference))
             else {
@@ -177,16 +177,16 @@ pub(super) fn last_applied(cluster: &ClusterReport) -> Index {
 }
 
 /// All data nodes that are not removed. Unreachable nodes are included, because a missing copy must not count as equal.
-pub(super) fn places(cluster: &ClusterReport, view: &View) -> BTreeMap<NodeId, Place> {
+pub(super) fn places(cluster: &ClusterReport, view: &View) -> BTreeMap<NodeId, ReplicaAddress> {
     let members = cluster.primary().map(|primary| primary.status.members.clone()).unwrap_or_default();
     let known = members.iter().map(|member| member.peer.voter.clone());
     let answering = cluster.nodes.iter().filter_map(|node| node.voter.clone());
     let listed = view.replicas.keys().map(|id| Voter::Replica(*id));
     let all = known.chain(answering).chain(listed).filter(|voter| !members.has_left(voter));
-    all.filter_map(|voter| Some((voter.node()?, place(&voter, cluster, view)))).collect()
+    all.filter_map(|voter| Some((voter.node()?, address_of(&voter, cluster, view)))).collect()
 }
 
-fn place(voter: &Voter, cluster: &ClusterReport, view: &View) -> Place {
+fn address_of(voter: &Voter, cluster: &ClusterReport, view: &View) -> ReplicaAddress {
     let is_it = |node: &&NodeAnswer| node.voter.as_ref() == Some(voter);
     match cluster.nodes.iter().find(is_it).map(|node| (&node.address, &node.report)) {
         Some((address, Ok(_))) if view.seat(voter).is_some() => Ok(address.clone()),

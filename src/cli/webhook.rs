@@ -3,7 +3,7 @@
 //! A webhook is a token of a user, so `lockstep token` lists and revokes it.
 
 use super::accounts::{Target, gateway_url, is_known, named, write};
-use super::people::print;
+use super::terminal::print;
 use super::{Failure, block_on};
 use crate::api::caller::{self, TOKEN_PREFIX};
 use crate::api::slack::TEAM;
@@ -38,7 +38,7 @@ enum WebhookCommand {
 pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
     let Webhook { what: WebhookCommand::Create { channel, user }, target } = arguments;
     let (channel, user) = (ChannelName::new(channel.trim_start_matches('#'))?, named(user)?);
-    let draw = || caller::draw_token().map_err(|error| Failure::new(error.to_string()));
+    let draw = || caller::generate_token().map_err(|error| Failure::new(error.to_string()));
     let token = draw()?;
     let (id, url) = block_on(async {
         let operator = target.operator()?;

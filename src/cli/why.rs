@@ -2,7 +2,7 @@
 
 use super::Failure;
 use super::api::Target;
-use super::people::{field, print};
+use super::terminal::{field, print};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::Value;

@@ -4,11 +4,11 @@
 //! additions.
 //!
 //! Not here: the names of the calls (`api/routes.rs`), and calls inside the gateway
-//! (`lockstep_actors::gateway::figures`).
+//! (`lockstep_actors::gateway::metrics`).
 
 use crate::api::routes::ROUTES;
 use actix_web::http::StatusCode;
-use lockstep_actors::figures::SharedHistogram;
+use lockstep_actors::metrics::SharedHistogram;
 use lockstep_protocol::tally::Histogram;
 use std::time::Instant;
 
@@ -28,20 +28,20 @@ type Classes = [SharedHistogram; CLASSES.len()];
 
 /// How long requests took, by call and class.
 #[derive(Debug)]
-pub struct CallFigures {
+pub struct CallMetrics {
     /// In the order of [`ROUTES`].
     calls: Vec<Classes>,
     others: Classes,
 }
 
-impl Default for CallFigures {
+impl Default for CallMetrics {
     fn default() -> Self {
         let classes = || std::array::from_fn(|_| SharedHistogram::new(BOUNDS_US));
         Self { calls: ROUTES.iter().map(|_| classes()).collect(), others: classes() }
     }
 }
 
-impl CallFigures {
+impl CallMetrics {
     /// Records an answer. `route` is the request's index in [`ROUTES`], if it has a route.
     pub(crate) fn answered(&self, route: Option<usize>, status: StatusCode, begun: Instant) {
         let class = usize::from(status.as_u16() / 100).saturating_sub(2).min(CLASSES.len() - 1);
@@ -65,11 +65,11 @@ mod tests {
     /// Dashboards and alerts of users rely on these names.
     #[test]
     fn each_call_keeps_its_label() {
-        let figures = CallFigures::default();
+        let metrics = CallMetrics::default();
         (0..ROUTES.len()).map(Some).chain([None]).for_each(|route| {
-            figures.answered(route, StatusCode::OK, Instant::now());
+            metrics.answered(route, StatusCode::OK, Instant::now());
         });
-        let labels: Vec<_> = figures.read().into_iter().map(|(labels, _)| labels[0].1).collect();
+        let labels: Vec<_> = metrics.read().into_iter().map(|(labels, _)| labels[0].1).collect();
         let first = ["history", "stars", "post", "star", "unstar", "message"];
         let last = [
             "replies",
@@ -125,11 +125,11 @@ mod tests {
 
     #[test]
     fn every_status_has_a_class() {
-        let figures = CallFigures::default();
+        let metrics = CallMetrics::default();
         for status in [100, 200, 204, 302, 404, 503, 999] {
-            figures.answered(Some(0), StatusCode::from_u16(status).expect("a status"), Instant::now());
+            metrics.answered(Some(0), StatusCode::from_u16(status).expect("a status"), Instant::now());
         }
-        let classes: Vec<_> = figures.read().into_iter().map(|(labels, times)| (labels[1].1, times.count())).collect();
+        let classes: Vec<_> = metrics.read().into_iter().map(|(labels, times)| (labels[1].1, times.count())).collect();
         assert_eq!(classes, [("2xx", 3), ("3xx", 1), ("4xx", 1), ("5xx", 2)]);
     }
 }

@@ -6,15 +6,15 @@
 //! Not here: the names and the format (`page.rs`), and the ports (`server.rs`, and the client port).
 
 use crate::api::events::Events;
-use crate::metrics::calls::CallFigures;
+use crate::metrics::calls::CallMetrics;
 use crate::metrics::page::{self as names, Page};
 use crate::peer::certificates::Certificates;
-use crate::system::{self, DiskFigures, ProcessFigures};
+use crate::system::{self, DiskUsage, ProcessUsage};
 use actix_web::dev::Extensions;
 use lockstep_actors::Node;
-use lockstep_actors::figures::{Counter, GROUPS, Level, StorageFigures};
-use lockstep_actors::gateway::figures::ANSWERS;
-use lockstep_actors::gateway::{GatewayFigures, GatewayHandle};
+use lockstep_actors::gateway::metrics::ANSWERS;
+use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
+use lockstep_actors::metrics::{Counter, GROUPS, Gauge, StorageMetrics};
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::ids::{Millis, Voter};
 use lockstep_protocol::message::{Lane, PROTOCOL_VERSION};
@@ -28,12 +28,12 @@ const LANES: [&str; 3] = ["vital", "work", "bulk"];
 
 /// Counts outgoing peer messages, by lane.
 #[derive(Debug, Default)]
-pub struct LaneFigures {
+pub struct LaneMetrics {
     sent: [Counter; LANES.len()],
     failed: [Counter; LANES.len()],
 }
 
-impl LaneFigures {
+impl LaneMetrics {
     /// `is_sent` says whether the request succeeded, or the frame was written to the stream.
     pub fn add(&self, lane: Lane, is_sent: bool, count: u64) {
         let counters = if is_sent { &self.sent } else { &self.failed };
@@ -43,10 +43,10 @@ impl LaneFigures {
 
 /// Open connections at one port.
 #[derive(Clone, Debug, Default)]
-pub struct Connections(Arc<Level>);
+pub struct Connections(Arc<Gauge>);
 
 /// A guard that lives in the data of an open connection.
-struct Open(Arc<Level>);
+struct Open(Arc<Gauge>);
 
 impl Drop for Open {
     fn drop(&mut self) {
@@ -71,7 +71,7 @@ impl Connections {
 pub struct NodeSource {
     pub node: Node,
     pub data_dir: PathBuf,
-    pub envelopes: Arc<LaneFigures>,
+    pub envelopes: Arc<LaneMetrics>,
     /// Connections at its peer port.
     pub peers: Connections,
 }
@@ -79,9 +79,9 @@ pub struct NodeSource {
 #[derive(Clone)]
 pub struct GatewaySource {
     pub handle: Arc<dyn GatewayHandle>,
-    pub figures: Arc<GatewayFigures>,
+    pub metrics: Arc<GatewayMetrics>,
     /// Requests at its client port.
-    pub calls: Arc<CallFigures>,
+    pub calls: Arc<CallMetrics>,
     /// Connections at its client port.
     pub clients: Connections,
     pub events: Events,
@@ -104,9 +104,8 @@ impl Sources {
         let data_dir = self.node.as_ref().map(|source| source.data_dir.clone());
         // Files are read on a thread that may block.
         let certificates = self.certificates.clone();
-        let ask = move || {
-            (system::process_figures(), data_dir.and_then(|dir| system::disk_figures(&dir)), certificates.ends())
-        };
+        let ask =
+            move || (system::process_usage(), data_dir.and_then(|dir| system::disk_usage(&dir)), certificates.ends());
         let (process, disk, ends) = actix_web::web::block(ask).await.unwrap_or_default();
         self.add_process(&mut page, &process);
         page.each(names::CERTIFICATE_END, ends.into_iter().map(|(port, end)| (vec![("port", port)], end as f64)));
@@ -117,7 +116,7 @@ impl Sources {
                 add_tally(&mut page, &status.tally);
             }
             add_view_changes(&mut page, &source.node);
-            add_storage(&mut page, source.node.storage_figures(), disk);
+            add_storage(&mut page, source.node.storage_metrics(), disk);
             add_envelopes(&mut page, &source.envelopes);
         }
         if let Some(source) = &self.gateway {
@@ -126,7 +125,7 @@ impl Sources {
         page
     }
 
-    fn add_process(&self, page: &mut Page, process: &ProcessFigures) {
+    fn add_process(&self, page: &mut Page, process: &ProcessUsage) {
         let protocol = PROTOCOL_VERSION.to_string();
         let build = vec![("version", env!("CARGO_PKG_VERSION")), ("protocol", protocol.as_str())];
         page.each(names::BUILD, [(build, 1.0)]);
@@ -217,16 +216,16 @@ fn add_view_changes(page: &mut Page, node: &Node) {
     page.each(names::VIEW_CHANGES, KINDS.iter().map(|kind| (vec![("cause", *kind)], count(kind))));
 }
 
-fn add_storage(page: &mut Page, figures: &StorageFigures, disk: Option<DiskFigures>) {
-    let flushes = GROUPS.into_iter().zip(&figures.flush_us);
+fn add_storage(page: &mut Page, metrics: &StorageMetrics, disk: Option<DiskUsage>) {
+    let flushes = GROUPS.into_iter().zip(&metrics.flush_us);
     let flushes = flushes.map(|(group, times)| (vec![("requests", group)], times.read()));
     page.distributions(names::FLUSHES, 1e6, flushes);
-    page.distributions(names::GROUPS, 1.0, [(vec![], figures.group_requests.read())]);
+    page.distributions(names::GROUPS, 1.0, [(vec![], metrics.group_requests.read())]);
     page.one(names::DISK_SIZE, disk.map(|disk| disk.size_bytes as f64));
     page.one(names::DISK_FREE, disk.map(|disk| disk.free_bytes as f64));
 }
 
-fn add_envelopes(page: &mut Page, envelopes: &LaneFigures) {
+fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {
     let by_lane =
         |outcome, counters| LANES.into_iter().zip(counters).map(move |(lane, counter)| (lane, outcome, counter));
     let all = by_lane("sent", &envelopes.sent).chain(by_lane("failed", &envelopes.failed));
@@ -236,17 +235,17 @@ fn add_envelopes(page: &mut Page, envelopes: &LaneFigures) {
 }
 
 fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
-    let figures = &source.figures;
+    let metrics = &source.metrics;
     page.one(names::READY, flag(is_ready));
     page.one(names::STREAMS, source.events.streams() as f64);
     page.distributions(names::REQUESTS, 1e6, source.calls.read());
-    page.one(names::UNDER_WAY, figures.under_way.get() as f64);
-    page.one(names::ON_HOLD, figures.on_hold.get() as f64);
-    page.one(names::HELD, figures.held.get() as f64);
-    page.one(names::RETRIES, figures.retries.get() as f64);
+    page.one(names::UNDER_WAY, metrics.under_way.get() as f64);
+    page.one(names::ON_HOLD, metrics.on_hold.get() as f64);
+    page.one(names::HELD, metrics.held.get() as f64);
+    page.one(names::RETRIES, metrics.retries.get() as f64);
     let by_answer =
         |kind, counters| ANSWERS.into_iter().zip(counters).map(move |(answer, counter)| (kind, answer, counter));
-    let all = by_answer("write", &figures.writes).chain(by_answer("read", &figures.reads));
+    let all = by_answer("write", &metrics.writes).chain(by_answer("read", &metrics.reads));
     let sample =
         |(kind, answer, counter): (_, _, &Counter)| (vec![("kind", kind), ("answer", answer)], counter.get() as f64);
     page.each(names::ANSWERS, all.map(sample));

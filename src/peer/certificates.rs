@@ -37,7 +37,7 @@ impl Certificates {
 
     /// The expiry for each port, in seconds since 1970.
     pub fn ends(&self) -> Vec<(&'static str, u64)> {
-        let end = |(port, tls): (_, &Option<Arc<Tls>>)| Some((port, tls.as_ref()?.end()?));
+        let end = |(port, tls): (_, &Option<Arc<Tls>>)| Some((port, tls.as_ref()?.expires_at()?));
         PORTS.into_iter().zip(&self.0).filter_map(end).collect()
     }
 

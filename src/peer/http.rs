@@ -22,11 +22,11 @@ use std::io::Error;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-const CONNECT_PATIENCE: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The connect timeout after a connection broke. A live host accepts or refuses at once. A vanished host does neither,
 /// and the cluster waits until this timeout.
-const RECONNECT_PATIENCE: Duration = Duration::from_millis(100);
+const RECONNECT_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// How long an idle connection is kept. Shorter than the server keeps it.
 const KEEP_ALIVE: Duration = Duration::from_secs(90);
@@ -57,17 +57,17 @@ pub enum PostFailed {
 
 /// A client for one thread. `own_name` is the name of this process.
 pub fn client(key: impl Into<PeerKey>, own_name: &str, connections_max: usize) -> awc::Client {
-    connecting_within(CONNECT_PATIENCE, key.into(), own_name, None, connections_max)
+    connecting_within(CONNECT_TIMEOUT, key.into(), own_name, None, connections_max)
 }
 
 /// Like `client`, but also sends the URL at which browsers reach this gateway.
 pub fn gateway_client(key: &PeerKey, own_name: &str, own_url: Option<&str>, connections_max: usize) -> awc::Client {
-    connecting_within(CONNECT_PATIENCE, key.clone(), own_name, own_url, connections_max)
+    connecting_within(CONNECT_TIMEOUT, key.clone(), own_name, own_url, connections_max)
 }
 
 /// A client for the second try after a connection broke.
 pub fn reconnecting_client(key: &PeerKey, own_name: &str) -> awc::Client {
-    connecting_within(RECONNECT_PATIENCE, key.clone(), own_name, None, 1)
+    connecting_within(RECONNECT_TIMEOUT, key.clone(), own_name, None, 1)
 }
 
 fn connecting_within(
@@ -227,13 +227,13 @@ impl Refusals {
     }
 
     fn is_news(&self, peer: &Address, reason: &str, now: Instant) -> bool {
-        let mut told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        told.retain(|_, at| now.duration_since(*at) < REFUSAL_QUIET);
+        let mut logged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        logged.retain(|_, at| now.duration_since(*at) < REFUSAL_QUIET);
         let key = (peer.clone(), reason.to_owned());
-        if told.contains_key(&key) || told.len() >= REFUSALS_MAX {
+        if logged.contains_key(&key) || logged.len() >= REFUSALS_MAX {
             return false;
         }
-        told.insert(key, now);
+        logged.insert(key, now);
         true
     }
 }
@@ -270,7 +270,7 @@ mod tests {
 
     #[actix_rt::test]
     async fn an_answer_is_read_whole_up_to_its_bound_or_not_at_all() {
-        let told = |status: &str, length: usize| {
+        let with_length = |status: &str, length: usize| {
             asked(format!("HTTP/1.1 {status}\r\nContent-Length: {length}\r\n\r\n{}", "x".repeat(length)))
         };
         let in_chunks = |status: &str, length: usize| {
@@ -278,11 +278,11 @@ mod tests {
             asked(format!("HTTP/1.1 {status}\r\nTransfer-Encoding: chunked\r\n\r\n{chunk}"))
         };
         let long = Ok(Bytes::from("x".repeat(100_000)));
-        assert_eq!((told("200 OK", 100_000).await, in_chunks("200 OK", 100_000).await), (long.clone(), long));
+        assert_eq!((with_length("200 OK", 100_000).await, in_chunks("200 OK", 100_000).await), (long.clone(), long));
         let reason = Err(denied(StatusCode::CONFLICT, "x".repeat(REASON_BYTES_MAX).as_bytes()));
-        assert_eq!(told("409 No", REASON_BYTES_MAX).await, reason);
+        assert_eq!(with_length("409 No", REASON_BYTES_MAX).await, reason);
         let broken = Err(PostFailed::Broken);
-        assert_eq!(told("409 No", REASON_BYTES_MAX + 1).await, broken);
+        assert_eq!(with_length("409 No", REASON_BYTES_MAX + 1).await, broken);
         assert_eq!(in_chunks("409 No", REASON_BYTES_MAX + 1).await, broken);
         for more in ["2", "18446744073709551615"] {
             let cut = format!("HTTP/1.1 200 OK\r\nContent-Length: {more}\r\n\r\nx");

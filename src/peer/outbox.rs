@@ -13,7 +13,7 @@
 //!
 //! Not here: recovery from losses. The machines resend the messages that matter.
 
-use crate::metrics::sources::LaneFigures;
+use crate::metrics::sources::LaneMetrics;
 use crate::peer::http::{self as peer_http, PostFailed, Refusals};
 use crate::peer::key::PeerKey;
 use crate::peer::server::STREAM_BEAT;
@@ -44,13 +44,13 @@ const LANE_MESSAGES_MAX: usize = 4_096;
 const REQUEST_BYTES: usize = 4 << 20;
 
 /// The timeout for sending a bundle.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 /// The timeout in the bulk lane, which carries snapshots.
-const BULK_PATIENCE: Duration = Duration::from_secs(20);
+const BULK_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A watch is reopened after this time of silence, which means two missed keep-alives. Silence does not prove that the
 /// process ended.
-const WATCH_PATIENCE: Duration = Duration::from_secs(12);
+const WATCH_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// The wait before a peer that refuses connections is tried again.
 const REFUSED_PAUSE: Duration = Duration::from_millis(25);
@@ -96,7 +96,7 @@ struct LaneContext {
     own_name: String,
     observer: Arc<dyn NetworkObserver>,
     refusals: Refusals,
-    envelopes: Arc<LaneFigures>,
+    envelopes: Arc<LaneMetrics>,
 }
 
 impl PeerClient {
@@ -119,7 +119,7 @@ impl PeerClient {
     }
 
     /// The counters of sent and failed messages.
-    pub fn envelopes(&self) -> Arc<LaneFigures> {
+    pub fn lane_counters(&self) -> Arc<LaneMetrics> {
         self.context.envelopes.clone()
     }
 
@@ -224,8 +224,8 @@ async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes:
             continue;
         }
         let Some(stream) = task.open().await else { continue };
-        let asks = task.stream(stream).await;
-        if asks {
+        let must_probe = task.stream(stream).await;
+        if must_probe {
             task.request(Bundle::default()).await;
         }
     }
@@ -245,7 +245,7 @@ impl LaneTask {
     }
 
     fn patience(&self) -> Duration {
-        if self.lane == Lane::Bulk { BULK_PATIENCE } else { PATIENCE }
+        if self.lane == Lane::Bulk { BULK_TIMEOUT } else { TIMEOUT }
     }
 
     /// Posts a bundle. Returns whether the peer accepted it.
@@ -269,7 +269,7 @@ impl LaneTask {
 
     async fn open(&self) -> Option<Stream> {
         let opening = self.client.ws(peer_http::url(&self.to, "stream")).connect();
-        match timeout(PATIENCE, opening).await {
+        match timeout(TIMEOUT, opening).await {
             Ok(Ok((_, stream))) => Some(stream),
             Ok(Err(error)) => {
                 log::debug!("cannot open a peer stream to {}: {error}", self.to);
@@ -294,7 +294,7 @@ impl LaneTask {
                     }
                     Some(Ok(ws::Frame::Ping(_))) => continue,
                     // The peer reports every problem by closing the stream.
-                    Some(_) | None => return sent_at.is_some_and(|at| at.elapsed() < PATIENCE),
+                    Some(_) | None => return sent_at.is_some_and(|at| at.elapsed() < TIMEOUT),
                 },
                 _ = beat.tick() => {
                     let asked: Instant = *asked_at.get_or_insert_with(Instant::now);
@@ -352,7 +352,7 @@ async fn keep_watch(context: Arc<LaneContext>, mut watched: watch::Receiver<Opti
                     context.observer.watch_ended(address);
                     sleep(REFUSED_PAUSE).await; // Prevents a busy loop if the node reopens it at once.
                 }
-                is_told = address_changed(&mut watched, address) => if is_told { continue } else { return },
+                has_changed = address_changed(&mut watched, address) => if has_changed { continue } else { return },
             }
         }
         if watched.changed().await.is_err() {
@@ -373,11 +373,11 @@ async fn hold_open(context: &LaneContext, client: &awc::Client, address: &Addres
     }
 }
 
-/// Opens a watch. Returns true after `WATCH_PATIENCE` of silence, and false if the watch ends or cannot be opened.
+/// Opens a watch. Returns true after `WATCH_TIMEOUT` of silence, and false if the watch ends or cannot be opened.
 async fn falls_silent(context: &LaneContext, client: &awc::Client, address: &Address) -> bool {
     match client.get(peer_http::url(address, "watch")).send().await {
         Ok(mut response) if response.status().is_success() => loop {
-            match timeout(WATCH_PATIENCE, response.next()).await {
+            match timeout(WATCH_TIMEOUT, response.next()).await {
                 Ok(Some(Ok(_))) => {}
                 Ok(Some(Err(_)) | None) => return false,
                 Err(_) => return true,

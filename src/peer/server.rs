@@ -27,7 +27,7 @@ use crate::api::hex;
 use crate::metrics::sources::Connections;
 use crate::peer::certificates::{Certificates, HeardCertificates};
 use crate::peer::key::PeerKey;
-use crate::system::{disk_figures, used_bytes};
+use crate::system::{disk_usage, used_bytes};
 use actix_rt::time::timeout;
 use actix_web::body::MessageBody;
 use actix_web::dev::{ServiceRequest, ServiceResponse};
@@ -180,7 +180,7 @@ async fn authorised(
         None => {
             acceptor::trust();
             let mut answered = next.call(request).await?;
-            versions::tell(answered.headers_mut(), api.node.get());
+            versions::add_version_headers(answered.headers_mut(), api.node.get());
             Ok(answered)
         }
     }
@@ -286,11 +286,11 @@ async fn leading(
 }
 
 /// The timeout for reading the disk usage. The status of a node must not depend on a disk that hangs.
-const DISK_PATIENCE: Duration = Duration::from_millis(800);
+const DISK_TIMEOUT: Duration = Duration::from_millis(800);
 
 async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
     let (node, directory) = (api.node()?, api.data_dir.clone());
-    let disk = timeout(DISK_PATIENCE, web::block(move || disk(&directory)));
+    let disk = timeout(DISK_TIMEOUT, web::block(move || disk(&directory)));
     let (mut report, disk) = tokio::join!(node.report(), disk);
     report.disk = disk.ok().and_then(Result::ok).flatten();
     report.certificates = Certificates::new(None, &api.key).seen(&node.me().voter.process_name());
@@ -299,7 +299,7 @@ async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
 }
 
 fn disk(directory: &Path) -> Option<DiskReport> {
-    let room = disk_figures(directory)?;
+    let room = disk_usage(directory)?;
     Some(DiskReport { used_bytes: used_bytes(directory), free_bytes: room.free_bytes })
 }
 

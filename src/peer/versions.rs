@@ -52,7 +52,7 @@ pub fn url(headers: &HeaderMap) -> Option<&str> {
 }
 
 /// Adds the version headers to an answer.
-pub fn tell(headers: &mut HeaderMap, node: Option<&Node>) {
+pub fn add_version_headers(headers: &mut HeaderMap, node: Option<&Node>) {
     let cluster = node.map_or(FIRST, Node::version);
     for (name, version) in [(SPEAKS_HEADER, NEWEST), (CLUSTER_VERSION_HEADER, cluster)] {
         headers.insert(HeaderName::from_static(name), HeaderValue::from(version));

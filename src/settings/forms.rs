@@ -70,15 +70,15 @@ impl Form {
     pub(super) fn read(self, written: &RawValue) -> Option<ValueKind> {
         match (self, written) {
             (Self::Flag, RawValue::Bare(text) | RawValue::Text(text)) => flag(text).map(ValueKind::Boolean),
-            (Self::Number, RawValue::Bare(text) | RawValue::Text(text)) => whole(text).map(ValueKind::I64),
+            (Self::Number, RawValue::Bare(text) | RawValue::Text(text)) => parse_integer(text).map(ValueKind::I64),
             (Self::Path, RawValue::Text(text)) => Some(ValueKind::String(text.clone())),
-            (Self::Text, RawValue::Text(text)) => Some(ValueKind::String(plain(text).to_owned())),
+            (Self::Text, RawValue::Text(text)) => Some(ValueKind::String(unquote(text).to_owned())),
             (Self::Level, RawValue::Text(text)) => level(text).map(ValueKind::String),
-            (Self::Listen, RawValue::Text(text)) => listen(plain(text)).map(ValueKind::String),
+            (Self::Listen, RawValue::Text(text)) => listen(unquote(text)).map(ValueKind::String),
             (Self::Address, RawValue::Text(text)) => {
-                Some(plain(text)).filter(|text| is_address(text)).map(|text| text.to_owned().into())
+                Some(unquote(text)).filter(|text| is_address(text)).map(|text| text.to_owned().into())
             }
-            (Self::Url, RawValue::Text(text)) => origin(plain(text)).map(ValueKind::String),
+            (Self::Url, RawValue::Text(text)) => origin(unquote(text)).map(ValueKind::String),
             (Self::Texts, written) => texts(written).map(ValueKind::from),
             (Self::Addresses, written) => {
                 texts(written).filter(|all| all.iter().all(|text| is_address(text))).map(ValueKind::from)
@@ -118,14 +118,14 @@ impl Form {
 }
 
 /// A text without the white space and the quotes that an environment file leaves around it.
-pub(super) fn plain(text: &str) -> &str {
+pub(super) fn unquote(text: &str) -> &str {
     let text = text.trim();
     let inner = ['"', '\''].iter().find_map(|quote| text.strip_prefix(*quote)?.strip_suffix(*quote));
     inner.map_or(text, str::trim)
 }
 
 fn flag(text: &str) -> Option<bool> {
-    match plain(text).to_lowercase().as_str() {
+    match unquote(text).to_lowercase().as_str() {
         "true" | "yes" | "on" | "1" => Some(true),
         "false" | "no" | "off" | "0" => Some(false),
         _ => None,
@@ -134,15 +134,15 @@ fn flag(text: &str) -> Option<bool> {
 
 /// `15000`, `15_000` or `15000.0`. Three zeros after the point are refused: `10.000` means ten thousand in many
 /// countries.
-fn whole(text: &str) -> Option<i64> {
-    let text = plain(text).replace('_', "");
+fn parse_integer(text: &str) -> Option<i64> {
+    let text = unquote(text).replace('_', "");
     let (number, zeros) = text.split_once('.').unwrap_or((&text, "0"));
     let is_whole = !zeros.is_empty() && zeros.len() != 3 && zeros.bytes().all(|b| b == b'0');
     number.parse().ok().filter(|_| is_whole)
 }
 
 fn level(text: &str) -> Option<String> {
-    let text = plain(text).to_lowercase();
+    let text = unquote(text).to_lowercase();
     let text = if text == "warning" { "warn" } else { &text };
     LEVELS.contains(&text).then(|| text.to_owned())
 }
@@ -162,7 +162,7 @@ fn listen_allowed(written: &RawValue) -> String {
     let (RawValue::Text(text) | RawValue::Bare(text)) = written else {
         return "an IP address and a port, such as \"127.0.0.1:8080\"".to_owned();
     };
-    let port = plain(text).trim_start_matches(['*', ':']).parse().unwrap_or(0_u16);
+    let port = unquote(text).trim_start_matches(['*', ':']).parse().unwrap_or(0_u16);
     if port == 0 {
         return "an IP address and a port, such as \"127.0.0.1:8080\"".to_owned();
     }
@@ -181,13 +181,13 @@ fn texts(written: &RawValue) -> Option<Vec<String>> {
             Ok(list) => texts(&RawValue::new(list.get_ref())),
             Err(_) => None,
         },
-        RawValue::Text(text) => Some(between_commas(plain(text)).collect()),
+        RawValue::Text(text) => Some(between_commas(unquote(text)).collect()),
         RawValue::Bare(_) | RawValue::Table => None,
     }
 }
 
 fn between_commas(text: &str) -> impl Iterator<Item = String> {
-    text.split(',').map(plain).filter(|part| !part.is_empty()).map(str::to_owned)
+    text.split(',').map(unquote).filter(|part| !part.is_empty()).map(str::to_owned)
 }
 
 /// `host:port`, the port positive. Whether the host exists is found out by connecting.

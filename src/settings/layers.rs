@@ -57,19 +57,19 @@ impl Layers {
                 home = Some(text);
             } else if let Some(key) = schema.key_of(&variable)? {
                 written.insert(key, (RawValue::Text(text), Some(format!("variable {variable}"))));
-            } else if let Some(meant) = schema.nearly(&variable) {
+            } else if let Some(meant) = schema.intended_variable(&variable) {
                 warnings.push(format!("variable {variable} sets nothing. Did you mean {meant}?"));
             }
         }
         let mut layers = Self { values: BTreeMap::new(), file: name, warnings };
         for (key, (value, origin)) in written {
-            layers.place(&schema, key, value, origin, home.as_deref())?;
+            layers.parse_and_insert(&schema, key, value, origin, home.as_deref())?;
         }
         Ok(layers)
     }
 
     /// Parses and stores the value of a key.
-    fn place(
+    fn parse_and_insert(
         &mut self,
         schema: &Schema,
         key: String,
@@ -77,9 +77,9 @@ impl Layers {
         origin: Option<String>,
         home: Option<&str>,
     ) -> Result<(), SettingsError> {
-        let (form, place) = (schema.form(&key), origin.clone().unwrap_or_default());
+        let (form, location) = (schema.form(&key), origin.clone().unwrap_or_default());
         let invalid = |allowed: String| {
-            let (key, origin, found) = (key.clone(), place.clone(), written.shown());
+            let (key, origin, found) = (key.clone(), location.clone(), written.shown());
             SettingsError::Invalid { key, origin, allowed, found }
         };
         let mut value = schema.read(&key, &written).ok_or_else(|| invalid(form.allowed(&key, &written)))?;
@@ -87,7 +87,7 @@ impl Layers {
             && !text.is_empty()
         {
             let resolved = paths::resolve(text, home).map_err(&invalid)?;
-            self.warnings.extend(resolved.warning.map(|warning| format!("{place}: `{key}`: {warning}")));
+            self.warnings.extend(resolved.warning.map(|warning| format!("{location}: `{key}`: {warning}")));
             value = ValueKind::String(resolved.path);
         }
         self.values.insert(key, SourcedValue { value, written, origin });

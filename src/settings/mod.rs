@@ -66,7 +66,7 @@ impl Settings {
         let layers = layers::Layers::read(file, variables)?;
         bounds::check(&layers, role)?;
         let mut settings = layers.into_settings()?;
-        settings.warnings.extend(secret::exposure(&settings.cluster.secret_file));
+        settings.warnings.extend(secret::permission_warning(&settings.cluster.secret_file));
         Ok(settings)
     }
 }

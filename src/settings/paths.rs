@@ -2,7 +2,7 @@
 //!
 //! Earlier releases took such a path literally. A folder that really has this name and holds data stays in use.
 
-use super::forms::plain;
+use super::forms::unquote;
 use std::path::{Path, PathBuf};
 
 /// A path, and a warning if it is not the one that was probably meant.
@@ -14,7 +14,7 @@ pub(super) struct Resolved {
 
 /// Expands a path. The error says how to write it instead.
 pub(super) fn resolve(text: &str, home: Option<&str>) -> Result<Resolved, String> {
-    let meant = expand(plain(text), home);
+    let meant = expand(unquote(text), home);
     if meant.as_deref() != Ok(text) && holds_data(Path::new(text)) {
         let instead = meant.map(|path| format!(", or move it to {path:?}")).unwrap_or_default();
         let kept = Path::new(".").join(text);

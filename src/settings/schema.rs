@@ -1,7 +1,7 @@
 //! The known keys and their forms, derived from the defaults. Any other key counts as misspelt.
 
 use super::SettingsError;
-use super::forms::{Form, plain};
+use super::forms::{Form, unquote};
 use super::toml_file::RawValue;
 use config::ValueKind;
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,7 +31,7 @@ impl Schema {
     /// Parses the value of a key. None if it is invalid or ambiguous.
     pub(super) fn read(&self, key: &str, written: &RawValue) -> Option<ValueKind> {
         match written {
-            RawValue::Text(text) if plain(text).is_empty() && self.optional.contains(key) => {
+            RawValue::Text(text) if unquote(text).is_empty() && self.optional.contains(key) => {
                 Some(ValueKind::String(String::new()))
             }
             written => self.form(key).read(written),
@@ -77,7 +77,7 @@ impl Schema {
 
     /// The intended variable, if `name` differs only by having single underscores. Such a variable sets nothing, and
     /// may belong to another program.
-    pub(super) fn nearly(&self, name: &str) -> Option<String> {
+    pub(super) fn intended_variable(&self, name: &str) -> Option<String> {
         let is_meant = |key: &&String| variable(key).replace("__", "_") == name;
         self.forms.keys().find(is_meant).map(|key| variable(key))
     }

@@ -49,7 +49,7 @@ impl fmt::Debug for Secret {
 }
 
 /// A warning if every user of this machine can open the secret's file. A missing file is an error later.
-pub(super) fn exposure(path: &Path) -> Option<String> {
+pub(super) fn permission_warning(path: &Path) -> Option<String> {
     let mode = std::fs::metadata(path).ok()?.permissions().mode() & 0o777;
     let shown = path.display();
     (mode & OTHERS != 0).then(|| {

@@ -7,9 +7,9 @@
 //! `judge.rs` decides about retries, `follow.rs` tracks the primary, and a [`NodePort`] does the I/O.
 
 use super::feed::FeedSource;
-use super::figures::GatewayFigures;
 use super::follow::{Follow, Target};
 use super::judge::{Next, Outcome, Tries};
+use super::metrics::GatewayMetrics;
 use super::{
     CallFailed, CallReply, CertificateSeen, ClientCall, ClusterReport, GatewayHandle, Leading, NodeAnswer, NodeReport,
 };
@@ -100,13 +100,13 @@ struct Shared {
     target: watch::Sender<Option<Target>>,
     probed: RefCell<BTreeSet<Address>>,
     feed_source: RefCell<FeedSource>,
-    figures: Arc<GatewayFigures>,
+    metrics: Arc<GatewayMetrics>,
     random: RefCell<u64>,
 }
 
 impl GatewayActor {
-    /// `seed` spreads the retries of several gateways. Only this actor may update `figures`.
-    pub fn new(config: GatewayConfig, port: Box<dyn NodePort>, seed: u64, figures: Arc<GatewayFigures>) -> Self {
+    /// `seed` spreads the retries of several gateways. Only this actor may update `metrics`.
+    pub fn new(config: GatewayConfig, port: Box<dyn NodePort>, seed: u64, metrics: Arc<GatewayMetrics>) -> Self {
         let follow = RefCell::new(Follow::new(config.data_nodes.iter().cloned(), config.cluster));
         let shared = Shared {
             config,
@@ -115,7 +115,7 @@ impl GatewayActor {
             target: watch::Sender::new(None),
             probed: RefCell::default(),
             feed_source: RefCell::new(FeedSource::new(seed)),
-            figures,
+            metrics,
             random: RefCell::new(seed | 1),
         };
         Self { shared: Rc::new(shared) }
@@ -198,27 +198,27 @@ impl Shared {
             ClientCall::Read(query) => matches!(query.split().1, Query::Access | Query::Token(_) | Query::Password(_)),
             _ => false, // All writes come from clients.
         };
-        let is_full = self.figures.under_way.get() >= self.config.requests_max as u64;
+        let is_full = self.metrics.under_way.get() >= self.config.requests_max as u64;
         let answer = if is_full { Answer::Failed(OperationError::Overloaded) } else { self.hold(call).await };
         if !is_own {
-            self.figures.answered(is_write, &answer);
+            self.metrics.answered(is_write, &answer);
         }
         answer
     }
 
     /// Retries the call until its deadline, and holds it while there is no primary.
     async fn hold(self: &Rc<Self>, call: ClientCall) -> Answer {
-        let _under_way = self.figures.under_way.enter();
-        assert!(self.figures.under_way.get() <= self.config.requests_max as u64, "at most `requests_max` calls run");
+        let _under_way = self.metrics.under_way.enter();
+        assert!(self.metrics.under_way.get() <= self.config.requests_max as u64, "at most `requests_max` calls run");
         let mut was_held = false;
         let deadline = Instant::now() + self.config.request_timeout;
         let mut tries = Tries::new(!matches!(call, ClientCall::Read(_)));
         let mut target = self.target.subscribe();
         loop {
-            let on_hold = target.borrow().is_none().then(|| self.figures.on_hold.enter());
-            assert!(self.figures.on_hold.get() <= self.figures.under_way.get(), "a held call counts as under way");
+            let on_hold = target.borrow().is_none().then(|| self.metrics.on_hold.enter());
+            assert!(self.metrics.on_hold.get() <= self.metrics.under_way.get(), "a held call counts as under way");
             if on_hold.is_some() && !std::mem::replace(&mut was_held, true) {
-                self.figures.held.add(1);
+                self.metrics.held.add(1);
             }
             let led = tokio::select! {
                 biased;
@@ -236,7 +236,7 @@ impl Shared {
             match tries.judge(outcome) {
                 Next::Reply(answer) => return answer,
                 Next::Retry { rediscover, pause_ms } => {
-                    self.figures.retries.add(1);
+                    self.metrics.retries.add(1);
                     if rediscover {
                         self.update(|follow| follow.forget_target(&primary));
                     }
@@ -523,7 +523,7 @@ mod tests {
         counting(fake, request_timeout_ms, requests_max).0
     }
 
-    fn counting(fake: &Fake, request_timeout_ms: u64, requests_max: usize) -> (Gateway, Arc<GatewayFigures>) {
+    fn counting(fake: &Fake, request_timeout_ms: u64, requests_max: usize) -> (Gateway, Arc<GatewayMetrics>) {
         knowing(fake, vec![address(1), address(2), address(3)], request_timeout_ms, requests_max)
     }
 
@@ -532,8 +532,8 @@ mod tests {
         data_nodes: Vec<Address>,
         request_timeout_ms: u64,
         requests_max: usize,
-    ) -> (Gateway, Arc<GatewayFigures>) {
-        let figures = Arc::<GatewayFigures>::default();
+    ) -> (Gateway, Arc<GatewayMetrics>) {
+        let metrics = Arc::<GatewayMetrics>::default();
         let config = GatewayConfig {
             data_nodes,
             cluster: None,
@@ -542,8 +542,8 @@ mod tests {
             requests_max,
         };
         let gateway = Gateway::default();
-        gateway.start_here(|| GatewayActor::new(config, Box::new(fake.clone()), 7, figures.clone()));
-        (gateway, figures)
+        gateway.start_here(|| GatewayActor::new(config, Box::new(fake.clone()), 7, metrics.clone()));
+        (gateway, metrics)
     }
 
     fn read() -> ClientCall {
@@ -561,7 +561,7 @@ mod tests {
     #[actix_rt::test]
     async fn section_10_a_held_request_is_answered_when_somebody_leads() {
         let fake = Fake::default();
-        let (gateway, figures) = counting(&fake, 5_000, 10);
+        let (gateway, metrics) = counting(&fake, 5_000, 10);
         let held = gateway.call(read());
         let leads = async {
             sleep(Duration::from_millis(50)).await;
@@ -571,9 +571,9 @@ mod tests {
         assert_eq!(answered, answer());
         assert_eq!(*fake.calls.lock().expect("no panic"), [address(3)], "it was tried only where somebody leads");
         assert!(gateway.ready().await);
-        let levels = (figures.under_way.get(), figures.on_hold.get());
-        assert_eq!((figures.held.get(), figures.retries.get(), levels), (1, 0, (0, 0)));
-        assert_eq!(figures.reads[0].get(), 1);
+        let levels = (metrics.under_way.get(), metrics.on_hold.get());
+        assert_eq!((metrics.held.get(), metrics.retries.get(), levels), (1, 0, (0, 0)));
+        assert_eq!(metrics.reads[0].get(), 1);
     }
 
     #[actix_rt::test]

@@ -33,8 +33,8 @@ impl FeedSource {
             let preferred: Vec<&Address> = replicas.iter().filter(is_preferred).collect();
             let others: Vec<&Address> = replicas.iter().filter(|node| !self.failed.contains(*node)).collect();
             let of = [preferred, others, replicas.iter().collect()].into_iter().find(|nodes| !nodes.is_empty())?;
-            let place = usize::try_from(self.random % of.len() as u64).unwrap_or_default();
-            self.node = of.get(place).copied().cloned();
+            let index = usize::try_from(self.random % of.len() as u64).unwrap_or_default();
+            self.node = of.get(index).copied().cloned();
             self.random = self.random.rotate_right(7);
             if self.failed.len() >= replicas.len() {
                 self.failed.clear();

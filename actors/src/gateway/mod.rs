@@ -4,16 +4,16 @@
 //! [`NodePort`] to reach the nodes.
 //!
 //! Reading order: the types here, [`follow`] (finding the primary), [`judge`] (retries), [`feed`] (the source of
-//! events), [`actor`], [`figures`] (metrics).
+//! events), [`actor`], [`metrics`].
 
 pub mod actor;
 pub mod feed;
-pub mod figures;
 pub mod follow;
 pub mod judge;
+pub mod metrics;
 
 pub use actor::{Gateway, GatewayActor, GatewayConfig, NodePort};
-pub use figures::GatewayFigures;
+pub use metrics::GatewayMetrics;
 
 use futures_util::future::BoxFuture;
 use lockstep_protocol::change::Change;

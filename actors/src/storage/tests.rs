@@ -379,7 +379,7 @@ fn r7_an_apply_does_not_wait_for_the_flush_of_a_later_request() {
     .expect("starts");
     let entries = history(2);
     handle.ask(write_log(&entries[0]));
-    while handle.figures().group_requests.read().count() == 0 {
+    while handle.metrics().group_requests.read().count() == 0 {
         std::thread::yield_now();
     }
     fs::write(&file, b"").expect("writes");

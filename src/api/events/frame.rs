@@ -68,14 +68,14 @@ impl Frame {
 
     /// A copy of this event that shows the message as it is in the event `later`.
     #[must_use]
-    pub fn as_in(&self, later: &Self) -> Self {
+    pub fn with_message_from(&self, later: &Self) -> Self {
         let FeedEvent { id, event, .. } = self.0.0.clone();
         let subject = later.0.0.subject.clone().as_of(&event);
         Self::of(FeedEvent { id, event, subject })
     }
 
-    pub fn of(told: FeedEvent) -> Self {
-        Self(Arc::new((told, OnceLock::new())))
+    pub fn of(feed_event: FeedEvent) -> Self {
+        Self(Arc::new((feed_event, OnceLock::new())))
     }
 
     pub fn channel(&self) -> &ChannelName {
@@ -83,7 +83,7 @@ impl Frame {
     }
 
     /// The event as the data node sent it.
-    pub fn told(&self) -> &FeedEvent {
+    pub fn feed_event(&self) -> &FeedEvent {
         &self.0.0
     }
 
@@ -92,8 +92,8 @@ impl Frame {
     }
 
     fn written(&self) -> &Encoded {
-        let (told, written) = &*self.0;
-        written.get_or_init(|| Encoded::of(told))
+        let (feed_event, written) = &*self.0;
+        written.get_or_init(|| Encoded::of(feed_event))
     }
 
     /// The approximate memory use.
@@ -113,19 +113,19 @@ impl Frame {
 }
 
 impl Encoded {
-    fn of(told: &FeedEvent) -> Self {
-        let (message, channel) = match &told.subject {
+    fn of(feed_event: &FeedEvent) -> Self {
+        let (message, channel) = match &feed_event.subject {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
             Subject::Channel(channel) => (None, Some(channel.into())),
             Subject::WithDetails(channel, details) => (None, Some(ChannelJson::of(channel, Some(details)))),
             Subject::Account | Subject::User(_) => (None, None),
         };
-        let (id, change) = (told.id.to_string(), &told.event.change);
+        let (id, change) = (feed_event.id.to_string(), &feed_event.event.change);
         let event = EventJson {
             id: &id,
             r#type: change.name(),
-            at: Instant(told.event.at),
-            user: PlainStr(told.event.user.as_str()),
+            at: Instant(feed_event.event.at),
+            user: PlainStr(feed_event.event.user.as_str()),
             message,
             channel_created: matches!(change, Change::MessagePosted { is_first: true, .. }),
             channel,
@@ -141,7 +141,7 @@ impl Encoded {
                 Change::ConversationRead { id, .. } => Some(Id(*id)),
                 _ => None,
             },
-            account: match &told.subject {
+            account: match &feed_event.subject {
                 Subject::User(account) => Some(NameJson {
                     handle: account.user.as_str(),
                     display_name: account.display_name.as_ref().map(Label::as_str),

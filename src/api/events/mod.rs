@@ -43,7 +43,7 @@ const PAUSE_MAX: Duration = Duration::from_millis(100);
 /// How long the feed is followed without a client.
 const IDLE_MAX: Duration = Duration::from_secs(60);
 /// How long a new client waits until the gateway knows where the log ends.
-const START_PATIENCE: Duration = Duration::from_secs(5);
+const START_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The events of one gateway. Clones share the state.
 #[derive(Clone)]
@@ -113,9 +113,9 @@ impl Events {
         after: Option<Position>,
         channels: BTreeSet<ChannelName>,
     ) -> Result<Subscription, ApiError> {
-        let place = StreamSlot::take(&self.0)?;
+        let slot = StreamSlot::take(&self.0)?;
         let mut news = self.0.news.subscribe();
-        let deadline = (Instant::now() + START_PATIENCE).into();
+        let deadline = (Instant::now() + START_TIMEOUT).into();
         loop {
             let (has_events, through) = {
                 let state = self.0.state();
@@ -125,10 +125,10 @@ impl Events {
                 return Err(unavailable(OperationError::UpgradeUnfinished));
             }
             if let Some(through) = through {
-                let private = self.0.private_of(&caller, through.index).await?;
+                let private = self.0.authorize(&caller, through.index).await?;
                 let follower = Follower::after(after.unwrap_or(through));
                 let news = if channels.is_empty() { news } else { self.0.join_group(&channels) };
-                return Ok(Subscription::new(place, follower, (caller, private, channels), news));
+                return Ok(Subscription::new(slot, follower, (caller, private, channels), news));
             }
             if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
                 return Err(unavailable(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));
@@ -156,10 +156,10 @@ impl Shared {
         Millis(u64::try_from(self.begun.elapsed().as_millis()).unwrap_or(u64::MAX))
     }
 
-    /// Like `private_of`, but retries until a primary answers. None if the caller may no longer read.
+    /// Like `authorize`, but retries until a primary answers. None if the caller may no longer read.
     async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Memberships> {
         loop {
-            match self.private_of(caller, entry).await {
+            match self.authorize(caller, entry).await {
                 Ok(private) => return Some(private),
                 Err(error) if error.status().is_client_error() => return None,
                 Err(_) => sleep(RETRY).await,
@@ -168,13 +168,13 @@ impl Shared {
     }
 
     /// Checks that the caller may still read after `entry`, and returns the caller's private conversations.
-    async fn private_of(&self, caller: &Caller<'_>, entry: Index) -> Result<Memberships, ApiError> {
+    async fn authorize(&self, caller: &Caller<'_>, entry: Index) -> Result<Memberships, ApiError> {
         if caller.proof == Proof::Claimed {
-            self.ask(caller.asks_as_itself(Query::Access)?, entry).await?;
+            self.ask(caller.attach_or_anonymous(Query::Access)?, entry).await?;
             return Ok(Memberships::default());
         }
         let user = names::user(caller.user.as_deref())?;
-        let (found, as_of) = self.ask(caller.asks_as_itself(Query::Joined(user.clone()))?, entry).await?;
+        let (found, as_of) = self.ask(caller.attach_or_anonymous(Query::Joined(user.clone()))?, entry).await?;
         let Found::Conversations(all) = found else {
             return Err(ApiError::Internal("unexpected answer type for a query"));
         };
@@ -230,7 +230,7 @@ impl Shared {
                 self.wake(wants);
             }
             match heard {
-                Some(Heard::More) => pause = rest(pause).await,
+                Some(Heard::More) => pause = sleep_and_adapt(pause).await,
                 Some(Heard::Nothing) => {}
                 Some(Heard::AskAnotherNode) | None => sleep(RETRY).await,
             }
@@ -250,9 +250,9 @@ impl Shared {
         let is_news = state.has_events != had_events;
         let State { buffer, newest, .. } = &mut *state;
         let mut changed = HashMap::new();
-        let heard = buffer.on_feed(now, feed, |told| {
-            let id = told.id;
-            let frame = Frame::of(told);
+        let heard = buffer.on_feed(now, feed, |feed_event| {
+            let id = feed_event.id;
+            let frame = Frame::of(feed_event);
             match newest.get_mut(frame.channel()) {
                 Some(newest) => *newest = id,
                 None => drop(newest.insert(frame.channel().clone(), id)),
@@ -266,7 +266,7 @@ impl Shared {
         if !changed.is_empty() {
             // Earlier events must not show the old text of an edited or deleted message.
             buffer.revise(|frame| {
-                let frame = frame.as_in(changed.get(&frame.message()?)?);
+                let frame = frame.with_message_from(changed.get(&frame.message()?)?);
                 let bytes = frame.bytes();
                 Some((frame, bytes))
             });
@@ -290,7 +290,7 @@ impl Shared {
 }
 
 /// Sleeps, and returns the next pause. A late wake-up means that the thread is busy, so the next pause is longer.
-async fn rest(pause: Duration) -> Duration {
+async fn sleep_and_adapt(pause: Duration) -> Duration {
     let begun = Instant::now();
     sleep(pause).await;
     let late = begun.elapsed().saturating_sub(pause);

@@ -36,7 +36,7 @@ pub enum StreamItem {
 }
 
 pub struct Subscription {
-    place: StreamSlot,
+    slot: StreamSlot,
     follower: Follower,
     caller: Caller<'static>,
     /// The private conversations whose events the caller may see.
@@ -61,13 +61,13 @@ enum Blocked {
 
 impl Subscription {
     pub(super) fn new(
-        place: StreamSlot,
+        slot: StreamSlot,
         follower: Follower,
         (caller, private, channels): (Caller<'static>, Memberships, BTreeSet<ChannelName>),
         news: watch::Receiver<Wakeup>,
     ) -> Self {
         Self {
-            place,
+            slot,
             follower,
             caller,
             private,
@@ -122,7 +122,7 @@ impl Subscription {
     /// Asks the primary whether the caller may still read, and in which private conversations. If not, appends
     /// `SignedOut`. The check survives cancellation, because a busy socket cancels this future often.
     async fn is_confirmed(&mut self, entry: Index, items: &mut Vec<StreamItem>) -> bool {
-        let (shared, caller) = (&self.place.0, &self.caller);
+        let (shared, caller) = (&self.slot.0, &self.caller);
         let checked = self.checked.get_or_insert_with(|| {
             let (tell, checked) = oneshot::channel();
             let (shared, caller) = (shared.clone(), caller.clone());
@@ -156,8 +156,8 @@ impl Subscription {
 
     /// Takes the next events from the buffer.
     fn take(&mut self, items: &mut Vec<StreamItem>) -> Blocked {
-        let now = self.place.0.now();
-        let state = self.place.0.state();
+        let now = self.slot.0.now();
+        let state = self.slot.0.state();
         if !self.channels.is_empty() {
             let all = self.channels.iter().chain([&*ACCOUNTS]);
             let newest = all.filter_map(|channel| state.newest.get(channel).copied());
@@ -189,19 +189,19 @@ impl Subscription {
 
     /// Fetches from a data node the events that the buffer no longer has.
     async fn read(&mut self, items: &mut Vec<StreamItem>) {
-        let feed = self.place.0.gateway.feed(Some(self.position()), Duration::ZERO).await;
+        let feed = self.slot.0.gateway.feed(Some(self.position()), Duration::ZERO).await;
         match feed {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
-                let mut changes = page.events.iter().filter_map(|told| told.event.change.account());
+                let mut changes = page.events.iter().filter_map(|feed_event| feed_event.event.change.account());
                 let needs_recheck = changes.any(|change| self.is_about_caller(change));
                 if needs_recheck && !self.is_confirmed(page.through.index, items).await {
                     return;
                 }
-                for told in &page.events {
-                    let change = &told.event.change;
-                    let is_shown = change.account().is_none() && self.private.admits(told.id.index, change);
+                for feed_event in &page.events {
+                    let change = &feed_event.event.change;
+                    let is_shown = change.account().is_none() && self.private.admits(feed_event.id.index, change);
                     if is_shown && self.is_wanted(change.channel()) {
-                        items.push(StreamItem::Event(Frame::of(told.clone())));
+                        items.push(StreamItem::Event(Frame::of(feed_event.clone())));
                     }
                 }
                 let is_reset = self.follower.on_read(&Feed::Page(page));
@@ -211,7 +211,7 @@ impl Subscription {
                 }
             }
             Some(Feed::Reset) => {
-                let _reset = self.follower.reset(&self.place.0.state().buffer);
+                let _reset = self.follower.reset(&self.slot.0.state().buffer);
                 items.push(StreamItem::Reset(self.position()));
                 self.recheck_at = Some(self.position().index);
             }

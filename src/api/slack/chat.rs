@@ -1,7 +1,7 @@
 //! `chat.*`: messages are posted, edited and deleted.
 
 use super::content::{Content, current};
-use super::json::{layers, reference};
+use super::json::{reference, unwrap_found};
 use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, key_of, unexpected_answer};
@@ -38,7 +38,7 @@ impl SlackRequest<'_> {
         Ok(json!({
             "channel": slack::channel_id(&message.channel),
             "ts": message.id.to_string(),
-            "message": self.view().message(reference(message), &notes),
+            "message": self.renderer().message(reference(message), &notes),
         }))
     }
 
@@ -50,14 +50,14 @@ impl SlackRequest<'_> {
         };
         let client_id = self.parameters.text("client_msg_id");
         let key = client_id.map(|id| key_of(&channel, id)).or(self.key.clone());
-        let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.has("reply_broadcast"));
+        let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.is_true("reply_broadcast"));
         let post = posted((channel.clone(), thread), is_shown, Content::of(&self.parameters)?)?;
-        let outcome = self.write_as(key.as_deref(), post).await;
+        let outcome = self.write_with_key(key.as_deref(), post).await;
         if let Ok(Outcome::Done(id)) = outcome {
             // A retry, after the message has expired or the caller has lost access.
             return Ok(json!({ "channel": slack::channel_id(&channel), "ts": id.to_string() }));
         }
-        self.shown(outcome.map_err(|refused| refused.or("message_not_found", "thread_not_found"))?)
+        self.shown(outcome.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?)
     }
 
     /// Edits a message. Omitted fields keep their values, so the message is read first.
@@ -74,7 +74,7 @@ impl SlackRequest<'_> {
 
     async fn try_to_update(&self) -> Answer {
         let (id, reading) = self.message("ts").await?;
-        let (found, notes, _) = layers(&reading.found);
+        let (found, notes, _) = unwrap_found(&reading.found);
         let Found::Message(message) = found else { return Err(unexpected_answer()) };
         let (mut extras, mut edited_at) = (None, None);
         for note in notes_about(id, notes) {
@@ -90,9 +90,9 @@ impl SlackRequest<'_> {
         let edit = EditMessage { id, text, known_edit: Some(edited_at), extras };
         // `known_edit` differs in a retry, so the edit cannot use the key of the request.
         let outcome = self
-            .write_as(None, edit.into())
+            .write_with_key(None, edit.into())
             .await
-            .map_err(|refused| refused.or("not_author", "cant_update_message"))?;
+            .map_err(|refused| refused.replace_code("not_author", "cant_update_message"))?;
         let mut json = self.shown(outcome)?;
         json["text"] = json["message"]["text"].clone();
         Ok(json)
@@ -102,7 +102,7 @@ impl SlackRequest<'_> {
         may_edit(&self.api.service, self.caller.proof, self.api.rules).await?;
         let (id, _) = self.message("ts").await?;
         let deleted = self.write(DeleteMessage { id }).await;
-        deleted.map_err(|refused| refused.or("not_author", "cant_delete_message"))?;
+        deleted.map_err(|refused| refused.replace_code("not_author", "cant_delete_message"))?;
         let json: Value = json!({ "channel": slack::channel_id(&self.channel()?), "ts": id.to_string() });
         Ok(json)
     }

@@ -6,7 +6,7 @@ use super::history::paged;
 use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, unexpected_answer};
-use crate::api::conversations::named;
+use crate::api::conversations::open_operation;
 use crate::api::names;
 use lockstep_protocol::operation::{
     CHANNEL_BYTES_MAX, Caller, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
@@ -69,15 +69,15 @@ impl SlackRequest<'_> {
 
     /// The channel for a post. Titles are not unique, and a guess could publish a private text.
     pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
-        let named = super::request::channel(to)?;
+        let open_operation = super::request::channel(to)?;
         if slack::channel_of(to.trim()).is_some() {
-            return Ok(named);
+            return Ok(open_operation);
         }
         let ambiguous =
             || SlackError::because("invalid_arguments", "a private channel has this title; send the id of the channel");
-        match &self.titled(named.as_str()).await?[..] {
-            [] => Ok(named),
-            [private] => match self.described(named).await {
+        match &self.titled(open_operation.as_str()).await?[..] {
+            [] => Ok(open_operation),
+            [private] => match self.described(open_operation).await {
                 Err(refused) if refused.code == "channel_not_found" => Ok(private.clone()),
                 _ => Err(ambiguous()),
             },
@@ -96,13 +96,13 @@ impl SlackRequest<'_> {
     async fn channel_json(&self, channel: &Channel, details: &Details) -> Answer {
         let is_direct = channel.name.is_direct();
         let members = if is_direct { self.members_of(&channel.name, PAGE_MAX).await? } else { Vec::new() };
-        Ok(self.view().channel(channel, details, &members))
+        Ok(self.renderer().channel(channel, details, &members))
     }
 
     pub async fn info(&self) -> Answer {
         let (channel, details) = self.described(self.channel()?).await?;
         let mut json = self.channel_json(&channel, &details).await?;
-        if self.parameters.has("include_num_members") {
+        if self.parameters.is_true("include_num_members") {
             json["num_members"] = json!(self.page_of_members(&channel.name, PAGE_MAX).await?.0.len());
         }
         Ok(json!({ "channel": json }))
@@ -111,12 +111,12 @@ impl SlackRequest<'_> {
     pub async fn create(&self) -> Answer {
         let name = self.parameters.text("name").unwrap_or_default().trim().trim_start_matches('#');
         check_name(name)?;
-        let outcome = if self.parameters.has("is_private") {
+        let outcome = if self.parameters.is_true("is_private") {
             if !self.titled(name).await?.is_empty() {
                 return Err(SlackError::because("name_taken", "you are in a private channel of this name"));
             }
             let opening = Opening { title: Some(Label::new(name)?), members: vec![self.me.clone()] };
-            self.write(named(opening)?).await?
+            self.write(open_operation(opening)?).await?
         } else {
             self.write(CreateChannel { channel: names::channel(name)? }).await?
         };
@@ -180,7 +180,7 @@ impl SlackRequest<'_> {
     /// The direct conversation of the caller and these users.
     pub async fn open_with(&self, mut members: Vec<UserName>) -> Result<Channel, SlackError> {
         members.push(self.me.clone());
-        match self.write_as(None, named(Opening { title: None, members })?.into()).await? {
+        match self.write_with_key(None, open_operation(Opening { title: None, members })?.into()).await? {
             Outcome::Channel { channel, .. } => Ok(channel),
             _ => Err(unexpected_answer()),
         }
@@ -228,7 +228,7 @@ impl SlackRequest<'_> {
         if !types.iter().all(|wanted| TYPES.iter().any(|(name, _)| name == wanted)) {
             return Err(SlackError::because("invalid_types", "types: public_channel, private_channel, mpim and im"));
         }
-        let leaves_archived_out = self.parameters.has("exclude_archived");
+        let leaves_archived_out = self.parameters.is_true("exclude_archived");
         let is_wanted = |json: &Value| {
             let is_of_type = TYPES.iter().any(|(name, field)| types.contains(name) && json[field] == true);
             is_of_type && !(leaves_archived_out && json["is_archived"] == true)
@@ -260,7 +260,7 @@ impl SlackRequest<'_> {
         let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
         let is_next = |name: &ChannelName| name.is_private() && after.is_none_or(|after| name > after);
         let next = all.iter().filter(|one| is_next(&one.channel.name));
-        let json = |one: &Conversation| self.view().channel(&one.channel, &one.details, &one.members);
+        let json = |one: &Conversation| self.renderer().channel(&one.channel, &one.details, &one.members);
         Ok(next.map(json).collect())
     }
 
@@ -278,7 +278,7 @@ impl SlackRequest<'_> {
         let none = Details::default();
         let json = |channel: &Channel| {
             let details = details.and_then(|details| details.get(&channel.name)).unwrap_or(&none);
-            self.view().channel(channel, details, &[])
+            self.renderer().channel(channel, details, &[])
         };
         let last = channels.last().filter(|_| *has_more).map(|last| last.name.clone());
         Ok((channels.iter().filter(|channel| !channel.name.is_private()).map(json).collect(), last))

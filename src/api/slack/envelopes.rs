@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
 /// How long a client may take for an acknowledgement.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 /// How often an event is sent.
 const TRIES_MAX: u32 = 4;
 
@@ -52,8 +52,8 @@ impl Envelopes {
 
     /// The envelopes to resend now.
     pub fn overdue(&mut self, now: Instant) -> Vec<String> {
-        self.0.retain(|envelope| envelope.tries < TRIES_MAX || now < envelope.sent_at + PATIENCE);
-        let overdue = self.0.iter_mut().filter(|envelope| now >= envelope.sent_at + PATIENCE);
+        self.0.retain(|envelope| envelope.tries < TRIES_MAX || now < envelope.sent_at + TIMEOUT);
+        let overdue = self.0.iter_mut().filter(|envelope| now >= envelope.sent_at + TIMEOUT);
         let again = overdue.map(|envelope| {
             envelope.json["retry_attempt"] = json!(envelope.tries);
             envelope.json["retry_reason"] = json!("timeout");
@@ -78,12 +78,12 @@ mod tests {
         envelopes.acknowledge(second["envelope_id"].as_str().expect("an id"));
         assert!(envelopes.overdue(begun).is_empty());
         for n in 1..TRIES_MAX {
-            let again = envelopes.overdue(begun + n * PATIENCE);
+            let again = envelopes.overdue(begun + n * TIMEOUT);
             let [again] = &again[..] else { panic!("{again:?}") };
             let again: Value = serde_json::from_str(again).expect("JSON");
             assert_eq!((&again["envelope_id"], &again["retry_attempt"]), (&first["envelope_id"], &json!(n)));
         }
-        assert!(envelopes.overdue(begun + TRIES_MAX * PATIENCE).is_empty());
+        assert!(envelopes.overdue(begun + TRIES_MAX * TIMEOUT).is_empty());
         assert!(envelopes.0.is_empty());
     }
 }

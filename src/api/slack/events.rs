@@ -1,7 +1,7 @@
 //! Events as Slack's clients know them.
 
 use super::TEAM;
-use super::json::{View, reference, user};
+use super::json::{Renderer, reference, user};
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Channel, ChannelName, Details, Message, Note, mentioned, slack};
@@ -27,15 +27,15 @@ fn kind(channel: &ChannelName) -> &'static str {
 }
 
 /// The Slack events for one change. Most changes give one event.
-pub fn of(view: View<'_>, told: &FeedEvent) -> Vec<Value> {
-    let (event, by) = (&told.event, slack::user_id(told.event.user.as_str()));
-    let mut all = match (&event.change, &told.subject) {
+pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent) -> Vec<Value> {
+    let (event, by) = (&feed_event.event, slack::user_id(feed_event.event.user.as_str()));
+    let mut all = match (&event.change, &feed_event.subject) {
         (Change::MessagePosted { is_first, .. }, Subject::Message(message, notes)) => {
             let created = is_first.then(|| created(&message.channel, event.at, &by));
-            created.into_iter().chain(posted(view, message, notes)).collect()
+            created.into_iter().chain(posted(renderer, message, notes)).collect()
         }
         (Change::MessageEdited { .. }, Subject::Message(message, notes)) => {
-            let json = view.message(reference(message), notes);
+            let json = renderer.message(reference(message), notes);
             vec![json!({ "type": "message", "subtype": "message_changed", "hidden": true, "message": json })]
         }
         (Change::MessageDeleted { id, .. }, _) => {
@@ -43,10 +43,10 @@ pub fn of(view: View<'_>, told: &FeedEvent) -> Vec<Value> {
             vec![json!({ "type": "message", "subtype": "message_deleted", "hidden": true, "deleted_ts": id })]
         }
         (Change::MessageStarred { .. }, Subject::Message(message, notes)) => {
-            vec![star("star_added", &by, view, (message, notes))]
+            vec![star("star_added", &by, renderer, (message, notes))]
         }
         (Change::MessageUnstarred { .. }, Subject::Message(message, notes)) => {
-            vec![star("star_removed", &by, view, (message, notes))]
+            vec![star("star_removed", &by, renderer, (message, notes))]
         }
         (Change::MessageReacted { name, on, channel, id }, Subject::Message(message, _)) => {
             let item = json!({ "type": "message", "channel": slack::channel_id(channel), "ts": id.to_string() });
@@ -57,7 +57,7 @@ pub fn of(view: View<'_>, told: &FeedEvent) -> Vec<Value> {
         (Change::ChannelCreated { channel }, _) => vec![created(channel, event.at, &by)],
         (Change::ConversationOpened { members, .. }, subject) => {
             let opened = channel_of(subject)
-                .map(|(channel, details)| view.channel(channel, details.unwrap_or(&Details::default()), members));
+                .map(|(channel, details)| renderer.channel(channel, details.unwrap_or(&Details::default()), members));
             opened.map(|channel| json!({ "type": "group_joined", "channel": channel })).into_iter().collect()
         }
         (Change::MemberAdded { member, .. }, _) => vec![member_changed("member_joined_channel", member.as_str())],
@@ -83,9 +83,9 @@ pub fn of(view: View<'_>, told: &FeedEvent) -> Vec<Value> {
 }
 
 /// The event of a new message. A mentioned user also gets `app_mention`, which apps listen for.
-fn posted(view: View<'_>, message: &Message, notes: &[Note]) -> Vec<Value> {
-    let Some(json) = view.message(reference(message), notes) else { return Vec::new() };
-    let is_for_caller = message.user != *view.me && mentioned(message.text.as_str()).contains(view.me);
+fn posted(renderer: Renderer<'_>, message: &Message, notes: &[Note]) -> Vec<Value> {
+    let Some(json) = renderer.message(reference(message), notes) else { return Vec::new() };
+    let is_for_caller = message.user != *renderer.me && mentioned(message.text.as_str()).contains(renderer.me);
     let mention = is_for_caller.then(|| {
         let mut mention = json.clone();
         mention["type"] = json!("app_mention");
@@ -99,9 +99,9 @@ fn created(channel: &ChannelName, at: Timestamp, by: &str) -> Value {
     json!({ "type": "channel_created", "channel": { "id": id, "name": channel.as_str(), "created": created, "creator": by } })
 }
 
-fn star(kind: &str, by: &str, view: View<'_>, (message, notes): (&Message, &[Note])) -> Value {
+fn star(kind: &str, by: &str, renderer: Renderer<'_>, (message, notes): (&Message, &[Note])) -> Value {
     let (channel, date) = (slack::channel_id(&message.channel), message.id.0 / SECOND_US);
-    let shown = view.message(reference(message), notes);
+    let shown = renderer.message(reference(message), notes);
     let item = json!({ "type": "message", "channel": channel, "message": shown, "date_create": date });
     json!({ "type": kind, "user": by, "item": item })
 }

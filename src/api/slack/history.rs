@@ -2,12 +2,12 @@
 //!
 //! A cursor is the id of the last message of a page. So pages neither repeat nor skip messages while others post.
 
-use super::json::{layers, reference};
+use super::json::{reference, unwrap_found};
 use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, unexpected_answer};
 use crate::api::json::notes_about;
-use crate::api::pages::Reading;
+use crate::api::pages::QueryResult;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Found, Note, Page, Query};
 use serde_json::{Value, json};
@@ -47,7 +47,7 @@ impl SlackRequest<'_> {
     fn page(&self, ascending: bool) -> Result<Page, SlackError> {
         let limit = self.parameters.limit()?;
         let (oldest, latest) = (self.bound("oldest", "invalid_ts_oldest")?, self.bound("latest", "invalid_ts_latest")?);
-        let more = u64::from(self.parameters.has("inclusive"));
+        let more = u64::from(self.parameters.is_true("inclusive"));
         let page = Page {
             limit,
             before: latest.filter(|latest| latest.0 > 0).map(|latest| Timestamp(latest.0.saturating_add(more))),
@@ -77,10 +77,10 @@ impl SlackRequest<'_> {
         let (mut shown, limit) = (Vec::new(), page.limit as usize);
         loop {
             let reading = self.read(query(page)).await?;
-            let (found, notes, looked) = layers(&reading.found);
+            let (found, notes, looked) = unwrap_found(&reading.found);
             let Found::Messages { messages, has_more } = found else { return Err(unexpected_answer()) };
-            let view = self.view();
-            shown.extend(messages.iter().filter_map(|one| view.message(one, notes_about(one.id, notes))));
+            let renderer = self.renderer();
+            shown.extend(messages.iter().filter_map(|one| renderer.message(one, notes_about(one.id, notes))));
             let Some(last) = looked.or(messages.last()).filter(|_| *has_more) else { return Ok((shown, None)) };
             if shown.len() >= limit {
                 return Ok((shown, Some(last.to_string())));
@@ -97,10 +97,10 @@ impl SlackRequest<'_> {
     }
 
     /// The first message of the thread that the caller names by any of its messages.
-    async fn thread(&self) -> Result<Arc<Reading>, SlackError> {
-        let found = self.found("ts").await;
-        let (id, reading) = found.map_err(|refused| refused.or("message_not_found", "thread_not_found"))?;
-        let first = notes_about(id, layers(&reading.found).1).iter().find_map(|note| match note {
+    async fn thread(&self) -> Result<Arc<QueryResult>, SlackError> {
+        let found = self.find_message("ts").await;
+        let (id, reading) = found.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?;
+        let first = notes_about(id, unwrap_found(&reading.found).1).iter().find_map(|note| match note {
             Note::Thread { first, .. } => Some(*first),
             _ => None,
         });
@@ -113,11 +113,11 @@ impl SlackRequest<'_> {
     /// A thread: its first message, and then the replies, the oldest one first.
     pub async fn replies(&self) -> Answer {
         let reading = self.thread().await?;
-        let (Found::Message(first), notes, _) = layers(&reading.found) else { return Err(unexpected_answer()) };
+        let (Found::Message(first), notes, _) = unwrap_found(&reading.found) else { return Err(unexpected_answer()) };
         let (id, notes) = (first.id, notes_about(first.id, notes));
         let (mut page, mut messages) = (self.page(true)?, Vec::new());
         if self.cursor()?.is_none() {
-            messages.extend(self.view().message(reference(first), notes));
+            messages.extend(self.renderer().message(reference(first), notes));
             page.limit -= 1;
         }
         if !notes.iter().any(|note| matches!(note, Note::Replies { .. })) {

@@ -14,10 +14,10 @@ use serde_json::{Map, Value, json};
 const SECOND_US: u64 = 1_000_000;
 
 /// Unwraps a result. Also returns the notes of its messages, and where the scan stopped if the page ended early.
-pub fn layers(found: &Found) -> (&Found, Option<&Notes>, Option<Timestamp>) {
+pub fn unwrap_found(found: &Found) -> (&Found, Option<&Notes>, Option<Timestamp>) {
     match found {
         Found::ScanStoppedAt(found, last) => {
-            let (found, notes, _) = layers(found);
+            let (found, notes, _) = unwrap_found(found);
             (found, notes, Some(*last))
         }
         Found::WithNotes(found, notes) => (found, Some(notes), None),
@@ -36,13 +36,13 @@ pub fn reference(message: &Message) -> MessageRef<'_> {
 
 /// Renders JSON for the caller `me`.
 #[derive(Clone, Copy, Debug)]
-pub struct View<'a> {
+pub struct Renderer<'a> {
     pub me: &'a UserName,
     /// The URL of this gateway.
     pub url: &'a str,
 }
 
-impl View<'_> {
+impl Renderer<'_> {
     /// None for a deleted message without replies, which Slack's clients do not see.
     pub fn message(self, message: MessageRef<'_>, notes: &[Note]) -> Option<Value> {
         let MessageRef { id, user, text, starred_by, .. } = message;

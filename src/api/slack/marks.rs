@@ -4,7 +4,7 @@
 //! they would change nothing.
 
 use super::history::paged;
-use super::json::{layers, reference};
+use super::json::{reference, unwrap_found};
 use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel, unexpected_answer};
@@ -30,7 +30,7 @@ impl SlackRequest<'_> {
     pub async fn star(&self, on: bool) -> Answer {
         let starred = self.write(ChangeStar { id: self.item().await?, on }).await;
         let code = if on { "already_starred" } else { "not_starred" };
-        starred.map_err(|refused| refused.or("nothing_to_change", code))?;
+        starred.map_err(|refused| refused.replace_code("nothing_to_change", code))?;
         Ok(json!({}))
     }
 
@@ -39,14 +39,14 @@ impl SlackRequest<'_> {
         let name = Emoji::new(&name).map_err(|invalid| SlackError::because("invalid_name", invalid.reason))?;
         let reacted = self.write(React { id: self.item().await?, name, on, is_strict: true }).await;
         let code = if on { "already_reacted" } else { "no_reaction" };
-        reacted.map_err(|refused| refused.or("nothing_to_change", code))?;
+        reacted.map_err(|refused| refused.replace_code("nothing_to_change", code))?;
         Ok(json!({}))
     }
 
     pub async fn reactions(&self) -> Answer {
         let (id, reading) = self.message("timestamp").await?;
-        let (Found::Message(message), notes, _) = layers(&reading.found) else { return Err(unexpected_answer()) };
-        let json = self.view().message(reference(message), notes_about(id, notes));
+        let (Found::Message(message), notes, _) = unwrap_found(&reading.found) else { return Err(unexpected_answer()) };
+        let json = self.renderer().message(reference(message), notes_about(id, notes));
         Ok(json!({ "type": "message", "channel": slack::channel_id(&message.channel), "message": json }))
     }
 
@@ -61,9 +61,9 @@ impl SlackRequest<'_> {
             Some(channel) => self.read(Query::Stars { channel: channel.clone(), user: Some(user), page }).await?,
             None => self.read(Query::StarsOf { user, page }).await?,
         };
-        let (found, notes, _) = layers(&reading.found);
+        let (found, notes, _) = unwrap_found(&reading.found);
         let item = |message: MessageRef<'_>| {
-            let json = self.view().message(message, notes_about(message.id, notes))?;
+            let json = self.renderer().message(message, notes_about(message.id, notes))?;
             let (channel, date) = (slack::channel_id(message.channel), message.id.0 / SECOND_US);
             Some(json!({ "type": "message", "channel": channel, "message": json, "date_create": date }))
         };

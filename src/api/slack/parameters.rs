@@ -86,7 +86,7 @@ impl Parameters {
     }
 
     /// Whether something is switched on: `true` or `1`.
-    pub fn has(&self, name: &str) -> bool {
+    pub fn is_true(&self, name: &str) -> bool {
         matches!(self.text(name), Some("1" | "true" | "True"))
     }
 
@@ -160,6 +160,6 @@ mod tests {
         let json = |name| parameters.json(name).map(|value| value.map(Cow::into_owned));
         assert_eq!((json("a"), json("b")), (Some(Some(json!([1]))), Some(Some(json!([1])))));
         assert_eq!((json("c"), json("d"), json("x")), (Some(None), None, None));
-        assert!(parameters.has("e") && !parameters.has("a"));
+        assert!(parameters.is_true("e") && !parameters.is_true("a"));
     }
 }

@@ -27,7 +27,7 @@ impl SlackError {
 
     /// Replaces the code `code` with `replacement`. Some of Slack's codes depend on the method.
     #[must_use]
-    pub fn or(self, code: &str, replacement: &'static str) -> Self {
+    pub fn replace_code(self, code: &str, replacement: &'static str) -> Self {
         if self.code == code { Self { code: replacement, ..self } } else { self }
     }
 

@@ -1,12 +1,12 @@
 //! One request of a Slack client: its parameters, its caller, and how it reads and writes.
 
-use super::json::{View, is_deleted, layers};
+use super::json::{Renderer, is_deleted, unwrap_found};
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use crate::api::caller::{self, Caller, TOKEN_PREFIX};
 use crate::api::error::ApiError;
 use crate::api::names::{self, KEY_HEADER, fresh_key, single};
-use crate::api::pages::Reading;
+use crate::api::pages::QueryResult;
 use crate::api::service::{ClientService, Failure};
 use crate::api::v1::ClientApi;
 use actix_web::HttpRequest;
@@ -81,10 +81,10 @@ async fn caller_of(
         let hash = caller::hash(token);
         let user = api.service.resolve_token(hash).await?.user;
         let user = Some(Cow::Owned(user.as_str().to_owned()));
-        return Ok(Caller { user, proof: Proof::Token(hash), is_from_cookie: false });
+        return Ok(Caller { user, proof: Proof::Token(hash), needs_origin_check: false });
     }
     // An `open` token is not secret, so pages of other websites could send it.
-    api.origins.check_own(request.headers())?;
+    api.origins.refuse_cross_site(request.headers())?;
     let user = match token.strip_prefix(OPEN) {
         Some("") => None,
         Some(name) if name.starts_with('-') => Some(Cow::Owned(names::user(Some(&name[1..]))?.as_str().to_owned())),
@@ -93,7 +93,7 @@ async fn caller_of(
             return Err(SlackError::because("invalid_auth", reason));
         }
     };
-    Ok(Caller { user, proof: Proof::Claimed, is_from_cookie: false })
+    Ok(Caller { user, proof: Proof::Claimed, needs_origin_check: false })
 }
 
 impl<'a> SlackRequest<'a> {
@@ -104,24 +104,24 @@ impl<'a> SlackRequest<'a> {
         Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host })
     }
 
-    pub fn view(&self) -> View<'_> {
-        View { me: &self.me, url: &self.api.url }
+    pub fn renderer(&self) -> Renderer<'_> {
+        Renderer { me: &self.me, url: &self.api.url }
     }
 
-    pub async fn read(&self, query: Query) -> Result<Arc<Reading>, SlackError> {
-        Ok(self.api.service.read(self.caller.asks(query)?).await?)
+    pub async fn read(&self, query: Query) -> Result<Arc<QueryResult>, SlackError> {
+        Ok(self.api.service.read(self.caller.attach_if_authenticated(query)?).await?)
     }
 
     /// Like `read`, but always sends the caller's name, even without a proof.
-    pub async fn read_own(&self, query: Query) -> Result<Arc<Reading>, SlackError> {
+    pub async fn read_own(&self, query: Query) -> Result<Arc<QueryResult>, SlackError> {
         Ok(self.api.service.read(self.caller.asks_as(&self.me, query)).await?)
     }
 
     pub async fn write(&self, action: impl Into<Action>) -> Result<Outcome, SlackError> {
-        self.write_as(self.key.as_deref(), action.into()).await
+        self.write_with_key(self.key.as_deref(), action.into()).await
     }
 
-    pub async fn write_as(&self, key: Option<&str>, action: Action) -> Result<Outcome, SlackError> {
+    pub async fn write_with_key(&self, key: Option<&str>, action: Action) -> Result<Outcome, SlackError> {
         write(&self.api.service, (&self.me, self.caller.proof), key, action).await
     }
 
@@ -131,21 +131,21 @@ impl<'a> SlackRequest<'a> {
     }
 
     /// The message that `field` names, if it is in the channel.
-    pub async fn found(&self, field: &str) -> Result<(Timestamp, Arc<Reading>), SlackError> {
+    pub async fn find_message(&self, field: &str) -> Result<(Timestamp, Arc<QueryResult>), SlackError> {
         let (channel, text) = (self.channel()?, self.parameters.needed(field)?);
         let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
         let reading = self.read(Query::Message { id }).await?;
-        match layers(&reading.found).0 {
+        match unwrap_found(&reading.found).0 {
             Found::Message(message) if message.channel == channel => Ok((id, reading)),
             Found::Message(_) => Err(Failure::Operation(Refusal::MessageNotFound(id).into()).into()),
             _ => Err(unexpected_answer()),
         }
     }
 
-    /// Like `found`, but fails for a deleted message.
-    pub async fn message(&self, field: &str) -> Result<(Timestamp, Arc<Reading>), SlackError> {
-        let (id, reading) = self.found(field).await?;
-        if is_deleted(id, layers(&reading.found).1) {
+    /// Like `find_message`, but fails for a deleted message.
+    pub async fn message(&self, field: &str) -> Result<(Timestamp, Arc<QueryResult>), SlackError> {
+        let (id, reading) = self.find_message(field).await?;
+        if is_deleted(id, unwrap_found(&reading.found).1) {
             return Err(Failure::Operation(Refusal::MessageDeleted(id).into()).into());
         }
         Ok((id, reading))

@@ -6,7 +6,7 @@
 
 use super::envelopes::Envelopes;
 use super::events;
-use super::json::View;
+use super::json::Renderer;
 use super::methods::Answer;
 use super::parameters::Parameters;
 use super::request::SlackRequest;
@@ -72,7 +72,7 @@ pub async fn open(
 fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>, Kind), ApiError> {
     let refused = || ApiError::Operation { error: OperationError::Refused(Refusal::Unauthenticated), key: None };
     let (Proven { user: me, proof }, kind) = api.tickets.take(ticket, now()).ok_or_else(refused)?;
-    let caller = Caller { user: Some(Cow::Owned(me.as_str().to_owned())), proof, is_from_cookie: false };
+    let caller = Caller { user: Some(Cow::Owned(me.as_str().to_owned())), proof, needs_origin_check: false };
     Ok((me, caller, kind))
 }
 
@@ -174,8 +174,8 @@ impl Socket {
                 return Ok(Some(CloseCode::Away.into()));
             }
             StreamItem::Event(frame) => {
-                let view = View { me: &self.me, url: &self.api.url };
-                for event in events::of(view, frame.told()) {
+                let renderer = Renderer { me: &self.me, url: &self.api.url };
+                for event in events::of(renderer, frame.feed_event()) {
                     let text = match &mut self.envelopes {
                         Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
                         None => event.to_string(),

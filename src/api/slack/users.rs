@@ -47,7 +47,7 @@ impl SlackRequest<'_> {
         let unknown = || SlackError::because("user_not_found", "there is no user with this id");
         let name = slack::user_of(self.parameters.needed("user")?).ok_or_else(unknown)?;
         let account = self.account(&name).await?;
-        if account.is_none() && self.api.service.is_closed_by_now().await {
+        if account.is_none() && self.api.service.refresh_is_closed().await {
             return Err(unknown());
         }
         Ok(json!({ "user": user(&name, account.as_ref()) }))

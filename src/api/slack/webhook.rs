@@ -42,7 +42,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
     let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
-    let post = posted((to, sent.text("thread_ts")), sent.has("reply_broadcast"), Content::of(&sent)?)?;
+    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), Content::of(&sent)?)?;
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
     let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
     write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)

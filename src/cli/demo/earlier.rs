@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 /// Where the voters of a demo are, and where its data nodes keep their data.
 #[derive(Default)]
-struct Places {
+struct Locations {
     addresses: BTreeMap<Voter, Address>,
     data_dirs: BTreeMap<u32, PathBuf>,
     limits: Option<Limits>,
@@ -22,36 +22,36 @@ struct Places {
 
 /// Refuses a demo that would wait for a quorum in vain.
 pub fn refuse_without_quorum(layout: &Layout, port_offset: u32) -> Result<(), Failure> {
-    let places = places(layout)?;
-    let Some(view) = last_view(layout, &places) else { return Ok(()) };
-    match missing(&view, &places.addresses) {
-        Some(peer) => Err(explain(layout, port_offset, &peer, places.addresses.get(&peer.voter))),
+    let locations = locations(layout)?;
+    let Some(view) = last_view(layout, &locations) else { return Ok(()) };
+    match missing(&view, &locations.addresses) {
+        Some(peer) => Err(explain(layout, port_offset, &peer, locations.addresses.get(&peer.voter))),
         None => Ok(()),
     }
 }
 
-fn places(layout: &Layout) -> Result<Places, Failure> {
-    let mut places = Places::default();
+fn locations(layout: &Layout) -> Result<Locations, Failure> {
+    let mut locations = Locations::default();
     for member in &layout.members {
         if member.kind == Kind::Node {
             let settings = Settings::load(Some(&member.config), Role::Node)?;
-            places.addresses.insert(settings.node_voter(), settings.node_address());
-            places.data_dirs.insert(member.number, settings.node.data_dir.clone());
-            places.limits = Some(settings.limits());
+            locations.addresses.insert(settings.node_voter(), settings.node_address());
+            locations.data_dirs.insert(member.number, settings.node.data_dir.clone());
+            locations.limits = Some(settings.limits());
         } else {
             let settings = Settings::load(Some(&member.config), Role::Gateway)?;
-            places.addresses.extend(settings.witness_voter().map(|voter| (voter, settings.witness_address())));
+            locations.addresses.extend(settings.witness_voter().map(|voter| (voter, settings.witness_address())));
         }
     }
-    Ok(places)
+    Ok(locations)
 }
 
 /// The latest view that any data node knows, also one that this demo would not start.
-fn last_view(layout: &Layout, places: &Places) -> Option<View> {
-    let limits = places.limits.as_ref()?;
+fn last_view(layout: &Layout, locations: &Locations) -> Option<View> {
+    let limits = locations.limits.as_ref()?;
     let views = (1..=NODES_MAX).filter_map(|number| {
         let unlisted = || layout.data_dir(&format!("node-{number}"));
-        let data_dir = places.data_dirs.get(&number).cloned().unwrap_or_else(unlisted);
+        let data_dir = locations.data_dirs.get(&number).cloned().unwrap_or_else(unlisted);
         stored_view(&data_dir, NodeId(number), limits)
     });
     views.max_by_key(|view| view.number)

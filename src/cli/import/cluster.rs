@@ -22,7 +22,7 @@ use std::time::Duration;
 
 /// How often an aborted operation is tried.
 const TRIES_MAX: u32 = 5;
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct Cluster {
     /// None in a dry run.
@@ -36,7 +36,7 @@ fn stopped(reason: impl Display) -> Failure {
 
 impl Cluster {
     pub fn new(config: Option<&Path>) -> Result<Self, Failure> {
-        let operator = config.map(|config| Operator::new(config, PATIENCE)).transpose()?;
+        let operator = config.map(|config| Operator::new(config, TIMEOUT)).transpose()?;
         Ok(Self { operator, answers: Report::default() })
     }
 
@@ -77,7 +77,7 @@ impl Cluster {
 
     /// Adds an account. Its link is thrown away, so nobody can sign in until an admin makes a new one.
     async fn add(&mut self, Person { user, name, has_left }: Person) -> Result<(), Failure> {
-        let link = caller::hash(&caller::draw_token().map_err(stopped)?).into();
+        let link = caller::hash(&caller::generate_token().map_err(stopped)?).into();
         let added = self.write(AddUser { user: user.clone(), is_admin: false, link }).await?;
         if let Err(Refusal::UserExists(_)) = added {
             self.answers.known_users.push(user.to_string());

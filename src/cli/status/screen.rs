@@ -2,7 +2,7 @@
 //! than the terminal.
 
 use super::Health;
-use crate::cli::people::{field, moment, safe};
+use crate::cli::terminal::{field, moment, safe};
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
 use std::borrow::Cow;

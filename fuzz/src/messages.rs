@@ -148,7 +148,7 @@ impl Pool {
     }
 
     /// Draws a peer message.
-    pub fn letter(&self, bytes: &mut Unstructured<'_>) -> Result<Envelope> {
+    pub fn peer_message(&self, bytes: &mut Unstructured<'_>) -> Result<Envelope> {
         let cluster = match bytes.int_in_range(0..=15)? {
             0 => None,
             1 => Some(ClusterId(2)),

@@ -20,27 +20,27 @@ fn carried(message: &PeerMessage) -> Option<&View> {
     }
 }
 
-fn check(letter: &Envelope, known: &LocalView) {
-    let Ok(deliveries) = route::peer_message(known, letter.clone()) else { return };
+fn check(peer_message: &Envelope, known: &LocalView) {
+    let Ok(deliveries) = route::peer_message(known, peer_message.clone()) else { return };
     assert!(!deliveries.is_empty(), "a letter that is let through is heard by somebody");
-    assert_eq!(letter.version, PROTOCOL_VERSION);
-    if let (Some(theirs), Some(ours)) = (letter.cluster, known.cluster) {
+    assert_eq!(peer_message.version, PROTOCOL_VERSION);
+    if let (Some(theirs), Some(ours)) = (peer_message.cluster, known.cluster) {
         assert_eq!(theirs, ours);
     }
-    if let Some(view) = carried(&letter.message) {
+    if let Some(view) = carried(&peer_message.message) {
         assert!(view.is_well_formed());
         assert!(known.cluster.is_none_or(|ours| ours == view.cluster));
     }
 }
 
 fuzz_target!(|data: &[u8]| {
-    let Ok(letters) = postcard::from_bytes::<Vec<Envelope>>(data) else { return };
-    let bytes = postcard::to_stdvec(&letters).expect("letters encode");
+    let Ok(peer_messages) = postcard::from_bytes::<Vec<Envelope>>(data) else { return };
+    let bytes = postcard::to_stdvec(&peer_messages).expect("peer messages encode");
     assert!(bytes.len() <= data.len(), "{} bytes became {}", data.len(), bytes.len());
-    assert_eq!(postcard::from_bytes::<Vec<Envelope>>(&bytes).as_ref(), Ok(&letters));
-    for letter in &letters {
-        check(letter, &LocalView { cluster: None, view: ViewNumber(0) });
-        check(letter, &LocalView { cluster: Some(ClusterId(1)), view: ViewNumber(1) });
-        check(letter, &LocalView { cluster: letter.cluster, view: letter.view });
+    assert_eq!(postcard::from_bytes::<Vec<Envelope>>(&bytes).as_ref(), Ok(&peer_messages));
+    for peer_message in &peer_messages {
+        check(peer_message, &LocalView { cluster: None, view: ViewNumber(0) });
+        check(peer_message, &LocalView { cluster: Some(ClusterId(1)), view: ViewNumber(1) });
+        check(peer_message, &LocalView { cluster: peer_message.cluster, view: peer_message.view });
     }
 });

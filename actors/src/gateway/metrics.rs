@@ -1,9 +1,9 @@
 //! A gateway's metrics of client calls. The binary counts HTTP requests, some of which never become a call.
 
-use crate::figures::{Counter, Level};
+use crate::metrics::{Counter, Gauge};
 use lockstep_protocol::operation::{Answer, OperationError, Outcome};
 
-/// The labels of the outcomes, in the order of [`GatewayFigures::writes`].
+/// The labels of the outcomes, in the order of [`GatewayMetrics::writes`].
 pub const ANSWERS: [&str; 12] = [
     "done",
     "aborted",
@@ -20,11 +20,11 @@ pub const ANSWERS: [&str; 12] = [
 ];
 
 #[derive(Debug, Default)]
-pub struct GatewayFigures {
+pub struct GatewayMetrics {
     /// Calls under way or held.
-    pub under_way: Level,
+    pub under_way: Gauge,
     /// Calls that are waiting for a primary now.
-    pub on_hold: Level,
+    pub on_hold: Gauge,
     /// All calls that ever waited for a primary.
     pub held: Counter,
     pub retries: Counter,
@@ -34,14 +34,14 @@ pub struct GatewayFigures {
     pub reads: [Counter; ANSWERS.len()],
 }
 
-impl GatewayFigures {
+impl GatewayMetrics {
     pub fn answered(&self, is_write: bool, answer: &Answer) {
         let counters = if is_write { &self.writes } else { &self.reads };
-        counters[place(answer)].add(1);
+        counters[label_index(answer)].add(1);
     }
 }
 
-fn place(answer: &Answer) -> usize {
+fn label_index(answer: &Answer) -> usize {
     match answer {
         Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => 1,
         Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => 0,
@@ -64,13 +64,13 @@ mod tests {
 
     #[test]
     fn an_answer_is_counted_under_its_name() {
-        let figures = GatewayFigures::default();
-        figures.answered(true, &Answer::Failed(OperationError::Overloaded));
-        figures.answered(false, &Answer::Failed(OperationError::OutcomeUnknown));
+        let metrics = GatewayMetrics::default();
+        metrics.answered(true, &Answer::Failed(OperationError::Overloaded));
+        metrics.answered(false, &Answer::Failed(OperationError::OutcomeUnknown));
         let named = |counters: &[Counter]| {
             let counted = ANSWERS.into_iter().zip(counters).filter(|(_, counter)| counter.get() > 0);
             counted.map(|(name, _)| name).collect::<Vec<_>>()
         };
-        assert_eq!((named(&figures.writes), named(&figures.reads)), (vec!["overloaded"], vec!["outcome_unknown"]));
+        assert_eq!((named(&metrics.writes), named(&metrics.reads)), (vec!["overloaded"], vec!["outcome_unknown"]));
     }
 }

@@ -39,7 +39,7 @@ pub fn message_with_channel(message: &Value) -> String {
     line(message, &format!("#{}  ", field(message, "channel")))
 }
 
-fn line(message: &Value, place: &str) -> String {
+fn line(message: &Value, channel_label: &str) -> String {
     let stars = message["starred_by"].as_array().map_or(0, Vec::len);
     let stars = if stars == 0 { String::new() } else { format!("  *{stars}") };
     let reactions = message["reactions"].as_array().into_iter().flatten();
@@ -63,7 +63,7 @@ fn line(message: &Value, place: &str) -> String {
     let files = files.map(|file| format!("file {}: /v1/files/{}", field(file, "name"), field(file, "id")));
     let text = lines.chain(files).collect::<Vec<_>>().join("\n    ");
     let (at, user, id) = (moment(&field(message, "posted_at")), field(message, "user"), field(message, "id"));
-    format!("{at}  {place}{user}  [{id}]{stars}{reactions}{thread}{mark}\n    {text}")
+    format!("{at}  {channel_label}{user}  [{id}]{stars}{reactions}{thread}{mark}\n    {text}")
 }
 
 /// A page of messages, oldest first, as one reads a conversation.

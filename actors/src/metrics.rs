@@ -20,12 +20,11 @@ impl Counter {
     }
 }
 
-/// A gauge.
 #[derive(Debug, Default)]
-pub struct Level(AtomicU64);
+pub struct Gauge(AtomicU64);
 
-impl Level {
-    /// Raises the level until the returned guard is dropped.
+impl Gauge {
+    /// Raises the gauge until the returned guard is dropped.
     pub fn enter(&self) -> Entered<'_> {
         self.raise();
         Entered(self)
@@ -44,9 +43,9 @@ impl Level {
     }
 }
 
-/// Lowers its [`Level`] when it is dropped.
+/// Lowers its [`Gauge`] when it is dropped.
 #[derive(Debug)]
-pub struct Entered<'a>(&'a Level);
+pub struct Entered<'a>(&'a Gauge);
 
 impl Drop for Entered<'_> {
     fn drop(&mut self) {
@@ -96,18 +95,18 @@ const FLUSH_BOUNDS_US: &[u64] = &[
 /// The upper bounds of the buckets for the number of requests in a group.
 const GROUP_BOUNDS: &[u64] = &[1, 4, 16, 64, 256];
 
-/// The labels of `GROUP_BOUNDS`, in the order of [`StorageFigures::flush_us`].
+/// The labels of `GROUP_BOUNDS`, in the order of [`StorageMetrics::flush_us`].
 pub const GROUPS: [&str; 6] = ["1", "2-4", "5-16", "17-64", "65-256", "more"];
 
 #[derive(Debug)]
-pub struct StorageFigures {
+pub struct StorageMetrics {
     /// Flush durations, by the size of the group of requests. See [`GROUPS`].
     pub flush_us: [SharedHistogram; GROUPS.len()],
     /// The number of requests in each group, flushed or not.
     pub group_requests: SharedHistogram,
 }
 
-impl Default for StorageFigures {
+impl Default for StorageMetrics {
     fn default() -> Self {
         Self {
             flush_us: std::array::from_fn(|_| SharedHistogram::new(FLUSH_BOUNDS_US)),
@@ -116,7 +115,7 @@ impl Default for StorageFigures {
     }
 }
 
-impl StorageFigures {
+impl StorageMetrics {
     /// Records a served group, and the duration of its flush if it had one.
     pub fn served(&self, requests: usize, flush: Option<Duration>) {
         let requests = requests as u64;
@@ -134,23 +133,23 @@ mod tests {
 
     #[test]
     fn a_flush_is_told_apart_by_its_group() {
-        let figures = StorageFigures::default();
-        figures.served(1, None);
-        figures.served(16, Some(Duration::from_micros(700)));
-        figures.served(999, Some(Duration::from_secs(60)));
-        let flushes: Vec<_> = figures.flush_us.iter().map(|group| group.read().count()).collect();
+        let metrics = StorageMetrics::default();
+        metrics.served(1, None);
+        metrics.served(16, Some(Duration::from_micros(700)));
+        metrics.served(999, Some(Duration::from_secs(60)));
+        let flushes: Vec<_> = metrics.flush_us.iter().map(|group| group.read().count()).collect();
         assert_eq!(flushes, [0, 0, 1, 0, 0, 1]);
-        assert_eq!(figures.flush_us[2].read().cumulative().find(|(_, count)| *count > 0), Some((1_000, 1)));
-        let groups = figures.group_requests.read();
+        assert_eq!(metrics.flush_us[2].read().cumulative().find(|(_, count)| *count > 0), Some((1_000, 1)));
+        let groups = metrics.group_requests.read();
         assert_eq!((groups.count(), groups.sum()), (3, 1_016));
     }
 
     #[test]
     fn a_level_falls_when_its_guards_are_dropped() {
-        let level = Level::default();
-        let (one, other) = (level.enter(), level.enter());
-        assert_eq!(level.get(), 2);
+        let gauge = Gauge::default();
+        let (one, other) = (gauge.enter(), gauge.enter());
+        assert_eq!(gauge.get(), 2);
         drop((one, other));
-        assert_eq!(level.get(), 0);
+        assert_eq!(gauge.get(), 0);
     }
 }
