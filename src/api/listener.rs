@@ -185,7 +185,8 @@ mod tests {
 
         let stopped = actix_rt::spawn(server.stop());
         while TcpStream::connect(address).await.is_ok() {
-            actix_rt::time::sleep(Duration::from_millis(1)).await; // Connections that are accepted until then are served, too.
+            // Connections that are accepted until then are served, too.
+            actix_rt::time::sleep(Duration::from_millis(1)).await;
         }
         for (stream, path, status) in [(&mut one, "/readyz", "503"), (&mut other, "/healthz", "200")] {
             let answer = ask(stream, path).await;

@@ -17,7 +17,7 @@ impl Source {
             return Some(SyncRefusal::Listed);
         }
         let others = self.session.as_ref().is_some_and(|session| session.peer.voter != from.voter);
-        // While an `AddReplica` is open, the node may be in the next view: it must not be told to drop anything.
+        // While an `AddReplica` is open, the node may be in the next view, so it must not drop anything.
         (others || self.adding.is_some()).then_some(SyncRefusal::Busy)
     }
 
