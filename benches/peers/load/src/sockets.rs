@@ -47,7 +47,9 @@ pub async fn connect(at: &[String], count: usize, connections: usize) -> Result<
 
 async fn open(at: &str) -> Result<Socket> {
     let url = format!("ws://{at}/v1/socket?events=false");
-    let (stream, _) = tokio_tungstenite::connect_async(url).await.with_context(|| format!("{at}: opens no socket"))?;
+    let nodelay = true; // As in the clients of all other systems. Otherwise a request may wait 40 ms to be sent.
+    let opened = tokio_tungstenite::connect_async_with_config(url, None, nodelay).await;
+    let (stream, _) = opened.with_context(|| format!("{at}: opens no socket"))?;
     let (mut sink, mut stream) = stream.split();
     let (requests, mut due) = mpsc::unbounded_channel();
     let waiting = Waiting::default();
