@@ -177,6 +177,8 @@ impl Coordinator {
 
     fn on_write(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
         let unquoted = operation.owner.key.unquoted().filter(|_| self.upgrade.version >= UNQUOTED_SINCE);
+        // S3: a write from before the upgrade is pending with its quotes, and its retry must find it.
+        let unquoted = unquoted.filter(|_| !self.is_pending(&operation.owner));
         let quoted = unquoted.map(|key| std::mem::replace(&mut operation.owner.key, key));
         let needs_upgrade = operation.action.since() > self.upgrade.version;
         if let Some(error) = self.refusal().or_else(|| needs_upgrade.then_some(OperationError::UpgradeUnfinished)) {
@@ -205,6 +207,10 @@ impl Coordinator {
             self.queue.push(request, operation, quoted);
             self.validate(out);
         }
+    }
+
+    fn is_pending(&mut self, key: &KeyOwner) -> bool {
+        self.queue.with_key(key).is_some() || self.sent_with_key(key).is_some()
     }
 
     /// the operation with this key that was sent but not answered yet.

@@ -148,3 +148,22 @@ fn r3_a_time_that_came_with_a_message_stays() {
     let Batch::Operations { operations, .. } = &primary.flight().1.batch else { panic!("a post is in flight") };
     assert_eq!(operations[0].operation.action, dated.action);
 }
+
+#[test]
+fn s3_a_retry_after_the_upgrade_joins_the_pending_write_with_its_quoted_key() {
+    let quoted = Operation { owner: KeyOwner::new("ada", "\"k\"").expect("a key"), ..post("k") };
+    for is_sent in [false, true] {
+        let mut primary = primary();
+        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version: FIRST }));
+        let mut held = primary.machine.step(at(10), Input::Write { request: RequestId(1), operation: quoted.clone() });
+        if is_sent {
+            let _ = primary.settle(std::mem::take(&mut held));
+        }
+        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version: NEWEST }));
+        let _ = primary.submit(2, quoted.clone());
+        let _ = primary.settle(held);
+        let pending = primary.machine.sent_with_key(&quoted.owner).expect("the write is in flight");
+        assert_eq!(pending.requests, [RequestId(1), RequestId(2)], "sent before the retry: {is_sent}");
+        assert_eq!(primary.machine.queue.len(), 0);
+    }
+}
