@@ -262,7 +262,9 @@ impl Campaign {
         let no_quorum = run.is_unfit || !view.is_quorum(&reached) || run.stage == Stage::Accept;
         let silent: Vec<String> =
             view.voters().filter(|p| !reached.contains(&p.voter)).map(|p| p.voter.to_string()).collect();
-        let reason = if no_quorum {
+        let reason = if run.is_unfit {
+            "this node's history differs from the primary's".to_owned()
+        } else if no_quorum {
             format!("no quorum of view {}: no answer from {}", view.number, silent.join(", "))
         } else {
             "the others do not suspect the primary".to_owned()

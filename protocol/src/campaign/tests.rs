@@ -99,7 +99,8 @@ fn r12_a_candidate_whose_trial_came_too_early_can_still_lead() {
             PeerMessage::TrialAnswer { view, campaign: number, willing: false, promised: None, sign: own },
         );
         let effects = campaign.step(at(2), own);
-        let [Note::CampaignFailed { no_quorum, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
+        let [Note::CampaignFailed { no_quorum, ref reason, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
+        assert_eq!(reason.contains("history differs"), no_quorum, "{reason}");
         no_quorum
     };
     assert!(!fails(None), "its own heartbeat will tell it soon");
