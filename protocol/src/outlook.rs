@@ -75,9 +75,10 @@ impl FaultTolerance {
                 false => format!("cannot form a quorum: waiting for {}", ways.join(", or for ")),
             };
         }
-        let data = self.needed.iter().filter(|voter| voter.node().is_some());
+        let data: Vec<_> = self.needed.iter().filter(|voter| voter.node().is_some()).map(name_of).collect();
+        let verb = if data.len() == 1 { "is" } else { "are" };
         let may_fail = match (self.at_once, self.one_by_one) {
-            (0, _) => format!("no more data node may fail: {} is needed", join(data.map(name_of), " or ")),
+            (0, _) => format!("no more data node may fail: {} {verb} needed", data.join(" and ")),
             (1, 1) => "any one data node may fail".to_owned(),
             (1, more) => format!("any one data node may fail; {}, one after the other", number(more)),
             (count, _) if count >= FAILURES_MAX => {
@@ -190,7 +191,7 @@ mod tests {
             (&[1, 2, 3], 0, 1, &[1, 2, 3], &[], "any one data node may fail"),
             (&[1, 3], 1, 1, &[1, 3], &[1], "any one data node may fail"),
             (&[1, 3], 0, 1, &[1, 3], &[], "no more data node may fail: node 3 is needed"),
-            (&[1, 3], 1, 1, &[1, 3], &[], "no more data node may fail: node 1 or node 3 is needed"),
+            (&[1, 3], 1, 1, &[1, 3], &[], "no more data node may fail: node 1 and node 3 are needed"),
             (&[3], 0, 1, &[3], &[], "no more data node may fail: node 3 is needed"),
             (&[1, 2, 3], 2, 2, &[1, 2, 3], &[1, 2], "any one data node may fail"),
             (
