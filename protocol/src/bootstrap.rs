@@ -102,25 +102,24 @@ impl Bootstrap {
     }
 
     fn judge(&mut self, now: Now, out: &mut Effects) {
-        let Some(reason) = self.obstacle() else { return self.create_cluster(now, out) };
+        let obstacle = self.obstacle();
+        let prefix = if obstacle.is_some() { "" } else { "waiting for " };
+        let Some(reason) = obstacle.or_else(|| self.awaited()) else { return self.create_cluster(now, out) };
         if reason != self.waiting_for {
-            out.log(format!("no cluster yet: {reason}"));
+            out.log(format!("no cluster yet: {prefix}{reason}"));
             self.waiting_for = reason;
         }
     }
 
     /// The first reason not to found a cluster.
     fn obstacle(&self) -> Option<String> {
-        let obstacles = [
-            self.known_elsewhere(),
-            self.duplicate_ids(),
-            self.non_data_seed(),
-            self.seed_mismatch(),
-            self.not_a_seed(),
-            self.unheard(),
-            self.outranked(),
-        ];
+        let obstacles = [self.known_elsewhere(), self.duplicate_ids(), self.non_data_seed(), self.seed_mismatch()];
         obstacles.into_iter().flatten().next()
+    }
+
+    /// The answer or the view that this node still waits for.
+    fn awaited(&self) -> Option<String> {
+        self.not_a_seed().or_else(|| self.unheard()).or_else(|| self.outranked())
     }
 
     fn known_elsewhere(&self) -> Option<String> {
@@ -356,10 +355,10 @@ mod tests {
         let mut bootstrap = bootstrap(&node(3, 3), &ALL);
         assert_eq!(bootstrap.deadline(), Some(Millis(0)));
         let asked = lines(bootstrap.tick(at(0)));
-        let waits = "no cluster yet: an answer from n1, n2";
+        let waits = "no cluster yet: waiting for an answer from n1, n2";
         assert_eq!(asked, ["hello n1 n1, n2, n3", "hello n2 n1, n2, n3", waits]);
         let told = answers(&mut bootstrap, 5, node(1, 1), &ALL, None);
-        assert_eq!(told, ["no cluster yet: an answer from n2"]);
+        assert_eq!(told, ["no cluster yet: waiting for an answer from n2"]);
         assert_eq!(waits_for(&bootstrap), "an answer from n2");
         let told = answers(&mut bootstrap, 6, node(2, 2), &ALL, None);
         assert!(told[0].starts_with("founded cluster "), "{told:?}");
@@ -393,7 +392,7 @@ mod tests {
         drop(bootstrap.tick(at(0)));
         answers(&mut bootstrap, 1, node(1, 1), &ALL, None);
         let told = answers(&mut bootstrap, 1, node(3, 3), &ALL, None);
-        assert_eq!(told, ["no cluster yet: node 3, which has the highest id, to found the cluster"]);
+        assert_eq!(told, ["no cluster yet: waiting for node 3, which has the highest id, to found the cluster"]);
         assert_eq!(lines(bootstrap.tick(at(500))), ["hello n1 n1, n2, n3", "hello n3 n1, n2, n3"], "said once");
         assert_eq!(lines(bootstrap.tick(at(501))), NONE, "too early");
     }
