@@ -172,6 +172,9 @@ impl Shrinker {
     /// Tries to remove each permanent fault, or to replace it with `Outage::Dead`.
     fn simplify_outages(&mut self) {
         for index in 0..self.best.nodes() {
+            if self.best.lasting.as_ref().is_some_and(|lasting| lasting.outages.get(index) == Some(&Outage::Well)) {
+                continue;
+            }
             for outage in [Outage::Well, Outage::Dead] {
                 let kept = self.attempt(|plan| {
                     if let Some(known) = plan.lasting.as_mut().and_then(|lasting| lasting.outages.get_mut(index)) {
@@ -215,5 +218,14 @@ mod tests {
             (told[0].as_str(), told[1].as_str(), told[PACKETS_KEPT + 1].as_str()),
             ("a view", "60", "an answer")
         );
+    }
+
+    #[test]
+    fn shrinking_tries_no_fault_on_a_healthy_node() {
+        let mut best = Plan::new(1, plan::Shape { is_lasting: true, ..Default::default() });
+        best.lasting.as_mut().expect("permanent faults").outages.fill(Outage::Well);
+        let mut shrinker = Shrinker { best, rule: Invariant::Liveness, runs: 0 };
+        shrinker.simplify_outages();
+        assert_eq!(shrinker.runs, 0);
     }
 }
