@@ -15,7 +15,7 @@ pub use records::{Records, cause_fits};
 use crate::ids::{Hash, Index, Timestamp, ViewNumber};
 use crate::operation::KeyOwner;
 use crate::view::View;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// The invariant that was violated.
@@ -200,6 +200,8 @@ pub struct Fate {
 #[derive(Clone, Debug, Default)]
 pub struct Keys {
     fates: BTreeMap<KeyOwner, Fate>,
+    /// All keys that were ever aborted. Such a key may expire and take effect before its first answer arrives.
+    aborted: BTreeSet<KeyOwner>,
     expired_before: Timestamp,
 }
 
@@ -216,6 +218,9 @@ impl Keys {
             let rule = if first.effect && fate.effect { Invariant::Twice } else { Invariant::Resurrected };
             return Err(Violation::new(rule, format!("key {:?} is decided as {first:?}, then as {fate:?}", owner.key)));
         }
+        if !fate.effect {
+            self.aborted.insert(owner.clone());
+        }
         self.fates.insert(owner.clone(), fate);
         Ok(())
     }
@@ -223,11 +228,9 @@ impl Keys {
     /// S4: checks the answer `aborted` against the decided log.
     pub fn check_aborted(&self, owner: &KeyOwner) -> Checked {
         let fate = self.fates.get(owner);
-        require(
-            fate.is_some_and(|fate| !fate.effect || self.expired_before > Timestamp(0)),
-            Invariant::Resurrected,
-            || format!("key {:?} was answered with `aborted`, but its result in the log is {fate:?}", owner.key),
-        )
+        require(self.aborted.contains(owner), Invariant::Resurrected, || {
+            format!("key {:?} was answered with `aborted`, but its result in the log is {fate:?}", owner.key)
+        })
     }
 }
 
@@ -296,5 +299,18 @@ mod tests {
         let fate = Fate { index: Index(1), at: Timestamp(5), effect: true };
         assert_eq!(keys.decided(&owner, fate), Ok(()));
         assert_eq!(rule(keys.check_aborted(&owner)), Some(Invariant::Resurrected));
+    }
+
+    #[test]
+    fn s4_expiry_excuses_the_answer_aborted_only_for_a_key_that_was_aborted() {
+        let owner = KeyOwner::new("ada", "k").expect("valid");
+        let fate = |effect, at| Fate { index: Index(1), at: Timestamp(at), effect };
+        for (first, broken) in [(false, None), (true, Some(Invariant::Resurrected))] {
+            let mut keys = Keys::default();
+            assert_eq!(keys.decided(&owner, fate(first, 5)), Ok(()));
+            keys.expire(Timestamp(6));
+            assert_eq!(keys.decided(&owner, fate(true, 7)), Ok(()));
+            assert_eq!(rule(keys.check_aborted(&owner)), broken);
+        }
     }
 }
