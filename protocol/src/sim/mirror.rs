@@ -42,10 +42,7 @@ impl Mirror {
     pub fn served(&mut self, request: &StorageRequest) -> Vec<Arc<Entry>> {
         match request {
             StorageRequest::WriteVote { vote, .. } => self.vote = Some(vote.clone()),
-            StorageRequest::WriteLog { record, .. } => {
-                self.cut(record.entry.index.before());
-                self.slots.push_back(Slot::of(record));
-            }
+            StorageRequest::WriteLog { record, .. } => self.put(Slot::of(record)),
             StorageRequest::Apply { entry } => {
                 self.applied = entry.index;
                 return vec![entry.clone()];
@@ -68,6 +65,16 @@ impl Mirror {
             | StorageRequest::InstallChunk { .. } => {}
         }
         Vec::new()
+    }
+
+    /// Like the storage, keeps the later slots if the same entry is written again.
+    fn put(&mut self, slot: Slot) {
+        if let Some(known) = self.slots.iter_mut().find(|known| (known.index, known.hash) == (slot.index, slot.hash)) {
+            *known = slot;
+        } else {
+            self.cut(slot.index.before());
+            self.slots.push_back(slot);
+        }
     }
 
     fn cut(&mut self, last: Index) {
@@ -103,5 +110,28 @@ impl Mirror {
     pub fn accepted(&self, view: ViewNumber, ballot: Ballot) -> bool {
         let accepted = |vote: &VoteRecord| vote.accepted.as_ref().map(|(ballot, _)| *ballot);
         self.vote.as_ref().is_some_and(|vote| (vote.view.number, accepted(vote)) >= (view, Some(ballot)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn r5_only_another_entry_drops_the_later_slots() {
+        let slot = |index, hash, attempt| Slot {
+            index: Index(index),
+            hash: Hash([hash; 32]),
+            view: ViewNumber(1),
+            attempt: Attempt(attempt),
+        };
+        let (mut mirror, later) = (Mirror::default(), slot(2, 2, 2));
+        mirror.put(slot(1, 1, 1));
+        mirror.put(later);
+        mirror.put(slot(1, 1, 3));
+        assert!(mirror.voted(ViewNumber(1), Attempt(3), Index(1)));
+        assert!(mirror.holds(later.index, later.hash));
+        mirror.put(slot(1, 9, 4));
+        assert!(!mirror.holds(later.index, later.hash));
     }
 }
