@@ -47,7 +47,8 @@ fn contains_at_word_start(text: &str, words: &str) -> bool {
     let separates = |letter: char| !letter.is_alphanumeric() || is_in_unspaced_script(letter);
     let is_anywhere = words.starts_with(separates);
     let begins = |at: usize| text[..at].chars().next_back().is_none_or(separates);
-    text.match_indices(words).any(|(at, _)| is_anywhere || begins(at))
+    // `match_indices` would skip a match that overlaps a rejected one.
+    is_anywhere || text.char_indices().any(|(at, _)| begins(at) && text[at..].starts_with(words))
 }
 
 /// Thai to Burmese, Khmer, Japanese and Chinese.
@@ -207,5 +208,11 @@ mod tests {
         for (words, text) in [("ploy", "we deployed it"), ("x", "a text"), ("of out", "out of")] {
             assert!(!finds(words, text), "{words} in {text}");
         }
+    }
+
+    #[test]
+    fn a_phrase_is_found_where_it_overlaps_a_match_inside_a_word() {
+        assert!(contains_at_word_start("piano no no", "no no"));
+        assert!(!contains_at_word_start("piano no", "no no"));
     }
 }
