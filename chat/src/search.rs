@@ -29,14 +29,14 @@ pub enum Term {
     In(ChannelName),
 }
 
-/// Normalizes a text for comparison: NFKD, lower case, no accents.
+/// Normalizes a text for comparison: NFKD, lower case, no accents, and one form of the Greek sigma.
 pub fn fold(text: &str) -> String {
     const FORMS: DecomposingNormalizerBorrowed<'static> = DecomposingNormalizerBorrowed::new_nfkd();
     if text.is_ascii() {
         return text.to_ascii_lowercase();
     }
     let letters = FORMS.normalize_iter(text.chars()).filter(|c| !matches!(c, '\u{300}'..='\u{36f}'));
-    letters.flat_map(char::to_lowercase).collect()
+    letters.flat_map(char::to_lowercase).map(|letter| if letter == 'ς' { 'σ' } else { letter }).collect()
 }
 
 /// Whether these words begin at the beginning of a word. Both texts are folded.
@@ -214,5 +214,10 @@ mod tests {
     fn a_phrase_is_found_where_it_overlaps_a_match_inside_a_word() {
         assert!(contains_at_word_start("piano no no", "no no"));
         assert!(!contains_at_word_start("piano no", "no no"));
+    }
+
+    #[test]
+    fn a_final_sigma_matches_its_capital() {
+        assert_eq!(fold("οδός"), fold("ΟΔΟΣ"));
     }
 }
