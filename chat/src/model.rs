@@ -113,7 +113,9 @@ pub enum Refusal {
     MembersFixed,
     #[error("there is no token {0}; it may be revoked already")]
     TokenNotFound(Timestamp),
-    #[error("message {0} is another user's, and only its author can edit it")]
+    #[error(
+        "message {0} belongs to another user; only its author can edit it, and its author or an admin can delete it"
+    )]
     NotAuthor(Timestamp),
     #[error("message {0} was deleted")]
     MessageDeleted(Timestamp),
@@ -431,5 +433,10 @@ mod tests {
         for (query, is_page) in queries {
             assert_eq!(query.is_page(), is_page, "{query:?}");
         }
+    }
+
+    #[test]
+    fn the_refusal_for_a_message_of_another_user_also_explains_deletions() {
+        assert!(Refusal::NotAuthor(Timestamp(1)).to_string().contains("an admin can delete it"));
     }
 }
