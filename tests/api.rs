@@ -3,6 +3,7 @@
 mod api {
     pub mod cluster;
     pub mod events;
+    pub mod failures;
     pub mod fake;
     pub mod habits;
     pub mod proxies;

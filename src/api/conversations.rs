@@ -13,7 +13,8 @@ use actix_web::http::StatusCode;
 use actix_web::{HttpResponse, web};
 use lockstep_protocol::operation::{
     AddMember, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, DIRECT_MEMBERS_MAX, Found, Invalid,
-    Label, OpenConversation, Opening, Operation, Outcome, Query, RemoveMember, Topic, UserName,
+    Label, OpenConversation, Opening, Operation, OperationError, Outcome, Query, Refusal, RemoveMember, Topic,
+    UserName,
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -100,7 +101,15 @@ impl UserRequest<'_> {
         let channel = self.channel()?;
         let asked: NewMember = body(self.api, self.request, payload, r#"{"handle": "ada"}"#).await?;
         let member = names::handle(&asked.handle)?;
-        self.write(AddMember { channel: channel.clone(), member: member.clone() }).await?;
+        let added = self.write(AddMember { channel: channel.clone(), member: member.clone() }).await;
+        added.map_err(|error| match error {
+            ApiError::Operation { error: OperationError::Refused(Refusal::UserNotFound(_)), .. }
+                if !channel.is_private() =>
+            {
+                ApiError::JoinForOther
+            }
+            error => error,
+        })?;
         Ok(HttpResponse::Created().json(json!({ "channel": channel.as_str(), "member": member.as_str() })))
     }
 

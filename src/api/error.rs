@@ -57,6 +57,8 @@ pub enum ApiError {
     DeadLink,
     /// The author's name is not verified, and the gateway does not allow edits in that case.
     EditsOff,
+    /// The caller tried to add another user to a public channel.
+    JoinForOther,
     /// The cluster returned an error. Only a write has a `key`.
     Operation {
         error: OperationError,
@@ -117,6 +119,7 @@ impl ApiError {
             Self::EditsOff => {
                 row(StatusCode::FORBIDDEN, "edits_off", "Messages cannot be edited or deleted at this gateway")
             }
+            Self::JoinForOther => row(StatusCode::NOT_FOUND, "user_not_found", "This user cannot be added"),
             Self::Operation { error, .. } => operation_row(error),
             Self::Internal(_) => row(StatusCode::INTERNAL_SERVER_ERROR, "internal", "The gateway failed"),
         }
@@ -130,6 +133,7 @@ impl ApiError {
             Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
             Self::BodyTooLarge { bytes_max } => format!("a body has at most {bytes_max} bytes"),
             Self::HeaderTooLarge { bytes_max } => format!("a header has at most {bytes_max} bytes"),
+Self::JoinForOther => "users join a public channel themselves; ask this user to join".to_owned(),
             Self::BodyTimeout => "the connection is closed; send the request again".to_owned(),
             Self::ForeignOrigin => {
                 "to allow it, add the website's origin to the setting gateway.allowed_origins".to_owned()

@@ -1,0 +1,22 @@
+//! Requests of which one step fails in the cluster: the client learns the true reason, and can retry.
+
+use super::fake::Server;
+use lockstep_protocol::operation::{Answer, OperationError, Refusal, UserName};
+
+const JSON: (&str, &str) = ("Content-Type", "application/json");
+const PRIVATE: &str = "GAAAAAAAAAAAAAAAAAAAA";
+
+fn ada() -> UserName {
+    UserName::new("ada").expect("a name")
+}
+
+#[actix_rt::test]
+async fn adding_another_user_to_a_public_channel_explains_the_rule() {
+    let server = Server::start();
+    for (channel, detail) in [("general", "ask this user to join"), (PRIVATE, "there is no user ada")] {
+        server.will_answer(Answer::Failed(OperationError::Refused(Refusal::UserNotFound(ada()))));
+        let path = format!("/v1/channels/{channel}/members");
+        let reply = server.send("POST", &path, &[JSON], br#"{"handle": "ada"}"#).await;
+        assert!(reply.is_problem(404, "user_not_found").text.contains(detail), "{reply:?}");
+    }
+}
