@@ -119,11 +119,15 @@ async fn known<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<(Caller<
 }
 
 async fn sign_out(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
-    if let Some((hash, true)) = caller::token(request.headers())
-        && let Ok(token) = api.service.token(hash).await
-    {
-        let revoke = RevokeToken { user: token.user.clone(), id: token.id };
-        accounts::write(api, None, (token.user, Proof::Token(hash)), revoke).await?;
+    if let Some((hash, true)) = caller::token(request.headers()) {
+        match api.service.token(hash).await {
+            Ok(token) => {
+                let revoke = RevokeToken { user: token.user.clone(), id: token.id };
+                accounts::write(api, None, (token.user, Proof::Token(hash)), revoke).await?;
+            }
+            Err(failure) if failure.is_unauthenticated() => {} // The token is revoked already.
+            Err(failure) => return Err(failure.into()),
+        }
     }
     let mut response = HttpResponse::Ok();
     with_cookie(api, &mut response, TOKEN_COOKIE, "", 0);

@@ -20,3 +20,14 @@ async fn adding_another_user_to_a_public_channel_explains_the_rule() {
         assert!(reply.is_problem(404, "user_not_found").text.contains(detail), "{reply:?}");
     }
 }
+
+#[actix_rt::test]
+async fn sign_out_succeeds_only_if_the_token_is_no_longer_valid() {
+    let server = Server::start();
+    let headers = [("Cookie", "lockstep_token=lst_1"), ("Origin", "http://test")];
+    let revoked = OperationError::Refused(Refusal::Unauthenticated);
+    for (error, status) in [(OperationError::Overloaded, 503), (revoked, 200)] {
+        let reply = server.will_answer(Answer::Failed(error)).send("DELETE", "/v1/session", &headers, b"").await;
+        assert_eq!((reply.status, reply.headers.contains_key("set-cookie")), (status, status == 200), "{reply:?}");
+    }
+}

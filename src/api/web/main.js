@@ -98,7 +98,8 @@ class App {
   }
 
   async signOut() {
-    await fetch("/v1/session", { method: "DELETE" });
+    const answer = await fetch("/v1/session", { method: "DELETE" }).catch(() => null);
+    if (!answer || answer.status >= 500) return this.notice("You are still signed in: the cluster does not answer. Try again.");
     location.assign("/");
   }
 
