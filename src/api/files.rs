@@ -62,22 +62,28 @@ impl UserRequest<'_> {
         let (kind, pixels) = kind_of(&first, MediaType(said))?;
         let info = FileInfo { name, kind, bytes, pixels };
         let begun = BeginFile { channel, info: info.clone().into(), bytes_max: self.api.files_bytes_max };
-        let file = File { id: self.begin(begun).await?, info };
-        let has_key = single(self.request.headers(), KEY_HEADER)?.is_some();
-        let known = if has_key { self.find(file.id).await?.1 } else { 0 };
-        self.add(file.id, known, (first, parts)).await?;
+        let sent_key = single(self.request.headers(), KEY_HEADER)?;
+        let key = names::owner(Some(self.me.as_str()), sent_key)?.key;
+        let file = File { id: self.begin(begun, key.as_str()).await?, info };
+        let known = if sent_key.is_some() { self.find(file.id).await?.1 } else { 0 };
+        self.add(file.id, known, (first, parts)).await.map_err(|error| match error {
+            // A retry needs the key of the upload, not the key of one part.
+            ApiError::Operation { error, key: Some(_) } => ApiError::Operation { error, key: Some(key) },
+            error => error,
+        })?;
         Ok(HttpResponse::Created().json(json!({ "file": crate::api::json::FileJson::from(&file) })))
     }
 
     /// Reserves space for a file, and creates its channel as a post would.
-    async fn begin(&self, begun: BeginFile) -> Result<Timestamp, ApiError> {
-        match self.write(begun.clone()).await {
+    async fn begin(&self, begun: BeginFile, key: &str) -> Result<Timestamp, ApiError> {
+        let reserve = || write(self.api, Some(key), (self.me.clone(), self.caller.proof), begun.clone());
+        match reserve().await {
             Err(ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. })
                 if self.api.rules.creates && !channel.is_private() =>
             {
                 let (owner, create) = (names::owner(Some(self.me.as_str()), None)?, CreateChannel { channel });
                 self.api.service.write(Operation::new(owner, create).with_proof(self.caller.proof)).await?;
-                self.write(begun).await
+                reserve().await
             }
             written => written,
         }

@@ -1,7 +1,7 @@
 //! Requests of which one step fails in the cluster: the client learns the true reason, and can retry.
 
-use super::fake::Server;
-use lockstep_protocol::operation::{Answer, OperationError, Refusal, UserName};
+use super::fake::{ID, RECEIPT, Server, operation};
+use lockstep_protocol::operation::{Answer, OperationError, Outcome, Refusal, UserName};
 
 const JSON: (&str, &str) = ("Content-Type", "application/json");
 const PRIVATE: &str = "GAAAAAAAAAAAAAAAAAAAA";
@@ -30,4 +30,16 @@ async fn sign_out_succeeds_only_if_the_token_is_no_longer_valid() {
         let reply = server.will_answer(Answer::Failed(error)).send("DELETE", "/v1/session", &headers, b"").await;
         assert_eq!((reply.status, reply.headers.contains_key("set-cookie")), (status, status == 200), "{reply:?}");
     }
+}
+
+#[actix_rt::test]
+async fn an_upload_in_doubt_names_the_key_that_resumes_it() {
+    let server = Server::start();
+    server.will_answer(Answer::Written(Outcome::Done(ID), RECEIPT));
+    for _ in 0..5 {
+        server.will_answer(Answer::Failed(OperationError::OutcomeUnknown));
+    }
+    let reply = server.send("POST", "/v1/channels/general/files?name=plan.txt", &[], b"a plan").await;
+    reply.is_problem(504, "outcome_unknown");
+    assert_eq!(reply.body["idempotency_key"], operation(&server.calls()[0]).owner.key.as_str());
 }
