@@ -4,7 +4,7 @@
 //! with an endless body, or by not reading an answer. So a connection is closed if no request was served on it for
 //! `silence_max`.
 //!
-//! An event stream is one answer that lasts for days. Each part that its client reads counts as activity.
+//! An event stream or a download is one long answer. Each part that its client reads counts as activity.
 
 use actix_http::body::{BodySize, MessageBody};
 use bytes::Bytes;
@@ -157,4 +157,68 @@ impl<B: MessageBody> MessageBody for KeepAlive<B> {
 /// Exempts this task's connection from `silence_max`, because its client is authenticated.
 pub fn trust() {
     let _ = CONNECTION.try_with(|connection| connection.is_trusted.set(true)); // There is none in tests.
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::v1::{ClientApi, configure};
+    use crate::settings::{Role, Settings};
+    use actix_web::test::{TestRequest, call_service, init_service, read_body};
+    use actix_web::{App, web};
+    use futures_util::FutureExt;
+    use futures_util::future::BoxFuture;
+    use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
+    use lockstep_protocol::change::Change;
+    use lockstep_protocol::feed::{Feed, Position};
+    use lockstep_protocol::ids::{Index, ViewNumber};
+    use lockstep_protocol::operation::{Answer, File, FileInfo, FileName, Found, MimeType, Query, Receipt};
+    use lockstep_protocol::packed::Packed;
+    use std::sync::Arc;
+
+    /// An open cluster with a file of three parts.
+    struct OneFile;
+
+    impl GatewayHandle for OneFile {
+        fn call(&self, call: ClientCall) -> BoxFuture<'static, Answer> {
+            let (name, kind) = (FileName::new("a").expect("a name"), MimeType::new("text/plain").expect("a type"));
+            let info = FileInfo { name, kind, bytes: 3, pixels: None };
+            let found = match call {
+                ClientCall::Read(Query::File(id)) => Found::File { file: File { id, info }, received: 3 },
+                ClientCall::Read(Query::FilePart(..)) => Found::FilePart(Packed(b"x".to_vec())),
+                _ => Found::Access { is_closed: false, account: None },
+            };
+            async { Answer::Read(found, Receipt { view: ViewNumber(1), index: Index(1), copies: 0 }) }.boxed()
+        }
+
+        fn cluster(&self) -> BoxFuture<'static, ClusterReport> {
+            pending().boxed()
+        }
+
+        fn view_changes(&self, _: usize) -> BoxFuture<'static, Option<Vec<Change>>> {
+            pending().boxed()
+        }
+
+        fn feed(&self, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
+            pending().boxed()
+        }
+
+        fn ready(&self) -> BoxFuture<'static, bool> {
+            async { true }.boxed()
+        }
+    }
+
+    #[actix_rt::test]
+    async fn each_part_of_a_download_counts_as_activity() {
+        let variables =
+            [("GATEWAY__NAME", "test"), ("CLUSTER__SEEDS", "127.0.0.1:1"), ("CLUSTER__SECRET_FILE", "none")];
+        let variables = variables.map(|(name, value)| (format!("LOCKSTEP__{name}"), value.to_owned()));
+        let settings = Settings::from_layers(None, Role::Gateway, variables).expect("settings");
+        let api = web::Data::new(ClientApi::new(Arc::new(OneFile), &settings));
+        let app = init_service(App::new().app_data(api).configure(configure)).await;
+        let response = call_service(&app, TestRequest::with_uri("/v1/files/1700000000.000123").to_request()).await;
+        let connection = Connection::begins(&Rc::default(), None);
+        assert_eq!(CONNECTION.scope(connection.clone(), read_body(response)).await, "xxx");
+        assert!(connection.activity.get() >= 3);
+    }
 }

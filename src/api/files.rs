@@ -4,6 +4,7 @@
 //!
 //! Not here: how files are stored (`lockstep_chat::files`).
 
+use crate::acceptor;
 use crate::api::accounts::{UserRequest, write};
 use crate::api::body::{Parts, fresh_key};
 use crate::api::error::ApiError;
@@ -151,7 +152,8 @@ impl UserRequest<'_> {
         let parts = try_unfold((self.api.service.clone(), 0), move |(service, offset)| {
             next_part(service, first.clone(), (id, offset, info.bytes))
         });
-        Ok(head(StatusCode::OK, tag, &info).body(SizedStream::new(received.into(), Box::pin(parts))))
+        let body = SizedStream::new(received.into(), Box::pin(parts));
+        Ok(head(StatusCode::OK, tag, &info).body(acceptor::keep_alive(body)))
     }
 }
 
