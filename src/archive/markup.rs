@@ -82,21 +82,29 @@ pub fn escaped(text: &str) -> String {
 /// The text without Slack's secret tokens, which links to files have. With one, everybody could read the files.
 pub fn without_tokens(text: &str) -> Cow<'_, str> {
     const BEGINNING: &str = "xox";
+    // A token continues with a number, or is longer than a word such as `xoxo-ada`.
+    const WORD_BYTES_MAX: usize = 20;
     if !text.contains(BEGINNING) {
         return Cow::Borrowed(text);
     }
     let (mut clean, mut rest) = (String::with_capacity(text.len()), text);
     while let Some((before, behind)) = rest.split_once(BEGINNING) {
-        if !matches!(behind.as_bytes(), [b'a'..=b'z', b'-', ..]) {
+        let parameter = PARAMETERS.iter().find_map(|parameter| before.strip_suffix(parameter));
+        let is_of_token = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_' | '%');
+        let after = behind.trim_start_matches(is_of_token);
+        let is_long = behind.len() - after.len() > WORD_BYTES_MAX;
+        let is_token = match behind.as_bytes() {
+            [b'a'..=b'z', b'-', first, ..] => parameter.is_some() || first.is_ascii_digit() || is_long,
+            _ => false,
+        };
+        if is_token {
+            clean.push_str(parameter.unwrap_or(before));
+            rest = after;
+        } else {
             clean.push_str(before);
             clean.push_str(BEGINNING);
             rest = behind;
-            continue;
         }
-        let parameter = PARAMETERS.iter().find_map(|parameter| before.strip_suffix(parameter));
-        clean.push_str(parameter.unwrap_or(before));
-        let is_of_token = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_' | '%');
-        rest = behind.trim_start_matches(is_of_token);
     }
     clean.push_str(rest);
     Cow::Owned(clean)
@@ -141,5 +149,12 @@ mod tests {
         ] {
             assert_eq!(without_tokens(secret), clean);
         }
+    }
+
+    #[test]
+    fn a_word_that_only_begins_like_a_token_stays() {
+        assert_eq!(without_tokens("xoxo-ada, xoxo- bob"), "xoxo-ada, xoxo- bob");
+        assert_eq!(without_tokens("plan.pdf?t=xoxe-ada"), "plan.pdf");
+        assert_eq!(without_tokens(&format!("d%3Dxoxd-{};", "a".repeat(40))), "d%3D;");
     }
 }
