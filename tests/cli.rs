@@ -253,3 +253,15 @@ fn a_bad_display_name_is_refused_with_its_rule() {
     let error = String::from_utf8(output.expect("the command runs").stderr).expect("text");
     assert!(error.contains("1 to 80 characters, and no line breaks"), "{error}");
 }
+
+#[test]
+fn an_upload_in_doubt_advises_the_key_of_its_message() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let url = format!("http://{}", listener.local_addr().expect("its address"));
+    // This gateway reads each request, and closes the connection without an answer.
+    thread::spawn(move || listener.incoming().flatten().for_each(|stream| drop(request(stream))));
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/LICENSE-MIT");
+    let mut command = lockstep(&["post", "general", "hi", "--file", file, "--key", "K", "--patience", "0"]);
+    let output = command.env("LOCKSTEP_GATEWAY", url).output().expect("it ends");
+    assert!(said(&output).trim_end().ends_with("--key K"), "{}", said(&output));
+}

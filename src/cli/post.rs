@@ -4,7 +4,7 @@ use super::api::Target;
 use super::{Command, CommandLine, Failure, terminal};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
-use lockstep_client::{PostOptions, call, fresh_key};
+use lockstep_client::{Error, PostOptions, call, fresh_key};
 use lockstep_lab::output::complain;
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
@@ -82,7 +82,12 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
         let content =
             std::fs::read(path).map_err(|e| Failure::new(format!("{} cannot be read: {e}", path.display())))?;
         let own_key = key.as_ref().map(|key| format!("{key}.{number}"));
-        let answer = client.ask(&call::upload(&channel, &name, content).with_key(own_key)).await?;
+        let answer = client.ask(&call::upload(&channel, &name, content).with_key(own_key)).await;
+        let answer = answer.map_err(|error| match error {
+            // `--key` takes the message's key.
+            Error::Unavailable { reason, in_doubt: Some(_) } => Error::Unavailable { reason, in_doubt: key.clone() },
+            error => error,
+        })?;
         beside.files.extend(answer["file"]["id"].as_str().map(str::to_owned));
     }
     let answer = client.ask(&call::post_with(&channel, &text, &beside).with_key(key).as_json()).await?;
