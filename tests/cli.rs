@@ -265,3 +265,16 @@ fn an_upload_in_doubt_advises_the_key_of_its_message() {
     let output = command.env("LOCKSTEP_GATEWAY", url).output().expect("it ends");
     assert!(said(&output).trim_end().ends_with("--key K"), "{}", said(&output));
 }
+
+#[test]
+fn an_error_in_the_settings_is_about_the_role_that_the_file_names() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let config = folder.path().join("process.toml");
+    for (text, key) in [("[gateway]\nname = \"a!\"\n", "`gateway.name`"), ("[node]\nid = 1\n", "`node.data_dir`")] {
+        std::fs::write(&config, text).expect("written");
+        for command in ["health", "upgrade"] {
+            let output = lockstep(&[command, "--config"]).arg(&config).output().expect("it ends");
+            assert!(said(&output).contains(key), "{command}: {}", said(&output));
+        }
+    }
+}

@@ -35,11 +35,10 @@ pub struct Arguments {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
-    let as_gateway = Settings::load(Some(&arguments.config), Role::Gateway);
-    let said = match as_gateway {
-        Ok(settings) => block_on(gateway(settings.gateway.listen)),
-        Err(_) => {
-            let settings = Settings::load(Some(&arguments.config), Role::Node)?;
+    let (settings, role) = Settings::load_any(&arguments.config)?;
+    let said = match role {
+        Role::Gateway => block_on(gateway(settings.gateway.listen)),
+        Role::Node => {
             let address = match settings.cluster_tls() {
                 Some(_) => settings.node_address(), // The certificate names only this host.
                 None => Address::new(&here(settings.node.listen).to_string()),

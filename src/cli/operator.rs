@@ -10,7 +10,7 @@
 use super::process::peer_key;
 use super::{Failure, block_on};
 use crate::peer::calls::CallClient;
-use crate::settings::{Role, Settings};
+use crate::settings::Settings;
 use clap::Args;
 use lockstep_actors::gateway::{
     ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle, NodePort,
@@ -120,8 +120,7 @@ impl Operator {
 
     /// Takes the seeds and the secret from the settings of any process.
     pub fn new(config: &Path, patience: Duration) -> Result<Self, Failure> {
-        let as_gateway = Settings::load(Some(config), Role::Gateway);
-        let settings = as_gateway.or_else(|_| Settings::load(Some(config), Role::Node))?;
+        let (settings, _) = Settings::load_any(config)?;
         let key = peer_key(&settings)?;
         let config = GatewayConfig {
             data_nodes: settings.data_nodes(),

@@ -57,6 +57,17 @@ impl Settings {
         Ok(settings)
     }
 
+    /// Loads the settings of a gateway, or else those of a data node. An error is about the role that the file names.
+    pub fn load_any(file: &Path) -> Result<(Self, Role), SettingsError> {
+        let load = |role| Self::load(Some(file), role).map(|settings| (settings, role));
+        let lacks =
+            |error: &SettingsError, name: &str| matches!(error, SettingsError::Missing { key, .. } if key == name);
+        load(Role::Gateway).or_else(|as_gateway| match load(Role::Node) {
+            Err(as_node) if lacks(&as_node, "node.id") && !lacks(&as_gateway, "gateway.name") => Err(as_gateway),
+            loaded => loaded,
+        })
+    }
+
     /// Like [`Settings::load`], but prints nothing, and uses `variables` instead of the environment, also for `HOME`.
     pub fn from_layers(
         file: Option<&Path>,
