@@ -1,7 +1,11 @@
 //! Requests of which one step fails in the cluster: the client learns the true reason, and can retry.
 
-use super::fake::{ID, RECEIPT, Server, operation};
-use lockstep_protocol::operation::{Answer, OperationError, Outcome, Refusal, UserName};
+use super::fake::{ID, READ_RECEIPT, RECEIPT, Server, operation, stored_channel};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    Answer, Channel, ChannelName, Conversation, Details, Found, Label, OperationError, Outcome, Refusal, Token,
+    TokenKind, UserName,
+};
 
 const JSON: (&str, &str) = ("Content-Type", "application/json");
 const PRIVATE: &str = "GAAAAAAAAAAAAAAAAAAAA";
@@ -42,4 +46,20 @@ async fn an_upload_in_doubt_names_the_key_that_resumes_it() {
     let reply = server.send("POST", "/v1/channels/general/files?name=plan.txt", &[], b"a plan").await;
     reply.is_problem(504, "outcome_unknown");
     assert_eq!(reply.body["idempotency_key"], operation(&server.calls()[0]).owner.key.as_str());
+}
+
+#[actix_rt::test]
+async fn a_slack_post_to_a_title_reports_an_outage_as_temporary() {
+    let server = Server::start();
+    // The use of this token is recorded already, so the gateway writes nothing.
+    let token = Token { used_at: Some(Timestamp(u64::MAX)), ..Token::new(ada(), ID, TokenKind::Browser) };
+    let channel = Channel { name: ChannelName::new(PRIVATE).expect("a name"), ..stored_channel() };
+    let details = Details { title: Some(Label::new("plans").expect("a title")), ..Details::default() };
+    let joined = Conversation { channel, details, members: Vec::new(), newest: None, read: None, mentions: 0 };
+    server.will_answer(Answer::Read(Found::Token(token), READ_RECEIPT));
+    server.will_answer(Answer::Read(Found::Conversations(vec![joined]), READ_RECEIPT));
+    server.will_answer(Answer::Failed(OperationError::Overloaded));
+    let headers = [JSON, ("Authorization", "Bearer lst_1")];
+    let reply = server.send("POST", "/api/chat.postMessage", &headers, br#"{"channel": "plans", "text": "hi"}"#).await;
+    assert_eq!(reply.body["error"], "service_unavailable", "{reply:?}");
 }

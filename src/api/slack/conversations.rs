@@ -79,6 +79,8 @@ impl SlackRequest<'_> {
             [] => Ok(open_operation),
             [private] => match self.described(open_operation).await {
                 Err(refused) if refused.code == "channel_not_found" => Ok(private.clone()),
+                // A token that may not read cannot rule out a public channel, so it must send the id.
+                Err(refused) if refused.code != "missing_scope" => Err(refused),
                 _ => Err(ambiguous()),
             },
             _ => Err(ambiguous()),
