@@ -60,13 +60,11 @@ impl ClientService {
         // The task continues if the client disconnects.
         actix_rt::spawn(async move {
             let stored = service.store_position(&reader, channel, id).await;
-            let is_refused = stored.is_err();
+            let is_stored = stored.is_ok();
             let _ = sender.send(stored);
-            if is_refused {
-                service.positions.all().remove(&reader);
-                return;
+            if is_stored {
+                sleep(PAUSE).await;
             }
-            sleep(PAUSE).await;
             while let Some(waiting) = service.positions.take(&reader) {
                 for (channel, id) in waiting {
                     let _ = service.store_position(&reader, channel, id).await; // The browser has a copy.
