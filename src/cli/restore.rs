@@ -16,6 +16,7 @@ use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{ClusterId, Hash, Incarnation, Index, NodeId, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::{Storage, StorageError, StorageEvent, StorageRequest, VoteRecord};
+use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
 use serde_json::json;
 use std::fs;
@@ -121,20 +122,20 @@ impl Installer {
         match record {
             Record::Pairs(pairs) => {
                 let pairs = pairs.iter().map(|(key, value)| (key.to_vec(), value.to_vec())).collect();
-                self.write(|write| StorageRequest::InstallChunk { write, pairs }).map(drop)
+                self.write(|write| StorageRequest::InstallChunk { write, pairs })
             }
-            Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }).map(drop),
+            Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }),
             Record::Head(_) | Record::End(_) => Ok(()),
         }
     }
 
     /// Finishes the installation of a full backup.
-    pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<Vec<StorageEvent>, Failure> {
+    pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<(), Failure> {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
     }
 
-    /// Performs a write, and returns the storage's answer.
-    fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<Vec<StorageEvent>, Failure> {
+    /// Performs a write, and checks that it is durable.
+    fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<(), Failure> {
         self.writes += 1;
         let write = WriteId(self.writes);
         let events = self.storage.perform(vec![request(write)]).map_err(StorageError::from)?;
@@ -143,7 +144,7 @@ impl Installer {
         let is_done =
             |event: &StorageEvent| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write);
         if events.iter().any(is_done) {
-            Ok(events)
+            Ok(())
         } else {
             Err(Failure::new("the backup is inconsistent; use another backup"))
         }
@@ -156,14 +157,11 @@ fn install(settings: &Settings, directory: &Path, files: &[PathBuf], last: &Summ
     for file in files {
         let part = read(file, |record| installer.put(record))?;
         if part.head.since.is_none() {
-            let events = installer.end((part.end.index, part.end.hash))?;
-            let has_left =
-                |event: &StorageEvent| matches!(event, StorageEvent::Members { members } if members.has_left(&voter));
-            if events.iter().any(has_left) {
-                let reason = format!("{voter} was removed from that cluster for good; choose another node.id");
-                return Err(Failure::new(reason));
-            }
+            installer.end((part.end.index, part.end.hash))?;
         }
+    }
+    if store::members(installer.storage.kv_mut()).map_err(StorageError::from)?.has_left(&voter) {
+        return Err(Failure::new(format!("{voter} was removed from that cluster for good; choose another node.id")));
     }
     let view = first_view(settings, incarnation, last)?;
     let cluster = view.cluster;
@@ -184,4 +182,28 @@ fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> 
         witnesses: Default::default(),
         cause: Cause::new(now()?, me, vec![reason]).into(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::backup::Writer;
+    use lockstep_protocol::backup::Head;
+    use lockstep_protocol::log::{Batch, Entry};
+
+    #[test]
+    fn r25_a_node_that_an_incremental_backup_removes_is_not_restored() {
+        let (root, folder) = (Path::new(env!("CARGO_MANIFEST_DIR")), tempfile::tempdir().expect("a folder"));
+        let settings = Settings::from_layers(Some(&root.join("config/node-1.toml")), Role::Node, []).expect("settings");
+        let files = [root.join("tests/release2/whole.backup"), folder.path().join("removal.backup")];
+        let Summary { head, end } = check(&files[..1]).expect("a full backup");
+        let removal = Entry::new(end.index.next(), end.hash, Batch::Remove(settings.node_voter()));
+        let head = Head { since: Some((end.index, end.hash)), ..head };
+        let mut writer = Writer::create(&files[1], &head).expect("a file");
+        writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
+        writer.finish((removal.index, removal.hash), None).expect("written");
+        let last = check(&files).expect("the backups follow each other");
+        let refused = install(&settings, &folder.path().join(DRAFT), &files, &last).expect_err("node 1 was removed");
+        assert!(refused.to_string().contains("choose another node.id"), "{refused}");
+    }
 }
