@@ -57,7 +57,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     let shown = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
     let on_thread = move || {
-        let port = Box::new(CallClient::new(&key, &name, Some(&url)).telling(shown));
+        let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(shown));
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
     let node = witness.as_ref().map(|witness| witness.source.clone());

@@ -1,6 +1,6 @@
 //! Sends the calls of clients from a gateway to data nodes: the [`NodePort`] of the gateway's actor.
 //!
-//! Calls to one node are batched. A single call goes at once. While `FLIGHTS_MAX` requests are in flight, new calls
+//! Calls to one node are batched. A single call goes at once. While `IN_FLIGHT_MAX` requests are in flight, new calls
 //! queue for the next request. Reads and writes use separate requests, because a read must not wait for a disk.
 //!
 //! A call that needs a newer cluster version is not sent until the cluster has this version. A node that cannot decode
@@ -34,29 +34,29 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 
 /// The most requests in flight to one node. Reads and writes are counted separately.
-const FLIGHTS_MAX: usize = 4;
+const IN_FLIGHT_MAX: usize = 4;
 
 /// A request is full when it reaches one of these limits on calls, text and pages. They keep the answer within the size
 /// that a node may send.
-const FLIGHT_CALLS_MAX: usize = 448;
-const FLIGHT_BYTES: usize = 4 << 20;
-const FLIGHT_PAGES_MAX: usize = 8;
+const BATCH_CALLS_MAX: usize = 448;
+const BATCH_BYTES: usize = 4 << 20;
+const BATCH_PAGES_MAX: usize = 8;
 /// The largest page in bytes: messages, names of users who starred or reacted, one extra message, and all reactions.
 const PAGE_MAX: usize = 4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
 /// The largest message. Each character may have four bytes.
 const MESSAGE_BYTES_MAX: usize =
     4 * TEXT_CHARS_MAX + STARS_MAX * (USER_BYTES_MAX + 1) + NAMES_BYTES_MAX + USERS_BYTES_MAX + 1024;
 const _: () =
-    assert!(FLIGHT_PAGES_MAX * PAGE_MAX + FLIGHT_CALLS_MAX * MESSAGE_BYTES_MAX < crate::peer::server::BODY_BYTES_MAX);
+    assert!(BATCH_PAGES_MAX * PAGE_MAX + BATCH_CALLS_MAX * MESSAGE_BYTES_MAX < crate::peer::server::BODY_BYTES_MAX);
 
 /// The timeout for calls. It is longer than a node holds a call, so that the node itself reports the outcome.
-const CALL_PATIENCE: Duration = Duration::from_secs(90);
+const CALL_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The timeout for small queries. The caller usually waits less.
-const ASK_PATIENCE: Duration = Duration::from_secs(5);
+const ASK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The timeout for a part of a backup. Disks may be busy.
-const COPY_PATIENCE: Duration = Duration::from_secs(60);
+const COPY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How many connections to nodes there may be.
 const CONNECTIONS_MAX: usize = 256;
@@ -75,7 +75,7 @@ struct Route {
     shared: Rc<Shared>,
     to: Address,
     waiting: RefCell<VecDeque<Waiting>>,
-    flights: Cell<usize>,
+    in_flight: Cell<usize>,
 }
 
 struct Shared {
@@ -113,14 +113,14 @@ impl CallClient {
 
     /// Reports the expiry of these certificates to the nodes.
     #[must_use]
-    pub fn telling(self, certificates: Certificates) -> Self {
+    pub fn with_certificates(self, certificates: Certificates) -> Self {
         Self { certificates, ..self }
     }
 
     fn route(&self, to: &Address, is_write: bool) -> Rc<Route> {
         let make = || {
             let (shared, to) = (self.shared.clone(), to.clone());
-            Rc::new(Route { shared, to, waiting: RefCell::default(), flights: Cell::new(0) })
+            Rc::new(Route { shared, to, waiting: RefCell::default(), in_flight: Cell::new(0) })
         };
         self.routes.borrow_mut().entry((to.clone(), is_write)).or_insert_with(make).clone()
     }
@@ -131,29 +131,29 @@ impl CallClient {
         what: &str,
         read: impl Fn(&[u8]) -> Option<T> + 'static,
     ) -> LocalBoxFuture<'static, Result<T, CallFailed>> {
-        self.ask_within(ASK_PATIENCE, of, what, read)
+        self.ask_within(ASK_TIMEOUT, of, what, read)
     }
 
     fn ask_within<T>(
         &self,
-        patience: Duration,
+        timeout: Duration,
         of: &Address,
         what: &str,
         read: impl Fn(&[u8]) -> Option<T> + 'static,
     ) -> LocalBoxFuture<'static, Result<T, CallFailed>> {
-        self.send(self.shared.client_for_status.get(peer_http::url(of, what)), patience, of, read)
+        self.send(self.shared.client_for_status.get(peer_http::url(of, what)), timeout, of, read)
     }
 
     fn send<T>(
         &self,
         question: awc::ClientRequest,
-        patience: Duration,
+        timeout: Duration,
         of: &Address,
         read: impl Fn(&[u8]) -> Option<T> + 'static,
     ) -> LocalBoxFuture<'static, Result<T, CallFailed>> {
         let (shared, of) = (self.shared.clone(), of.clone());
         let ask = async move {
-            let body = peer_http::get(question, patience).await;
+            let body = peer_http::get(question, timeout).await;
             let body = body.map_err(|failed| shared.failed(&of, failed))?;
             read(&body).ok_or_else(|| CallFailed::Refused("an answer that cannot be read".to_owned()))
         };
@@ -171,7 +171,7 @@ impl CallClient {
         wait: Duration,
     ) -> LocalBoxFuture<'static, Result<FreezeAnswer, CallFailed>> {
         let what = format!("freeze?at={at}&wait_ms={}", wait.as_millis());
-        self.ask_within(ASK_PATIENCE + wait, of, &what, |body| postcard::from_bytes(body).ok())
+        self.ask_within(ASK_TIMEOUT + wait, of, &what, |body| postcard::from_bytes(body).ok())
     }
 
     /// Asks a node to scan its whole snapshot.
@@ -179,10 +179,10 @@ impl CallClient {
         &self,
         of: &Address,
         ticket: u64,
-        patience: Duration,
+        timeout: Duration,
     ) -> LocalBoxFuture<'static, Result<ScanAnswer, CallFailed>> {
         let what = format!("scan?ticket={ticket}&content=true");
-        self.ask_within(patience, of, &what, |body| postcard::from_bytes(body).ok())
+        self.ask_within(timeout, of, &what, |body| postcard::from_bytes(body).ok())
     }
 
     /// Fetches a part of a node's snapshot.
@@ -194,7 +194,7 @@ impl CallClient {
     ) -> LocalBoxFuture<'static, Result<Copied, CallFailed>> {
         let from = hex::encode(&postcard::to_stdvec(from).unwrap_or_default());
         let read = |body: &[u8]| postcard::from_bytes(body).ok();
-        self.ask_within(COPY_PATIENCE, of, &format!("copy?ticket={ticket}&from={from}"), read)
+        self.ask_within(COPY_TIMEOUT, of, &format!("copy?ticket={ticket}&from={from}"), read)
     }
 
     /// The chain hash of a node's log at an index, if the node has it.
@@ -231,7 +231,7 @@ impl NodePort for CallClient {
         if let Some(ends) = self.certificates.header() {
             question = question.insert_header((CERTIFICATES_HEADER, ends));
         }
-        self.send(question, ASK_PATIENCE, of, read)
+        self.send(question, ASK_TIMEOUT, of, read)
     }
 
     fn certificates(&self) -> Vec<CertificateSeen> {
@@ -241,7 +241,7 @@ impl NodePort for CallClient {
     fn report(&self, of: &Address) -> LocalBoxFuture<'static, Result<NodeReport, CallFailed>> {
         let (client, shared, of) = (self.shared.client_for_status.clone(), self.shared.clone(), of.clone());
         let ask = async move {
-            let answered = peer_http::get_with_versions(&client, &peer_http::url(&of, "status"), ASK_PATIENCE).await;
+            let answered = peer_http::get_with_versions(&client, &peer_http::url(&of, "status"), ASK_TIMEOUT).await;
             let (body, versions) = answered.map_err(|failed| shared.failed(&of, failed))?;
             let report: Option<NodeReport> = serde_json::from_slice(&body).ok();
             let report = report.ok_or_else(|| CallFailed::Refused("an answer that cannot be read".to_owned()))?;
@@ -258,7 +258,7 @@ impl NodePort for CallClient {
     ) -> LocalBoxFuture<'static, Result<Feed, CallFailed>> {
         let after = after.map(|after| format!("after={after}&")).unwrap_or_default();
         let what = format!("feed?{after}wait_ms={}", wait.as_millis());
-        self.ask_within(ASK_PATIENCE + wait, of, &what, |body| postcard::from_bytes(body).ok())
+        self.ask_within(ASK_TIMEOUT + wait, of, &what, |body| postcard::from_bytes(body).ok())
     }
 
     fn view_changes(&self, of: &Address, limit: usize) -> LocalBoxFuture<'static, Result<Vec<Change>, CallFailed>> {
@@ -271,8 +271,8 @@ impl Route {
     fn join(self: Rc<Self>, call: ClientCall, known: ViewNumber) -> impl Future<Output = Reply> {
         let (reply, answered) = oneshot::channel();
         self.waiting.borrow_mut().push_back(Waiting { call, known, reply });
-        if self.flights.get() < FLIGHTS_MAX {
-            self.flights.set(self.flights.get() + 1);
+        if self.in_flight.get() < IN_FLIGHT_MAX {
+            self.in_flight.set(self.in_flight.get() + 1);
             actix_rt::spawn(self.send_batches());
         }
         answered.map(|reply| reply.unwrap_or(Err(CallFailed::Lost)))
@@ -281,9 +281,9 @@ impl Route {
     /// Sends batches until the queue is empty.
     async fn send_batches(self: Rc<Self>) {
         while let Some((request, replies)) = self.next_batch() {
-            self.take(request, replies).await;
+            self.send_batch(request, replies).await;
         }
-        self.flights.set(self.flights.get().saturating_sub(1));
+        self.in_flight.set(self.in_flight.get().saturating_sub(1));
     }
 
     /// Takes the next batch from the queue. Drops calls whose callers have gone.
@@ -292,9 +292,9 @@ impl Route {
         let mut request = CallRequest { known: ViewNumber(u64::MAX), calls: Vec::new() };
         let mut replies = Vec::new();
         let (mut bytes, mut pages) = (0, 0);
-        while request.calls.len() < FLIGHT_CALLS_MAX
-            && bytes < FLIGHT_BYTES
-            && pages < FLIGHT_PAGES_MAX
+        while request.calls.len() < BATCH_CALLS_MAX
+            && bytes < BATCH_BYTES
+            && pages < BATCH_PAGES_MAX
             && let Some(next) = waiting.pop_front()
         {
             if next.reply.is_closed() {
@@ -310,11 +310,11 @@ impl Route {
     }
 
     /// Sends one batch, and gives each caller its reply.
-    async fn take(&self, request: CallRequest, mut replies: Vec<oneshot::Sender<Reply>>) {
+    async fn send_batch(&self, request: CallRequest, mut replies: Vec<oneshot::Sender<Reply>>) {
         let Ok(body) = postcard::to_stdvec(&request) else { return };
         let url = peer_http::url(&self.to, "calls");
         let answered = {
-            let post = peer_http::post(&self.shared.client, &url, Bytes::from(body), CALL_PATIENCE);
+            let post = peer_http::post(&self.shared.client, &url, Bytes::from(body), CALL_TIMEOUT);
             // A hanging node must not occupy this slot after all callers have gone.
             let all_gone = async {
                 for reply in &mut replies {
@@ -327,14 +327,14 @@ impl Route {
                 () = all_gone => return,
             }
         };
-        let each = self.each(answered, replies.len());
-        for (reply, sender) in each.into_iter().zip(replies) {
+        let results = self.split_answer(answered, replies.len());
+        for (reply, sender) in results.into_iter().zip(replies) {
             let _ = sender.send(reply); // Its caller may have gone.
         }
     }
 
     /// Splits the answer to a batch into one reply for each of its `count` calls.
-    fn each(&self, answered: Result<Bytes, PostFailed>, count: usize) -> Vec<Reply> {
+    fn split_answer(&self, answered: Result<Bytes, PostFailed>, count: usize) -> Vec<Reply> {
         let answers = match answered {
             Ok(body) => postcard::from_bytes::<CallReplies>(&body).map_err(|_| CallFailed::Lost),
             Err(failed) => Err(self.shared.failed(&self.to, failed)),
@@ -354,7 +354,7 @@ impl Shared {
     /// The cluster version, as the node knows it, and whether that node leads.
     async fn ask_cluster_version(&self, of: &Address) -> Result<(u16, Leading), CallFailed> {
         let url = peer_http::url(of, &format!("leading?known={}", u64::MAX));
-        let answered = peer_http::get_with_versions(&self.client, &url, ASK_PATIENCE).await;
+        let answered = peer_http::get_with_versions(&self.client, &url, ASK_TIMEOUT).await;
         // The call itself was not sent, so every failure here is `Unreached`.
         let (body, versions) = answered.map_err(|_| CallFailed::Unreached)?;
         let leading = postcard::from_bytes(&body).map_err(|_| CallFailed::Unreached)?;
