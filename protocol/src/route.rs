@@ -72,6 +72,11 @@ impl ActorName {
 
 /// Groups deliveries into one message per actor, so that they arrive together and in order.
 pub fn by_actor(deliveries: Vec<Delivery>) -> Vec<(ActorName, Vec<Delivery>)> {
+    if let [first, ..] = &deliveries[..]
+        && deliveries.iter().all(|delivery| delivery.to == first.to)
+    {
+        return vec![(ActorName::hosting(first.to), deliveries)]; // The usual case needs no copy.
+    }
     let mut groups: Vec<(ActorName, Vec<Delivery>)> = Vec::with_capacity(1);
     for delivery in deliveries {
         let actor = ActorName::hosting(delivery.to);

@@ -272,9 +272,10 @@ pub fn allowed(path: &str) -> Option<String> {
 
 /// The last variable part of `path`. None if the path does not match the pattern `form`.
 fn subject<'a>(form: &'static str, path: &'a str) -> Option<Cow<'a, str>> {
-    let mut parts = path.trim_matches('/').split('/');
+    // An array as the pattern is faster than a `char` for such short parts.
+    let mut parts = path.trim_matches('/').split(['/']);
     let mut subject = Cow::Borrowed("");
-    for expected in form.split('/').skip(1) {
+    for expected in form.split(['/']).skip(1) {
         if expected.starts_with('{') {
             subject = parts.next().filter(|part| !part.is_empty()).map(decoded)?;
         } else if decoded(parts.find(|part| !part.is_empty())?) != expected {
@@ -300,8 +301,8 @@ mod tests {
     #[test]
     fn every_route_is_found_by_its_own_path() {
         for route in ROUTES {
-            let parts: Vec<_> = route.path.split('/').map(|part| part.trim_matches(['{', '}'])).collect();
-            let subject = route.path.split('/').rfind(|part| part.starts_with('{')).unwrap_or_default();
+            let parts: Vec<_> = route.path.split(['/']).map(|part| part.trim_matches(['{', '}'])).collect();
+            let subject = route.path.split(['/']).rfind(|part| part.starts_with('{')).unwrap_or_default();
             let (path, subject) = (parts.join("/"), subject.trim_matches(['{', '}']));
             for path in [path.clone(), format!("/{path}"), format!("{path}/"), path.replacen("/v1/", "/v1//", 1)] {
                 assert_eq!(found(route.method.clone(), &path), Some((route.call, subject.to_owned())), "{path}");

@@ -1,7 +1,7 @@
 //! `GET /v1/socket`: a web socket that carries events to the client, and the client's requests to the cluster.
 //!
-//! Requests are numbered by the client. Many can be under way at once, and each is answered under its number as soon as it is done. So one
-//! connection does the work of many HTTP connections, and one write to it carries many answers.
+//! The client numbers its requests. Many can be in flight, and each is answered under its number as soon as it is done.
+//! So one connection does the work of many HTTP connections, and one write to it carries many answers.
 //!
 //! Not here: what a call does (`calls.rs`) and which events come next (`events`).
 
@@ -206,7 +206,8 @@ fn message(n: Option<u64>, answered: &CallResult, ignored: &BTreeSet<String>) ->
                     field("copies", copies.into());
                 }
             }
-            String::from_utf8_lossy(&reply.json)
+            // The strict check is several times faster than the lossy one.
+            str::from_utf8(&reply.json).map_or_else(|_| String::from_utf8_lossy(&reply.json), Cow::Borrowed)
         }
         Err(error) => {
             field("status", error.status().as_u16().into());

@@ -86,7 +86,8 @@ impl Clients {
 pub(super) struct Queue {
     arrivals: Arrival,
     last_ticket: u64,
-    waiting: BTreeMap<Arrival, Pending>,
+    /// Boxed, because each removal from the front moves the following values.
+    waiting: BTreeMap<Arrival, Box<Pending>>,
     /// Operations that still need validation, in order. `validating` holds those that the store validates in `round`.
     unvalidated: Vec<Arrival>,
     validating: Vec<Arrival>,
@@ -121,13 +122,13 @@ impl Queue {
     /// The operation that waits under this key.
     pub fn with_key(&mut self, key: &KeyOwner) -> Option<&mut Pending> {
         let arrival = self.keys.get(key)?;
-        self.waiting.get_mut(arrival)
+        self.waiting.get_mut(arrival).map(Box::as_mut)
     }
 
     pub fn push(&mut self, request: RequestId, operation: Operation, quoted: Option<IdempotencyKey>) {
         self.arrivals += 1;
         self.keys.insert(operation.owner.clone(), self.arrivals);
-        self.waiting.insert(self.arrivals, Pending { requests: vec![request], operation, quoted });
+        self.waiting.insert(self.arrivals, Pending { requests: vec![request], operation, quoted }.into());
         self.unvalidated.push(self.arrivals);
     }
 
@@ -146,7 +147,7 @@ impl Queue {
         let count = self.unvalidated.iter().take(limits.batch_ops_max).take_while(fits).count().max(1);
         self.validating = self.unvalidated.drain(..count).collect();
         let operations = self.validating.iter().filter_map(|arrival| self.waiting.get(arrival));
-        Some((self.round, operations.map(Pending::as_written).collect()))
+        Some((self.round, operations.map(|pending| pending.as_written()).collect()))
     }
 
     /// Valid operations request their locks. The others are returned with their verdicts. An answer to an earlier round
@@ -190,7 +191,7 @@ impl Queue {
     fn take(&mut self, arrival: Arrival) -> Option<Pending> {
         let pending = self.waiting.remove(&arrival)?;
         self.keys.remove(&pending.operation.owner);
-        Some(pending)
+        Some(*pending)
     }
 
     /// Marks a ticket as granted. Returns false if it is unknown.
@@ -210,23 +211,23 @@ impl Queue {
             ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channel.clone())))
         });
         let granted: BTreeMap<Arrival, (u64, ChannelName)> = granted.collect();
-        let mut own = Clients::default();
+        let mut clients = Clients::default();
         let mut used = BTreeSet::new();
         let mut bytes = 0;
         for (arrival, (number, channel)) in granted {
             bytes += self.waiting.get(&arrival).map_or(0, |pending| pending.operation.action.weight());
-            let full = own.operations.len() >= limits.batch_ops_max || bytes > limits.batch_bytes_max;
-            if full && !own.operations.is_empty() {
+            let full = clients.operations.len() >= limits.batch_ops_max || bytes > limits.batch_bytes_max;
+            if full && !clients.operations.is_empty() {
                 break;
             }
             used.insert(number);
-            own.operations.extend(self.take(arrival).map(|pending| (channel, pending)));
+            clients.operations.extend(self.take(arrival).map(|pending| (channel, pending)));
         }
-        own.tickets = used.iter().map(|number| LockOwner::Ticket(*number)).collect();
-        own.keys = own.operations.iter().map(|(_, pending)| key_hash(&pending.operation.owner)).collect();
-        own.keys.sort_unstable();
+        clients.tickets = used.iter().map(|number| LockOwner::Ticket(*number)).collect();
+        clients.keys = clients.operations.iter().map(|(_, pending)| key_hash(&pending.operation.owner)).collect();
+        clients.keys.sort_unstable();
         used.into_iter().for_each(|number| self.close(number, until, out));
-        own
+        clients
     }
 
     /// Closes a ticket of a batch. Its remaining operations queue again under a new ticket.
@@ -283,6 +284,6 @@ impl Queue {
         self.keys.clear();
         self.unvalidated.clear();
         self.validating.clear();
-        std::mem::take(&mut self.waiting).into_values().collect()
+        std::mem::take(&mut self.waiting).into_values().map(|pending| *pending).collect()
     }
 }

@@ -169,16 +169,16 @@ impl Coordinator {
         self.advance(now, out);
     }
 
-    pub(super) fn on_applied(&mut self, now: Now, index: Index, outcomes: Vec<Outcome>, out: &mut Effects) {
+    pub(super) fn on_applied(&mut self, now: Now, index: Index, mut outcomes: Vec<Outcome>, out: &mut Effects) {
         let waiting = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
         for flight in waiting.filter(|flight| flight.entry.index == index) {
             flight.applied = true;
             if let Some(clients) = &mut flight.clients {
-                clients.outcomes.get_or_insert_with(|| outcomes.clone());
+                clients.outcomes.get_or_insert_with(|| std::mem::take(&mut outcomes));
             }
         }
         for (_, clients) in self.settled.iter_mut().filter(|(at, _)| *at == index) {
-            clients.outcomes.get_or_insert_with(|| outcomes.clone());
+            clients.outcomes.get_or_insert_with(|| std::mem::take(&mut outcomes));
         }
         self.finish_complete(now, out);
         self.answer_settled(out);
