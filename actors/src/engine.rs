@@ -32,6 +32,7 @@ use std::io;
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::RecvTimeoutError;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use tables::Tables;
 use threads::Background;
@@ -70,6 +71,8 @@ pub struct Engine {
     pinned: Option<Frozen>,
     tables: Tables,
     database: Database,
+    /// Held while a batch is written. See [`Freezer::freeze`].
+    writing: Arc<Mutex<()>>,
     faults: FaultPlan,
     flush_took: Option<Duration>,
     flushes: u64,
@@ -104,11 +107,14 @@ pub struct Frozen {
 pub struct Freezer {
     database: Database,
     tables: Tables,
+    writing: Arc<Mutex<()>>,
 }
 
 impl Freezer {
-    /// Takes a snapshot. It never contains a partial batch.
+    /// Takes a snapshot between two batches. The engine's own snapshots can show half a batch: whenever its worker
+    /// finishes a table, all earlier sequence numbers become visible.
     pub fn freeze(&self) -> Frozen {
+        let _writing = crate::lock(&self.writing);
         Frozen { snapshot: self.database.snapshot(), tables: self.tables.clone() }
     }
 }
@@ -155,6 +161,7 @@ impl Engine {
             pinned: None,
             tables,
             database,
+            writing: Arc::default(),
             faults,
             flush_took: None,
             flushes,
@@ -171,7 +178,7 @@ impl Engine {
     /// A write blocks while four full memtables, or 30 unmerged tables, wait for the worker. If the worker fails, for
     /// example on a full disk, the write never returns. A graceful stop would hang too, so the process must end.
     pub fn watch(&mut self, on_failure: impl FnOnce(TableError) + Send + 'static) -> Result<(), TableError> {
-        let Freezer { database, tables } = self.freezer();
+        let Freezer { database, tables, .. } = self.freezer();
         self.watch = Some(Background::start("storage-watch", move |stop| {
             while stop.recv_timeout(WATCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 // The engine refuses this after any failure. Otherwise it costs a small write at most, and no flush.
@@ -219,7 +226,7 @@ impl Engine {
 
     /// The directory stays open while the returned value lives.
     pub fn freezer(&self) -> Freezer {
-        Freezer { database: self.database.clone(), tables: self.tables.clone() }
+        Freezer { database: self.database.clone(), tables: self.tables.clone(), writing: self.writing.clone() }
     }
 
     /// For tests: writes out all memtables, even if they are not full. Fails if that takes more than a minute.
@@ -360,6 +367,7 @@ impl Kv for Engine {
                 None => writes.remove(keyspace, key),
             }
         }
+        let _writing = crate::lock(&self.writing);
         writes.commit().map_err(engine_error)
     }
 

@@ -242,3 +242,31 @@ fn journals_go_although_a_kind_of_key_is_gone() {
     let journals = engine.database.journal_count();
     assert!(journals <= 4, "{journals} are there");
 }
+
+/// Otherwise the event feed could see an entry as applied, but not its events, and skip them (S6).
+#[test]
+fn a_snapshot_never_shows_half_a_batch() {
+    use fjall::AbstractTree;
+    let directory = TempDir::new().expect("a directory");
+    let mut engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
+    let (freezer, tables) = (engine.freezer(), engine.tables.clone());
+    let mut batch = WriteBatch::default();
+    let keys = [b"a", b"m"];
+    keys.iter().for_each(|key| batch.put(Table::Store, key.to_vec(), Vec::new()));
+    std::thread::scope(|scope| {
+        // The engine's worker holds this lock while it adds a table. The batch stops before its second key.
+        let worker = tables.of(Table::Store, b"m").tree.get_version_history_lock();
+        scope.spawn(|| engine.write(batch).expect("writes"));
+        while tables.of(Table::Store, b"a").tree.active_memtable().is_empty() {
+            std::thread::yield_now();
+        }
+        // Like a new table, this publishes a later sequence number.
+        tables.of(Table::Log, b"").tree.clear().expect("clears");
+        let (seen, heard) = std::sync::mpsc::channel();
+        scope.spawn(move || seen.send(freezer.freeze().get(Table::Store, b"a").expect("reads")));
+        // The timeout can only hide the bug. It cannot fail the test.
+        let early = heard.recv_timeout(Duration::from_millis(200));
+        drop(worker);
+        assert_eq!(early.ok().flatten(), None, "the first key is visible before the second one is written");
+    });
+}
