@@ -5,21 +5,23 @@
 //!
 //! Not here: the records (`lockstep_protocol::backup`).
 
+mod flushing;
+
+use flushing::FlushingFile;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
 use std::fs::File;
 use std::io::{self, BufReader, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
-use tempfile::NamedTempFile;
+use tempfile::{NamedTempFile, TempPath};
+use zstd::zstd_safe::{CParameter, ParamSwitch};
 
 /// The title line, without the format version.
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
 /// The title line, with the format version.
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
-/// The zstd compression level. The fastest levels are about as fast as a disk.
-const LEVEL: i32 = 1;
-/// One large flush at the end would stall a data node on the same disk.
-const UNFLUSHED_BYTES_MAX: usize = 16 << 20;
+/// The default zstd level. It finds only long repetitions, and so keeps up with a disk. Huffman coding does the rest.
+const LEVEL: i32 = -200;
 /// The size limit of a record. A longer record means that the file is damaged.
 const RECORD_BYTES_MAX: usize = 1 << 30;
 
@@ -47,25 +49,36 @@ pub fn folder_of(file: &Path) -> &Path {
     file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
+fn refuse_existing(path: &Path) -> io::Result<()> {
+    match path.exists() {
+        true => Err(io::Error::new(ErrorKind::AlreadyExists, "the file exists; choose another name")),
+        false => Ok(()),
+    }
+}
+
 /// Writes a backup that only its owner can read. Dropping the writer removes the unfinished file.
 pub struct Writer {
     path: PathBuf,
-    out: zstd::Encoder<'static, NamedTempFile>,
+    unfinished: TempPath,
+    out: zstd::Encoder<'static, FlushingFile>,
     records: blake3::Hasher,
-    unflushed_bytes: usize,
+    /// Reused for the encoding of each record.
+    buffer: Vec<u8>,
 }
 
 impl Writer {
-    /// Begins a file, which must not exist yet.
-    pub fn create(path: &Path, head: &Head) -> Result<Self, BackupError> {
+    /// Begins a file, which must not exist yet. `level` is a zstd level.
+    pub fn create(path: &Path, head: &Head, level: Option<i32>) -> Result<Self, BackupError> {
         let failed = |error| BackupError::File(path.to_owned(), error);
-        if path.exists() {
-            return Err(failed(io::Error::new(ErrorKind::AlreadyExists, "the file exists; choose another name")));
-        }
+        refuse_existing(path).map_err(failed)?;
         let mut file = NamedTempFile::with_prefix_in("lockstep-unfinished-", folder_of(path)).map_err(failed)?;
         file.write_all(FIRST_LINE).map_err(failed)?;
-        let out = zstd::Encoder::new(file, LEVEL).map_err(failed)?;
-        let mut writer = Self { path: path.to_owned(), out, records: blake3::Hasher::new(), unflushed_bytes: 0 };
+        let (file, unfinished) = file.into_parts();
+        let mut out = zstd::Encoder::new(FlushingFile::new(file), level.unwrap_or(LEVEL)).map_err(failed)?;
+        // Negative levels turn Huffman coding off by default.
+        out.set_parameter(CParameter::LiteralCompressionMode(ParamSwitch::Enable)).map_err(failed)?;
+        let mut writer =
+            Self { path: path.to_owned(), unfinished, out, records: blake3::Hasher::new(), buffer: Vec::new() };
         writer.put(&Record::Head(head.clone()))?;
         Ok(writer)
     }
@@ -75,29 +88,25 @@ impl Writer {
     }
 
     fn write(&mut self, record: &Record) -> io::Result<()> {
-        let bytes = postcard::to_stdvec(record).map_err(io::Error::other)?;
-        self.records.update(&bytes);
+        self.buffer.clear();
+        let bytes = postcard::to_io(record, &mut self.buffer).map_err(io::Error::other)?;
+        self.records.update(bytes);
         self.out.write_all(&u32::try_from(bytes.len()).map_err(io::Error::other)?.to_le_bytes())?;
-        self.out.write_all(&bytes)?;
-        self.unflushed_bytes += bytes.len();
-        if self.unflushed_bytes >= UNFLUSHED_BYTES_MAX {
-            self.unflushed_bytes = 0;
-            self.out.get_ref().as_file().sync_data()?;
-        }
-        Ok(())
+        self.out.write_all(bytes)
     }
 
     /// Ends the file. Returns its last record, and its size in bytes.
     pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> Result<(End, u64), BackupError> {
         let end = End { index, hash, content, records: digest(self.records.clone(), (index, hash), content) };
         self.put(&Record::End(end.clone()))?;
-        let Self { path, out, .. } = self;
+        let Self { path, unfinished, out, .. } = self;
         let keep = || {
-            let file = out.finish()?;
-            file.as_file().sync_all()?;
-            let file = file.persist(&path)?;
+            out.finish()?.finish()?;
+            // Another backup may have taken the name meanwhile.
+            refuse_existing(&path)?;
+            unfinished.persist(&path)?;
             File::open(folder_of(&path))?.sync_all()?;
-            Ok((end, file.metadata()?.len()))
+            Ok((end, path.metadata()?.len()))
         };
         keep().map_err(|error| BackupError::File(path.clone(), error))
     }
@@ -166,24 +175,51 @@ mod tests {
         Ok((summary, records))
     }
 
+    fn head() -> Head {
+        Head { cluster: ClusterId(7), view: ViewNumber(3), made_at: Timestamp(9), since: None }
+    }
+
+    #[test]
+    fn a_file_that_appears_during_the_backup_is_kept() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let path = folder.path().join("a.backup");
+        let writer = Writer::create(&path, &head(), None).expect("a file");
+        fs::write(&path, "other").expect("written");
+        assert!(writer.finish((Index(5), Hash([1; 32])), None).is_err());
+        assert_eq!(fs::read(&path).expect("bytes"), b"other");
+    }
+
+    #[test]
+    fn the_default_compresses_text_and_a_level_compresses_it_more() {
+        let (folder, text) = (tempfile::tempdir().expect("a folder"), include_bytes!("../docs/protocol.md"));
+        let [default, higher] = [None, Some(3)].map(|level| {
+            let mut writer = Writer::create(&folder.path().join(format!("{level:?}")), &head(), level).expect("a file");
+            let mut pairs = Pairs::default();
+            pairs.push(b"key", text);
+            writer.put(&Record::Pairs(pairs)).expect("written");
+            writer.finish((Index(5), Hash([1; 32])), None).expect("written").1 * 100 / text.len() as u64
+        });
+        assert!(default < 70 && higher < 45, "{default} % and {higher} %");
+    }
+
     #[test]
     fn a_backup_is_read_as_it_was_written_or_not_at_all() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a.backup");
-        let head = Head { cluster: ClusterId(7), view: ViewNumber(3), made_at: Timestamp(9), since: None };
+        let head = head();
         let mut pairs = Pairs::default();
         pairs.push(b"key", &b"value".repeat(1_000));
         let record = Record::Pairs(pairs);
-        drop(Writer::create(&path, &head));
+        drop(Writer::create(&path, &head, None));
         assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 0, "a failed backup leaves no file");
-        let mut writer = Writer::create(&path, &head).expect("a file");
+        let mut writer = Writer::create(&path, &head, None).expect("a file");
         writer.put(&record).expect("written");
         assert!(!path.exists(), "it is not whole yet");
         let (_, length) = writer.finish((Index(5), Hash([1; 32])), None).expect("written");
         assert_eq!(fs::metadata(&path).expect("a file").mode() & 0o777, 0o600);
         let (summary, records) = all(&path).expect("whole");
         assert_eq!((summary.head.clone(), summary.end.index, records), (head.clone(), Index(5), vec![record]));
-        assert!(matches!(Writer::create(&path, &head), Err(BackupError::File(..))), "it would be lost");
+        assert!(matches!(Writer::create(&path, &head, None), Err(BackupError::File(..))), "it would be lost");
 
         let whole = fs::read(&path).expect("bytes");
         assert_eq!(whole.len() as u64, length);

@@ -38,6 +38,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::oneshot;
+use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 /// The timeout of a client's call at a node. Longer than any gateway waits, so it only prevents leaks.
@@ -213,6 +214,25 @@ struct Snapshot {
     ticket: u64,
     frozen: Frozen,
     used_at: Instant,
+    /// The next part of a backup, which is read while the previous one is being sent.
+    read_ahead: Option<(CopyFrom, JoinHandle<Copied>)>,
+}
+
+impl Snapshot {
+    /// Starts to read a part of a backup on another thread, unless this part is already being read.
+    fn read(&mut self, from: CopyFrom) -> JoinHandle<Copied> {
+        self.used_at = Instant::now();
+        let frozen = self.frozen.clone();
+        match self.read_ahead.take() {
+            Some((ahead, reading)) if ahead == from => reading,
+            _ => spawn_blocking(move || copy(&frozen, &from, COPY_BYTES).unwrap_or_else(unreadable)),
+        }
+    }
+}
+
+fn unreadable(error: impl std::fmt::Display) -> Copied {
+    log::error!("a copy of the stored data failed: {error}");
+    Copied::Unreadable(error.to_string())
 }
 
 /// Calls that wait for their answers, in order. Forgotten when their caller goes away.
@@ -424,7 +444,7 @@ impl Node {
         if kept.len() >= SNAPSHOTS_MAX {
             kept.remove(0);
         }
-        kept.push(Snapshot { ticket, frozen, used_at: Instant::now() });
+        kept.push(Snapshot { ticket, frozen, used_at: Instant::now(), read_ahead: None });
         drop(kept);
         let node = self.clone();
         actix_rt::spawn(async move {
@@ -441,14 +461,16 @@ impl Node {
 
     /// Reads one part of the ticket's snapshot, on a separate thread.
     pub async fn copy(&self, ticket: u64, from: CopyFrom) -> Copied {
-        let frozen = {
-            let mut kept = lock(&self.frozen);
-            let Some(one) = kept.iter_mut().find(|one| one.ticket == ticket) else { return Copied::Gone };
-            one.used_at = Instant::now();
-            one.frozen.clone()
-        };
-        let read = read_on_thread("copy", move || copy(&frozen, &from, COPY_BYTES)).await;
-        read.unwrap_or_else(Copied::Unreadable)
+        let reading = lock(&self.frozen).iter_mut().find(|one| one.ticket == ticket).map(|one| one.read(from));
+        let Some(reading) = reading else { return Copied::Gone };
+        let part = reading.await.unwrap_or_else(unreadable);
+        if let Copied::Pairs(pairs, false) = &part
+            && let Some(one) = lock(&self.frozen).iter_mut().find(|one| one.ticket == ticket)
+        {
+            let next = pairs.following();
+            one.read_ahead = Some((next.clone(), one.read(next)));
+        }
+        part
     }
 
     /// Scans the ticket's whole snapshot, without a timeout.

@@ -16,6 +16,15 @@ use std::sync::Arc;
 pub struct Pairs(Packed);
 
 impl Pairs {
+    pub fn with_capacity(bytes: usize) -> Self {
+        Self(Packed(Vec::with_capacity(bytes)))
+    }
+
+    /// The request for the pairs after these.
+    pub fn following(&self) -> CopyFrom {
+        CopyFrom::Pair(self.iter().last().map(|(key, _)| key.to_vec()))
+    }
+
     pub fn push(&mut self, key: &[u8], value: &[u8]) {
         for part in [key, value] {
             self.0.0.extend_from_slice(&(part.len() as u32).to_le_bytes());

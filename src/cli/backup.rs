@@ -43,6 +43,9 @@ pub struct Backup {
     /// Write only the changes since this earlier backup, if the log still has them
     #[arg(long, value_name = "EARLIER", value_parser = typed_path())]
     since: Option<PathBuf>,
+    /// Compress with this zstd level, 1 to 19: the file is smaller, and the backup takes longer
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(i32).range(1..=19))]
+    level: Option<i32>,
     /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", required = true, value_parser = typed_path())]
     config: Option<PathBuf>,
@@ -69,7 +72,7 @@ impl From<BackupError> for Failure {
 
 /// Makes a backup, or checks one.
 pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
-    let Backup { what, file, since, config, json } = arguments;
+    let Backup { what, file, since, level, config, json } = arguments;
     if let Some(BackupCommand::Check { file }) = what {
         let summary = read(file, |_| Ok::<_, Failure>(()))?;
         print(*json, &summary_json(&summary), [format!("{} is whole: {}", file.display(), describe(&summary))]);
@@ -77,7 +80,8 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     }
     let (Some(file), Some(config)) = (file, config) else { return Err(Failure::new("name a file and the settings")) };
     let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
-    let (summary, bytes) = block_on(async { Source::freeze(config).await?.copy_to(file, since.as_ref()).await })?;
+    let (summary, bytes) =
+        block_on(async { Source::freeze(config).await?.copy_to(file, *level, since.as_ref()).await })?;
     let mut answer = summary_json(&summary);
     answer["bytes"] = json!(bytes);
     let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, describe(&summary))];
@@ -151,7 +155,12 @@ impl Source {
         }
     }
 
-    async fn copy_to(&self, file: &Path, earlier: Option<&Summary>) -> Result<(Summary, u64), Failure> {
+    async fn copy_to(
+        &self,
+        file: &Path,
+        level: Option<i32>,
+        earlier: Option<&Summary>,
+    ) -> Result<(Summary, u64), Failure> {
         let earlier = earlier.filter(|earlier| earlier.head.cluster == self.view.cluster);
         let since = earlier.map(|earlier| (earlier.end.index, earlier.end.hash));
         let first = match since {
@@ -160,7 +169,7 @@ impl Source {
         };
         let since = since.filter(|_| first.is_some());
         let head = Head { cluster: self.view.cluster, view: self.view.number, made_at: now(), since };
-        let (parts, writer) = write_aside(Writer::create(file, &head)?);
+        let (parts, writer) = spawn_writer(Writer::create(file, &head, level)?);
         // The writer ends early only after a failure, and returns that error itself.
         let mut put = |record| parts.send(record).map_err(|_| Failure::new("the file cannot be written"));
         let copied = match (first, since) {
@@ -176,18 +185,12 @@ impl Source {
 
     /// Copies all key-value pairs. Returns the last applied entry, and the digest of the user data.
     pub async fn pairs(&self, put: Put<'_>) -> Result<((Index, Hash), Hash), Failure> {
-        let (mut after, mut end, mut content) = (None, None, Content::default());
+        let (mut from, mut end, mut content) = (CopyFrom::Pair(None), None, Content::default());
         loop {
-            let Some(Copied::Pairs(pairs, is_last)) = self.part(CopyFrom::Pair(after)).await? else {
-                return Err(unexpected_answer());
-            };
-            let mut last = None;
-            for (key, value) in pairs.iter() {
-                last = Some(key);
-                content.add(key, value);
-                end = end.or_else(|| last_applied_in(key, value));
-            }
-            after = last.map(<[u8]>::to_vec);
+            let Some(Copied::Pairs(pairs, is_last)) = self.part(from).await? else { return Err(unexpected_answer()) };
+            content.add_all(&pairs);
+            end = end.or_else(|| pairs.iter().find_map(|(key, value)| last_applied_in(key, value)));
+            from = pairs.following();
             put(Record::Pairs(pairs))?;
             if is_last {
                 return Ok((end.ok_or_else(|| Failure::new("the cluster holds nothing yet"))?, content.digest()));
@@ -216,7 +219,7 @@ fn unexpected_answer() -> Failure {
 }
 
 /// Compresses and writes on a thread of its own, while the next part is on its way.
-fn write_aside(mut writer: Writer) -> (SyncSender<Record>, JoinHandle<Result<Writer, BackupError>>) {
+fn spawn_writer(mut writer: Writer) -> (SyncSender<Record>, JoinHandle<Result<Writer, BackupError>>) {
     let (parts, queue) = sync_channel(PARTS_MAX);
     let thread = std::thread::spawn(move || {
         queue.iter().try_for_each(|record| writer.put(&record))?;

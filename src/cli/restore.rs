@@ -199,7 +199,7 @@ mod tests {
         let Summary { head, end } = check(&files[..1]).expect("a full backup");
         let removal = Entry::new(end.index.next(), end.hash, Batch::Remove(settings.node_voter()));
         let head = Head { since: Some((end.index, end.hash)), ..head };
-        let mut writer = Writer::create(&files[1], &head).expect("a file");
+        let mut writer = Writer::create(&files[1], &head, None).expect("a file");
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
         let last = check(&files).expect("the backups follow each other");

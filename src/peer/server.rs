@@ -46,6 +46,7 @@ use lockstep_protocol::feed::ParsePositionError;
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
+use postcard::experimental::serialized_size;
 use serde::{Deserialize, Serialize};
 use std::net::TcpListener;
 use std::path::Path;
@@ -356,7 +357,8 @@ struct Part {
 async fn copy(api: web::Data<PeerApi>, query: web::Query<Part>) -> Result<HttpResponse, PeerRefused> {
     let from = hex::decode(&query.from).unwrap_or_default();
     let from = postcard::from_bytes(&from).map_err(PeerRefused::Malformed)?;
-    encoded(&api.node()?.copy(query.ticket, from).await)
+    let part = api.node()?.copy(query.ticket, from).await;
+    encoded_in(Vec::with_capacity(serialized_size(&part).unwrap_or_default()), &part)
 }
 
 #[derive(Deserialize)]

@@ -50,6 +50,14 @@ impl Content {
         }
     }
 
+    /// Like `add` for each pair, but mostly without a copy.
+    pub fn add_all(&mut self, pairs: &Pairs) {
+        if pairs.iter().any(|(key, _)| store::is_of_replication(key)) {
+            return pairs.iter().for_each(|(key, value)| self.add(key, value));
+        }
+        self.hasher.update(std::mem::take(&mut self.waiting).bytes()).update(pairs.bytes());
+    }
+
     pub fn digest(mut self) -> Hash {
         Hash(*self.hasher.update(self.waiting.bytes()).finalize().as_bytes())
     }
@@ -60,7 +68,7 @@ pub fn copy<R: ReadKv>(frozen: &R, from: &CopyFrom, bytes_max: usize) -> Result<
     match from {
         CopyFrom::Pair(after) => {
             let range = after.as_deref().map_or_else(KeyRange::all, KeyRange::after);
-            let mut pairs = Pairs::default();
+            let mut pairs = Pairs::with_capacity(bytes_max + bytes_max / 4); // The last pair exceeds the limit.
             frozen.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
                 pairs.push(key, value);
                 Ok(if pairs.bytes().len() < bytes_max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
