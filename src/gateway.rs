@@ -54,10 +54,10 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     let gateway_metrics = Arc::<GatewayMetrics>::default();
     let counts = gateway_metrics.clone();
     let certificates = Certificates::new(tls.clone(), &key);
-    let shown = certificates.clone();
+    let reported_certificates = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
     let on_thread = move || {
-        let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(shown));
+        let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(reported_certificates));
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
     let node = witness.as_ref().map(|witness| witness.source.clone());

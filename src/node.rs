@@ -211,7 +211,7 @@ impl Running {
 mod tests {
     use super::*;
     use crate::peer::calls::CallClient;
-    use crate::peer::http::{self as peer_http, PostFailed};
+    use crate::peer::http::{self as peer_http, RequestFailed};
     use bytes::Bytes;
     use futures_util::{SinkExt, StreamExt};
     use lockstep_actors::engine::FaultPlan;
@@ -332,9 +332,9 @@ mod tests {
                 peer_http::post(&client, &url, body, Duration::from_secs(5)).await
             }
         };
-        let Err(PostFailed::Denied(reason)) = post(SECRET).await else { unreachable!("it was taken") };
+        let Err(RequestFailed::Denied(reason)) = post(SECRET).await else { unreachable!("it was taken") };
         assert!(reason.starts_with("409") && reason.contains("this node belongs to"), "{reason}");
-        let Err(PostFailed::Denied(reason)) = post("another").await else { unreachable!("it was taken") };
+        let Err(RequestFailed::Denied(reason)) = post("another").await else { unreachable!("it was taken") };
         assert!(reason.starts_with("401"), "{reason}");
         running.stop().await;
     }

@@ -208,7 +208,7 @@ async fn a_reaction_is_a_name_in_the_query() {
         for (method, on) in [("PUT", true), ("DELETE", false)] {
             let reply = server.will_answer(written()).send(method, &format!("{path}?name={typed}"), &[], b"").await;
             assert_eq!(reply.status, 200, "{reply:?}");
-            let expected = React { id: ID, name: Emoji::new(name).expect("a name"), on, is_strict: false };
+            let expected = React { id: ID, name: Emoji::new(name).expect("a name"), on, refuse_if_unchanged: false };
             assert_eq!(operation(server.calls().last().expect("one")).action, expected.into());
         }
     }

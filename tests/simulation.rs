@@ -15,12 +15,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// For safety: one seed, one cluster, faults that end.
-const SAFETY: Shape = Shape { data: None, witnesses: None, is_lasting: false, has_people: false };
+const SAFETY: Shape = Shape { data: None, witnesses: None, is_lasting: false, has_accounts: false };
 /// For liveness: faults that become permanent, and leave a core that has to serve.
 const LIVENESS: Shape = Shape { is_lasting: true, ..SAFETY };
 
 /// With accounts and a private channel, whose members come and go.
-const PEOPLE: Shape = Shape { has_people: true, ..SAFETY };
+const PEOPLE: Shape = Shape { has_accounts: true, ..SAFETY };
 
 /// State that all threads of one test share.
 struct Seeds {

@@ -9,7 +9,7 @@ use crate::{
 
 /// A conversation with its members.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
+pub struct ExportedConversation {
     pub channel: Channel,
     pub details: Details,
     /// For a public channel, the users who have it in their lists.
@@ -22,14 +22,14 @@ pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Result<Found, Refusal>> {
 }
 
 /// All public channels, or all private conversations, by name.
-pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<Listed>> {
+pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<ExportedConversation>> {
     let range = if is_private { keys::private_channels() } else { keys::channels(None) };
     let (store, mut listed) = (Overlay::new(kv), Vec::new());
     for name in scan::all(kv, &range, |key, _| keys::name_of(key, 0, ChannelName::new))? {
         if let Some(channel) = channels::find(&store, &name)? {
             let details = conversations::details(&store, &name)?;
             let members = scan::all(kv, &keys::members(&name, None), |key, _| keys::member_of(key))?;
-            listed.push(Listed { channel, details, members });
+            listed.push(ExportedConversation { channel, details, members });
         }
     }
     Ok(listed)

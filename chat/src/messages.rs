@@ -396,11 +396,11 @@ fn walk_segment(
         }
         for (record, packed) in records {
             let id = record.0;
-            let (is_before, is_past_end) = match page.ascending {
+            let (is_before_start, is_past_end) = match page.ascending {
                 true => (is_early(id), is_late(id)),
                 false => (is_late(id), is_early(id)),
             };
-            if is_past_end || (!is_before && visit(record, packed).is_break()) {
+            if is_past_end || (!is_before_start && visit(record, packed).is_break()) {
                 flow = ControlFlow::Break(());
                 break;
             }

@@ -237,7 +237,7 @@ pub enum Query {
     /// The audit trail, newest first. `before` is an entry number.
     Audit { limit: u32, before: Option<u64> },
     /// The messages of a channel, without the replies that only their threads show.
-    WithoutReplies { channel: ChannelName, page: Page },
+    WithoutHiddenReplies { channel: ChannelName, page: Page },
     /// The replies in the thread that begins with message `id`.
     Replies { id: Timestamp, page: Page },
     /// The messages of all channels that match all terms, always newest first.
@@ -263,7 +263,7 @@ impl Query {
     pub fn channel(&self) -> Option<&ChannelName> {
         match self {
             Self::History { channel, .. }
-            | Self::WithoutReplies { channel, .. }
+            | Self::WithoutHiddenReplies { channel, .. }
             | Self::Stars { channel, .. }
             | Self::Members { channel, .. }
             | Self::Channel { channel } => Some(channel),
@@ -301,7 +301,7 @@ impl Query {
             | Self::Joined(_)
             | Self::Members { .. }
             | Self::Audit { .. }
-            | Self::WithoutReplies { .. }
+            | Self::WithoutHiddenReplies { .. }
             | Self::Replies { .. }
             | Self::Search { .. }
             | Self::File(_)
@@ -328,7 +328,7 @@ impl Query {
             | Self::Joined(_)
             | Self::Members { .. }
             | Self::Audit { .. }
-            | Self::WithoutReplies { .. }
+            | Self::WithoutHiddenReplies { .. }
             | Self::Replies { .. }
             | Self::Search { .. }
             | Self::FilePart(..)

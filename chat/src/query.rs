@@ -75,7 +75,7 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
         | Query::Channel { .. }
         | Query::Accounts { .. }
         | Query::Members { .. }
-        | Query::WithoutReplies { .. }
+        | Query::WithoutHiddenReplies { .. }
         | Query::Replies { .. }
         | Query::Search { .. }
         | Query::File(_)
@@ -97,7 +97,7 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             reader.require_visible(store, channel)?;
             history::page(store, channel, page, &HiddenReplies::default())?
         }
-        Query::WithoutReplies { channel, page } => {
+        Query::WithoutHiddenReplies { channel, page } => {
             reader.require_visible(store, channel)?;
             history::page(store, channel, page, &HiddenReplies::of(store, channel, page)?)?
         }

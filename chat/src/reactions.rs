@@ -17,9 +17,9 @@ pub const USERS_SHOWN_MAX: usize = 50;
 /// The budget for the user names in the reactions of a message that is read individually.
 pub const USERS_BYTES_MAX: usize = 8 << 10;
 /// The maximum size of one message's reaction names.
-pub const NAMES_BYTES_MAX: usize = NAMES_MAX * (EMOJI_BYTES_MAX + NAME_BYTES);
+pub const NAMES_BYTES_MAX: usize = NAMES_MAX * (EMOJI_BYTES_MAX + NAME_OVERHEAD_BYTES);
 /// The overhead of one name, in memory and on the wire.
-pub(crate) const NAME_BYTES: usize = 16;
+pub(crate) const NAME_OVERHEAD_BYTES: usize = 16;
 
 /// A reaction, as clients see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,8 +33,8 @@ pub struct Reaction {
 impl Reaction {
     /// Approximate memory use.
     pub fn bytes(&self) -> usize {
-        let users = self.users.iter().map(|user| NAME_BYTES + user.as_str().len());
-        NAME_BYTES + self.name.as_str().len() + users.sum::<usize>()
+        let users = self.users.iter().map(|user| NAME_OVERHEAD_BYTES + user.as_str().len());
+        NAME_OVERHEAD_BYTES + self.name.as_str().len() + users.sum::<usize>()
     }
 }
 
@@ -118,7 +118,7 @@ pub(crate) fn shown(
     let shown = stored(store, message)?.into_iter().map(|(name, bitmap)| {
         let count = bitmap.count();
         let first = bitmap.of(&users).take(users_max).take_while(|user| {
-            let bytes = NAME_BYTES + user.as_str().len();
+            let bytes = NAME_OVERHEAD_BYTES + user.as_str().len();
             let fits = *room >= bytes;
             *room = room.saturating_sub(bytes);
             fits

@@ -16,8 +16,8 @@ const REMOVED_MAX: usize = 1_000;
 /// Removes the oldest expired messages of a channel.
 pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Timestamp) -> Result<()> {
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
-    let newest = Timestamp(now.0.saturating_sub(retention_us));
-    for block in messages::old_blocks(store.kv(), channel, newest, REMOVED_MAX)? {
+    let cutoff = Timestamp(now.0.saturating_sub(retention_us));
+    for block in messages::old_blocks(store.kv(), channel, cutoff, REMOVED_MAX)? {
         for id in messages::remove_block(store, &block)? {
             remove(store, (channel, id))?;
         }

@@ -4,7 +4,7 @@
 //! names.
 
 use crate::overlay::encode;
-use crate::reactions::NAME_BYTES;
+use crate::reactions::NAME_OVERHEAD_BYTES;
 use crate::user_list::UserList;
 use crate::{ChannelName, MessageKey, Overlay, Result, Timestamp, UserBitmap, UserName, keys};
 
@@ -34,7 +34,7 @@ pub(crate) fn names(
         return Ok((Vec::new(), 0));
     }
     let users = user_list(message).users(store, bitmap)?;
-    let bytes = users.iter().map(|user| NAME_BYTES + user.as_str().len()).sum();
+    let bytes = users.iter().map(|user| NAME_OVERHEAD_BYTES + user.as_str().len()).sum();
     Ok((names_of(&users, bitmap), bytes))
 }
 

@@ -85,7 +85,7 @@ impl Client {
 
     /// Sets a shorter timeout for the case that no gateway accepts a connection.
     #[must_use]
-    pub fn patient_with_nobody_for(mut self, unreachable: Duration) -> Self {
+    pub fn with_unreachable_timeout(mut self, unreachable: Duration) -> Self {
         self.patience.unreachable = unreachable;
         self
     }

@@ -55,7 +55,7 @@ fn found(query: &Query) -> Found {
     let channel = Channel { name, created_at: OLDEST, created_by: UserName::new("ada").expect("a name") };
     match query {
         Query::History { page, .. }
-        | Query::WithoutReplies { page, .. }
+        | Query::WithoutHiddenReplies { page, .. }
         | Query::Replies { page, .. }
         | Query::Stars { page, .. } => {
             let mut messages = vec![message(NEWEST), message(OLDEST)];

@@ -62,7 +62,7 @@ use view_stats::UnloggedStats;
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
     /// Another node leads, or nobody does.
-    Idle,
+    NotLeading,
     /// commits the inherited entries, then the view entry.
     Recovering,
     /// Takes writes.
@@ -125,7 +125,7 @@ impl Coordinator {
             timing: setup.timing.clone(),
             limits: setup.limits.clone(),
             view: None,
-            phase: Phase::Idle,
+            phase: Phase::NotLeading,
             led: None,
             attempt: Attempt(0),
             last_decided: (Index(0), Hash::default()),
@@ -154,7 +154,7 @@ impl Coordinator {
     }
 
     fn is_leading(&self) -> bool {
-        self.phase != Phase::Idle
+        self.phase != Phase::NotLeading
     }
 
     fn not_primary(&self) -> OperationError {
@@ -367,7 +367,7 @@ impl Coordinator {
             return;
         }
         match self.phase {
-            Phase::Idle => {}
+            Phase::NotLeading => {}
             Phase::Serving => self.send_next(now, out),
             Phase::Recovering | Phase::HandingOver { .. } if !self.committing.is_empty() => {}
             Phase::Recovering => self.recover(now, out),
@@ -478,7 +478,7 @@ impl Machine for Coordinator {
         match self.phase {
             Phase::Serving => assert!(self.inherited.is_empty(), "a primary finishes its log before it serves (R-16)"),
             Phase::HandingOver { .. } => assert_eq!(self.queue.len(), 0, "a hand-over takes no writes (R-17)"),
-            Phase::Idle | Phase::Recovering => {}
+            Phase::NotLeading | Phase::Recovering => {}
         }
         assert!(self.queue.len() <= self.limits.queue_ops_max, "waiting writes are bounded");
         self.queue.check();

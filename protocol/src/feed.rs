@@ -90,11 +90,11 @@ impl FeedEvent {
     /// Approximate memory use.
     pub fn bytes(&self) -> usize {
         const OVERHEAD_BYTES: usize = 256;
-        const NAME_BYTES: usize = 24;
+        const NAME_OVERHEAD_BYTES: usize = 24;
         match &self.subject {
             Subject::Message(message, notes) => {
                 let notes: usize = notes.iter().map(Note::bytes).sum();
-                OVERHEAD_BYTES + message.text.as_str().len() + NAME_BYTES * message.starred_by.len() + notes
+                OVERHEAD_BYTES + message.text.as_str().len() + NAME_OVERHEAD_BYTES * message.starred_by.len() + notes
             }
             Subject::WithDetails(_, details) => OVERHEAD_BYTES + details.bytes(),
             Subject::Channel(_) | Subject::Account | Subject::User(_) => OVERHEAD_BYTES,

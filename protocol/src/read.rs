@@ -115,7 +115,8 @@ impl Reads {
         if self.reads.len() >= self.setup.limits.queue_ops_max {
             return out.answer(request, Answer::Failed(OperationError::Overloaded));
         }
-        if let Query::Message { id } | Query::Replies { id, .. } = query.split().1 {
+        let (_caller, inner) = query.split();
+        if let Query::Message { id } | Query::Replies { id, .. } = inner {
             let id = *id;
             self.put(request, Stage::Locating(query), self.lock_deadline(now));
             out.storage(StorageRequest::Locate { request, id });

@@ -188,7 +188,7 @@ impl Replica {
     }
 
     /// Section 11: sends the view to a peer that is behind, or asks a peer that is ahead.
-    fn on_heard(&self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
+    fn on_view_mismatch(&self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
         let adopting = self.adopting.as_ref().map_or(ViewNumber(0), |view| view.number);
         match &self.view {
             Some(view) if theirs < view.number => self.send_view(from, out),
@@ -271,7 +271,7 @@ impl Machine for Replica {
                 self.on_accept(&from, view, ballot, proposal, out)
             }
             Input::Peer(from, P::AskView) => self.send_view(&from, out),
-            Input::ViewMismatch { from, view } => self.on_heard(&from, view, out),
+            Input::ViewMismatch { from, view } => self.on_view_mismatch(&from, view, out),
             Input::Note(Note::Learnt { view }) => self.on_learnt(view, out),
             Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write, out),
             Input::Storage(StorageEvent::Applied { index, .. }) => self.slots.applied = self.slots.applied.max(index),

@@ -182,7 +182,7 @@ pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash> {
 }
 
 /// Whether a key holds replication state instead of user data.
-pub(crate) fn is_of_replication(key: &[u8]) -> bool {
+pub(crate) fn is_replication_key(key: &[u8]) -> bool {
     key.first().is_some_and(|letter| keys::PREFIXES.contains(letter))
 }
 

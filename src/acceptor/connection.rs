@@ -41,7 +41,7 @@ pub(super) struct Connection {
     address: Option<IpAddr>,
     /// Counts activity: each start and end of a request, and each part of a stream.
     activity: Cell<u64>,
-    is_served: Cell<bool>,
+    has_request_in_progress: Cell<bool>,
     is_trusted: Cell<bool>,
 }
 
@@ -54,30 +54,26 @@ impl Connection {
     pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
         open.count.set(open.count.get() + 1);
         *open.addresses.borrow_mut().entry(address).or_default() += 1;
-        let (activity, is_served, is_trusted) = Default::default();
-        Rc::new(Self { open: open.clone(), address, activity, is_served, is_trusted })
+        let (activity, has_request_in_progress, is_trusted) = Default::default();
+        Rc::new(Self { open: open.clone(), address, activity, has_request_in_progress, is_trusted })
     }
 
-    /// Runs `requests_in_progress` in a new task until it ends or the connection falls silent. Its result concerns only
+    /// Runs `serve_connection` in a new task until it ends or the connection falls silent. Its result concerns only
     /// the client.
-    pub(super) fn spawn<T>(
-        self: Rc<Self>,
-        requests_in_progress: impl Future<Output = T> + 'static,
-        silence_max: Duration,
-    ) {
+    pub(super) fn spawn<T>(self: Rc<Self>, serve_connection: impl Future<Output = T> + 'static, silence_max: Duration) {
         let connection = self.clone();
         actix_rt::spawn(CONNECTION.scope(self, async move {
             tokio::select! {
-                _ = requests_in_progress => {}
+                _ = serve_connection => {}
                 () = connection.wait_until_silent(silence_max) => {}
             }
         }));
     }
 
-    fn record_activity(&self, is_served: bool) {
+    fn record_activity(&self, has_request_in_progress: bool) {
         self.activity.set(self.activity.get() + 1);
-        self.is_served.set(is_served);
-        self.open.requests_in_progress.set(if is_served {
+        self.has_request_in_progress.set(has_request_in_progress);
+        self.open.requests_in_progress.set(if has_request_in_progress {
             self.open.requests_in_progress.get() + 1
         } else {
             self.open.requests_in_progress.get() - 1
@@ -92,7 +88,7 @@ impl Connection {
             if self.is_trusted.get() {
                 return pending().await;
             }
-            if self.activity.get() == activity && !self.is_served.get() {
+            if self.activity.get() == activity && !self.has_request_in_progress.get() {
                 return;
             }
         }

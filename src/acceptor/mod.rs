@@ -228,7 +228,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
             return;
         }
         let (service, tls, patience) = (self.service.clone(), self.tls.clone(), self.limits.header_timeout);
-        let requests_in_progress = async move {
+        let serve_connection = async move {
             let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.
             let io = match tls {
                 Some(tls) => tls.accept(stream, patience).await.ok()?,
@@ -236,7 +236,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
             };
             Some(service.call((io, address)).await)
         };
-        connection.spawn(requests_in_progress, self.limits.silence_max);
+        connection.spawn(serve_connection, self.limits.silence_max);
     }
 }
 

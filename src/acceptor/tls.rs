@@ -38,19 +38,19 @@ struct Loaded {
 }
 
 pub struct Tls {
-    made: Reloadable<Loaded>,
+    loaded: Reloadable<Loaded>,
     plain: Plain,
 }
 
 impl Tls {
     pub fn read(files: &TlsFiles, plain: Plain) -> Result<Self, String> {
         let make = |files: &TlsFiles| Ok(Loaded { config: files.server()?.into(), end: files.expires_at() });
-        Ok(Self { made: Reloadable::read(files, make)?, plain })
+        Ok(Self { loaded: Reloadable::read(files, make)?, plain })
     }
 
     /// The expiry of the certificate, or of its authority if that is earlier. Seconds since 1970.
     pub fn expires_at(&self) -> Option<u64> {
-        self.made.get().end
+        self.loaded.get().end
     }
 
     /// Performs the TLS handshake. A client that uses plain HTTP without permission gets a 400 answer.
@@ -69,7 +69,7 @@ impl Tls {
                 stream.write_all(PLAIN).await?;
                 return Err(ErrorKind::InvalidData.into());
             }
-            Ok(Either::Right(Box::new(TlsAcceptor::from(self.made.get().config.clone()).accept(stream).await?)))
+            Ok(Either::Right(Box::new(TlsAcceptor::from(self.loaded.get().config.clone()).accept(stream).await?)))
         };
         tokio::time::timeout(patience, agreed).await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into()))
     }

@@ -10,7 +10,7 @@ use crate::api::v1::ClientApi;
 use actix_web::HttpRequest;
 use actix_web::http::header::{AUTHORIZATION, COOKIE, HeaderMap};
 use lockstep_protocol::operation::{
-    Caller as Proven, Invalid, OperationError, Proof, Query, Refusal, TokenHash, UserName,
+    Caller as QueryCaller, Invalid, OperationError, Proof, Query, Refusal, TokenHash, UserName,
 };
 use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use std::borrow::Cow;
@@ -47,7 +47,7 @@ impl Caller<'_> {
 
     /// Attaches the caller to a query. `user` is the caller's validated name.
     pub fn asks_as(&self, user: &UserName, query: Query) -> Query {
-        Query::By(Proven { user: user.clone(), proof: self.proof }, Box::new(query))
+        Query::By(QueryCaller { user: user.clone(), proof: self.proof }, Box::new(query))
     }
 
     /// Attaches the caller even without a proof. Such a caller is anonymous, because reads do not depend on an unproven
@@ -100,7 +100,7 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
     let named = single(headers, USER_HEADER)?;
     let is_by_proxy = named.is_some() && api.proxies.trusts(request.peer_addr()) && service.learn_closed().await;
     // A browser may still have the cookie of an earlier sign-in. The name from the proxy takes precedence.
-    let token = token(headers).filter(|(_, needs_origin_check)| !(is_by_proxy && *needs_origin_check));
+    let token = token(headers).filter(|(_, is_from_cookie)| !(is_by_proxy && *is_from_cookie));
     let Some((hash, needs_origin_check)) = token else {
         if is_by_proxy {
             // The proxy adds the name to each request of a browser, as the browser adds a cookie.

@@ -32,12 +32,12 @@ pub struct Request<'a> {
     pub caller: &'a Caller<'a>,
     /// The caller's idempotency key.
     pub key: Option<&'a str>,
-    pub rules: Rules,
+    pub rules: ChannelPolicy,
 }
 
 /// The settings `[channels]` of a gateway.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Rules {
+pub struct ChannelPolicy {
     /// Whether posting to an unknown channel creates it.
     pub creates: bool,
     /// Whether authors may edit and delete messages even if their names are not verified.
@@ -78,7 +78,8 @@ pub async fn answer(
         Call::EditMessage => edit(service, request, sent).await,
         Call::React | Call::Unreact => {
             let (id, name) = (names::id(request.subject)?, query::reaction(request.query)?);
-            write(service, request, React { id, name, on: call == Call::React, is_strict: false }.into()).await
+            write(service, request, React { id, name, on: call == Call::React, refuse_if_unchanged: false }.into())
+                .await
         }
         Call::DeleteMessage => {
             let id = names::id(request.subject)?;
@@ -148,7 +149,7 @@ async fn edit(
 }
 
 /// In an open cluster anybody can claim to be the author, so edits need the setting `channels.edit`.
-pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: Rules) -> Result<(), ApiError> {
+pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: ChannelPolicy) -> Result<(), ApiError> {
     let is_allowed = proof != Proof::Claimed || rules.edits;
     if is_allowed || service.refresh_is_closed().await { Ok(()) } else { Err(ApiError::EditsOff) }
 }

@@ -30,7 +30,7 @@ enum List {
     History { channel: ChannelName },
     Stars { channel: ChannelName, user: Option<UserName> },
     StarsOf { user: UserName },
-    WithoutReplies { channel: ChannelName },
+    WithoutHiddenReplies { channel: ChannelName },
     Replies { id: Timestamp },
     Search { terms: Vec<Term> },
 }
@@ -125,8 +125,8 @@ fn not_ours() -> Invalid {
 pub fn history(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     if parameters.flag("replies")? == Some(false) {
-        let page = parameters.page(&List::WithoutReplies { channel: channel.clone() })?;
-        return Ok(Query::WithoutReplies { channel, page });
+        let page = parameters.page(&List::WithoutHiddenReplies { channel: channel.clone() })?;
+        return Ok(Query::WithoutHiddenReplies { channel, page });
     }
     let page = parameters.page(&List::History { channel: channel.clone() })?;
     Ok(Query::History { channel, page })
@@ -247,8 +247,8 @@ pub fn limit(query: &str) -> Result<usize, ApiError> {
 /// The cursor of the next page, if there is one. If the page ended early, `last` is where its scan stopped.
 pub fn next(query: &Query, found: &Found, last: Option<Timestamp>) -> Option<String> {
     match (query, found) {
-        (Query::WithoutReplies { channel, page }, Found::Messages { messages, has_more: true }) => {
-            after_page(List::WithoutReplies { channel: channel.clone() }, *page, last.or(messages.last()))
+        (Query::WithoutHiddenReplies { channel, page }, Found::Messages { messages, has_more: true }) => {
+            after_page(List::WithoutHiddenReplies { channel: channel.clone() }, *page, last.or(messages.last()))
         }
         (Query::Replies { id, page }, Found::Messages { messages, has_more: true }) => {
             after_page(List::Replies { id: *id }, *page, messages.last())
@@ -283,7 +283,7 @@ pub fn next(query: &Query, found: &Found, last: Option<Timestamp>) -> Option<Str
             | Query::Tokens(_)
             | Query::Joined(_)
             | Query::Members { .. }
-            | Query::WithoutReplies { .. }
+            | Query::WithoutHiddenReplies { .. }
             | Query::Replies { .. }
             | Query::Search { .. }
             | Query::File(_)

@@ -53,7 +53,7 @@ struct Bucket {
 }
 
 impl Bucket {
-    fn left(self, max: u32, now: Instant) -> f64 {
+    fn level(self, max: u32, now: Instant) -> f64 {
         (self.requests - now.duration_since(self.last).as_secs_f64() * f64::from(max)).max(0.0)
     }
 }
@@ -81,9 +81,9 @@ impl Rates {
         let max = if self.max == 0 { CLOSED_MAX } else { self.max };
         let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
         if buckets.len() >= KNOWN_MAX {
-            buckets.retain(|_, bucket| bucket.left(max, now) > f64::from(max) / 2.0);
+            buckets.retain(|_, bucket| bucket.level(max, now) > f64::from(max) / 2.0);
         }
-        let requests = buckets.get(&sender).map_or(0.0, |bucket| bucket.left(max, now));
+        let requests = buckets.get(&sender).map_or(0.0, |bucket| bucket.level(max, now));
         if requests + 1.0 > f64::from(max) * BURST_S {
             return Err(ApiError::TooManyRequests { max });
         }

@@ -66,7 +66,7 @@ impl Call {
     /// Whether the call works over HTTP only.
     pub fn is_http_only(self) -> bool {
         self.is_of_slack()
-            || self.is_of_accounts()
+            || self.is_management()
             || matches!(self, Self::Metrics | Self::Events | Self::Socket | Self::Upload | Self::File)
     }
 
@@ -96,7 +96,7 @@ impl Call {
     }
 
     /// Whether the call is about sessions, accounts, conversations, or a channel's members and details.
-    pub fn is_of_accounts(self) -> bool {
+    pub fn is_management(self) -> bool {
         match self {
             Self::Session
             | Self::SignIn

@@ -54,7 +54,7 @@ pub struct ClientService {
 struct CachedToken {
     token: Token,
     /// When the gateway last checked that the token's use is recorded.
-    looked: Instant,
+    use_checked_at: Instant,
 }
 
 /// The use of a token is recorded again after this time.
@@ -153,8 +153,8 @@ impl ClientService {
     pub fn known_token(&self, hash: &TokenHash) -> Option<Token> {
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         let known = tokens.get_mut(hash)?;
-        if known.looked.elapsed() > USE_CHECK_INTERVAL {
-            known.looked = Instant::now();
+        if known.use_checked_at.elapsed() > USE_CHECK_INTERVAL {
+            known.use_checked_at = Instant::now();
             let (service, hash) = (self.clone(), *hash);
             actix_rt::spawn(async move {
                 if let Ok(token) = service.look_up(hash).await {
@@ -186,7 +186,7 @@ impl ClientService {
         if tokens.len() >= TOKENS_MAX {
             tokens.clear();
         }
-        let known = CachedToken { token: token.clone(), looked: Instant::now() };
+        let known = CachedToken { token: token.clone(), use_checked_at: Instant::now() };
         if tokens.insert(hash, known).is_none() {
             let (service, token) = (self.clone(), token.clone());
             actix_rt::spawn(async move { service.record_token_use(hash, &token).await });

@@ -7,7 +7,7 @@
 
 use crate::acceptor::Serving;
 use crate::api::caller::{self, Caller};
-use crate::api::calls::{self, Reply, Request, Rules};
+use crate::api::calls::{self, ChannelPolicy, Reply, Request};
 use crate::api::error::ApiError;
 use crate::api::events::{Events, stream};
 use crate::api::ignored::{self, IGNORED};
@@ -53,7 +53,7 @@ pub struct ClientApi {
     pub(super) is_port_closed: Arc<AtomicBool>,
     pub(super) clients: Connections,
     gateway: Arc<dyn GatewayHandle>,
-    pub(super) rules: Rules,
+    pub(super) rules: ChannelPolicy,
     /// The limit on the total size of all files.
     pub(super) files_bytes_max: u64,
     pub(super) origins: Origins,
@@ -87,7 +87,7 @@ impl ClientApi {
             url: settings.gateway_url().trim_end_matches('/').into(),
             gateway,
             files_bytes_max: settings.files.max_bytes,
-            rules: Rules { creates: settings.channels.create_on_post, edits: settings.channels.edit },
+            rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },
             // Behind a proxy, the origin of the gateway's own page may differ from `Host`. An empty URL is skipped.
             origins: Origins::new(settings.gateway.allowed_origins.iter().chain([&settings.gateway.url])),
             calls: Arc::default(),
@@ -184,7 +184,7 @@ async fn answer(
     let has_body = announced_bytes(request) > 0;
     let ignored = RefCell::new(ignored::unused_parameters(found.route, request.query_string(), has_body)?);
     if found.route.call.is_http_only() {
-        return Box::pin(of_http(api, request, &found, body)).await;
+        return Box::pin(answer_http_only(api, request, &found, body)).await;
     }
     let caller = caller(api, request, &found).await?;
     let text = text(api, request, (found.route.call, body), &ignored);
@@ -203,7 +203,7 @@ fn add_ignored_header(response: &mut HttpResponse, names: &BTreeSet<String>) {
 
 /// Executes a call that works over HTTP only. Such calls are rare, so the caller boxes this future to keep its own
 /// small.
-async fn of_http(
+async fn answer_http_only(
     api: &Api,
     request: &HttpRequest,
     found: &Match<'_>,

@@ -46,7 +46,7 @@ enum Place {
     Folder,
 }
 
-enum Where {
+enum FileLocation {
     Index(usize),
     Path(PathBuf),
 }
@@ -55,7 +55,7 @@ enum Where {
 pub struct Files {
     place: Place,
     /// By path. If two files have the same name, both are read.
-    all: BTreeMap<String, Vec<Where>>,
+    all: BTreeMap<String, Vec<FileLocation>>,
     /// The number of files outside the folder of `channels.json`, plus 1 if the zip has duplicate names.
     pub passed_over: usize,
 }
@@ -104,7 +104,7 @@ impl Files {
                 unpacked = unpacked.saturating_add(entry.size());
                 let name = name_of(entry.name_raw(), || entry.name().ok().map(std::borrow::Cow::into_owned));
                 if !entry.is_dir() {
-                    found.push((name, Where::Index(index)));
+                    found.push((name, FileLocation::Index(index)));
                 }
             }
             if unpacked > SMALL_BYTES.max(packed.saturating_mul(RATIO_MAX)) {
@@ -139,9 +139,9 @@ impl Files {
     /// The unpacked size in bytes. None if there is no such file.
     pub fn size(&self, path: &str) -> Option<u64> {
         match (self.all.get(path)?.first()?, &self.place) {
-            (Where::Index(index), Place::Zip(zip)) => Some(zip.by_index_data(*index).ok()?.size()),
-            (Where::Path(path), _) => Some(fs::metadata(path).ok()?.len()),
-            (Where::Index(_), Place::Folder) => None,
+            (FileLocation::Index(index), Place::Zip(zip)) => Some(zip.by_index_data(*index).ok()?.size()),
+            (FileLocation::Path(path), _) => Some(fs::metadata(path).ok()?.len()),
+            (FileLocation::Index(_), Place::Folder) => None,
         }
     }
 
@@ -159,14 +159,14 @@ impl Files {
 }
 
 impl Place {
-    fn read(&mut self, file: &Where) -> Option<Vec<u8>> {
+    fn read(&mut self, file: &FileLocation) -> Option<Vec<u8>> {
         match (file, self) {
-            (Where::Index(index), Self::Zip(zip)) => {
+            (FileLocation::Index(index), Self::Zip(zip)) => {
                 let file = zip.by_index(*index).ok()?;
                 read_exactly(file.size(), file)
             }
-            (Where::Path(path), _) => read_exactly(fs::metadata(path).ok()?.len(), File::open(path).ok()?),
-            (Where::Index(_), Self::Folder) => None,
+            (FileLocation::Path(path), _) => read_exactly(fs::metadata(path).ok()?.len(), File::open(path).ok()?),
+            (FileLocation::Index(_), Self::Folder) => None,
         }
     }
 }
@@ -177,7 +177,7 @@ fn read_exactly(size: u64, file: impl Read) -> Option<Vec<u8>> {
     (file.take(size + 1).read_to_end(&mut bytes).ok()? as u64 == size).then_some(bytes)
 }
 
-fn list(folder: &Path, inner: &str, found: &mut Vec<(String, Where)>) -> std::io::Result<()> {
+fn list(folder: &Path, inner: &str, found: &mut Vec<(String, FileLocation)>) -> std::io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
         let path = format!("{inner}{}", entry.file_name().to_string_lossy());
@@ -185,14 +185,14 @@ fn list(folder: &Path, inner: &str, found: &mut Vec<(String, Where)>) -> std::io
             list(&entry.path(), &format!("{path}/"), found)?;
         } else if entry.file_type()?.is_file() {
             // Only regular files are listed: a symbolic link could point outside the archive.
-            found.push((path, Where::Path(entry.path())));
+            found.push((path, FileLocation::Path(entry.path())));
         }
     }
     Ok(())
 }
 
 /// The folder of the one `channels.json`, with a slash at its end.
-fn root_of(found: &[(String, Where)]) -> Result<String, Unreadable> {
+fn root_of(found: &[(String, FileLocation)]) -> Result<String, Unreadable> {
     let is_there = |wanted: &str| found.iter().any(|(name, _)| name.rsplit('/').next() == Some(wanted));
     let roots: Vec<_> = found.iter().filter_map(|(name, _)| name.strip_suffix(CHANNELS)).collect();
     let mut roots = roots.into_iter().filter(|root| root.is_empty() || root.ends_with('/'));

@@ -9,7 +9,7 @@ use super::{OURS, UPLOADS};
 use crate::api::json::notes_about;
 use crate::api::slack::json::{Renderer, unwrap_found, user};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::export::{self, Listed};
+use lockstep_protocol::operation::export::{self, ExportedConversation};
 use lockstep_protocol::operation::{
     ChannelName, File as Attached, Found, Note, PAGE_MAX, Page, Query, UserName, slack,
 };
@@ -106,10 +106,10 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     }
 
     /// Writes these channels with their messages, and then the lists.
-    pub fn write(mut self, channels: &[Listed]) -> Result<u64, ExportError> {
+    pub fn write(mut self, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
-        for Listed { channel, details, members } in channels {
+        for ExportedConversation { channel, details, members } in channels {
             self.users.extend(members.iter().cloned().chain([channel.created_by.clone()]));
             let mut json = Renderer { me: &self.me, url: "" }.channel(channel, details, members);
             let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
@@ -257,9 +257,9 @@ impl<'k, K: ReadKv> Writer<'k, K> {
 }
 
 /// Writes the messages of these channels as lines of JSON, each as our own API shows it.
-pub fn lines<K: ReadKv>(kv: &K, file: File, channels: &[Listed]) -> Result<u64, ExportError> {
+pub fn lines<K: ReadKv>(kv: &K, file: File, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
     let (mut out, mut count) = (BufWriter::new(file), 0);
-    for Listed { channel, .. } in channels {
+    for ExportedConversation { channel, .. } in channels {
         let query = |page| Query::History { channel: channel.name.clone(), page };
         walk(kv, query, |message, notes| {
             out.write_all(&crate::api::json::line(message, notes).map_err(io::Error::from)?)?;

@@ -64,7 +64,7 @@ impl Target {
         if self.patience.is_some() {
             return Ok(client);
         }
-        Ok(client.patient_with_nobody_for(UNREACHABLE_TIMEOUT).telling(|error| {
+        Ok(client.with_unreachable_timeout(UNREACHABLE_TIMEOUT).telling(|error| {
             if !matches!(error, Error::Unreachable(_)) {
                 complain(format_args!("lockstep: {}; retrying for {TIMEOUT_S} s", explain(error)));
             }

@@ -6,7 +6,7 @@
 
 use super::operator::Operator;
 use super::terminal::{moment, print};
-use super::verify::{last_applied, places};
+use super::verify::{last_applied, replica_addresses};
 use super::{Failure, block_on};
 use crate::api::instants::now;
 use crate::api::json::instant;
@@ -127,8 +127,8 @@ impl Source {
         let operator = Operator::new(config, Duration::from_secs(30))?;
         let cluster = operator.gateway.cluster().await;
         let Some(view) = cluster.view.as_deref().cloned() else { return Err(Failure::new("no data node answers")) };
-        let places = places(&cluster, &view);
-        let mut there = places.iter().filter_map(|(id, place)| Some((*id, place.as_ref().ok()?)));
+        let addresses = replica_addresses(&cluster, &view);
+        let mut there = addresses.iter().filter_map(|(id, place)| Some((*id, place.as_ref().ok()?)));
         let other = there.clone().find(|(id, _)| *id != view.primary);
         let address = other.or(there.next()).map(|(_, address)| address.clone());
         let address = address.ok_or_else(|| Failure::new("no data node of the view answers"))?;

@@ -14,7 +14,7 @@ use clap::{Args, Subcommand};
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::export::{Listed, list};
+use lockstep_protocol::operation::export::{ExportedConversation, list};
 use lockstep_protocol::operation::{ChannelName, UserName};
 use lockstep_protocol::storage::StorageError;
 use serde_json::json;
@@ -108,7 +108,7 @@ fn copy_to(directory: &Path, config: &Path) -> Result<Installer, Failure> {
 }
 
 /// The requested channels, or all channels if none was named.
-fn chosen(all: Vec<Listed>, wanted: &[String]) -> Result<Vec<Listed>, Failure> {
+fn chosen(all: Vec<ExportedConversation>, wanted: &[String]) -> Result<Vec<ExportedConversation>, Failure> {
     let names = wanted.iter().map(|name| ChannelName::new(name.trim_start_matches('#')));
     let names = names.collect::<Result<Vec<_>, _>>()?;
     if let Some(missing) = names.iter().find(|name| all.iter().all(|one| one.channel.name != **name)) {

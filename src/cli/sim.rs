@@ -69,7 +69,7 @@ thread_local! {
 pub fn run(args: &SimArgs) -> ExitCode {
     name_the_seed_of_a_panic();
     let shape =
-        Shape { data: args.data, witnesses: args.witnesses, is_lasting: args.liveness, has_people: args.people };
+        Shape { data: args.data, witnesses: args.witnesses, is_lasting: args.liveness, has_accounts: args.people };
     match args.seed {
         Some(seed) if args.trace > 0 => run_traced(seed, shape, args.trace),
         Some(seed) => run_many(args, seed..seed.saturating_add(1), shape),

@@ -74,7 +74,7 @@ impl Run {
     async fn report(&self) -> Result<Report, Failure> {
         let cluster = self.operator.gateway.cluster().await;
         let Some(view) = cluster.view.clone() else { return Err(Failure::new("no data node answers")) };
-        let mut addresses = places(&cluster, &view);
+        let mut addresses = replica_addresses(&cluster, &view);
         let (index, tickets) = self.freeze(&mut addresses, last_applied(&cluster)).await?;
         let held = self.scan(&addresses, &tickets).await;
         let verdict = judge(&held, Some(view.primary));
@@ -177,7 +177,7 @@ pub(super) fn last_applied(cluster: &ClusterReport) -> Index {
 }
 
 /// All data nodes that are not removed. Unreachable nodes are included, because a missing copy must not count as equal.
-pub(super) fn places(cluster: &ClusterReport, view: &View) -> BTreeMap<NodeId, ReplicaAddress> {
+pub(super) fn replica_addresses(cluster: &ClusterReport, view: &View) -> BTreeMap<NodeId, ReplicaAddress> {
     let members = cluster.primary().map(|primary| primary.status.members.clone()).unwrap_or_default();
     let known = members.iter().map(|member| member.peer.voter.clone());
     let answering = cluster.nodes.iter().filter_map(|node| node.voter.clone());

@@ -10,7 +10,7 @@
 
 use crate::api::hex;
 use crate::peer::certificates::{CERTIFICATES_HEADER, Certificates};
-use crate::peer::http::{self as peer_http, PostFailed, Refusals};
+use crate::peer::http::{self as peer_http, Refusals, RequestFailed};
 use crate::peer::key::PeerKey;
 use bytes::Bytes;
 use futures_util::FutureExt;
@@ -42,12 +42,14 @@ const BATCH_CALLS_MAX: usize = 448;
 const BATCH_BYTES: usize = 4 << 20;
 const BATCH_PAGES_MAX: usize = 8;
 /// The largest page in bytes: messages, names of users who starred or reacted, one extra message, and all reactions.
-const PAGE_MAX: usize = 4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
+const PAGE_ANSWER_BYTES_MAX: usize =
+    4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
 /// The largest message. Each character may have four bytes.
 const MESSAGE_BYTES_MAX: usize =
     4 * TEXT_CHARS_MAX + STARS_MAX * (USER_BYTES_MAX + 1) + NAMES_BYTES_MAX + USERS_BYTES_MAX + 1024;
-const _: () =
-    assert!(BATCH_PAGES_MAX * PAGE_MAX + BATCH_CALLS_MAX * MESSAGE_BYTES_MAX < crate::peer::server::BODY_BYTES_MAX);
+const _: () = assert!(
+    BATCH_PAGES_MAX * PAGE_ANSWER_BYTES_MAX + BATCH_CALLS_MAX * MESSAGE_BYTES_MAX < crate::peer::server::BODY_BYTES_MAX
+);
 
 /// The timeout for calls. It is longer than a node holds a call, so that the node itself reports the outcome.
 const CALL_TIMEOUT: Duration = Duration::from_secs(90);
@@ -334,7 +336,7 @@ impl Route {
     }
 
     /// Splits the answer to a batch into one reply for each of its `count` calls.
-    fn split_answer(&self, answered: Result<Bytes, PostFailed>, count: usize) -> Vec<Reply> {
+    fn split_answer(&self, answered: Result<Bytes, RequestFailed>, count: usize) -> Vec<Reply> {
         let answers = match answered {
             Ok(body) => postcard::from_bytes::<CallReplies>(&body).map_err(|_| CallFailed::Lost),
             Err(failed) => Err(self.shared.failed(&self.to, failed)),
@@ -362,12 +364,12 @@ impl Shared {
         Ok((self.cluster_version.get(), leading))
     }
 
-    fn failed(&self, to: &Address, failed: PostFailed) -> CallFailed {
+    fn failed(&self, to: &Address, failed: RequestFailed) -> CallFailed {
         match failed {
-            PostFailed::Refused => CallFailed::Unreached,
-            PostFailed::NotReady => CallFailed::Refused("not ready".to_owned()),
-            PostFailed::Broken | PostFailed::Silent => CallFailed::Lost,
-            PostFailed::Denied(reason) => {
+            RequestFailed::ConnectFailed => CallFailed::Unreached,
+            RequestFailed::NotReady => CallFailed::Refused("not ready".to_owned()),
+            RequestFailed::Broken | RequestFailed::Silent => CallFailed::Lost,
+            RequestFailed::Denied(reason) => {
                 self.refusals.log(to, &reason);
                 CallFailed::Refused(reason)
             }

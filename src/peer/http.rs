@@ -42,9 +42,9 @@ const REFUSALS_MAX: usize = 256;
 
 /// Why there is no answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum PostFailed {
+pub enum RequestFailed {
     /// The connection was not made.
-    Refused,
+    ConnectFailed,
     /// The connection ended before the answer.
     Broken,
     /// No answer in time.
@@ -139,17 +139,17 @@ pub fn url(of: &Address, call: &str) -> String {
 }
 
 /// Posts `body`, and returns the body of the answer.
-pub async fn post(client: &awc::Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, PostFailed> {
+pub async fn post(client: &awc::Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, RequestFailed> {
     let answered = async {
         read(client.post(url).insert_header((CLOCK_HEADER, wall_us())).send_body(body).await, BYTES_MAX).await
     };
-    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(PostFailed::Silent))
+    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
 }
 
 /// Sends a request, and returns the body of the answer.
-pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Bytes, PostFailed> {
+pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Bytes, RequestFailed> {
     let answered = async { read(question.insert_header((CLOCK_HEADER, wall_us())).send().await, BYTES_MAX).await };
-    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(PostFailed::Silent))
+    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
 }
 
 /// Like `get`, but also returns the versions from the headers of the answer.
@@ -157,7 +157,7 @@ pub async fn get_with_versions(
     client: &awc::Client,
     url: &str,
     patience: Duration,
-) -> Result<(Bytes, Versions), PostFailed> {
+) -> Result<(Bytes, Versions), RequestFailed> {
     let answered = async {
         let sent = client.get(url).send().await;
         let said =
@@ -166,7 +166,7 @@ pub async fn get_with_versions(
         let versions = Versions { speaks: known(SPEAKS_HEADER), cluster: known(CLUSTER_VERSION_HEADER) };
         read(sent, BYTES_MAX).await.map(|body| (body, versions))
     };
-    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(PostFailed::Silent))
+    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
 }
 
 /// The largest answer.
@@ -174,7 +174,7 @@ const BYTES_MAX: usize = crate::peer::server::BODY_BYTES_MAX;
 
 type Response<S> = awc::ClientResponse<S>;
 
-async fn read<S>(sent: Result<Response<S>, SendRequestError>, bytes_max: usize) -> Result<Bytes, PostFailed>
+async fn read<S>(sent: Result<Response<S>, SendRequestError>, bytes_max: usize) -> Result<Bytes, RequestFailed>
 where
     S: futures_util::Stream<Item = Result<Bytes, awc::error::PayloadError>> + Unpin + 'static,
 {
@@ -185,31 +185,31 @@ where
     }
     let bytes_max = if status.is_success() { bytes_max } else { REASON_BYTES_MAX };
     let said = response.headers().get(header::CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse().ok());
-    let body = response.body().limit(bytes_max).await.map_err(|_| PostFailed::Broken)?;
+    let body = response.body().limit(bytes_max).await.map_err(|_| RequestFailed::Broken)?;
     if said.is_some_and(|said: usize| body.len() < said) {
-        return Err(PostFailed::Broken); // The library mistakes the end of the connection for the end of the body.
+        return Err(RequestFailed::Broken); // The library mistakes the end of the connection for the end of the body.
     }
     if status.is_success() { Ok(body) } else { Err(denied(status, &body)) }
 }
 
-pub fn denied(status: StatusCode, body: &[u8]) -> PostFailed {
+pub fn denied(status: StatusCode, body: &[u8]) -> RequestFailed {
     if status == StatusCode::SERVICE_UNAVAILABLE {
-        return PostFailed::NotReady;
+        return RequestFailed::NotReady;
     }
-    PostFailed::Denied(format!("{}: {}", status.as_u16(), String::from_utf8_lossy(body).escape_debug()))
+    RequestFailed::Denied(format!("{}: {}", status.as_u16(), String::from_utf8_lossy(body).escape_debug()))
 }
 
-pub fn failed(error: &SendRequestError) -> PostFailed {
+pub fn failed(error: &SendRequestError) -> RequestFailed {
     match error {
-        SendRequestError::Connect(ConnectError::Timeout) | SendRequestError::Timeout => PostFailed::Silent,
+        SendRequestError::Connect(ConnectError::Timeout) | SendRequestError::Timeout => RequestFailed::Silent,
         SendRequestError::Connect(ConnectError::Disconnected)
         | SendRequestError::Send(_)
         | SendRequestError::Response(_)
-        | SendRequestError::Body(_) => PostFailed::Broken,
-        SendRequestError::Connect(_) => PostFailed::Refused,
+        | SendRequestError::Body(_) => RequestFailed::Broken,
+        SendRequestError::Connect(_) => RequestFailed::ConnectFailed,
         other => {
             log::warn!("a request to a peer could not be sent: {other}");
-            PostFailed::Silent
+            RequestFailed::Silent
         }
     }
 }
@@ -255,7 +255,7 @@ mod tests {
     }
 
     /// Sends a request to a fake peer that replies with `answer`.
-    async fn asked(answer: String) -> Result<Bytes, PostFailed> {
+    async fn asked(answer: String) -> Result<Bytes, RequestFailed> {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let url = format!("http://{}/", listener.local_addr().expect("bound"));
         let peer = std::thread::spawn(move || {
@@ -281,7 +281,7 @@ mod tests {
         assert_eq!((with_length("200 OK", 100_000).await, in_chunks("200 OK", 100_000).await), (long.clone(), long));
         let reason = Err(denied(StatusCode::CONFLICT, "x".repeat(REASON_BYTES_MAX).as_bytes()));
         assert_eq!(with_length("409 No", REASON_BYTES_MAX).await, reason);
-        let broken = Err(PostFailed::Broken);
+        let broken = Err(RequestFailed::Broken);
         assert_eq!(with_length("409 No", REASON_BYTES_MAX + 1).await, broken);
         assert_eq!(in_chunks("409 No", REASON_BYTES_MAX + 1).await, broken);
         for more in ["2", "18446744073709551615"] {
@@ -293,6 +293,6 @@ mod tests {
     #[test]
     fn the_text_of_a_refusal_cannot_break_a_log_line() {
         let said = denied(StatusCode::CONFLICT, b"two\nlines");
-        assert_eq!(said, PostFailed::Denied("409: two\\nlines".to_owned()));
+        assert_eq!(said, RequestFailed::Denied("409: two\\nlines".to_owned()));
     }
 }

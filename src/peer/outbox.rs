@@ -14,7 +14,7 @@
 //! Not here: recovery from losses. The machines resend the messages that matter.
 
 use crate::metrics::sources::LaneMetrics;
-use crate::peer::http::{self as peer_http, PostFailed, Refusals};
+use crate::peer::http::{self as peer_http, Refusals, RequestFailed};
 use crate::peer::key::PeerKey;
 use crate::peer::server::STREAM_BEAT;
 use actix_codec::Framed;
@@ -208,7 +208,7 @@ struct LaneTask {
     lane: Lane,
     client: awc::Client,
     /// The client for the retry after a broken connection. It has a short connect timeout.
-    again: awc::Client,
+    retry_client: awc::Client,
     envelopes: mpsc::Receiver<Envelope>,
 }
 
@@ -216,8 +216,8 @@ type Stream = Framed<BoxedSocket, Codec>;
 
 async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes: mpsc::Receiver<Envelope>) {
     let client = peer_http::client(&context.key, &context.own_name, 1);
-    let again = peer_http::reconnecting_client(&context.key, &context.own_name);
-    let mut task = LaneTask { context, to, lane, client, again, envelopes };
+    let retry_client = peer_http::reconnecting_client(&context.key, &context.own_name);
+    let mut task = LaneTask { context, to, lane, client, retry_client, envelopes };
     while let Some(first) = task.envelopes.recv().await {
         let bundle = task.bundle(&first);
         if !task.request(bundle).await {
@@ -251,18 +251,18 @@ impl LaneTask {
     /// Posts a bundle. Returns whether the peer accepted it.
     async fn request(&self, bundle: Bundle) -> bool {
         let (url, count) = (peer_http::url(&self.to, "letters"), bundle.count as u64);
-        let posted = post_twice([&self.client, &self.again], &url, bundle.body(), self.patience()).await;
+        let posted = post_twice([&self.client, &self.retry_client], &url, bundle.body(), self.patience()).await;
         self.context.envelopes.add(self.lane, posted.is_ok(), count);
         match posted {
             Ok(_) => return true,
-            Err(PostFailed::Refused | PostFailed::Broken) => {
+            Err(RequestFailed::ConnectFailed | RequestFailed::Broken) => {
                 self.context.observer.unreachable(&self.to);
                 sleep(REFUSED_PAUSE).await;
             }
-            Err(PostFailed::Silent | PostFailed::NotReady) => {
+            Err(RequestFailed::Silent | RequestFailed::NotReady) => {
                 log::debug!("{} timed out or is not ready; peer messages are lost ({:?})", self.to, self.lane);
             }
-            Err(PostFailed::Denied(reason)) => self.context.refusals.log(&self.to, &reason),
+            Err(RequestFailed::Denied(reason)) => self.context.refusals.log(&self.to, &reason),
         }
         false
     }
@@ -325,15 +325,15 @@ impl LaneTask {
 }
 
 async fn post_twice(
-    [client, again]: [&awc::Client; 2],
+    [client, retry_client]: [&awc::Client; 2],
     url: &str,
     body: Bytes,
     patience: Duration,
-) -> Result<Bytes, PostFailed> {
+) -> Result<Bytes, RequestFailed> {
     match peer_http::post(client, url, body.clone(), patience).await {
         // If the retry times out, the broken connection is still reported.
-        Err(PostFailed::Broken) => match peer_http::post(again, url, body, patience).await {
-            Err(PostFailed::Silent) => Err(PostFailed::Broken),
+        Err(RequestFailed::Broken) => match peer_http::post(retry_client, url, body, patience).await {
+            Err(RequestFailed::Silent) => Err(RequestFailed::Broken),
             other => other,
         },
         other => other,
@@ -385,7 +385,7 @@ async fn falls_silent(context: &LaneContext, client: &awc::Client, address: &Add
         },
         Ok(mut response) => {
             let body = response.body().await.unwrap_or_default();
-            if let PostFailed::Denied(reason) = peer_http::denied(response.status(), &body) {
+            if let RequestFailed::Denied(reason) = peer_http::denied(response.status(), &body) {
                 context.refusals.log(address, &reason);
             }
         }

@@ -335,14 +335,14 @@ async fn freeze(api: web::Data<PeerApi>, query: web::Query<FreezeAt>) -> Result<
 }
 
 #[derive(Deserialize)]
-struct Ticket {
+struct ScanQuery {
     ticket: u64,
     /// Whether to include the digest of the users' data. Tools of the first release cannot read it.
     #[serde(default)]
     content: bool,
 }
 
-async fn scan(api: web::Data<PeerApi>, query: web::Query<Ticket>) -> Result<HttpResponse, PeerRefused> {
+async fn scan(api: web::Data<PeerApi>, query: web::Query<ScanQuery>) -> Result<HttpResponse, PeerRefused> {
     let answer = api.node()?.scan(query.ticket).await;
     encoded(&if query.content { answer.with_content() } else { answer })
 }

@@ -62,7 +62,7 @@ async fn follow(mut events: Events, is_over: Arc<AtomicBool>) -> Seen {
 
 fn start_followers(gateways: &[SocketAddr], after: &str, is_over: &Arc<AtomicBool>) -> JoinHandle<Vec<Seen>> {
     let urls: Vec<_> = gateways.iter().map(|gateway| format!("http://{gateway}")).collect();
-    let client = Client::new(&urls.join(",")).expect("gateways").patient_for(WIDE).patient_with_nobody_for(WIDE);
+    let client = Client::new(&urls.join(",")).expect("gateways").patient_for(WIDE).with_unreachable_timeout(WIDE);
     let followers: Vec<_> = (0..FOLLOWERS)
         .map(|number| client.follow(&CHANNELS, Some(after)).beginning_at(number))
         .map(|events| follow(events, is_over.clone()))

@@ -111,7 +111,9 @@ fn edit_message(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
 
 fn react(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
     let name = Emoji::new(["tada", "+1", "eyes"][rng.usize(0..3)]).ok()?;
-    Some(React { id: (targets.message)(rng), name, on: rng.u8(0..3) > 0, is_strict: rng.u8(0..4) == 0 }.into())
+    Some(
+        React { id: (targets.message)(rng), name, on: rng.u8(0..3) > 0, refuse_if_unchanged: rng.u8(0..4) == 0 }.into(),
+    )
 }
 
 fn begin_file(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {

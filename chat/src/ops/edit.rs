@@ -151,7 +151,7 @@ pub struct React {
     pub name: Emoji,
     pub on: bool,
     /// Refuse the operation if it would change nothing. Slack's clients expect this.
-    pub is_strict: bool,
+    pub refuse_if_unchanged: bool,
 }
 
 impl React {
@@ -160,7 +160,7 @@ impl React {
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         conversations::require_unarchived(store, &message.block.channel)?;
         let (target, name) = ((&message.block.channel, self.id), &self.name);
-        if self.is_strict {
+        if self.refuse_if_unchanged {
             require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
         }
         require(!self.on || reactions::has_room_for(store, target, user, name)?, Refusal::TooManyReactions(self.id))?;
@@ -172,7 +172,7 @@ impl Operation for React {
     const RETURNS_STORED_MESSAGE: bool = true;
 
     fn request_identity(&self) -> Vec<u8> {
-        let kind = u8::from(self.on) + 2 * u8::from(self.is_strict);
+        let kind = u8::from(self.on) + 2 * u8::from(self.refuse_if_unchanged);
         [&b"i"[..], &self.id.0.to_be_bytes(), &[kind], self.name.as_str().as_bytes()].concat()
     }
 

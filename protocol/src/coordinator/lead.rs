@@ -27,7 +27,7 @@ impl Coordinator {
         self.committing.iter_mut().chain(&mut self.flight).for_each(Flight::pause);
         self.leaving.view_changed();
         self.queue.hold();
-        self.phase = Phase::Idle;
+        self.phase = Phase::NotLeading;
         self.view = Some(view);
         self.campaign_until = None;
     }
@@ -180,7 +180,7 @@ impl Coordinator {
         // Tell this before any lock is released. A waiter, above all a join, must not treat this node as primary.
         out.tell(Note::NotServing { view: self.view_number(), can_lead: false });
         self.stop_leading(out);
-        self.phase = Phase::Idle;
+        self.phase = Phase::NotLeading;
     }
 
     pub(super) fn on_campaign_failed(&mut self, now: Now, no_quorum: bool, reason: &str, out: &mut Effects) {

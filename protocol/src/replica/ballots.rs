@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 impl Replica {
     /// The view in force, if this node may answer a ballot for `view`. No later view may be known, this node must be a
-    /// voter, and the sender must be a replica. `on_heard` informs a sender that is behind.
+    /// voter, and the sender must be a replica. `on_view_mismatch` informs a sender that is behind.
     fn view_if_voter(&self, from: &Peer, view: ViewNumber) -> Option<Arc<View>> {
         let known = self.view.as_ref()?;
         let fits = known.number == view && self.adopting.is_none() && known.lists(&self.me);

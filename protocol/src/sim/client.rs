@@ -107,7 +107,7 @@ impl Clients {
         let call = self.calls.len();
         let action = Post { channel: self.channel(0)?, text: Text::new("are you there?").ok()?, create_channel: true };
         // The probe tests the cluster, not the permissions.
-        let proof = if plan.has_people { Proof::Operator } else { Proof::Claimed };
+        let proof = if plan.has_accounts { Proof::Operator } else { Proof::Claimed };
         let operation = Operation::new(KeyOwner::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
         let kind = CallKind::Write { operation, is_reuse: false };
         let gateway = host.map(|host| Gateway { host, has_heard: true, hinted: ViewNumber(0) });
@@ -118,7 +118,7 @@ impl Clients {
 
     fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<CallKind> {
         let (mut rng, access) = (Rng::with_seed(plan.calls[call].dice), &oracle.access);
-        let has_accounts = plan.has_people && version > FIRST;
+        let has_accounts = plan.has_accounts && version > FIRST;
         if rng.u32(0..1_000) >= plan.writes_permille {
             let query = self.draw_query(&mut rng, oracle)?;
             return Some(CallKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
@@ -151,7 +151,9 @@ impl Clients {
         let user = self.users[rng.usize(0..self.users.len())].clone();
         let query = match query {
             Query::History { page, .. } if rng.bool() => Query::History { channel: draw_channel(rng), page },
-            Query::WithoutReplies { page, .. } => Query::WithoutReplies { channel: draw_channel(rng), page },
+            Query::WithoutHiddenReplies { page, .. } => {
+                Query::WithoutHiddenReplies { channel: draw_channel(rng), page }
+            }
             Query::Stars { user, page, .. } if rng.bool() => Query::Stars { channel: draw_channel(rng), user, page },
             Query::Channel { .. } if rng.bool() => {
                 Query::Members { channel: draw_channel(rng), limit: PAGE_MAX, after: None }
@@ -193,7 +195,7 @@ impl Clients {
             7 => Query::Message { id: self.draw_id(rng) },
             8 => Query::Channels { limit: rng.u32(1..5), after: rng.bool().then_some(channel) },
             9 => Query::Channel { channel },
-            10 => Query::WithoutReplies { channel, page },
+            10 => Query::WithoutHiddenReplies { channel, page },
             11 => Query::Replies { id: self.draw_id(rng), page },
             12 => Query::Search { terms: draw_terms(rng, channel, user), page: Page { ascending: false, ..page } },
             13 => {

@@ -111,10 +111,10 @@ mod tests {
     #[test]
     fn a_lane_keeps_its_order_in_calm_weather() {
         let (mut network, mut rng) = (Network::new(), Rng::with_seed(1));
-        let recovery = Conditions::calm();
+        let calm = Conditions::calm();
         let mut last = 0;
         for now in 0..1_000 {
-            let Fate::Arrives(at) = network.fate(&mut rng, &recovery, now, (0, 1, Lane::Work)) else {
+            let Fate::Arrives(at) = network.fate(&mut rng, &calm, now, (0, 1, Lane::Work)) else {
                 panic!("lost in calm weather")
             };
             assert!(at > last && at > now);

@@ -45,7 +45,7 @@ impl Observer<'_> {
         match message {
             PeerMessage::Prepare { view, attempt, entry, .. } => self.checker.prepared(*view, *attempt, entry),
             PeerMessage::Vote { view, attempt, index, refusal: None } => self.voted(node, *view, *attempt, *index),
-            PeerMessage::Confirmed { view, refusal: None, .. } => self.has_not_left(node, *view),
+            PeerMessage::Confirmed { view, refusal: None, .. } => self.check_no_next_view_accepted(node, *view),
             PeerMessage::Promised { view, ballot, answer: BallotAnswer::Yes(_) } => {
                 let known = &self.nodes[node];
                 require(known.mirror.promised(*view, *ballot), Invariant::NotDurable, || {
@@ -79,10 +79,10 @@ impl Observer<'_> {
         require(is_decided || known.mirror.voted(view, attempt, index), Invariant::NotDurable, || {
             format!("the vote of {} for slot {index} (view {view}, attempt {attempt}) is not durable", known.me.voter)
         })?;
-        self.has_not_left(node, view)
+        self.check_no_next_view_accepted(node, view)
     }
 
-    fn has_not_left(&self, node: usize, view: ViewNumber) -> Checked {
+    fn check_no_next_view_accepted(&self, node: usize, view: ViewNumber) -> Checked {
         let known = &self.nodes[node];
         require(known.accepted_after.is_none_or(|accepted_after| accepted_after < view), Invariant::Lacks, || {
             format!("{} votes or confirms in view {view}, although it accepted a next view", known.me.voter)

@@ -440,13 +440,13 @@ impl Oracle {
     }
 
     fn react(&mut self, index: Index, user: &UserName, asked: &React) -> Option<Outcome> {
-        let React { id, name, on, is_strict } = asked;
+        let React { id, name, on, refuse_if_unchanged } = asked;
         let posted = self.messages.get_mut(id)?;
         let channel = posted.message.channel.clone();
         let may = self.access.sees(&channel, user, index)
             && posted.removed.is_none()
             && !posted.is_deleted(index)
-            && !(*is_strict && posted.has_reaction(user, name, index) == *on)
+            && !(*refuse_if_unchanged && posted.has_reaction(user, name, index) == *on)
             && !self.access.details(&channel, index).is_archived;
         if !may {
             return Some(Outcome::Aborted);

@@ -30,7 +30,7 @@ pub struct Shape {
     /// Whether faults become permanent at the end, and leave a core that has to serve (`liveness.rs`).
     pub is_lasting: bool,
     /// Whether there are accounts and a private channel, and the cluster is closed during the run.
-    pub has_people: bool,
+    pub has_accounts: bool,
 }
 
 /// The behaviour of network, scheduler and disks while the faults last. Rates are in parts per million.
@@ -290,7 +290,7 @@ pub struct Plan {
     /// Set only in a liveness run.
     pub lasting: Option<Lasting>,
     /// Whether there are accounts and a private channel.
-    pub has_people: bool,
+    pub has_accounts: bool,
 }
 
 impl Plan {
@@ -315,7 +315,7 @@ impl Plan {
         let conditions = conditions(&mut rng, beat);
         let ending = if rng.u8(0..4) == 0 { Ending::Survivors } else { Ending::All };
         let drifts_ppm = fault_plan::drifts_ppm(&mut rng, nodes);
-        if shape.has_people {
+        if shape.has_accounts {
             // Much has to happen before a member can be removed.
             let more = (0..100).map(|_| Call { at_us: rng.u64(0..faults_end_us), dice: rng.u64(..) });
             calls.extend(more);
@@ -340,7 +340,7 @@ impl Plan {
             faults_end_us,
             ending,
             lasting,
-            has_people: shape.has_people,
+            has_accounts: shape.has_accounts,
         }
     }
 

@@ -240,13 +240,13 @@ impl World {
         let mut queries: Vec<Query> = vec![Query::Channels { limit: PAGE_MAX, after: None }];
         for channel in self.checker.oracle.channels() {
             queries.push(Query::History { channel: channel.clone(), page });
-            queries.push(Query::WithoutReplies { channel: channel.clone(), page });
+            queries.push(Query::WithoutHiddenReplies { channel: channel.clone(), page });
             queries.push(Query::Stars { channel: channel.clone(), user: None, page });
         }
         queries.extend(self.clients.users.iter().map(|user| Query::StarsOf { user: user.clone(), page }));
         let terms = vec![Term::Words("text".into())];
         queries.push(Query::Search { terms, page: Page { ascending: false, ..page } });
-        if let Some(user) = self.clients.users.first().filter(|_| self.plan.has_people) {
+        if let Some(user) = self.clients.users.first().filter(|_| self.plan.has_accounts) {
             let caller = Caller { user: user.clone(), proof: Proof::Operator };
             queries = queries.into_iter().map(|query| Query::By(caller.clone(), Box::new(query))).collect();
         }

@@ -134,7 +134,7 @@ impl World {
         }
         self.at(self.plan.faults_end_us, Event::CheckRecovery);
         // Accounts need the newer cluster version.
-        let upgrade_at = self.plan.faults_end_us / if self.plan.has_people { 20 } else { 2 };
+        let upgrade_at = self.plan.faults_end_us / if self.plan.has_accounts { 20 } else { 2 };
         self.at(upgrade_at, Event::Upgrade { times: UPGRADE_TIMES });
         for gateway in 0..2 {
             self.at(self.plan.faults_end_us / 2, Event::Follow { gateway });

@@ -42,7 +42,7 @@ pub struct Content {
 impl Content {
     /// Adds the next pair, in order of key.
     pub fn add(&mut self, key: &[u8], value: &[u8]) {
-        if !store::is_of_replication(key) {
+        if !store::is_replication_key(key) {
             self.waiting.push(key, value);
         }
         if self.waiting.bytes().len() >= HASHED_BYTES {
@@ -52,7 +52,7 @@ impl Content {
 
     /// Like `add` for each pair, but mostly without a copy.
     pub fn add_all(&mut self, pairs: &Pairs) {
-        if pairs.iter().any(|(key, _)| store::is_of_replication(key)) {
+        if pairs.iter().any(|(key, _)| store::is_replication_key(key)) {
             return pairs.iter().for_each(|(key, value)| self.add(key, value));
         }
         self.hasher.update(std::mem::take(&mut self.waiting).bytes()).update(pairs.bytes());

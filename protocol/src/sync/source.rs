@@ -101,7 +101,7 @@ struct Session {
     nonce: u64,
     phase: Phase,
     /// The joiner has sent a message of this session, so it got the `SyncOk`.
-    is_answered: bool,
+    has_sync_ok: bool,
     heard_at: Millis,
     /// The time of the joiner's last request. Keep-alives count only for `WRITE_TIMEOUTS` after it.
     requested_at: Millis,

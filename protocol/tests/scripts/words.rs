@@ -51,8 +51,8 @@ fn batch(batch: &Batch) -> String {
             format!("abort {}", keys.join(" + "))
         }
         Batch::View(view) => format!("view entry {}", view.number),
-        Batch::ViewStats(unlogged) => {
-            let numbers: Vec<String> = unlogged.iter().map(|stats| stats.view.to_string()).collect();
+        Batch::ViewStats(all_stats) => {
+            let numbers: Vec<String> = all_stats.iter().map(|stats| stats.view.to_string()).collect();
             format!("course of view {}", numbers.join(" "))
         }
         Batch::Remove(gone) => format!("removal of {}", voter(gone)),

@@ -122,7 +122,7 @@ impl Events {
                 (state.has_events, state.buffer.through())
             };
             if has_events == Some(false) {
-                return Err(unavailable(OperationError::UpgradeUnfinished));
+                return Err(operation_error(OperationError::UpgradeUnfinished));
             }
             if let Some(through) = through {
                 let private = self.0.authorize(&caller, through.index).await?;
@@ -131,7 +131,7 @@ impl Events {
                 return Ok(Subscription::new(slot, follower, (caller, private, channels), news));
             }
             if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
-                return Err(unavailable(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));
+                return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));
             }
         }
     }
@@ -143,7 +143,7 @@ impl Events {
     }
 }
 
-fn unavailable(error: OperationError) -> ApiError {
+fn operation_error(error: OperationError) -> ApiError {
     ApiError::Operation { error, key: None }
 }
 
@@ -188,7 +188,7 @@ impl Shared {
             match self.gateway.call(ClientCall::Read(query.clone())).await {
                 Answer::Read(found, receipt) if receipt.index >= entry => return Ok((found, receipt.index)),
                 Answer::Read(..) => sleep(RETRY).await,
-                Answer::Failed(error) => return Err(unavailable(error)),
+                Answer::Failed(error) => return Err(operation_error(error)),
                 Answer::Written(..) | Answer::Operator(_) => {
                     return Err(ApiError::Internal("unexpected answer type for a query"));
                 }

@@ -69,15 +69,15 @@ impl SlackRequest<'_> {
 
     /// The channel for a post. Titles are not unique, and a guess could publish a private text.
     pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
-        let open_operation = super::request::channel(to)?;
+        let named_channel = super::request::channel(to)?;
         if slack::channel_of(to.trim()).is_some() {
-            return Ok(open_operation);
+            return Ok(named_channel);
         }
         let ambiguous =
             || SlackError::because("invalid_arguments", "a private channel has this title; send the id of the channel");
-        match &self.titled(open_operation.as_str()).await?[..] {
-            [] => Ok(open_operation),
-            [private] => match self.described(open_operation).await {
+        match &self.titled(named_channel.as_str()).await?[..] {
+            [] => Ok(named_channel),
+            [private] => match self.described(named_channel).await {
                 Err(refused) if refused.code == "channel_not_found" => Ok(private.clone()),
                 // A token that may not read cannot rule out a public channel, so it must send the id.
                 Err(refused) if refused.code != "missing_scope" => Err(refused),

@@ -91,7 +91,7 @@ impl SlackRequest<'_> {
 
     pub async fn history(&self) -> Answer {
         let channel = self.channel()?;
-        let query = |page| Query::WithoutReplies { channel: channel.clone(), page };
+        let query = |page| Query::WithoutHiddenReplies { channel: channel.clone(), page };
         let (messages, next) = self.messages(self.page(false)?, query).await?;
         Ok(paged(json!({ "messages": messages, "pin_count": 0 }), next))
     }

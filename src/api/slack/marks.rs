@@ -37,7 +37,7 @@ impl SlackRequest<'_> {
     pub async fn react(&self, on: bool) -> Answer {
         let name = self.parameters.needed("name")?.trim_matches(':').to_ascii_lowercase();
         let name = Emoji::new(&name).map_err(|invalid| SlackError::because("invalid_name", invalid.reason))?;
-        let reacted = self.write(React { id: self.item().await?, name, on, is_strict: true }).await;
+        let reacted = self.write(React { id: self.item().await?, name, on, refuse_if_unchanged: true }).await;
         let code = if on { "already_reacted" } else { "no_reaction" };
         reacted.map_err(|refused| refused.replace_code("nothing_to_change", code))?;
         Ok(json!({}))

@@ -21,7 +21,7 @@ use crate::api::v1::ClientApi;
 use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, CloseReason, Closed, Session};
 use futures_util::StreamExt;
-use lockstep_protocol::operation::{Caller as Proven, OperationError, Proof, Refusal, UserName, slack};
+use lockstep_protocol::operation::{Caller as QueryCaller, OperationError, Proof, Refusal, UserName, slack};
 use serde_json::{Value, json};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -71,7 +71,7 @@ pub async fn open(
 
 fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>, Kind), ApiError> {
     let refused = || ApiError::Operation { error: OperationError::Refused(Refusal::Unauthenticated), key: None };
-    let (Proven { user: me, proof }, kind) = api.tickets.take(ticket, now()).ok_or_else(refused)?;
+    let (QueryCaller { user: me, proof }, kind) = api.tickets.take(ticket, now()).ok_or_else(refused)?;
     let caller = Caller { user: Some(Cow::Owned(me.as_str().to_owned())), proof, needs_origin_check: false };
     Ok((me, caller, kind))
 }

@@ -16,7 +16,7 @@ fn due() -> u64 {
 
 fn told(primary: &Primary) -> Option<Vec<ViewStats>> {
     match &primary.machine.flight.as_ref()?.entry.batch {
-        Batch::ViewStats(unlogged) => Some(unlogged.clone()),
+        Batch::ViewStats(logged) => Some(logged.clone()),
         Batch::Operations { .. } | Batch::Abort { .. } | Batch::View(_) | Batch::Remove(_) | Batch::Upgrade(_) => None,
     }
 }
@@ -160,6 +160,6 @@ fn section_12_the_time_without_service_begins_with_the_batch_that_the_view_chang
             .step(at(30), Input::Peer(node(id), PeerMessage::Committed { view: ViewNumber(2), attempt, index }));
     }
     let _ = primary.machine.tick(at(30 + setup(&node(3)).timing.resend_ms));
-    let unlogged = told(&primary).expect("both views");
-    assert_eq!(unlogged.last().and_then(|stats| stats.stall_ms), Some(20), "sent at 10, served at 30");
+    let logged = told(&primary).expect("both views");
+    assert_eq!(logged.last().and_then(|stats| stats.stall_ms), Some(20), "sent at 10, served at 30");
 }

@@ -52,7 +52,7 @@ impl Oracle {
         let file = |id, offset| self.uploads.find(id, offset, at, sees).ok_or(Refusal::FileNotFound(id));
         match query {
             Query::History { channel, page } => Ok(self.page(visible(channel)?, *page, at, |_| true)),
-            Query::WithoutReplies { channel, page } => {
+            Query::WithoutHiddenReplies { channel, page } => {
                 Ok(self.page(visible(channel)?, *page, at, |posted| posted.thread.is_none_or(|(_, is_shown)| is_shown)))
             }
             Query::Replies { id, page } => {

@@ -133,7 +133,8 @@ fn stars_and_reactions_can_be_refused_if_they_change_nothing() {
     let mut cluster = Cluster::open();
     let id = cluster.post("ada", "one");
     let star = |on| Action::from(ChangeStar { id, on });
-    let react = |on| Action::from(React { id, name: Emoji::new("tada").expect("a name"), on, is_strict: true });
+    let react =
+        |on| Action::from(React { id, name: Emoji::new("tada").expect("a name"), on, refuse_if_unchanged: true });
     for change in [&star as &dyn Fn(bool) -> Action, &react] {
         for on in [true, false] {
             assert_eq!(cluster.try_it("bob", Proof::Claimed, change(!on)), refused(Refusal::NothingToChange(id)));
@@ -176,7 +177,7 @@ fn edits_a_deleted_message_keeps_its_place_and_nothing_shows_its_text() {
 fn reactions_are_shown_by_name_with_their_users_and_go_with_the_message() {
     let mut cluster = Cluster::open();
     let (id, other) = (cluster.post("ada", "done"), cluster.post("ada", "next"));
-    let react = |name: &str, on| React { id, name: Emoji::new(name).expect("a name"), on, is_strict: false };
+    let react = |name: &str, on| React { id, name: Emoji::new(name).expect("a name"), on, refuse_if_unchanged: false };
     for (by, name, on) in [("bob", "tada", true), ("ada", "+1", true), ("eve", "tada", true), ("bob", "tada", true)] {
         cluster.try_it(by, Proof::Claimed, react(name, on)).expect("reacted");
     }
@@ -212,7 +213,7 @@ fn reactions_have_room_for_fifty_names() {
         id,
         name: Emoji::new(&format!("n{number}")).expect("a name"),
         on: true,
-        is_strict: false,
+        refuse_if_unchanged: false,
     };
     for number in 0..NAMES_MAX {
         cluster.try_it("ada", Proof::Claimed, react(number)).expect("reacted");

@@ -43,7 +43,7 @@ impl Cluster {
 }
 
 fn without_replies(page: Page) -> Query {
-    Query::WithoutReplies { channel: channel("general"), page }
+    Query::WithoutHiddenReplies { channel: channel("general"), page }
 }
 
 #[test]

@@ -49,7 +49,7 @@ impl Source {
             peer: from,
             nonce,
             phase: if from_scratch { Phase::Pinning } else { Phase::Comparing { commit } },
-            is_answered: false,
+            has_sync_ok: false,
             heard_at: now.elapsed,
             requested_at: now.elapsed,
             fetch: None,
@@ -76,7 +76,7 @@ impl Source {
         if now.elapsed.since(session.requested_at) < WRITE_TIMEOUTS * self.setup.timing.sync_timeout_ms {
             session.heard_at = now.elapsed;
         }
-        if let (Phase::Open(start), false, Some(view)) = (session.phase, session.is_answered, serving) {
+        if let (Phase::Open(start), false, Some(view)) = (session.phase, session.has_sync_ok, serving) {
             let session = session.id;
             out.send(&from.address, PeerMessage::SyncOk { nonce, view, session, from: start });
         }

@@ -18,7 +18,7 @@ impl Source {
             return None;
         };
         (session.heard_at, session.requested_at) = (now.elapsed, now.elapsed);
-        session.is_answered = true;
+        session.has_sync_ok = true;
         is_serving.then_some(session)
     }
 
