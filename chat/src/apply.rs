@@ -30,7 +30,8 @@ pub struct Context<'t, 'k, 'e> {
     pub at: Timestamp,
     /// The cluster version.
     pub version: u16,
-    /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id.
+    /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id. The primary
+    /// ensures this. The check keeps a faulty entry from overwriting messages.
     pub is_newest: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Account changes. Gateways get them as events, and admins read them in the audit trail.
+//! The audit trail: account changes, and messages that admins deleted. Gateways also get the account changes as events.
 
 use crate::kv::Direction;
 use crate::overlay::{decode, encode};
@@ -94,7 +94,8 @@ pub struct AuditEntry {
     pub change: AccountChange,
 }
 
-/// Adds an entry, and drops the oldest one if the trail is full.
+/// Adds an entry, and drops the oldest one if the trail is full. `context` (`apply.rs`) gives the caller and the
+/// timestamp of the current operation.
 pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> Result<()> {
     let Context { ref mut store, user: by, at, .. } = *context;
     let number = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default() + 1;

@@ -92,6 +92,7 @@ pub(crate) fn may_see(store: &Overlay<'_>, channel: &ChannelName, user: &UserNam
 
 /// The conversation, if it exists and the user may see it.
 pub(crate) fn require_visible(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<Channel, Failure> {
+    // A `Reader` (`query.rs`) decides which conversations a caller may see.
     Reader::User(Some(user)).require_visible(store, channel)
 }
 

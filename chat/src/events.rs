@@ -20,7 +20,8 @@ pub const SINCE: u16 = 9;
 /// How many messages are read ahead. A channel's messages are stored together, and events are mostly read in sequence.
 const READ_AHEAD: u32 = 100;
 
-/// The change that one operation made. An operation without effect has no event.
+/// The change that one operation made. A repeated star, reaction or membership has no event. `ChangeChannel` and
+/// `ChangeUser` emit one even if the value is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
     /// The timestamp of the operation. For a post, this is the message id.

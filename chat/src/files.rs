@@ -3,7 +3,7 @@
 //! - A file is uploaded in parts, one operation each. So an upload can continue after an election, or at another
 //!   gateway.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
-//! - A file that is still unattached after one day is removed by the next `Expire`.
+//! - A file that is still unattached after one day is removed by an `Expire` operation (`ops/channel.rs`).
 
 use crate::names::{FileName, MimeType};
 use crate::overlay::{damaged, encode};

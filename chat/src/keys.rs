@@ -4,13 +4,17 @@
 //! contains a zero byte. Keys that are scanned newest first store the timestamp with inverted bits, because engines
 //! scan forward faster than backward.
 //!
+//! - A *block* holds messages of one log entry in one channel.
+//! - A *segment* holds all blocks of one range of ids (`messages.rs`).
+//! - A *hidden reply* appears only in its thread. A *run* is a sequence of hidden replies with no message between them.
+//!
 //! | key | value |
 //! | --- | --- |
 //! | `c` channel | the user that created the channel, and when |
 //! | `d` channel | the same for a private conversation |
-//! | `d` `+`, channel | the channel's title and topic, and whether it is archived |
+//! | `d` `+`, channel | the channel's `Details`: title, topic, archive flag and retention period |
 //! | `d` `-`, channel | the same for a private conversation |
-//! | `h` channel, id | nothing: the channel has messages in the segment that begins with this id |
+//! | `h` channel, id | nothing: the channel has or had messages in the segment that begins with this id |
 //! | `i` id | the segment and blocks of the messages of one log entry, under the newest id |
 //! | `j` number | an entry of the audit trail; the number of the newest one is under `j` alone |
 //! | `l` channel | nothing: the channel was removed |
@@ -145,6 +149,7 @@ pub(crate) fn channels(after: Option<&ChannelName>) -> KeyRange {
 }
 
 pub(crate) fn private_channels() -> KeyRange {
+    // Private names begin with `D` or `G`.
     KeyRange { from: b"dD".to_vec(), to: Some(b"dH".to_vec()) }
 }
 
@@ -173,7 +178,7 @@ pub(crate) fn newest_of_entry(key: &[u8]) -> Result<Timestamp> {
     id.map(|id| Timestamp(u64::from_be_bytes(id))).ok_or_else(|| damaged(key, "the key must hold exactly one id"))
 }
 
-/// Marks that a channel has messages in a segment.
+/// Marks that a channel has had messages in a segment. The key stays when they expire.
 pub(crate) fn segment(channel: &ChannelName, begins: Timestamp) -> Vec<u8> {
     message_key(b'h', channel, begins)
 }

@@ -1,7 +1,7 @@
 //! The messaging domain: channels, messages, stars, and the operations on them.
 //!
-//! This crate has no replication and no I/O. Its data is in *the table*: the ordered key-value table `Store`. The crate
-//! `protocol` replicates its data, and calls:
+//! This crate has no replication and no I/O. Its data is in *the table*: the ordered key-value table
+//! [`kv::Table::Store`]. The crate `protocol` replicates its data, and calls:
 //!
 //! - [`Authorizer`] to check the caller's permission.
 //! - [`Action::validate`] to validate an operation before it is logged, and to find the channel to lock.

@@ -65,6 +65,7 @@ pub(crate) fn count_unread(
     // The record of a mention stays when its message expires or is deleted.
     let Some(oldest) = messages::oldest(kv, channel)? else { return Ok(0) };
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
+    // The limit of this page is not used.
     let (mut count, mut page) = (0, Page { limit: 0, before: None, after, ascending: false });
     loop {
         let (range, wanted) = (keys::mentions(user, channel, &page), COUNTED_MAX - count as usize);

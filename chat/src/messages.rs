@@ -27,8 +27,7 @@ use std::ops::ControlFlow;
 /// A block ends once its texts reach this size. It is about one engine block, which is always read whole.
 const BLOCK_BYTES_MAX: usize = 4096;
 
-/// The capacity of the first segment. It doubles with each segment up to the maximum, so a small store has few
-/// segments.
+/// The capacity of the first segment. It doubles with each segment up to the maximum.
 const SEGMENT_MESSAGES_MIN: u64 = 64;
 const SEGMENT_MESSAGES_MAX: u64 = 1 << 18;
 
@@ -179,6 +178,7 @@ pub(crate) fn old_blocks(
     let mut found = Vec::new();
     for (block_ref, ids) in blocks {
         for id in ids.into_iter().filter(|id| *id > cutoff) {
+            // An imported message has a new id, but its age counts from its original time.
             if crate::imports::retained_since(kv, channel, id)? > cutoff {
                 return Ok(found);
             }

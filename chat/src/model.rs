@@ -23,7 +23,7 @@ pub const PAGE_BYTES_MAX: usize = 1 << 20;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
-    /// Also the time of posting.
+    /// Also the time of posting, unless the message has a `Note::PostedAt`.
     pub id: Timestamp,
     pub channel: ChannelName,
     pub user: UserName,
@@ -133,17 +133,18 @@ pub enum Refusal {
     #[error("file {0} belongs to another message; upload it again for this one")]
     FileTaken(Timestamp),
     /// The parts of a file come in order.
-    #[error("file {0} goes on at byte {1}, with at most 512 KiB and at least a hundredth of the file")]
-    PartMisplaced(Timestamp, u32),
     #[error(
-        "the files take all the room that they may have; delete messages with files, or raise the setting files.max_bytes"
+        "the next part of file {0} must begin at byte {1}; a part has at most 512 KiB and, unless it is the last, at \
+         least 1% of the file"
     )]
+    PartMisplaced(Timestamp, u32),
+    #[error("the file storage is full; delete messages with files, or raise the setting files.max_bytes")]
     FilesFull,
     /// The channel has messages that do not come from the source of this import.
     #[error("channel {0} has other messages already; import into a channel with another name")]
     ChannelTaken(ChannelName),
-    /// Returned only if the caller asked to refuse writes without effect.
-    #[error("message {0} is like that already")]
+    /// The write would have no effect. Only `ChangeStar`, `ImportFile` and `React::refuse_if_unchanged` cause this.
+    #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
 }
 
@@ -212,7 +213,7 @@ pub enum Query {
     Stars { channel: ChannelName, user: Option<UserName>, page: Page },
     /// One message with its stars. The store finds its channel.
     Message { id: Timestamp },
-    /// The channels, by name.
+    /// The public channels, by name.
     Channels { limit: u32, after: Option<ChannelName> },
     /// One channel with its title and topic.
     Channel { channel: ChannelName },
@@ -246,7 +247,7 @@ pub enum Query {
     File(Timestamp),
     /// The part of a file that begins at this byte.
     FilePart(Timestamp, u32),
-    /// The channels that hold messages beyond their retention period at this time.
+    /// The channels that need an `Expire` at this time: they hold expired messages or an abandoned upload.
     Expired(Timestamp),
 }
 
@@ -315,8 +316,8 @@ impl Query {
         matches!(self.split().1, Self::StarsOf { .. } | Self::Search { .. })
     }
 
-    /// Whether the answer is a list or a part of a file. Its size can then be slightly more than twice
-    /// [`PAGE_BYTES_MAX`].
+    /// Whether the answer is a list or a part of a file. Its size can then be several times [`PAGE_BYTES_MAX`], because
+    /// texts, stars and notes have separate budgets.
     pub fn is_page(&self) -> bool {
         match self.split().1 {
             Self::History { .. }

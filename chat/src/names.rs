@@ -200,7 +200,7 @@ pub fn is_private_id(text: &str) -> bool {
 const ACCOUNTS: &str = "@accounts";
 
 impl ChannelName {
-    /// The pseudo-channel for the locks and the events of all account operations.
+    /// The pseudo-channel for the locks and the events of all account operations. `MarkRead` also uses this lock.
     pub fn accounts() -> Self {
         Self(ACCOUNTS.into())
     }

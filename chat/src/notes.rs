@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Stored and sent: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Note {
-    /// The time of posting, if it differs from the id.
+    /// The time of posting, if it differs from the id. Examples: an imported message, or a clock that was set back.
     PostedAt(Timestamp),
     /// The time of the last edit.
     EditedAt(Timestamp),

@@ -27,12 +27,12 @@ pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
     )
 }
 
-/// For whom a query is answered.
+/// Decides which conversations a caller may see.
 #[derive(Clone, Copy)]
 pub(crate) enum Reader<'a> {
-    /// `None` for a caller without a proof.
+    /// `None` for a caller without a proof, who sees only public channels.
     User(Option<&'a UserName>),
-    /// A gateway sees everything, and filters it for each user.
+    /// Sees every conversation, as an export does. The calling code must restrict access.
     Unrestricted,
 }
 

@@ -1,4 +1,4 @@
-//! The stored result of an operation. With it, a repeated request gets the first answer and changes nothing.
+//! The stored result of an operation. A repeated request changes nothing, and its answer is rebuilt from this result.
 //!
 //! For a post, only the channel and the id are stored. The answer is the current message without stars, so a deleted
 //! text never comes back. For a star, the bitmap of the message's stars at that time is stored, too.

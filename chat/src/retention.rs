@@ -1,8 +1,8 @@
 //! Retention: some channels keep their messages only for a limited time.
 //!
-//! An expired message is removed with its related records, except its mentions. Its id is never reused. Replies can
-//! outlive the first message of their thread. The cutoff depends on the operation's timestamp, so all replicas remove
-//! the same messages.
+//! An expired message is removed with its related records, except its mentions and its import record. Its id is never
+//! reused. Replies can outlive the first message of their thread. The cutoff depends on the operation's timestamp, so
+//! all replicas remove the same messages.
 
 use crate::overlay::decode;
 use crate::{

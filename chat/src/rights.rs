@@ -1,7 +1,7 @@
 //! Permissions. The primary checks them first, for each read and each write.
 //!
-//! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But tokens,
-//! passwords and accounts always need a proof, because they stay valid after the cluster is closed.
+//! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But changes to
+//! tokens, passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 
 use crate::{
     ChannelName, Failure, Overlay, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts,

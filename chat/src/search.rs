@@ -174,7 +174,7 @@ pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, terms: &[Term], page
         let Some(last) = step.last else { return history::across_channels(store, &found, false) };
         if scanned >= SCANNED_MAX {
             let page = history::across_channels(store, &found, true)?;
-            // A page that is too long for all hits continues after its last message.
+            // If the hits exceed the byte limit, the next page begins after the last returned message.
             let is_cut =
                 matches!(&page, Found::MessagesAcrossChannels { messages, .. } if messages.len() < found.len());
             return Ok(if is_cut { page } else { Found::ScanStoppedAt(page.into(), last) });

@@ -143,7 +143,7 @@ impl Campaign {
     }
 
     fn enter(&mut self, now: Now, view: &View, stage: Stage, out: &mut Effects) {
-        // Stages that need a disk get the vote timeout. A candidate's trial is cheap to repeat.
+        // Stages that need a disk get the vote timeout. The trial after an election is cheap to repeat.
         let is_election_trial = stage == Stage::Trial && !self.goals.as_primary;
         let patience_ms = if is_election_trial { self.timing.gather_timeout_ms } else { self.timing.vote_timeout_ms };
         let resend_ms = (self.timing.gather_timeout_ms / 3).max(1);

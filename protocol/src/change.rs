@@ -37,9 +37,9 @@ pub enum Fault {
     Reset,
     /// No heartbeat came for `ms`.
     Silent { ms: u64 },
-    /// The voter neither voted nor acknowledged for `ms`, though it may be alive.
+    /// The vote timeout: the voter neither voted nor acknowledged for `ms`, though it may be alive.
     Slow { ms: u64 },
-    /// For a period of `ms`, its votes came more than `limit_ms` after all others.
+    /// The `slow_replica` rule: for a period of `ms`, its votes came more than `limit_ms` after all others.
     Late { limit_ms: u64, ms: u64 },
     /// The voter voted `storage`: its disk fails, or its history has diverged.
     Storage,
@@ -92,7 +92,7 @@ pub enum Reason {
     Unfinished { voter: Voter },
     /// a planned departure.
     Left { voter: Voter, why: Leave },
-    /// Section 9: `lockstep restore` created view `made` from the backup taken at `backup`.
+    /// `lockstep restore` created view `made` from the backup taken at `backup`.
     Restored { backup: Timestamp, made: ViewNumber },
 }
 
@@ -311,7 +311,7 @@ pub struct ViewStats {
     pub view: ViewNumber,
     /// `None` if another node decided the view and its message was lost.
     pub decision: Option<Decision>,
-    /// From the start of the view on this node until the log was finished.
+    /// From the start of the view on this node until the inherited entries were committed.
     pub finish_ms: u64,
     /// From there until the view entry was committed, and this primary began to serve.
     pub serve_ms: u64,

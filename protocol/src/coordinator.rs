@@ -12,7 +12,7 @@
 //! - `sending.rs`: its votes and acknowledgements.
 //! - `lead.rs`: the start and the end of a view.
 //! - `leaving.rs`: hand-over, removal and drain.
-//! - `view_stats.rs`: the record of a view change.
+//! - `view_stats.rs`: the choice of the next entry, and the statistics of a view change.
 //! - `slow.rs`: a replica that delays all writes.
 //! - `upgrade.rs`: raising the cluster version.
 //!
@@ -61,7 +61,7 @@ use view_stats::UnloggedStats;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Phase {
-    /// Another node leads, or nobody does.
+    /// This node does not lead, or waits for `Lead` in a new view.
     NotLeading,
     /// commits the inherited entries, then the view entry.
     Recovering,
@@ -265,6 +265,7 @@ impl Coordinator {
         let mut logged = Vec::with_capacity(clients.operations.len());
         for (channel, pending) in &clients.operations {
             let at = self.next_timestamp(now, pending.operation.action.id_count());
+            // Drop the proof, so that this entry equals the entry that other replicas decode.
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
             self.enrich_post(&mut operation.action, at, now.wall);
             logged.push(LoggedOperation { operation, channel: channel.clone(), at });
@@ -276,8 +277,8 @@ impl Coordinator {
         self.send_for_votes(now, Flight::new(entry.into(), Some(clients)), out);
     }
 
-    /// timestamps are unique and increase in log order, across failovers and clock jumps. Release 1 cannot read
-    /// ids above `DECIMAL_TIMESTAMP_MAX`. An operation that needs `count` ids gets the last of them.
+    /// timestamps are unique and increase in log order, across failovers and clock jumps. The first release cannot
+    /// read ids above `DECIMAL_TIMESTAMP_MAX`. An operation that needs `count` ids gets the last of them.
     fn next_timestamp(&mut self, now: Now, count: u64) -> Timestamp {
         let at = now.wall.0.max(self.last_timestamp.0.saturating_add(count));
         let max = if self.upgrade.version >= RichPost::SINCE { TIMESTAMP_MAX } else { DECIMAL_TIMESTAMP_MAX };

@@ -122,7 +122,7 @@ impl Election {
             let sign = suspicion.map(|suspicion| suspicion.sign.to_string());
             let why = sign.as_deref().unwrap_or("a node with a lower id began an election");
             let (number, primary) = (view.number, view.primary);
-            out.log(format!("election in view {number}: stands as primary; of node {primary}: {why}"));
+            out.log(format!("election in view {number}: this node campaigns to replace node {primary}: {why}"));
         }
         out.tell(Note::Campaign { view: view.number, suspicion });
     }

@@ -77,7 +77,7 @@ impl FromStr for Position {
     }
 }
 
-/// An event with its position and its subject.
+/// An event with its position and its subject: the message, channel or user that it concerns.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedEvent {
     /// The same on all data nodes.

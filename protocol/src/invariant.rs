@@ -53,7 +53,7 @@ pub enum Invariant {
     Stopped,
     /// A corrupted byte on a disk was not detected.
     Unnoticed,
-    /// The faults ended, or left a healthy core, and the cluster did not come back.
+    /// The cluster did not serve again, although a quorum with a data node was healthy.
     Liveness,
 }
 
@@ -71,7 +71,7 @@ impl Invariant {
             Self::TwoViews => "two views",
             Self::TwoContents => "two contents",
             Self::Lacks => "lacks a committed entry",
-            Self::BadRecord => "not told",
+            Self::BadRecord => "bad view record",
             Self::Returned => "returned",
             Self::NotDurable => "not durable",
             Self::Unasked => "unasked answer",

@@ -28,8 +28,8 @@
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The simulator: [`invariant`], `sim`.
 //!
-//! Rules such as R-5, and section numbers, refer to `docs/protocol.md`. A view is *in force* on a node once it is
-//! durable there. An entry is *in doubt* while it is logged, but not known to be committed.
+//! Rules such as R-5, and section numbers, refer to `docs/protocol.md`. means step 5 of R-12. A view is *in
+//! force* on a node once it is durable there. An entry is *in doubt* while it is logged, but not known to be committed.
 
 pub mod backup;
 pub mod bootstrap;

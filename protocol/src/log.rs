@@ -20,8 +20,8 @@ pub enum Batch {
     /// the clock by which keys expire (section 4). Every replica drops the keys that are older than
     /// `expire_keys_before`.
     Operations { operations: Vec<LoggedOperation>, keys_at: Timestamp, expire_keys_before: Timestamp },
-    /// these keys took no effect and never will. Each keeps the timestamp from its batch. `keys_at` is as in
-    /// `Operations`.
+    /// these keys took no effect and never will. Each key comes with its operation's timestamp. `keys_at` is
+    /// as in `Operations`.
     Abort { keys: Vec<(KeyOwner, Timestamp)>, keys_at: Timestamp },
     /// from here on this view serves.
     View(View),

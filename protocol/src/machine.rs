@@ -128,8 +128,8 @@ pub enum Note {
     /// Election to campaign: stand for primary of the next view. `suspicion` is `None` if only a lower node's
     /// election caused this.
     Campaign { view: ViewNumber, suspicion: Option<Suspicion> },
-    /// Coordinator to campaign: decide a next view without the voters in `reasons`, even if they promise.
-    /// `Reason::Unfinished` only finishes a half-decided view (R-5 `accepted`).
+    /// Coordinator, read or sync to campaign: decide a next view without the voters in `reasons`, even if they promise
+    /// . `Reason::Unfinished` only finishes a half-decided view (R-5 `accepted`).
     ChangeView { view: ViewNumber, reasons: Vec<Reason> },
     /// Sync to campaign: add this replica to the next view. The store was locked in `view`, and stays locked
     /// until either `ViewChanged` or `AddFailed`.
@@ -144,7 +144,8 @@ pub enum Note {
     /// Coordinator to campaign, when nothing is in flight: make `to` the next primary. With `leaves`, the view
     /// omits this node, so that no vote of it is awaited. Writes are stopped from `since` on.
     HandOverNow { view: ViewNumber, to: NodeId, leaves: Option<Leave>, since: Millis },
-    /// Campaign to coordinator, when its decided view comes into force: the facts for the view's record.
+    /// Campaign to coordinator, when its decided view comes into force: the facts for the view's record. A `Victory`
+    /// with a decision also becomes this note, possibly before `ViewChanged`.
     Decided { view: ViewNumber, decision: Decision },
     /// Campaign to election and coordinator: no view was decided. Unless `no_quorum` is set, the campaign was outbid or
     /// refused. `reason` is for operators.
@@ -326,7 +327,8 @@ impl Default for Timing {
 pub struct Limits {
     /// The most operations in one batch.
     pub batch_ops_max: usize,
-    /// The most bytes of text in one batch, unless one operation alone is larger.
+    /// The most bytes of text and returned messages (`Action::weight`) in one batch, unless one operation alone is
+    /// larger.
     pub batch_bytes_max: usize,
     /// The most operations, and the most reads, that may wait at a primary; one more gets `overloaded`.
     pub queue_ops_max: usize,

@@ -12,7 +12,8 @@ use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The version of everything in this file. Nodes of different versions refuse each other.
+/// The version of the envelope. It stays 8, and any other value is refused. New messages need a new cluster version
+/// (`version.rs`).
 pub const PROTOCOL_VERSION: u16 = 8;
 
 /// A peer message with its sender.

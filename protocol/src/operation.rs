@@ -18,6 +18,7 @@ pub use lockstep_chat::names::{
     Invalid, LABEL_CHARS_MAX, Label, MimeType, PRIVATE_ID_DIGITS, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX, Text,
     Topic, USER_BYTES_MAX, UserName,
 };
+// Optional facts about a chat message, such as its edit time. Unrelated to `machine::Note`.
 pub use lockstep_chat::notes::{Note, Notes};
 pub use lockstep_chat::ops::*;
 pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, Reaction, USERS_BYTES_MAX};

@@ -36,6 +36,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 /// The durable Paxos state of a voter (section 2).
+/// The vote on a log entry is stored by `WriteLog`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteRecord {
     /// The last decided view that the voter knows.
@@ -87,7 +88,7 @@ pub enum Verdict {
 /// A request from a state machine. The answer repeats its `write`, `request`, `round` or `session`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum StorageRequest {
-    /// Replaces the vote. Answered by `Durable`.
+    /// Replaces the Paxos state. Answered by `Durable`.
     WriteVote { write: WriteId, vote: VoteRecord },
     /// Writes the record into its slot. Drops all later records, unless the slot holds the same entry already. Answered
     /// by `Durable`.

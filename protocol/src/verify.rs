@@ -4,7 +4,7 @@
 //!   completely ([`Scan`]). An idle cluster uses its last index. Under load the index lies ahead, in proportion to the
 //!   recent writes.
 //! - Equal hashes mean equal histories. So a replica differs either in its history, or only in its store.
-//! - The most common contents are the reference. In a tie the primary's win, because clients see them.
+//! - The most common contents are the reference. In a tie, the primary's contents win, because clients see them.
 //! - If histories differ, a binary search over both logs finds the first differing entry ([`Bisect`]).
 //!
 //! Not here: reading (`storage/scan.rs`), and repair. The comparison changes nothing.

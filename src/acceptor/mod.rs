@@ -36,7 +36,7 @@ use tls::{Io, Tls};
 use tokio::sync::oneshot;
 use tokio_util::either::Either;
 
-/// How long idle connections may stay when the port stops. Requests in progress have no time limit.
+/// How long idle connections may stay when the port stops. A stop waits for all requests in progress.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long closing a connection may take.
@@ -50,7 +50,8 @@ pub struct PortLimits {
     pub header_timeout: Duration,
     /// How long a connection may be idle between two requests.
     pub idle_timeout: Duration,
-    /// An untrusted connection is closed after one to two times this duration without a served request.
+    /// A connection is closed after one to two times this duration without a served request. `trust` exempts an
+    /// authenticated peer.
     pub silence_max: Duration,
     /// How many connections may be open at once. More clients wait until one is closed.
     pub connections_max: usize,

@@ -30,7 +30,8 @@ pub struct Caller<'a> {
     /// Without a name, the caller is `anonymous`.
     pub user: Option<Cow<'a, str>>,
     pub proof: Proof,
-    /// Whether the identity comes from a cookie. Browsers also send cookies with requests that the user did not intend.
+    /// Whether the identity comes from a cookie or a trusted proxy. Both also accompany requests that the user did not
+    /// intend.
     pub needs_origin_check: bool,
 }
 

@@ -45,6 +45,7 @@ pub struct ChannelPolicy {
 }
 
 impl Request<'_> {
+    /// The caller's name with the idempotency key.
     fn owner(&self) -> Result<KeyOwner, ApiError> {
         names::owner(self.caller.user.as_deref(), self.key)
     }

@@ -171,9 +171,11 @@ impl From<&Decision> for DecisionJson {
 #[derive(Debug, Serialize)]
 struct PhasesJson {
     suspect_ms: Option<u64>,
+    /// The duration of the election and the trial (a pre-vote).
     trial_ms: Option<u64>,
     promise_ms: Option<u64>,
     accept_ms: Option<u64>,
+    /// The time to commit the entries left by the previous view.
     finish_ms: u64,
     serve_ms: u64,
 }

@@ -143,7 +143,9 @@ struct OutlookJson {
     too_few_copies: bool,
     at_once: usize,
     one_by_one: usize,
+    /// The voters whose single failure would stop the cluster.
     needed: Vec<String>,
+    /// Alternative sets of missing voters. The return of any one set lets the cluster serve.
     waits_for: Vec<Vec<String>>,
 }
 

@@ -168,7 +168,7 @@ pub(crate) fn notes_about(id: Timestamp, notes: Option<&Notes>) -> &[Note] {
     notes.and_then(|notes| notes.get(&id)).map_or(&[], Vec::as_slice)
 }
 
-/// A page of messages with their notes.
+/// A page of messages with their notes: optional data, such as the edit time or reactions.
 #[derive(Debug)]
 pub struct MessagesJson<'a>(pub &'a Messages, pub Option<&'a Notes>);
 

@@ -80,7 +80,7 @@ impl Passwords {
         password: String,
         stored: Option<Password>,
     ) -> Result<(), ApiError> {
-        // Concurrent tries wait here, so that each is counted before the next one begins.
+        // At most `AT_ONCE` tries run together, so a burst cannot outrun the count of wrong tries.
         let _permit = self.threads.acquire().await.map_err(|_| ApiError::Internal("no thread for passwords"))?;
         // A name and an address cannot be mixed up: a name has no space.
         let keys = [(user.to_owned(), FREE_TRIES), (format!("from {address}"), FREE_TRIES_OF_ADDRESS)];

@@ -81,7 +81,8 @@ impl ClientApi {
             events: Events::new(gateway.clone(), streams_max),
             passwords: Passwords::default(),
             rates: Rates::new(settings.gateway.requests_per_second_max),
-            // A process without the cluster's secret serves no cluster, so any key will do.
+            // The secret signs the tickets of Slack's web sockets. A gateway cannot start without a secret, so the
+            // random fallback is for tests.
             tickets: Tickets::new(&settings.secret().map_or_else(|_| fresh_key(), |secret| secret.as_str().to_owned())),
             proxies: Proxies::new(&settings.gateway.trusted_proxies),
             url: settings.gateway_url().trim_end_matches('/').into(),

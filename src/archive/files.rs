@@ -54,7 +54,7 @@ enum FileLocation {
 /// An archive, and its files below the folder of `channels.json`.
 pub struct Files {
     place: Place,
-    /// By path. If two files have the same name, both are read.
+    /// By normalized path. If several names give one path, `read` joins the files, and `bytes` takes the first.
     all: BTreeMap<String, Vec<FileLocation>>,
     /// The number of files outside the folder of `channels.json`, plus 1 if the zip has duplicate names.
     pub passed_over: usize,

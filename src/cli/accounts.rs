@@ -79,7 +79,7 @@ enum UserCommand {
     },
     /// List the users
     List,
-    /// Sign a user out everywhere. Messages stay
+    /// Disable a user until `reset`, and end all sessions. Messages stay
     Disable {
         /// The handle
         handle: String,
@@ -105,7 +105,7 @@ enum UserCommand {
     Admit {
         /// The handle
         handle: String,
-        /// The channel's name in its address, such as GABCDEFGHIJKLMNOPQRST
+        /// The private channel's generated name, as in its URL, such as GABCDEFGHIJKLMNOPQRST
         channel: String,
     },
 }

@@ -23,7 +23,7 @@ pub struct Target {
     /// The user name [default: LOCKSTEP_USER, else anonymous]
     #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
     user: Option<String>,
-    /// Seconds to retry while the cluster is unavailable [default: 30; 1 to read while no gateway runs]
+    /// Seconds to retry while the cluster is unavailable [default: 30; 1 for a read if no gateway is reachable]
     #[arg(long, value_name = "SECONDS")]
     patience: Option<u64>,
     /// Print the answer as JSON

@@ -1,6 +1,7 @@
 //! `lockstep backup`: copies a running cluster into one file, as it is after one log entry.
 //!
-//! A data node other than the primary freezes its tables, and sends them in parts. Writes do not wait for the copy.
+//! One replica freezes a snapshot, and sends it in parts. The primary is used only if no other replica answers. Writes
+//! do not wait for the copy.
 //!
 //! Not here: the file format (`crate::backup`) and the restore (`restore.rs`).
 

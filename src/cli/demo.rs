@@ -82,8 +82,8 @@ fn refuse_ports_in_use(layout: &Layout) -> Result<(), Failure> {
             let name = &member.name;
             let taken = |e| {
                 Failure::new(format!(
-                    "{name} needs port {port} of 127.0.0.1 for its {what}: {e}. With --port-offset 200 or another number, all ports \
-                     of the demo are others"
+                    "{name} needs port {port} of 127.0.0.1 for its {what}: {e}. Use --port-offset 200 or another \
+                     number to move all ports of the demo"
                 ))
             };
             std::net::TcpListener::bind(("127.0.0.1", port)).map_err(taken)?;

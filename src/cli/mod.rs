@@ -79,7 +79,7 @@ impl From<lockstep_lab::Failure> for Failure {
     name = "lockstep",
     version,
     max_term_width = 100,
-    about = "A team-messaging store: strongly consistent, replicated, and serving as long as one data node lives"
+    about = "A team-messaging store: strongly consistent and replicated. One data node can serve with a quorum"
 )]
 struct CommandLine {
     #[command(subcommand)]

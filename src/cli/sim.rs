@@ -34,7 +34,7 @@ pub struct SimArgs {
     /// Witnesses, 0 to 3; drawn by each seed when not given.
     #[arg(long, value_parser = clap::value_parser!(u32).range(0..=3))]
     pub witnesses: Option<u32>,
-    /// For liveness: faults become permanent, and leave a healthy core, which has to serve.
+    /// Test liveness: faults become permanent, but a connected quorum (the healthy core) must serve.
     #[arg(long)]
     pub liveness: bool,
     /// With accounts and a private channel, whose members come and go.
@@ -106,8 +106,8 @@ fn describe(report: &Report) -> String {
     let outcome = violation.as_ref().map_or("kept every promise".to_owned(), ToString::to_string);
     let seconds = *lasted_us as f64 / 1e6;
     format!(
-        "seed {seed}: {outcome} ({seconds:.1} s simulated, {} turns, {} letters, {acknowledged} writes acknowledged, \
-         {decided} slots, {views} views)",
+        "seed {seed}: {outcome} ({seconds:.1} s simulated, {} steps, {} peer messages, \
+         {acknowledged} writes acknowledged, {decided} log entries, {views} views)",
         counts.turns, counts.packets
     )
 }
@@ -195,7 +195,7 @@ fn report(shared: &Shared, seconds: f64, cores: usize) {
     let each = |sum: &AtomicU64| sum.load(Ordering::Relaxed) as f64 / done.max(1) as f64;
     let rate = done as f64 / seconds.max(1e-9);
     say(format_args!(
-        "{done} seeds in {seconds:.1} s: {rate:.0} seeds/s, {:.0} seeds/s a core; a seed: {:.0} turns, {:.1} writes \
+        "{done} seeds in {seconds:.1} s: {rate:.0} seeds/s, {:.0} seeds/s a core; a seed: {:.0} steps, {:.1} writes \
          acknowledged, {:.1} views",
         rate / cores as f64,
         each(&shared.turns),

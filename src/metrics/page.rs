@@ -86,7 +86,7 @@ families! {
     FLUSHES = histogram("lockstep_flush_seconds", "How long each flush of the disk took, by the number of requests that it was for");
     GROUPS = histogram("lockstep_storage_group_requests", "Requests that the storage served together");
     DISK_SIZE = gauge("lockstep_disk_size_bytes", "The size of the disk on which the data directory lies");
-    DISK_FREE = gauge("lockstep_disk_free_bytes", "What may still be written to that disk");
+    DISK_FREE = gauge("lockstep_disk_free_bytes", "Free space on the disk of the data directory");
     LETTERS = counter("lockstep_letters_total", "Peer messages, by lane and outcome");
 
     STREAMS = gauge("lockstep_event_streams", "Clients that follow events at this gateway");

@@ -5,14 +5,14 @@
 //! | `POST /peer/v1/letters` | postcard, `Vec<Envelope>` | 204; replies are separate peer messages |
 //! | `GET /peer/v1/stream` | a web socket; each binary frame is a `Vec<Envelope>` | none; a refusal closes it |
 //! | `POST /peer/v1/calls` | postcard, `CallRequest` | postcard, `CallReplies` |
-//! | `GET /peer/v1/leading?known=` | | postcard, `Leading` |
+//! | `GET /peer/v1/leading?known=` | | postcard, `Leading`: cluster id, whether primary, any view newer than `known` |
 //! | `GET /peer/v1/status` | | JSON, `NodeReport` |
 //! | `GET /peer/v1/changes?limit=` | | postcard, `Vec<Change>`: why views changed |
 //! | `GET /peer/v1/feed?after=&wait_ms=` | | postcard, `Feed`: events after a position, as soon as there are some |
 //! | `GET /peer/v1/freeze?at=&wait_ms=` | | postcard, `FreezeAnswer`: freezes a snapshot at one index |
 //! | `GET /peer/v1/scan?ticket=` | | postcard, `ScanAnswer`, after the node has read the whole snapshot |
 //! | `GET /peer/v1/copy?ticket=&from=` | | postcard, `Copied`: a part of the snapshot, for a backup |
-//! | `GET /peer/v1/chain?at=` | | postcard, `Option<Hash>`: the log's chain hash at an index |
+//! | `GET /peer/v1/chain?at=` | | postcard, `Option<Hash>`: the hash of all log entries up to this index |
 //! | `GET /peer/v1/watch` | | a body that ends when this process does |
 //!
 //! Every request must carry the cluster's secret and the protocol version. Otherwise it is not read and has no effect.
@@ -336,6 +336,7 @@ async fn freeze(api: web::Data<PeerApi>, query: web::Query<FreezeAt>) -> Result<
 
 #[derive(Deserialize)]
 struct ScanQuery {
+    /// The id of the snapshot, from the answer to `freeze`.
     ticket: u64,
     /// Whether to include the digest of the users' data. Tools of the first release cannot read it.
     #[serde(default)]

@@ -121,7 +121,12 @@ fn check_gateway(layers: &Layers) -> Result<(), SettingsError> {
     refuse_unless(fits, layers, "gateway.name", "1 to 40 characters of a-z, 0-9, _ and -")?;
     // A number is a data node's id: `lockstep remove 1` must not have two meanings.
     let is_number = name.bytes().all(|b| b.is_ascii_digit());
-    refuse_unless(!is_number, layers, "gateway.name", "a name with a letter: a number is the id of a data node")?;
+    refuse_unless(
+        !is_number,
+        layers,
+        "gateway.name",
+        "a name that is not only digits: a number is the id of a data node",
+    )?;
     all_or_none(layers, &["gateway.tls_certificate", "gateway.tls_key"])?;
     if layers.is_empty("gateway.data_nodes") {
         must_be_set(layers, "cluster.seeds", "the peer addresses of data nodes, or set `gateway.data_nodes`")?;

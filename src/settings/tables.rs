@@ -102,13 +102,14 @@ pub struct LockSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ElectionSettings {
-    /// How long a candidate waits for `Alive`.
+    /// How long a candidate waits for an answer (`Alive`) from a node with a higher id.
     pub answer_timeout_ms: u64,
-    /// How long the candidate then waits for `Victory`. At least twice `answer_timeout_ms`.
+    /// How long the candidate then waits for that node to announce its win (`Victory`). At least twice
+    /// `answer_timeout_ms`.
     pub victory_timeout_ms: u64,
     /// The longest random wait before the next try.
     pub retry_ms: u64,
-    /// The minimum time before a takeover request, after the previous request or after a join.
+    /// How long a replica with a higher id waits before it asks to become primary, after its join or its last request.
     pub takeover_backoff_ms: u64,
     /// How long a candidate waits for slow voters.
     pub gather_timeout_ms: u64,

@@ -70,6 +70,7 @@ impl Operation for OpenConversation {
             && members.contains(user)
             && members.is_sorted_by(|one, next| one < next)
             && if channel.is_direct() { members.len() <= DIRECT_MEMBERS_MAX } else { is_new };
+        // The gateway builds the name and the member list, so a bad one has no refusal of its own.
         if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 

@@ -33,7 +33,8 @@ pub struct ImportedPart {
 }
 
 impl ImportFile {
-    /// Returns the id and the notes of the message that takes the part.
+    /// Returns the id and the notes of the message that takes the part. Refuses with `FileTaken` if another file has
+    /// this position. `FilesFull` also means that the position leaves a gap or reaches `FILES_MAX`.
     fn check(&self, store: &Overlay<'_>) -> Result<(Timestamp, Vec<Note>), Failure> {
         let ImportedPart { posted_at, position, ref info, offset, ref content, bytes_max } = *self.part;
         let unchanged = Refusal::NothingToChange(posted_at);

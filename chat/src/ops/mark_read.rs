@@ -1,4 +1,4 @@
-//! Note how far a user has read a conversation.
+//! Record how far a user has read a conversation.
 
 use super::{Operation, Validated, channel_request};
 use crate::overlay::encode;

@@ -25,6 +25,7 @@ impl Operation for AddMember {
         let Self { channel, member } = self;
         let may_add =
             if channel.is_private() { accounts::find_active(store, member)?.is_some() } else { member == user };
+        // Users join a public channel only by themselves. Adding another user has no refusal of its own.
         require(may_add, Refusal::UserNotFound(member.clone()))?;
         Ok(self.channel.clone())
     }

@@ -56,7 +56,8 @@ pub trait Operation {
     }
 
     /// Bytes that identify the client's request. Requests with the same idempotency key are compared by them, so they
-    /// omit data that a gateway added. The first byte is a tag for the kind of operation: unique, and never changed.
+    /// omit data that a gateway or the primary added. The first byte is a tag for the kind of operation: unique, and
+    /// never changed. A `RichPost` without parts from the client has the identity of its `Post`.
     fn request_identity(&self) -> Vec<u8>;
 
     /// The permission that the caller needs.
@@ -179,7 +180,7 @@ impl Action {
         matches!(self, Self::SetPassword(_) | Self::RevokeToken(_) | Self::DisableUser(_))
     }
 
-    /// Compares the clients' requests, and ignores data that gateways added.
+    /// Compares the clients' requests, and ignores data that a gateway or the primary added.
     pub fn is_same_request(&self, other: &Self) -> bool {
         self == other || self.request_identity() == other.request_identity()
     }

@@ -33,6 +33,7 @@ impl Operation for CreateToken {
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
         accounts::require_active(store, &self.user)?;
+        // This operation must not create a password link. That case has no refusal of its own.
         require(*self.kind != TokenKind::Link, Refusal::UserNotFound(self.user.clone()))?;
         if let TokenKind::Webhook { channel } = &*self.kind {
             conversations::require_writable(store, channel, &self.user)?;

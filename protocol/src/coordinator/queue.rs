@@ -56,7 +56,7 @@ pub(super) struct Clients {
     pub operations: Vec<(ChannelName, Pending)>,
     /// Held until the batch is committed or aborted.
     pub tickets: Vec<LockOwner>,
-    /// Sorted hashes of the operations' keys. A key lookup skips most batches with them.
+    /// Sorted hashes of the operations' keys. A lookup skips the batch if the key's hash is missing.
     keys: Vec<u64>,
     /// Voting attempts so far.
     pub attempts: u32,

@@ -11,7 +11,7 @@ use crate::view::View;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// A request is repeated at least this often before a silent replica is set offline.
+/// A request is repeated at least this many times before a silent replica is set offline.
 const RESENDS_MIN: u64 = 4;
 /// A node was frozen if it notices a deadline late by `vote_timeout_ms / FREEZE_DIVISOR`.
 const FREEZE_DIVISOR: u64 = 20;

@@ -1,9 +1,10 @@
-//! Logs how a view began, as a [`ViewStats`] in an entry of its own (section 12).
+//! Logs how a view began, as a [`ViewStats`] in an entry of its own (section 12). Also chooses the next entry: a
+//! removal, an upgrade, a batch or these statistics (`send_next`).
 //!
 //! - The primary writes the entry when it serves and is idle. Under constant load it writes the entry a little later.
 //! - The entry takes IX on the store like any write: nothing may be committed during the last round of a join.
-//! - No client waits for the entry. If this node stops being primary first, the record says that the statistics are
-//!   unknown.
+//! - The entry answers no client, but a write may wait behind it. If this node stops being primary first, the record
+//!   says that the statistics are unknown.
 //!
 //! Not here: measuring the decision (`campaign/stats.rs`), and storing the record (`store/views.rs`).
 
@@ -115,7 +116,7 @@ impl Coordinator {
         }
     }
 
-    /// Whether an entry may be sent that no client waits for.
+    /// Whether an entry may be sent that answers no client.
     pub(super) fn may_log_stats(&self) -> bool {
         self.is_idle() && self.may_send()
     }

@@ -125,7 +125,8 @@ impl<T> Buffer<T> {
         (self.span, self.bytes, self.is_lost) = (Some((at, at)), 0, false);
     }
 
-    /// Replaces each buffered event for which `revise` returns a new form and its size in bytes.
+    /// Replaces each buffered event for which `revise` returns a new form and its size in bytes. The gateway uses this
+    /// to remove the old text of an edited or deleted message.
     pub fn revise(&mut self, mut revise: impl FnMut(&T) -> Option<(T, usize)>) {
         for kept in &mut self.kept {
             if let Some((item, bytes)) = revise(&kept.item) {

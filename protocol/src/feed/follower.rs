@@ -4,7 +4,7 @@ use super::buffer::{Buffer, Found};
 use super::{Feed, Position};
 use crate::ids::Millis;
 
-/// How long a client may be ahead of the buffer. This happens because pages come from the primary, while the buffer
+/// How long a client may be ahead of the buffer. A client gets its position from a query at the primary, but the buffer
 /// follows a replica. A position that stays ahead for longer did not come from this cluster.
 const AHEAD_MAX_MS: u64 = 10_000;
 
@@ -17,7 +17,7 @@ pub enum Step<'b, T> {
     Wait,
     /// The next events have left the buffer. Ask a data node for the events after [`Follower::position`].
     Read,
-    /// The client must reload its pages, and continues from its new position.
+    /// The client must read the state again, and continues from its new position.
     Reset,
 }
 

@@ -1,7 +1,7 @@
 //! The oracle's model of access at each log index: accounts, and the members of private channels. It shares no code
 //! with the store.
 //!
-//! In runs with `has_accounts`, the cluster begins to require authentication at some point. Members are added and removed
+//! With `has_accounts`, the cluster begins to require authentication at some point. Members are added and removed
 //! while they read, write and retry.
 
 use crate::ids::Index;

@@ -6,9 +6,9 @@
 //! # Reading order
 //!
 //! - The inputs of a run: [`plan`], `fault_plan`.
-//! - The simulation: `world`, `schedule`, `node`, [`disk`], `network`, `faults`, `client`.
-//! - Safety: [`checker`], [`oracle`] and [`access`] (S1 to S5), `followers` and `event_checker` (S6), `observe` (the
-//!   rules behind them).
+//! - The simulation: `world`, `schedule`, `node`, `mirror`, [`disk`], `network`, `faults`, `client`.
+//! - Safety: [`checker`], [`oracle`], [`access`] and `uploads` (S1 to S5), `followers` and `event_checker` (S6),
+//!   `observe` (the rules behind them).
 //! - Liveness: [`recovery`] (after the faults), `liveness` (under permanent faults).
 //! - Reports: [`coverage`] and `corners`, [`trace`].
 //! - [`stage`]: the same nodes without randomness, driven by golden scripts and the model checker.

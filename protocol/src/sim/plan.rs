@@ -29,7 +29,7 @@ pub struct Shape {
     pub witnesses: Option<u32>,
     /// Whether faults become permanent at the end, and leave a core that has to serve (`liveness.rs`).
     pub is_lasting: bool,
-    /// Whether there are accounts and a private channel, and the cluster is closed during the run.
+    /// Whether there are accounts and a private channel, and the cluster begins to require authentication.
     pub has_accounts: bool,
 }
 

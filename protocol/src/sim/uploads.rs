@@ -41,7 +41,7 @@ impl Upload {
 pub struct Uploads(BTreeMap<Timestamp, Upload>);
 
 impl Uploads {
-    /// Removes uploads that no message took within a day.
+    /// Removes the 10 newest uploads that no message took within a day.
     pub fn expire(&mut self, index: Index, now: Timestamp) {
         let is_late = |old: &Timestamp| old.0.saturating_add(DAY_US) <= now.0;
         let waits = |upload: &Upload| upload.message.is_none() && upload.is_there(index);

@@ -32,6 +32,7 @@ pub struct Storage<K> {
     pub(super) slots: LogTable,
     pub(super) pinned: Option<Pinned>,
     pub(super) installing: bool,
+    /// A cache that saves work in `store::apply`. It never changes the result.
     pub(super) hints: Hints,
     /// A flush is needed before the answers are returned.
     pub(super) is_dirty: bool,

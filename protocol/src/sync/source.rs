@@ -9,8 +9,8 @@
 //!   must have ended, no `AddReplica` may be open, and this node must have accepted no next view.
 //!
 //! Keeping the pause in writes short:
-//! - The source requests the lock only if less than one round is left, and the joiner made the last round durable
-//!   promptly.
+//! - The source requests the lock only if less than one round is left, and the joiner made its previous round durable
+//!   within twice `slow_replica_limit_ms`.
 //! - It waits at most `lock_timeout_ms` for the lock, and releases it if `EndSync` is late. In both cases it retries
 //!   later.
 //! - If rounds bring the joiner no nearer, the primary paces its batches.

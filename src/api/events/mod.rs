@@ -1,8 +1,8 @@
 //! The events of a gateway: one feed from a data node, kept in one buffer for all clients (S6).
 //!
-//! - The gateway follows the feed only while it has subscribers.
-//! - All clients are woken together, at most every 20 ms, so a client gets several events in one write. While the
-//!   thread is busy, the pause grows to 100 ms.
+//! - The gateway follows the feed from the first subscription until 60 s after the last one ends.
+//! - Clients with new events are woken together, at most every 20 ms, so a client gets several events in one write.
+//!   While the thread is busy, the pause grows to 100 ms.
 //! - The primary authorizes each client. After a change of its account, the client is authorized again before it gets
 //!   later events.
 //! - A client is only a position in the buffer, so a slow client costs no memory. A client that falls behind the buffer
@@ -212,6 +212,7 @@ impl Shared {
         let has_news = |channel: &ChannelName| {
             after.is_none_or(|after| newest.get(channel).is_some_and(|newest| newest.sort_key() > after.sort_key()))
         };
+        // `ACCOUNTS` is the pseudo-channel of account changes. These wake every group, to check rights again.
         // A group without clients cannot be sent to, and is dropped.
         groups.retain(|channels, group| !channels.iter().chain([&*ACCOUNTS]).any(has_news) || group.send(news).is_ok());
     }

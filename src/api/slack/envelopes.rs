@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 /// How long a client may take for an acknowledgement.
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// How often an event is sent.
+/// The most attempts to send one event.
 const TRIES_MAX: u32 = 4;
 
 struct Envelope {

@@ -33,7 +33,7 @@ use tokio::time::{interval, interval_at};
 const POSTS_MAX: usize = 100;
 /// The interval of the check for unacknowledged events.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The client port closes a silent connection. Node's clients expect the next ping within 30 s.
+/// The client port closes a silent connection. Slack's Node.js clients expect the next ping within 30 s.
 const PING: Duration = Duration::from_secs(10);
 
 type Api = web::Data<ClientApi>;
