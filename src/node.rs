@@ -220,7 +220,7 @@ mod tests {
     use lockstep_protocol::machine::{Limits, Timing};
     use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
     use lockstep_protocol::operation::{
-        Answer, ChannelName, CreateChannel, Found, IdempotencyKey, KeyOwner, Operation, Query, UserName,
+        Answer, ChannelName, CreateChannel, Found, IdempotencyKey, Operation, Query, ScopedKey, UserName,
     };
     use std::path::Path;
 
@@ -278,7 +278,7 @@ mod tests {
 
     fn create(name: &str) -> ClientCall {
         let owner =
-            KeyOwner { user: UserName::new("ada").expect("a name"), key: IdempotencyKey::new(name).expect("a key") };
+            ScopedKey { user: UserName::new("ada").expect("a name"), key: IdempotencyKey::new(name).expect("a key") };
         ClientCall::Write(Operation::new(owner, CreateChannel { channel: channel(name) }))
     }
 

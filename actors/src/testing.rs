@@ -2,7 +2,7 @@
 
 use lockstep_protocol::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, WriteId};
 use lockstep_protocol::log::{Batch, Entry, LogRecord};
-use lockstep_protocol::operation::{Action, ChannelName, KeyOwner, LoggedOperation, Operation, Post, Text};
+use lockstep_protocol::operation::{Action, ChannelName, LoggedOperation, Operation, Post, ScopedKey, Text};
 use lockstep_protocol::storage::StorageRequest;
 use std::fs;
 use std::path::Path;
@@ -15,7 +15,7 @@ pub fn post(index: u64, prev_hash: Hash, texts: u64) -> Arc<Entry> {
         let at = Timestamp(index * 1_000_000 + n);
         let text = Text::new(&format!("message {n} of entry {index}, about as long as most are")).expect("a text");
         let action = Action::Post(Post { channel: channel.clone(), text, create_channel: true });
-        let owner = KeyOwner::new("ada", &format!("{index}-{n}")).expect("a key");
+        let owner = ScopedKey::new("ada", &format!("{index}-{n}")).expect("a key");
         LoggedOperation { operation: Operation::new(owner, action), channel: channel.clone(), at }
     };
     let operations = (0..texts).map(logged).collect();

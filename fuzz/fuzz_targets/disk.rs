@@ -12,7 +12,7 @@ use lockstep_protocol::log::{LogRecord, seal};
 use lockstep_protocol::message::Pair;
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, WriteBatch};
-use lockstep_protocol::storage::{Recovered, StorageRequest, VoteRecord};
+use lockstep_protocol::storage::{Recovered, StorageRequest, PaxosState};
 use std::ops::ControlFlow;
 
 /// A sealed record begins with its checksum.
@@ -23,8 +23,8 @@ fn filled(logged: usize, applied: usize) -> SimDisk {
     let disk = store::disk();
     let (mut storage, _) = store::open(&disk);
     let promised = Some(Ballot { round: 2, node: NodeId(3) });
-    let vote = VoteRecord { view: store::view(1, 3), promised, accepted: None };
-    let mut asks = vec![StorageRequest::WriteVote { write: WriteId(1), vote }];
+    let vote = PaxosState { view: store::view(1, 3), promised, accepted: None };
+    let mut asks = vec![StorageRequest::WritePaxosState { write: WriteId(1), vote }];
     for entry in store::entries().into_iter().take(logged) {
         let commit_index = entry.index.before().min(Index(applied as u64));
         let record = LogRecord { entry: entry.clone(), view: ViewNumber(1), attempt: Attempt(1), commit_index };

@@ -11,7 +11,7 @@ use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Hash, Index, Timestamp};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::operation::{
-    Action, ChannelName, CreateChannel, IdempotencyKey, KEY_BYTES_MAX, KeyOwner, LoggedOperation, Operation,
+    Action, ChannelName, CreateChannel, IdempotencyKey, KEY_BYTES_MAX, ScopedKey, LoggedOperation, Operation,
     OperationError, Outcome, Post, Star, Text, Unstar,
 };
 use lockstep_protocol::sim::disk::SimDisk;
@@ -25,7 +25,7 @@ struct Run {
     storage: Storage<SimDisk>,
     end: (Index, Hash),
     at: u64,
-    keys: BTreeMap<KeyOwner, First>,
+    keys: BTreeMap<ScopedKey, First>,
 }
 
 fn channel() -> ChannelName {
@@ -72,7 +72,7 @@ impl Run {
         self.keys.insert(operation.owner, Some((operation.action, outcomes[0].clone())));
     }
 
-    fn abort(&mut self, owner: KeyOwner) {
+    fn abort(&mut self, owner: ScopedKey) {
         self.at += 1;
         self.apply(Batch::Abort { keys: vec![(owner.clone(), Timestamp(self.at))], keys_at: Timestamp(0) });
         self.keys.entry(owner).or_insert(None);
@@ -97,7 +97,7 @@ fn run(data: &[u8]) -> arbitrary::Result<()> {
         let user = *bytes.choose(&["ada", "bob", "a"])?;
         let text: &str = bytes.arbitrary()?;
         check_text(text);
-        let Ok(owner) = KeyOwner::new(user, text) else { continue };
+        let Ok(owner) = ScopedKey::new(user, text) else { continue };
         let id = Timestamp(bytes.int_in_range(100..=110)?);
         let text = Text::new(bytes.choose(&["one", "two"])?).expect("a text");
         let action = match bytes.int_in_range(0..=4)? {

@@ -10,7 +10,7 @@ use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Attempt, Hash, Index, ViewNumber, WriteId};
 use lockstep_protocol::lock::{Mode, Resource};
 use lockstep_protocol::log::{Entry, LogRecord, RecordError, seal, unseal};
-use lockstep_protocol::storage::{Identity, StorageRequest, VoteRecord};
+use lockstep_protocol::storage::{Identity, StorageRequest, PaxosState};
 use std::sync::Arc;
 
 fn check_seal(record: &LogRecord, data: &[u8]) {
@@ -48,7 +48,7 @@ fn check_applied(record: &LogRecord) {
 
 fuzz_target!(|data: &[u8]| {
     let _ = unseal::<LogRecord>(data);
-    let _ = postcard::from_bytes::<VoteRecord>(data).map(|vote| assert_eq!(unseal(&seal(&vote)), Ok(vote)));
+    let _ = postcard::from_bytes::<PaxosState>(data).map(|vote| assert_eq!(unseal(&seal(&vote)), Ok(vote)));
     let _ = postcard::from_bytes::<Identity>(data).map(|owner| assert_eq!(unseal(&seal(&owner)), Ok(owner)));
     let Ok(record) = postcard::from_bytes::<LogRecord>(data) else { return };
     check_seal(&record, data);

@@ -11,10 +11,10 @@ use lockstep_fuzz::messages::{node, peer};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{NodeId, Timestamp, WriteId};
 use lockstep_protocol::machine::{Limits, Note};
-use lockstep_protocol::operation::{ChannelName, KeyOwner, Operation, Page, Query, Star, Unstar};
+use lockstep_protocol::operation::{ChannelName, ScopedKey, Operation, Page, Query, Star, Unstar};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route;
-use lockstep_protocol::storage::{Storage, StorageRequest, VoteRecord};
+use lockstep_protocol::storage::{Storage, StorageRequest, PaxosState};
 
 const EVENTS_MAX: usize = 64;
 
@@ -26,8 +26,8 @@ fn begin(bytes: &mut Unstructured<'_>) -> arbitrary::Result<Lone> {
     if state > 0 {
         let limits = Limits::default();
         let opened = Storage::open(disk.clone(), me.voter.clone(), me.incarnation, &limits);
-        let vote = VoteRecord { view: store::view(1, 3), promised: None, accepted: None };
-        let mut asks = vec![StorageRequest::WriteVote { write: WriteId(1), vote }];
+        let vote = PaxosState { view: store::view(1, 3), promised: None, accepted: None };
+        let mut asks = vec![StorageRequest::WritePaxosState { write: WriteId(1), vote }];
         if state > 1 {
             asks.push(StorageRequest::WriteCommitted { write: WriteId(2), entries: store::entries() });
         }
@@ -41,7 +41,7 @@ fn begin(bytes: &mut Unstructured<'_>) -> arbitrary::Result<Lone> {
 fn write(bytes: &mut Unstructured<'_>) -> arbitrary::Result<Operation> {
     let post = store::post(bytes.choose(&["x", "y", "z"])?);
     let id = Timestamp(bytes.int_in_range(9..=12)?);
-    let owner = KeyOwner::new("bob", bytes.choose(&["x", "y"])?).expect("a key");
+    let owner = ScopedKey::new("bob", bytes.choose(&["x", "y"])?).expect("a key");
     Ok(match bytes.int_in_range(0..=3)? {
         0 => Operation::new(owner, Star { id }),
         1 => Operation::new(owner, Unstar { id }),

@@ -14,7 +14,7 @@ use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::message::{
     BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage as P, Refusal, SyncFrom, SyncRefusal,
 };
-use lockstep_protocol::operation::KeyOwner;
+use lockstep_protocol::operation::ScopedKey;
 use lockstep_protocol::sync::chunk_checksum;
 use lockstep_protocol::view::View;
 use std::sync::Arc;
@@ -272,6 +272,6 @@ pub fn node(n: u32) -> Peer {
 }
 
 /// Draws one of three idempotency keys.
-pub fn owner(bytes: &mut Unstructured<'_>) -> Result<KeyOwner> {
-    Ok(KeyOwner::new("ada", bytes.choose(&["x", "y", "z"])?).expect("a key"))
+pub fn owner(bytes: &mut Unstructured<'_>) -> Result<ScopedKey> {
+    Ok(ScopedKey::new("ada", bytes.choose(&["x", "y", "z"])?).expect("a key"))
 }

@@ -6,7 +6,7 @@ use lockstep_protocol::ids::{
 };
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{Action, ChannelName, KeyOwner, LoggedOperation, Operation, Post, Star, Text};
+use lockstep_protocol::operation::{Action, ChannelName, ScopedKey, LoggedOperation, Operation, Post, Star, Text};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
@@ -45,7 +45,7 @@ pub fn view(number: u64, primary: u32) -> View {
 pub fn post(key: &str) -> Operation {
     let channel = ChannelName::new("general").expect("a name");
     let action = Action::Post(Post { channel, text: Text::new(key).expect("a text"), create_channel: true });
-    Operation::new(KeyOwner::new("ada", key).expect("a key"), action)
+    Operation::new(ScopedKey::new("ada", key).expect("a key"), action)
 }
 
 /// A batch of operations on `general`.
@@ -61,8 +61,8 @@ pub fn batch(operations: Vec<Operation>, first_at: u64) -> Batch {
 
 /// A chain of four entries: a view, two posts, a star and an abort.
 pub fn entries() -> Vec<Arc<Entry>> {
-    let star = Operation::new(KeyOwner::new("bob", "star").expect("a key"), Star { id: Timestamp(10) });
-    let keys = vec![(KeyOwner::new("ada", "gone").expect("a key"), Timestamp(30))];
+    let star = Operation::new(ScopedKey::new("bob", "star").expect("a key"), Star { id: Timestamp(10) });
+    let keys = vec![(ScopedKey::new("ada", "gone").expect("a key"), Timestamp(30))];
     let batches = [
         Batch::View(view(1, 3)),
         batch(vec![post("a"), post("b")], 10),

@@ -13,7 +13,7 @@ use lockstep_protocol::lock::{LockOwner, LockTable, Mode, Resource};
 use lockstep_protocol::log::{LogRecord, seal, unseal};
 use lockstep_protocol::machine::{Effect, Input, Limits, Machine, Note, Timing};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
-use lockstep_protocol::operation::{ChannelName, KeyOwner, Message, Operation, Page, Post, Query, Text, UserName};
+use lockstep_protocol::operation::{ChannelName, Message, Operation, Page, Post, Query, ScopedKey, Text, UserName};
 use lockstep_protocol::page::Messages;
 use lockstep_protocol::route;
 use lockstep_protocol::sim::node::Process;
@@ -64,7 +64,7 @@ fn text() -> Text {
 }
 
 fn post(key: usize) -> Operation {
-    let owner = KeyOwner::new("ada", &format!("k{key}")).expect("a key");
+    let owner = ScopedKey::new("ada", &format!("k{key}")).expect("a key");
     Operation::new(owner, Post { channel: channel(), text: text(), create_channel: true })
 }
 

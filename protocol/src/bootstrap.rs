@@ -253,7 +253,7 @@ mod tests {
     use super::*;
     use crate::ids::{Hash, Incarnation, Index, NodeId, Timestamp, WitnessName};
     use crate::machine::{Effect, Limits, Timing};
-    use crate::storage::{Identity, VoteRecord};
+    use crate::storage::{Identity, PaxosState};
     use crate::testing::observed;
 
     fn node(id: u32, place: u32) -> Peer {
@@ -296,7 +296,7 @@ mod tests {
         };
         let recovered = Recovered {
             identity: Identity { voter: me.voter.clone(), incarnation: me.incarnation },
-            vote: vote.map(|view| VoteRecord { view, promised: None, accepted: None }),
+            vote: vote.map(|view| PaxosState { view, promised: None, accepted: None }),
             committed: (Index(0), Hash::default()),
             recent: Vec::new(),
             tail: Vec::new(),

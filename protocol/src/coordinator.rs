@@ -42,7 +42,7 @@ use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
 use crate::message::PeerMessage as P;
 use crate::operation::{
-    Action, Answer, KeyOwner, LoggedOperation, Operation, OperationError, Outcome, PostPart, Proof, Receipt, RichPost,
+    Action, Answer, LoggedOperation, Operation, OperationError, Outcome, PostPart, Proof, Receipt, RichPost, ScopedKey,
 };
 use crate::status::{NodeStatus, Role};
 use crate::storage::{StorageEvent, StorageRequest, Verdict};
@@ -209,12 +209,12 @@ impl Coordinator {
         }
     }
 
-    fn is_pending(&mut self, key: &KeyOwner) -> bool {
+    fn is_pending(&mut self, key: &ScopedKey) -> bool {
         self.queue.with_key(key).is_some() || self.sent_with_key(key).is_some()
     }
 
     /// the operation with this key that was sent but not answered yet.
-    fn sent_with_key(&mut self, key: &KeyOwner) -> Option<&mut Pending> {
+    fn sent_with_key(&mut self, key: &ScopedKey) -> Option<&mut Pending> {
         let flights = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
         let settled = self.settled.iter_mut().map(|(_, clients)| clients);
         let mut batches = flights.filter_map(|flight| flight.clients.as_mut()).chain(settled);

@@ -13,7 +13,7 @@ mod records;
 pub use records::{Records, cause_fits};
 
 use crate::ids::{Hash, Index, Timestamp, ViewNumber};
-use crate::operation::KeyOwner;
+use crate::operation::ScopedKey;
 use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -199,9 +199,9 @@ pub struct Fate {
 /// S3 and S4: the result of each key in the decided log.
 #[derive(Clone, Debug, Default)]
 pub struct Keys {
-    fates: BTreeMap<KeyOwner, Fate>,
+    fates: BTreeMap<ScopedKey, Fate>,
     /// All keys that were ever aborted. Such a key may expire and take effect before its first answer arrives.
-    aborted: BTreeSet<KeyOwner>,
+    aborted: BTreeSet<ScopedKey>,
     expired_before: Timestamp,
 }
 
@@ -213,7 +213,7 @@ impl Keys {
 
     /// Records a key of a decided entry. Fails if the key has not expired, and already took effect (S3) or was aborted
     /// (S4).
-    pub fn decided(&mut self, owner: &KeyOwner, fate: Fate) -> Checked {
+    pub fn decided(&mut self, owner: &ScopedKey, fate: Fate) -> Checked {
         if let Some(first) = self.fates.get(owner).filter(|first| first.at >= self.expired_before) {
             let rule = if first.effect && fate.effect { Invariant::Twice } else { Invariant::Resurrected };
             return Err(Violation::new(rule, format!("key {:?} is decided as {first:?}, then as {fate:?}", owner.key)));
@@ -226,7 +226,7 @@ impl Keys {
     }
 
     /// S4: checks the answer `aborted` against the decided log.
-    pub fn check_aborted(&self, owner: &KeyOwner) -> Checked {
+    pub fn check_aborted(&self, owner: &ScopedKey) -> Checked {
         let fate = self.fates.get(owner);
         require(self.aborted.contains(owner), Invariant::Resurrected, || {
             format!("key {:?} was answered with `aborted`, but its result in the log is {fate:?}", owner.key)
@@ -276,7 +276,7 @@ mod tests {
 
     #[test]
     fn s3_and_s4_a_key_has_one_fate_until_it_expires() {
-        let owner = KeyOwner::new("ada", "k").expect("valid");
+        let owner = ScopedKey::new("ada", "k").expect("valid");
         let fate = |effect, at| Fate { index: Index(1), at: Timestamp(at), effect };
         for (first, second, broken) in [
             (true, true, Invariant::Twice),
@@ -293,7 +293,7 @@ mod tests {
 
     #[test]
     fn s4_the_answer_aborted_needs_an_abort_in_the_log() {
-        let owner = KeyOwner::new("ada", "k").expect("valid");
+        let owner = ScopedKey::new("ada", "k").expect("valid");
         let mut keys = Keys::default();
         assert_eq!(rule(keys.check_aborted(&owner)), Some(Invariant::Resurrected));
         let fate = Fate { index: Index(1), at: Timestamp(5), effect: true };
@@ -303,7 +303,7 @@ mod tests {
 
     #[test]
     fn s4_expiry_excuses_the_answer_aborted_only_for_a_key_that_was_aborted() {
-        let owner = KeyOwner::new("ada", "k").expect("valid");
+        let owner = ScopedKey::new("ada", "k").expect("valid");
         let fate = |effect, at| Fate { index: Index(1), at: Timestamp(at), effect };
         for (first, broken) in [(false, None), (true, Some(Invariant::Resurrected))] {
             let mut keys = Keys::default();

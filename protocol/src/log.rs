@@ -8,7 +8,7 @@
 use crate::change::ViewStats;
 use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber, Voter};
 use crate::lock::{Mode, Resource};
-use crate::operation::{KeyOwner, LoggedOperation};
+use crate::operation::{LoggedOperation, ScopedKey};
 use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -22,7 +22,7 @@ pub enum Batch {
     Operations { operations: Vec<LoggedOperation>, keys_at: Timestamp, expire_keys_before: Timestamp },
     /// these keys took no effect and never will. Each key comes with its operation's timestamp. `keys_at` is
     /// as in `Operations`.
-    Abort { keys: Vec<(KeyOwner, Timestamp)>, keys_at: Timestamp },
+    Abort { keys: Vec<(ScopedKey, Timestamp)>, keys_at: Timestamp },
     /// from here on this view serves.
     View(View),
     /// Section 12: how recent views began, as their primary saw it. Never empty.
@@ -206,7 +206,7 @@ mod tests {
         assert!(entry.is_intact());
         assert!(!Entry { index: Index(2), ..entry.clone() }.is_intact());
         assert!(!Entry { prev_hash: Hash([1; 32]), ..entry.clone() }.is_intact());
-        let key = (KeyOwner::new("ada", "k").expect("valid"), Timestamp(1));
+        let key = (ScopedKey::new("ada", "k").expect("valid"), Timestamp(1));
         assert!(!Entry { batch: Batch::Abort { keys: vec![key], keys_at: Timestamp(0) }, ..entry }.is_intact());
     }
 

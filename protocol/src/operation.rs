@@ -48,12 +48,12 @@ impl IdempotencyKey {
 
 /// An idempotency key with its user. Different users may choose the same key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct KeyOwner {
+pub struct ScopedKey {
     pub user: UserName,
     pub key: IdempotencyKey,
 }
 
-impl KeyOwner {
+impl ScopedKey {
     pub fn new(user: &str, key: &str) -> Result<Self, Invalid> {
         Ok(Self { user: UserName::new(user)?, key: IdempotencyKey::new(key)? })
     }
@@ -62,7 +62,7 @@ impl KeyOwner {
 /// One write, as a gateway hands it to the primary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation {
-    pub owner: KeyOwner,
+    pub owner: ScopedKey,
     pub action: Action,
     /// Proves the caller's name. Only the primary checks it, so it is not logged.
     #[serde(skip)]
@@ -71,7 +71,7 @@ pub struct Operation {
 
 impl Operation {
     /// An unauthenticated operation.
-    pub fn new(owner: KeyOwner, action: impl Into<Action>) -> Self {
+    pub fn new(owner: ScopedKey, action: impl Into<Action>) -> Self {
         Self { owner, action: action.into(), proof: Proof::Claimed }
     }
 

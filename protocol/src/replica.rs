@@ -24,7 +24,7 @@ use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
 use crate::member::Members;
 use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, Role};
-use crate::storage::{Recovered, StorageEvent, StorageRequest, VoteRecord};
+use crate::storage::{PaxosState, Recovered, StorageEvent, StorageRequest};
 use crate::view::View;
 use slots::LogTail;
 use std::collections::BTreeMap;
@@ -106,10 +106,10 @@ impl Replica {
         self.view.as_ref().map_or(ViewNumber(0), |view| view.number)
     }
 
-    fn write_paxos_state(&mut self, vote: VoteRecord, after: AfterWrite, out: &mut Effects) {
+    fn write_paxos_state(&mut self, vote: PaxosState, after: AfterWrite, out: &mut Effects) {
         assert!(vote.view.number >= self.view_number(), "the view on disk never goes back (section 2)");
         let write = self.remember_write(after);
-        out.storage(StorageRequest::WriteVote { write, vote })
+        out.storage(StorageRequest::WritePaxosState { write, vote })
     }
 
     fn remember_write(&mut self, after: AfterWrite) -> WriteId {
@@ -119,8 +119,8 @@ impl Replica {
     }
 
     /// The vote for the next view, as it should be on disk.
-    fn vote_record(&self, view: &View) -> VoteRecord {
-        VoteRecord { view: view.clone(), promised: self.promised, accepted: self.accepted.clone() }
+    fn vote_record(&self, view: &View) -> PaxosState {
+        PaxosState { view: view.clone(), promised: self.promised, accepted: self.accepted.clone() }
     }
 
     /// Section 2: only a decided view is ever acted on, and it is made durable first.
@@ -136,7 +136,7 @@ impl Replica {
             }
         }
         self.adopting = Some(view.clone());
-        let record = VoteRecord { view: view.clone(), promised: None, accepted: None };
+        let record = PaxosState { view: view.clone(), promised: None, accepted: None };
         self.write_paxos_state(record, AfterWrite::Adopt(view), out)
     }
 

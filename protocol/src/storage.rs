@@ -38,7 +38,7 @@ use std::sync::Arc;
 /// The durable Paxos state of a voter (section 2).
 /// The vote on a log entry is stored by `WriteLog`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct VoteRecord {
+pub struct PaxosState {
     /// The last decided view that the voter knows.
     pub view: View,
     /// The highest ballot promised for the next view.
@@ -59,7 +59,7 @@ pub struct Identity {
 pub struct Recovered {
     pub identity: Identity,
     /// `None` until the node knows a view.
-    pub vote: Option<VoteRecord>,
+    pub vote: Option<PaxosState>,
     /// The last entry that this disk knows to be committed. All entries up to it are applied.
     pub committed: (Index, Hash),
     /// The last committed entries that are still in the log, in order. Used to recognize repeated peer messages.
@@ -89,7 +89,7 @@ pub enum Verdict {
 #[derive(Clone, Debug, PartialEq)]
 pub enum StorageRequest {
     /// Replaces the Paxos state. Answered by `Durable`.
-    WriteVote { write: WriteId, vote: VoteRecord },
+    WritePaxosState { write: WriteId, vote: PaxosState },
     /// Writes the record into its slot. Drops all later records, unless the slot holds the same entry already. Answered
     /// by `Durable`.
     WriteLog { write: WriteId, record: LogRecord },
@@ -130,7 +130,7 @@ impl StorageRequest {
     /// Whether this request must be durable before any later request is answered.
     pub fn needs_flush(&self) -> bool {
         match self {
-            Self::WriteVote { .. }
+            Self::WritePaxosState { .. }
             | Self::WriteLog { .. }
             | Self::DropTail
             | Self::InstallBegin

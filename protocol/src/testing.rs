@@ -8,9 +8,9 @@ use crate::ids::{
 use crate::log::{Batch, Entry};
 use crate::machine::{Effect, Effects, Limits, Note, Setup, Timing};
 use crate::message::PeerMessage;
-use crate::operation::{Action, ChannelName, KeyOwner, LoggedOperation, Operation, Post, Text};
+use crate::operation::{Action, ChannelName, LoggedOperation, Operation, Post, ScopedKey, Text};
 use crate::status::NodeStatus;
-use crate::storage::{Identity, Recovered, StorageRequest, VoteRecord};
+use crate::storage::{Identity, PaxosState, Recovered, StorageRequest};
 use crate::view::{Seat, View};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -53,7 +53,7 @@ pub fn setup(me: &Peer) -> Setup {
 pub fn recovered(me: &Peer, view: Option<View>) -> Recovered {
     Recovered {
         identity: Identity { voter: me.voter.clone(), incarnation: me.incarnation },
-        vote: view.map(|view| VoteRecord { view, promised: None, accepted: None }),
+        vote: view.map(|view| PaxosState { view, promised: None, accepted: None }),
         committed: (Index(0), Hash::default()),
         recent: Vec::new(),
         tail: Vec::new(),
@@ -72,7 +72,7 @@ pub fn at(ms: u64) -> Now {
 pub fn post(text: &str) -> Operation {
     let channel = ChannelName::new("general").expect("a name");
     let action = Action::Post(Post { channel, text: Text::new(text).expect("a text"), create_channel: true });
-    Operation::new(KeyOwner::new("ada", text).expect("a key"), action)
+    Operation::new(ScopedKey::new("ada", text).expect("a key"), action)
 }
 
 /// An entry with one post.

@@ -17,8 +17,8 @@ use actix_web::http::StatusCode;
 use bytes::Bytes;
 use futures_util::future::join;
 use lockstep_protocol::operation::{
-    Action, CreateChannel, DeleteMessage, EditMessage, KeyOwner, Operation, Outcome, Post, Proof, Query, React,
-    Receipt, RemoveChannel, RichPost, Star, Unstar,
+    Action, CreateChannel, DeleteMessage, EditMessage, Operation, Outcome, Post, Proof, Query, React, Receipt,
+    RemoveChannel, RichPost, ScopedKey, Star, Unstar,
 };
 use serde::Serialize;
 use serde_json::json;
@@ -46,7 +46,7 @@ pub struct ChannelPolicy {
 
 impl Request<'_> {
     /// The caller's name with the idempotency key.
-    fn owner(&self) -> Result<KeyOwner, ApiError> {
+    fn scoped_key(&self) -> Result<ScopedKey, ApiError> {
         names::owner(self.caller.user.as_deref(), self.key)
     }
 }
@@ -128,7 +128,7 @@ async fn post(
     request: Request<'_>,
     sent: impl Future<Output = Result<PostBody, ApiError>>,
 ) -> CallResult {
-    let (channel, owner) = (names::channel(request.subject)?, request.owner()?);
+    let (channel, owner) = (names::channel(request.subject)?, request.scoped_key()?);
     let PostBody { text, options } = sent.await?;
     let post = Post { channel, text, create_channel: request.rules.creates };
     let with = options.parts()?;
@@ -142,7 +142,7 @@ async fn edit(
     request: Request<'_>,
     sent: impl Future<Output = Result<PostBody, ApiError>>,
 ) -> CallResult {
-    let (id, owner) = (names::id(request.subject)?, request.owner()?);
+    let (id, owner) = (names::id(request.subject)?, request.scoped_key()?);
     may_edit(service, request.caller.proof, request.rules).await?;
     let PostBody { text, options } = sent.await?;
     let (known_edit, extras) = (options.known_edit()?, options.extras()?.map(Box::new));
@@ -156,10 +156,10 @@ pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: Chann
 }
 
 async fn write(service: &ClientService, request: Request<'_>, action: Action) -> CallResult {
-    execute(service, request, request.owner()?, action).await
+    execute(service, request, request.scoped_key()?, action).await
 }
 
-async fn execute(service: &ClientService, request: Request<'_>, owner: KeyOwner, action: Action) -> CallResult {
+async fn execute(service: &ClientService, request: Request<'_>, owner: ScopedKey, action: Action) -> CallResult {
     let (is_post, key) = (matches!(action, Action::Post(_) | Action::RichPost(_)), owner.key.clone());
     let written = service.write(Operation::new(owner, action).with_proof(request.caller.proof)).await;
     let (outcome, receipt) = written.map_err(|failure| ApiError::of_write(failure, key))?;

@@ -3,7 +3,7 @@
 use crate::api::error::ApiError;
 use actix_web::http::header::HeaderMap;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, IdempotencyKey, Invalid, KeyOwner, UserName};
+use lockstep_protocol::operation::{ChannelName, IdempotencyKey, Invalid, ScopedKey, UserName};
 use uuid::Uuid;
 
 /// The caller's name. This header proves nothing by itself.
@@ -53,13 +53,13 @@ pub fn line<T>(field: &str, text: Option<&str>, new: fn(&str) -> Result<T, Inval
 }
 
 /// The caller of a write and its idempotency key. A write without a key gets a unique one.
-pub fn owner(user: Option<&str>, key: Option<&str>) -> Result<KeyOwner, ApiError> {
+pub fn owner(user: Option<&str>, key: Option<&str>) -> Result<ScopedKey, ApiError> {
     let user = self::user(user)?;
     let key = match key {
         Some(text) => IdempotencyKey::new(text)?,
         None => IdempotencyKey::new(&fresh_key())?,
     };
-    Ok(KeyOwner { user, key })
+    Ok(ScopedKey { user, key })
 }
 
 /// A UUID of version 7. It begins with the time, so the store keeps recent keys together, which is cheapest.

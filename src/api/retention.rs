@@ -7,7 +7,7 @@ use crate::api::instants::now;
 use crate::api::names::fresh_key;
 use crate::api::service::{ClientService, Failure};
 use lockstep_protocol::operation::{
-    Caller, ChannelName, Details, Expire, Found, KeyOwner, Operation, Proof, Query, UserName,
+    Caller, ChannelName, Details, Expire, Found, Operation, Proof, Query, ScopedKey, UserName,
 };
 use std::time::Duration;
 
@@ -49,7 +49,7 @@ async fn remove_old(service: &ClientService) -> Result<(), Failure> {
 }
 
 fn expire(operator: &UserName, channel: &ChannelName) -> Result<Operation, Failure> {
-    let owner = KeyOwner::new(operator.as_str(), &fresh_key());
+    let owner = ScopedKey::new(operator.as_str(), &fresh_key());
     let owner = owner.map_err(|_| Failure::Internal("the generated idempotency key is invalid"))?;
     Ok(Operation::new(owner, Expire { channel: channel.clone() }).with_proof(Proof::Operator))
 }

@@ -16,8 +16,8 @@ use lockstep_lab::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,
-    ChannelName, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, KeyOwner, Label,
-    Operation, OperationError, Outcome, PAGE_MAX, Proof, Query, Refusal, RevokeToken, Scope, TokenHash, TokenKind,
+    ChannelName, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, Operation,
+    OperationError, Outcome, PAGE_MAX, Proof, Query, Refusal, RevokeToken, Scope, ScopedKey, TokenHash, TokenKind,
     UserChange, UserName,
 };
 use serde_json::{Value, json};
@@ -392,7 +392,7 @@ pub async fn is_closed(operator: &Operator) -> Result<bool, Failure> {
 }
 
 pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Result<Timestamp, Failure> {
-    let owner = KeyOwner::new(OPERATOR, &fresh_key())?;
+    let owner = ScopedKey::new(OPERATOR, &fresh_key())?;
     let operation = Operation::new(owner, action).with_proof(Proof::Operator);
     match operator.gateway.call(ClientCall::write(operation)).await {
         Answer::Written(Outcome::Done(at), _) => Ok(at),

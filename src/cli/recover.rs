@@ -17,7 +17,7 @@ use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::Kv;
-use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent, StorageRequest, VoteRecord};
+use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
 use std::io::{BufRead, Write};
 use std::path::{Path, PathBuf};
@@ -92,9 +92,9 @@ pub(super) fn fresh_incarnation() -> Result<Incarnation, Failure> {
     u64::from_str_radix(&digits, 16).map(Incarnation).map_err(|e| Failure::new(e.to_string()))
 }
 
-pub(super) fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: VoteRecord) -> Result<(), Failure> {
+pub(super) fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: PaxosState) -> Result<(), Failure> {
     let write = WriteId(1);
-    let events = storage.perform(vec![StorageRequest::WriteVote { write, vote }]).map_err(StorageError::from)?;
+    let events = storage.perform(vec![StorageRequest::WritePaxosState { write, vote }]).map_err(StorageError::from)?;
     let durable =
         events.iter().any(|event| matches!(event, StorageEvent::Durable { write: done, .. } if *done == write));
     if durable {
@@ -107,7 +107,7 @@ pub(super) fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: VoteRecord) -> R
 /// The vote to write, and the explanation that the operator sees first.
 #[derive(Debug, PartialEq, Eq)]
 struct Plan {
-    vote: VoteRecord,
+    vote: PaxosState,
     story: Vec<String>,
 }
 
@@ -135,7 +135,7 @@ impl Plan {
             format!("This makes it view {number}, with node {me} alone. Before that, be sure that no other data node and"),
             "no witness of this cluster runs, or ever starts again without joining: they would go on as a second cluster.".into(),
         ]);
-        Ok(Self { vote: VoteRecord { view, promised: None, accepted: None }, story })
+        Ok(Self { vote: PaxosState { view, promised: None, accepted: None }, story })
     }
 }
 
@@ -145,7 +145,7 @@ pub(super) fn now() -> Result<Timestamp, Failure> {
     Ok(Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX)))
 }
 
-fn what_it_knows(recovered: &Recovered, vote: &VoteRecord) -> Vec<String> {
+fn what_it_knows(recovered: &Recovered, vote: &PaxosState) -> Vec<String> {
     let view = &vote.view;
     let ids: Vec<_> = view.replicas.keys().map(ToString::to_string).collect();
     let names: Vec<_> = view.witnesses.keys().map(ToString::to_string).collect();
@@ -178,7 +178,7 @@ fn until(last: Timestamp) -> String {
 }
 
 /// A commit needs all replicas of its view. So each replica of the last view holds all writes acknowledged up to then.
-fn what_may_be_missing(recovered: &Recovered, vote: &VoteRecord) -> Vec<String> {
+fn what_may_be_missing(recovered: &Recovered, vote: &PaxosState) -> Vec<String> {
     let view = &vote.view;
     let end = recovered.tail.last().map_or(recovered.committed.0, |record| record.entry.index);
     let me = Peer {
@@ -262,7 +262,7 @@ mod tests {
         let settings = settings(dir.path());
         let (mut storage, _) = open(&settings);
         let accepted = Some((Ballot { round: 1, node: NodeId(3) }, view(8, &[1, 3])));
-        let before = VoteRecord { view: view(7, &[1, 2, 3]), promised: None, accepted };
+        let before = PaxosState { view: view(7, &[1, 2, 3]), promised: None, accepted };
         write_vote(&mut storage, before.clone()).expect("written");
         drop(storage);
 
@@ -295,7 +295,7 @@ mod tests {
                 voter: Voter::Replica(NodeId(2)),
                 incarnation: Incarnation(7),
             },
-            vote: Some(VoteRecord { view: view(9, &[1, 3]), promised: None, accepted: None }),
+            vote: Some(PaxosState { view: view(9, &[1, 3]), promised: None, accepted: None }),
             committed: Default::default(),
             version: lockstep_protocol::version::FIRST,
             recent: Vec::new(),

@@ -15,7 +15,7 @@ use lockstep_protocol::backup::Record;
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{ClusterId, Hash, Incarnation, Index, NodeId, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::storage::{Storage, StorageError, StorageEvent, StorageRequest, VoteRecord};
+use lockstep_protocol::storage::{PaxosState, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
 use serde_json::json;
@@ -165,7 +165,7 @@ fn install(settings: &Settings, directory: &Path, files: &[PathBuf], last: &Summ
     }
     let view = first_view(settings, incarnation, last)?;
     let cluster = view.cluster;
-    write_vote(&mut installer.storage, VoteRecord { view, promised: None, accepted: None })?;
+    write_vote(&mut installer.storage, PaxosState { view, promised: None, accepted: None })?;
     Ok(cluster)
 }
 

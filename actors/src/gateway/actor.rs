@@ -551,9 +551,9 @@ mod tests {
     }
 
     fn write() -> ClientCall {
-        use lockstep_protocol::operation::{CreateChannel, IdempotencyKey, KeyOwner, Operation, UserName};
+        use lockstep_protocol::operation::{CreateChannel, IdempotencyKey, Operation, ScopedKey, UserName};
         let owner =
-            KeyOwner { user: UserName::new("ada").expect("a name"), key: IdempotencyKey::new("k1").expect("a key") };
+            ScopedKey { user: UserName::new("ada").expect("a name"), key: IdempotencyKey::new("k1").expect("a key") };
         let channel = ChannelName::new("general").expect("a name");
         ClientCall::Write(Operation::new(owner, CreateChannel { channel }))
     }

@@ -7,7 +7,7 @@ use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, RequestId, Sessio
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::{
-    Action, ChannelName, Found, KeyOwner, LoggedOperation, Operation, Page, Query, Star, UserName,
+    Action, ChannelName, Found, LoggedOperation, Operation, Page, Query, ScopedKey, Star, UserName,
 };
 use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::TableError;
@@ -302,7 +302,8 @@ fn s2_a_query_into_every_channel_sees_what_was_applied_before_it() {
     let directory = TempDir::new().expect("a directory");
     let (handle, heard, _failed) = started(directory.path(), FaultPlan::default());
     let mut entries = history(3);
-    let (owner, channel) = (KeyOwner::new("bob", "star").expect("a key"), ChannelName::new("general").expect("a name"));
+    let (owner, channel) =
+        (ScopedKey::new("bob", "star").expect("a key"), ChannelName::new("general").expect("a name"));
     let action = Action::Star(Star { id: Timestamp(2_000_000) });
     let star = LoggedOperation { operation: Operation::new(owner, action), channel, at: Timestamp(4_000_000) };
     let (keys_at, expire_keys_before) = (Timestamp(0), Timestamp(0));

@@ -12,11 +12,11 @@ use lockstep_protocol::ids::{
 use lockstep_protocol::log::{Batch, Entry, LogRecord};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::message::Pair;
-use lockstep_protocol::operation::{Action, ChannelName, KeyOwner, LoggedOperation, Operation, Post, Text};
+use lockstep_protocol::operation::{Action, ChannelName, LoggedOperation, Operation, Post, ScopedKey, Text};
 use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::scan::scan;
-use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, VoteRecord};
+use lockstep_protocol::storage::{PaxosState, Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -82,7 +82,7 @@ fn entry(index: u64, prev_hash: Hash, text: &str) -> Arc<Entry> {
     let length = if index % 16 == 9 { 400 } else { 12 };
     let text = Text::new(&format!("{text} {index} {}", "so that it takes some room. ".repeat(length))).expect("a text");
     let action = Action::Post(Post { channel: channel.clone(), text, create_channel: true });
-    let operation = Operation::new(KeyOwner::new("ada", &format!("k{index}")).expect("a key"), action);
+    let operation = Operation::new(ScopedKey::new("ada", &format!("k{index}")).expect("a key"), action);
     let operations = vec![LoggedOperation { operation, channel, at }];
     let batch = Batch::Operations { operations, keys_at: at, expire_keys_before: Timestamp(0) };
     Arc::new(Entry::new(Index(index), prev_hash, batch))
@@ -104,7 +104,7 @@ fn vote(number: u64) -> StorageRequest {
         witnesses: BTreeMap::new(),
         cause: Cause::new(Timestamp(0), NodeId(1), Vec::new()).into(),
     };
-    StorageRequest::WriteVote { write: WriteId(0), vote: VoteRecord { view, promised: None, accepted: None } }
+    StorageRequest::WritePaxosState { write: WriteId(0), vote: PaxosState { view, promised: None, accepted: None } }
 }
 
 impl History {

@@ -13,7 +13,7 @@
 use crate::ids::{Millis, RequestId};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Limits, Note};
-use crate::operation::{ChannelName, IdempotencyKey, KeyOwner, Operation, Outcome};
+use crate::operation::{ChannelName, IdempotencyKey, Operation, Outcome, ScopedKey};
 use crate::storage::Verdict;
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::xxh3_64;
@@ -66,7 +66,7 @@ pub(super) struct Clients {
     pub aborted: bool,
 }
 
-fn key_hash(key: &KeyOwner) -> u64 {
+fn key_hash(key: &ScopedKey) -> u64 {
     xxh3_64(key.key.as_str().as_bytes())
 }
 
@@ -76,7 +76,7 @@ impl Clients {
         self.operations.iter().map(|(_, pending)| pending.operation.action.text_bytes()).sum()
     }
 
-    pub fn with_key(&mut self, key: &KeyOwner) -> Option<&mut Pending> {
+    pub fn with_key(&mut self, key: &ScopedKey) -> Option<&mut Pending> {
         self.keys.binary_search(&key_hash(key)).ok()?;
         self.operations.iter_mut().map(|(_, pending)| pending).find(|pending| pending.operation.owner == *key)
     }
@@ -95,7 +95,7 @@ pub(super) struct Queue {
     tickets: BTreeMap<u64, Ticket>,
     /// The ticket of a channel that new operations may join.
     open: BTreeMap<ChannelName, u64>,
-    keys: BTreeMap<KeyOwner, Arrival>,
+    keys: BTreeMap<ScopedKey, Arrival>,
     /// Whether validation and locks may be requested. True only while this primary serves.
     is_serving: bool,
 }
@@ -120,7 +120,7 @@ impl Queue {
     }
 
     /// The operation that waits under this key.
-    pub fn with_key(&mut self, key: &KeyOwner) -> Option<&mut Pending> {
+    pub fn with_key(&mut self, key: &ScopedKey) -> Option<&mut Pending> {
         let arrival = self.keys.get(key)?;
         self.waiting.get_mut(arrival).map(Box::as_mut)
     }

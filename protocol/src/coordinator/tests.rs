@@ -12,7 +12,7 @@ use crate::ids::Peer;
 use crate::lock::LockOwner;
 use crate::machine::Effect;
 use crate::message::{PeerMessage, Refusal};
-use crate::operation::{Action, ChannelName, CreateChannel, KeyOwner, Message, Post, Star};
+use crate::operation::{Action, ChannelName, CreateChannel, Message, Post, ScopedKey, Star};
 use crate::status::{NodeStatus, Role};
 use crate::testing::{all_sent, at, entry, node, notes, observed, post, requests, sent_to, setup, view};
 
@@ -863,7 +863,7 @@ fn r8_a_replica_that_holds_every_write_up_is_set_offline_unless_too_few_are_left
 #[test]
 fn api_a_star_on_a_missing_message_is_refused_after_a_confirmation() {
     let mut primary = Primary::new(&[1, 2, 3]);
-    let star = Operation::new(KeyOwner::new("ada", "star").expect("a key"), Star { id: Timestamp(9) });
+    let star = Operation::new(ScopedKey::new("ada", "star").expect("a key"), Star { id: Timestamp(9) });
     let round = primary.look(star);
     let error = OperationError::MessageNotFound { id: Timestamp(9) };
     let effects = primary.machine.step(at(11), examined(round, vec![Verdict::Failed(error.clone())]));

@@ -29,7 +29,9 @@ fn run(replica: &mut Replica, input: Input) -> Vec<(String, PeerMessage)> {
         sent.extend(all_sent(&effects));
         for effect in effects {
             match effect {
-                Effect::Storage(StorageRequest::WriteLog { write, .. } | StorageRequest::WriteVote { write, .. }) => {
+                Effect::Storage(
+                    StorageRequest::WriteLog { write, .. } | StorageRequest::WritePaxosState { write, .. },
+                ) => {
                     inputs.push(Input::Storage(StorageEvent::Durable { write, by: Writer::Replica }));
                 }
                 Effect::Storage(StorageRequest::Apply { entry }) => {
@@ -209,7 +211,7 @@ fn r6_a_committed_entry_is_applied_at_once_when_idle_and_before_the_next_view() 
     assert_eq!((by, requests(&replica.tick(at(by.0)))), (Millis(12), applies.to_vec()), "and not for ever");
     let mut replica = committed(&e);
     let learnt = requests(&replica.step(at(3), Input::Note(Note::Learnt { view: view(2, 1, &[1, 2], 1) })));
-    let [StorageRequest::WriteVote { write, .. }] = learnt[..] else { panic!("{learnt:?}") };
+    let [StorageRequest::WritePaxosState { write, .. }] = learnt[..] else { panic!("{learnt:?}") };
     let effects = replica.step(at(4), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica }));
     assert_eq!(requests(&effects), applies);
     assert!(matches!(effects.as_slice()[0], Effect::Storage(_)), "whoever hears of the view asks a store that has it");
@@ -239,7 +241,7 @@ fn r14_a_voter_that_accepted_a_next_view_neither_votes_nor_confirms() {
     let accept =
         Input::Peer(node(2), PeerMessage::Accept { view: ViewNumber(1), ballot: ballot(1, 2), proposal: next });
     let accepting = requests(&replica.step(at(2), accept));
-    assert!(matches!(accepting[..], [StorageRequest::WriteVote { .. }]));
+    assert!(matches!(accepting[..], [StorageRequest::WritePaxosState { .. }]));
     let accepted = Some(Refusal::Accepted(ballot(1, 2)));
     // This holds for an entry that was already being written, and before the acceptance is durable.
     assert_eq!(
@@ -262,7 +264,7 @@ fn r13_a_promise_is_durable_before_it_is_said_and_outbids_lower_ballots() {
         |round, id| Input::Peer(node(id), PeerMessage::Promise { view: ViewNumber(1), ballot: ballot(round, id) });
     let effects = replica.step(at(1), promise(2, 2));
     assert!(all_sent(&effects).is_empty());
-    let [StorageRequest::WriteVote { write, vote }] = &requests(&effects)[..] else { panic!("{effects:?}") };
+    let [StorageRequest::WritePaxosState { write, vote }] = &requests(&effects)[..] else { panic!("{effects:?}") };
     assert_eq!(vote.promised, Some(ballot(2, 2)));
     let sent = sent_to(
         &replica.step(at(2), Input::Storage(StorageEvent::Durable { write: *write, by: Writer::Replica })),
@@ -342,7 +344,9 @@ fn section_2_a_decided_view_is_durable_before_it_is_acted_on() {
     let next = view(2, 1, &[1, 2], 1);
     let effects = replica.step(at(1), Input::Note(Note::Learnt { view: next.clone() }));
     assert!(notes(&effects).is_empty());
-    let [StorageRequest::WriteVote { write, vote: record }] = &requests(&effects)[..] else { panic!("{effects:?}") };
+    let [StorageRequest::WritePaxosState { write, vote: record }] = &requests(&effects)[..] else {
+        panic!("{effects:?}")
+    };
     assert_eq!(record.view, next);
     // The replica casts no vote while it writes the view.
     assert_eq!(
@@ -423,7 +427,7 @@ fn r11_another_history_under_the_same_index_refuses_to_serve() {
     assert_eq!(refused[0].1, vote(1, 2, 2, Some(Refusal::Storage)));
     // D16: it joins from scratch, but only once it is set offline.
     let effects = replica.step(at(4), Input::Note(Note::Learnt { view: view(2, 3, &[2, 3], 1) }));
-    let [StorageRequest::WriteVote { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
+    let [StorageRequest::WritePaxosState { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
     assert!(
         notes(&replica.step(at(5), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica })))
             .contains(&Note::Diverged)
@@ -611,7 +615,7 @@ fn section_6_only_the_primary_is_told_that_its_view_is_in_force() {
     assert_eq!(refusal(&mut replica, 2, 1), None, "it leads nothing");
     let effects = replica.step(at(1), Input::Note(Note::Learnt { view: view(2, 1, &[1, 2], 1) }));
     assert_eq!(refusal(&mut replica, 3, 1), Some(Some(Refusal::StaleView)), "already while that is being written");
-    let [StorageRequest::WriteVote { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
+    let [StorageRequest::WritePaxosState { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
     let _ = replica.step(at(2), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica }));
     assert_eq!(refusal(&mut replica, 3, 1), Some(Some(Refusal::StaleView)));
 }
@@ -634,7 +638,7 @@ fn section_6_only_a_listed_replica_locks_its_entries_in_doubt() {
         let e = entry(1, Hash::default(), "e");
         let _ = run(&mut replica, prepare(1, 1, &e));
         let effects = replica.step(at(2), Input::Note(Note::Learnt { view: view(2, 3, replicas, 0) }));
-        let [StorageRequest::WriteVote { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
+        let [StorageRequest::WritePaxosState { write, .. }] = requests(&effects)[..] else { panic!("{effects:?}") };
         let told = notes(&replica.step(at(3), Input::Storage(StorageEvent::Durable { write, by: Writer::Replica })));
         let released: Vec<LockOwner> = told.iter().filter_map(released).collect();
         let taken: Vec<LockOwner> = told.iter().filter_map(taken).collect();

@@ -22,8 +22,8 @@ use crate::invariant::{
 use crate::log::{Batch, Entry};
 use crate::machine::Timing;
 use crate::operation::{
-    Action, Answer, Caller, ChannelName, Found, KeyOwner, LoggedOperation, Message, Operation, OperationError, Outcome,
-    Proof, Query, Receipt, Refusal, STARS_MAX, UserName,
+    Action, Answer, Caller, ChannelName, Found, LoggedOperation, Message, Operation, OperationError, Outcome, Proof,
+    Query, Receipt, Refusal, STARS_MAX, ScopedKey, UserName,
 };
 use crate::operator::{OperatorAnswer, OperatorCall};
 use crate::view::View;
@@ -66,7 +66,7 @@ pub struct Checker {
     pub(super) floor: Index,
     pub(super) oracle: Oracle,
     pub(super) events: Events,
-    writes: BTreeMap<KeyOwner, Write>,
+    writes: BTreeMap<ScopedKey, Write>,
     /// Every incarnation that a view entry listed. `removed` holds those that were removed since.
     members: BTreeSet<(Voter, Incarnation)>,
     removed: BTreeSet<(Voter, Incarnation)>,

@@ -19,8 +19,8 @@ use crate::ids::{RequestId, Timestamp, ViewNumber, Voter};
 use crate::invariant::Checked;
 use crate::machine::Limits;
 use crate::operation::{
-    Action, Answer, Caller, ChannelName, KeyOwner, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query, Term,
-    Text, UserName,
+    Action, Answer, Caller, ChannelName, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query, ScopedKey,
+    Term, Text, UserName,
 };
 use crate::operator::OperatorCall;
 use crate::route::{self, Delivery};
@@ -108,7 +108,7 @@ impl Clients {
         let action = Post { channel: self.channel(0)?, text: Text::new("are you there?").ok()?, create_channel: true };
         // The probe tests the cluster, not the permissions.
         let proof = if plan.has_accounts { Proof::Operator } else { Proof::Claimed };
-        let operation = Operation::new(KeyOwner::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
+        let operation = Operation::new(ScopedKey::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
         let kind = CallKind::Write { operation, is_reuse: false };
         let gateway = host.map(|host| Gateway { host, has_heard: true, hinted: ViewNumber(0) });
         let target = self.believed;
@@ -142,7 +142,7 @@ impl Clients {
             let operation = Operation::new(operation.owner.clone(), action).with_proof(proof);
             return Some(CallKind::Write { operation, is_reuse: true });
         }
-        let owner = KeyOwner::new(user.as_str(), &format!("k{call}")).ok()?;
+        let owner = ScopedKey::new(user.as_str(), &format!("k{call}")).ok()?;
         Some(CallKind::Write { operation: Operation::new(owner, action).with_proof(proof), is_reuse: false })
     }
 

@@ -17,7 +17,7 @@ pub(super) struct Bounds {
     /// The data node with the highest id.
     pub highest: usize,
     /// The heartbeat timeout, in microseconds.
-    pub beat: u64,
+    pub heartbeat_timeout_us: u64,
     pub channels: u32,
     /// When the faults end. Microseconds.
     pub end: u64,
@@ -60,8 +60,8 @@ pub(super) fn lasting(rng: &mut Rng, bounds: &Bounds) -> Lasting {
 }
 
 fn outage(rng: &mut Rng, bounds: &Bounds) -> Outage {
-    let most = bounds.beat * pick(rng, &[1, 4, 8]);
-    let (up_us, away_us) = (rng.u64(most / 20..=most), rng.u64(MS..=2 * bounds.beat));
+    let most = bounds.heartbeat_timeout_us * pick(rng, &[1, 4, 8]);
+    let (up_us, away_us) = (rng.u64(most / 20..=most), rng.u64(MS..=2 * bounds.heartbeat_timeout_us));
     match rng.u8(0..14) {
         0 | 1 => Outage::Dead,
         2 => Outage::Cut,
@@ -80,7 +80,7 @@ fn outage(rng: &mut Rng, bounds: &Bounds) -> Outage {
 impl Generator<'_> {
     /// Kinds and fields are drawn in the order in which they are written. Another order changes the run of every seed.
     fn draw_all(&mut self) {
-        let Bounds { beat, channels, .. } = self.bounds;
+        let Bounds { heartbeat_timeout_us, channels, .. } = self.bounds;
         self.some(4, |draw| Fault::Crash {
             node: draw.node(),
             torn: draw.rng.bool(),
@@ -102,12 +102,12 @@ impl Generator<'_> {
         self.some(4, Self::crash_point);
         self.some(3, Self::clock);
         self.some(3, |draw| Fault::SlowDisk {
-            disk_us: draw.rng.u64(MS..=beat),
+            disk_us: draw.rng.u64(MS..=heartbeat_timeout_us),
             node: draw.node(),
             lasts_us: draw.span_us(),
         });
         self.some(3, |draw| Fault::SlowNode {
-            turn_us: draw.rng.u64(MS..=beat / 4),
+            turn_us: draw.rng.u64(MS..=heartbeat_timeout_us / 4),
             node: draw.node(),
             lasts_us: draw.span_us(),
         });
@@ -123,7 +123,7 @@ impl Generator<'_> {
         self.some(8, |_| Fault::Garble);
         self.some(2, |draw| Fault::Wipe { node: draw.node(), away_us: draw.span_us() });
         self.some(2, |draw| Fault::Stop {
-            grace_us: draw.rng.u64(0..beat),
+            grace_us: draw.rng.u64(0..heartbeat_timeout_us),
             node: draw.node(),
             away_us: draw.span_us(),
         });
@@ -150,7 +150,7 @@ impl Generator<'_> {
 
     /// A duration that may be shorter or longer than the heartbeat timeout.
     fn span_us(&mut self) -> u64 {
-        let most = self.bounds.beat * pick(self.rng, &[1, 2, 4]);
+        let most = self.bounds.heartbeat_timeout_us * pick(self.rng, &[1, 2, 4]);
         self.rng.u64(most / 20..=most)
     }
 
@@ -162,8 +162,11 @@ impl Generator<'_> {
     /// Prefers the node with the highest id, because it takes over after each return.
     fn flap(&mut self) -> Fault {
         let node = if self.rng.u8(0..4) > 0 { self.bounds.highest } else { self.node() };
-        let beat = self.bounds.beat;
-        let (up_us, away_us) = (self.rng.u64(beat / 20..=2 * beat), self.rng.u64(MS..=beat));
+        let heartbeat_timeout_us = self.bounds.heartbeat_timeout_us;
+        let (up_us, away_us) = (
+            self.rng.u64(heartbeat_timeout_us / 20..=2 * heartbeat_timeout_us),
+            self.rng.u64(MS..=heartbeat_timeout_us),
+        );
         Fault::Flap { node, up_us, away_us, times: self.rng.u32(2..=8) }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::ids::{Attempt, Ballot, Hash, Index, ViewNumber};
 use crate::log::{Entry, LogRecord};
-use crate::storage::{Recovered, StorageRequest, VoteRecord};
+use crate::storage::{PaxosState, Recovered, StorageRequest};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ pub struct Mirror {
     slots: VecDeque<Slot>,
     /// The last applied entry.
     pub applied: Index,
-    pub vote: Option<VoteRecord>,
+    pub vote: Option<PaxosState>,
 }
 
 /// How many applied slots keep their attempt.
@@ -41,7 +41,7 @@ impl Mirror {
     /// Records a served and flushed request. Returns the applied entries.
     pub fn served(&mut self, request: &StorageRequest) -> Vec<Arc<Entry>> {
         match request {
-            StorageRequest::WriteVote { vote, .. } => self.vote = Some(vote.clone()),
+            StorageRequest::WritePaxosState { vote, .. } => self.vote = Some(vote.clone()),
             StorageRequest::WriteLog { record, .. } => self.put(Slot::of(record)),
             StorageRequest::Apply { entry } => {
                 self.applied = entry.index;
@@ -108,7 +108,7 @@ impl Mirror {
 
     /// Whether the acceptance of this ballot, or of a higher one, is on disk.
     pub fn accepted(&self, view: ViewNumber, ballot: Ballot) -> bool {
-        let accepted = |vote: &VoteRecord| vote.accepted.as_ref().map(|(ballot, _)| *ballot);
+        let accepted = |vote: &PaxosState| vote.accepted.as_ref().map(|(ballot, _)| *ballot);
         self.vote.as_ref().is_some_and(|vote| (vote.view.number, accepted(vote)) >= (view, Some(ballot)))
     }
 }

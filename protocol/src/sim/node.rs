@@ -18,7 +18,7 @@ use crate::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 use crate::node::Machines;
 use crate::route::{self, ActorName, Delivery, LocalView, MachineName};
 use crate::status::NodeStatus;
-use crate::storage::{Recovered, Storage, StorageRequest, VoteRecord};
+use crate::storage::{PaxosState, Recovered, Storage, StorageRequest};
 use crate::view::{Seat, View};
 use fastrand::Rng;
 use std::collections::{BTreeMap, VecDeque};
@@ -452,8 +452,8 @@ pub(super) fn bootstrap(
     let cause = Cause::new(Timestamp(0), founder.unwrap_or(primary), vec![Reason::Founded]).into();
     let view = View { cluster, number: ViewNumber(1), primary, replicas, witnesses, cause };
     for node in voters {
-        let vote = VoteRecord { view: view.clone(), promised: None, accepted: None };
-        let request = StorageRequest::WriteVote { write: WriteId(0), vote };
+        let vote = PaxosState { view: view.clone(), promised: None, accepted: None };
+        let request = StorageRequest::WritePaxosState { write: WriteId(0), vote };
         let _events = node.open(limits).map(|(mut storage, _)| storage.perform(vec![request]));
     }
     Some(primary)

@@ -299,20 +299,20 @@ impl Plan {
         let data = shape.data.unwrap_or_else(|| pick(&mut rng, &[1, 2, 2, 3, 3, 3, 3, 3, 4, 5])).clamp(1, 5);
         let witnesses = shape.witnesses.unwrap_or_else(|| pick(&mut rng, &[0, 0, 1, 2, 2, 3])).min(WITNESSES_MAX);
         let timing = timing(&mut rng);
-        let beat = timing.heartbeat_timeout_ms * MS;
-        let faults_end_us = beat * rng.u64(4..=10);
+        let heartbeat_timeout_us = timing.heartbeat_timeout_ms * MS;
+        let faults_end_us = heartbeat_timeout_us * rng.u64(4..=10);
         let nodes = (data + witnesses) as usize;
         let seeds = if rng.u8(0..4) == 0 { rng.u32(1..=data) } else { data };
         let has_view = rng.u8(0..3) > 0;
         let starts = starts(&mut rng, nodes, seeds as usize, faults_end_us);
         let channels = rng.u32(1..=4);
         let highest = if ids_go_up(seed) { data as usize - 1 } else { 0 };
-        let bounds = Bounds { nodes, highest, beat, channels, end: faults_end_us };
+        let bounds = Bounds { nodes, highest, heartbeat_timeout_us, channels, end: faults_end_us };
         let faults = fault_plan::faults(&mut rng, &bounds);
         let limits = limits(&mut rng, faults_end_us);
         let mut calls = calls(&mut rng, faults_end_us);
         let writes_permille = pick(&mut rng, &[300, 500, 500, 700]);
-        let conditions = conditions(&mut rng, beat);
+        let conditions = conditions(&mut rng, heartbeat_timeout_us);
         let ending = if rng.u8(0..4) == 0 { Ending::Survivors } else { Ending::All };
         let drifts_ppm = fault_plan::drifts_ppm(&mut rng, nodes);
         if shape.has_accounts {
@@ -444,7 +444,7 @@ fn calls(rng: &mut Rng, end: u64) -> Vec<Call> {
     calls
 }
 
-fn conditions(rng: &mut Rng, beat: u64) -> Conditions {
+fn conditions(rng: &mut Rng, heartbeat_timeout_us: u64) -> Conditions {
     let by = pick(rng, &[1, 1, 1, 3]);
     let mut rate = |most: u32| if rng.bool() { rng.u32(0..=most * by) } else { 0 };
     let (loss_ppm, repeat_ppm, late_ppm, reset_ppm) = (rate(80_000), rate(100_000), rate(60_000), rate(3_000));
@@ -454,7 +454,7 @@ fn conditions(rng: &mut Rng, beat: u64) -> Conditions {
         late_ppm,
         reset_ppm,
         refused_ppm: pick(rng, &[0, 500_000, PPM]),
-        late_us: beat * rng.u64(1..=3),
+        late_us: heartbeat_timeout_us * rng.u64(1..=3),
         delay_us: pick(rng, &[200, 1_000, 5_000]),
         overtake: rng.bool(),
         turn_us: pick(rng, &[5, 50, 300]),

@@ -11,11 +11,11 @@ use crate::invariant::{Checked, Invariant};
 use crate::log::{Batch, Entry};
 use crate::machine::Timing;
 use crate::operation::{
-    Action, Answer, ChannelName, Found, KeyOwner, LoggedOperation, Message, Operation, OperationError, Outcome, Page,
-    Post, Query, Receipt, Text, UserName,
+    Action, Answer, ChannelName, Found, LoggedOperation, Message, Operation, OperationError, Outcome, Page, Post,
+    Query, Receipt, ScopedKey, Text, UserName,
 };
 use crate::page::Messages;
-use crate::storage::VoteRecord;
+use crate::storage::PaxosState;
 use crate::view::{Seat, View};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ fn channel() -> ChannelName {
 }
 
 fn post(key: &str) -> Operation {
-    let owner = KeyOwner::new("ada", key).expect("valid");
+    let owner = ScopedKey::new("ada", key).expect("valid");
     let action = Action::Post(Post { channel: channel(), text: Text::new(key).expect("valid"), create_channel: true });
     Operation::new(owner, action)
 }
@@ -316,7 +316,7 @@ fn two_newcomers_that_lose_their_disks_cost_the_next_view_no_quorum() {
         };
         world.checker.view(&view, &Timing::default()).expect("lawful");
         for seed in 0..2 {
-            let vote = VoteRecord { view: view.clone(), promised: None, accepted: None };
+            let vote = PaxosState { view: view.clone(), promised: None, accepted: None };
             world.nodes[seed].mirror.vote = Some(vote);
         }
         world.fault(Fault::Wipe { node, away_us: 0 }).expect("lawful");

@@ -12,7 +12,7 @@ use crate::ids::{Hash, Incarnation, Index, Voter};
 use crate::log::{LogRecord, seal, unseal};
 use crate::machine::Limits;
 use crate::storage::slots::{LogTable, checked_tail};
-use crate::storage::{Identity, LAYOUTS, Recovered, Storage, StorageError, VoteRecord};
+use crate::storage::{Identity, LAYOUTS, PaxosState, Recovered, Storage, StorageError};
 use crate::store::{self, Hints};
 use crate::version::FIRST;
 use lockstep_chat::kv::{Kv, ReadKv, Table, TableError, WriteBatch};
@@ -91,7 +91,7 @@ fn drop_half_installed<K: Kv>(kv: &mut K) -> Result<(), TableError> {
 }
 
 /// Section 9: flushes the vote and the tail as if they were new.
-fn rewrite<K: Kv>(kv: &mut K, vote: Option<&VoteRecord>, tail: &[LogRecord]) -> Result<(), TableError> {
+fn rewrite<K: Kv>(kv: &mut K, vote: Option<&PaxosState>, tail: &[LogRecord]) -> Result<(), TableError> {
     let mut batch = WriteBatch::default();
     if let Some(vote) = vote {
         batch.put(Table::Meta, VOTE.to_vec(), seal(vote));

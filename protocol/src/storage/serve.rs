@@ -151,7 +151,7 @@ impl<K: Kv> Storage<K> {
 
     fn serve(&mut self, request: StorageRequest) -> Served {
         match request {
-            StorageRequest::WriteVote { write, vote } => {
+            StorageRequest::WritePaxosState { write, vote } => {
                 write_meta(&mut self.kv, VOTE, Some(seal(&vote)))?;
                 Ok(Some(self.durable(write, Writer::Replica)))
             }

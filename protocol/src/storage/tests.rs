@@ -10,11 +10,11 @@ use crate::ids::{
 use crate::log::{Batch, Entry, LogRecord};
 use crate::machine::Limits;
 use crate::member::Members;
-use crate::operation::{Action, ChannelName, CreateChannel, KeyOwner, LoggedOperation, Operation, Post, Text};
+use crate::operation::{Action, ChannelName, CreateChannel, LoggedOperation, Operation, Post, ScopedKey, Text};
 use crate::sim::disk::{Fault, SimDisk};
 use crate::storage::StorageError;
 use crate::storage::scan::scan;
-use crate::storage::{LAYOUTS, Recovered, Storage, StorageEvent, StorageRequest, VoteRecord, Writer};
+use crate::storage::{LAYOUTS, PaxosState, Recovered, Storage, StorageEvent, StorageRequest, Writer};
 use crate::view::{Seat, View};
 use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use std::ops::ControlFlow;
@@ -24,8 +24,8 @@ pub(crate) fn channel(name: &str) -> ChannelName {
     ChannelName::new(name).expect("a name")
 }
 
-pub(crate) fn owner(user: &str, key: &str) -> KeyOwner {
-    KeyOwner::new(user, key).expect("valid")
+pub(crate) fn owner(user: &str, key: &str) -> ScopedKey {
+    ScopedKey::new(user, key).expect("valid")
 }
 
 pub(crate) fn posting(user: &str, key: &str, to: &str, text: &str) -> Operation {
@@ -100,7 +100,7 @@ fn durable(write: u64, by: Writer) -> StorageEvent {
     StorageEvent::Durable { write: WriteId(write), by }
 }
 
-fn vote(number: u64, promised: Option<u64>) -> VoteRecord {
+fn vote(number: u64, promised: Option<u64>) -> PaxosState {
     let seat = Seat { incarnation: Incarnation(7), address: Address::new("n1") };
     let view = View {
         cluster: ClusterId(1),
@@ -110,11 +110,11 @@ fn vote(number: u64, promised: Option<u64>) -> VoteRecord {
         witnesses: [].into(),
         cause: Cause::new(Timestamp(0), NodeId(1), Vec::new()).into(),
     };
-    VoteRecord { view, promised: promised.map(|round| Ballot { round, node: NodeId(1) }), accepted: None }
+    PaxosState { view, promised: promised.map(|round| Ballot { round, node: NodeId(1) }), accepted: None }
 }
 
 fn write_vote(number: u64, promised: Option<u64>) -> StorageRequest {
-    StorageRequest::WriteVote { write: WriteId(100 + number), vote: vote(number, promised) }
+    StorageRequest::WritePaxosState { write: WriteId(100 + number), vote: vote(number, promised) }
 }
 
 /// Logs and applies each entry, as a replica does.
@@ -323,7 +323,7 @@ fn section_9_a_crash_at_any_point_keeps_all_acknowledged_writes() {
 /// The state that the storage has reported as durable.
 #[derive(Clone, Debug, Default)]
 struct FeedEvent {
-    vote: Option<VoteRecord>,
+    vote: Option<PaxosState>,
     slots: Vec<Arc<Entry>>,
     committed: Index,
 }
@@ -332,7 +332,7 @@ impl FeedEvent {
     fn hear(&mut self, requests: &[StorageRequest]) {
         for request in requests {
             match request {
-                StorageRequest::WriteVote { vote, .. } => self.vote = Some(vote.clone()),
+                StorageRequest::WritePaxosState { vote, .. } => self.vote = Some(vote.clone()),
                 StorageRequest::WriteLog { record, .. } => self.put(&record.entry),
                 StorageRequest::WriteCommitted { entries, .. } => {
                     entries.iter().for_each(|entry| self.put(entry));

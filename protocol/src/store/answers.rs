@@ -8,7 +8,7 @@
 use super::events;
 use super::keys::{self, StoredKey};
 use crate::ids::{Index, Timestamp};
-use crate::operation::{KeyOwner, Operation, OperationError};
+use crate::operation::{Operation, OperationError, ScopedKey};
 use crate::storage::Verdict;
 use crate::version::UNQUOTED_SINCE;
 use lockstep_chat::keys::number_of;
@@ -40,12 +40,12 @@ pub(super) fn known(store: &Overlay<'_>, operation: &Operation) -> Result<Option
 }
 
 /// Looks up a quoted key with and without its quotes, because cluster versions below `UNQUOTED_SINCE` stored them.
-fn record_of(store: &Overlay<'_>, owner: &KeyOwner) -> Result<Option<KeyRecord>> {
+fn record_of(store: &Overlay<'_>, owner: &ScopedKey) -> Result<Option<KeyRecord>> {
     let record = store.read(&keys::stored_key(owner))?;
     let unquoted = if record.is_none() { owner.key.unquoted() } else { None };
     match unquoted {
         Some(key) if super::version(store.kv())? >= UNQUOTED_SINCE => {
-            store.read(&keys::stored_key(&KeyOwner { user: owner.user.clone(), key }))
+            store.read(&keys::stored_key(&ScopedKey { user: owner.user.clone(), key }))
         }
         Some(_) | None => Ok(record),
     }
@@ -79,7 +79,7 @@ impl NewKeys {
 }
 
 /// Marks a key as aborted, so that its request never takes effect. An earlier result of the key stays.
-pub(super) fn abort(changes: &mut Overlay<'_>, new: &mut NewKeys, owner: &KeyOwner) -> Result<()> {
+pub(super) fn abort(changes: &mut Overlay<'_>, new: &mut NewKeys, owner: &ScopedKey) -> Result<()> {
     let stored_key = keys::stored_key(owner);
     if changes.get(&stored_key)?.is_none() {
         new.put(changes, stored_key, StoredOutcome::Aborted);

@@ -20,7 +20,7 @@
 //! order. Their writes and lookups stay local, and the engine need not merge them as it does random keys.
 
 use crate::ids::{Incarnation, Index, Timestamp, ViewNumber, Voter};
-use crate::operation::KeyOwner;
+use crate::operation::ScopedKey;
 use lockstep_chat::Result;
 use lockstep_chat::keys::{compose, number_of};
 use lockstep_chat::kv::KeyRange;
@@ -45,7 +45,7 @@ const UUID_TIME_BYTES: usize = 6;
 /// The table key for an idempotency key.
 pub(super) type StoredKey = [u8; STORED_KEY_BYTES];
 
-pub(super) fn stored_key(owner: &KeyOwner) -> StoredKey {
+pub(super) fn stored_key(owner: &ScopedKey) -> StoredKey {
     let digest = blake3::hash(&compose(b'k', &[owner.user.as_str(), owner.key.as_str()], None));
     let mut stored_key = [b'k'; STORED_KEY_BYTES];
     let mut from = 1;

@@ -8,8 +8,8 @@ use crate::log::{Batch, Entry};
 use crate::machine::{Effect, Limits, Note, Timing};
 use crate::member::Member;
 use crate::message::PeerMessage;
-use crate::operation::KeyOwner;
-use crate::storage::{Identity, StorageEvent, StorageRequest, VoteRecord};
+use crate::operation::ScopedKey;
+use crate::storage::{Identity, PaxosState, StorageEvent, StorageRequest};
 use crate::testing::observed;
 use crate::view::Seat;
 use std::collections::BTreeMap;
@@ -59,7 +59,7 @@ fn setup(me: Peer) -> Setup {
 fn recovered(me: &Peer, committed: (Index, Hash), view: Option<View>) -> Recovered {
     Recovered {
         identity: Identity { voter: me.voter.clone(), incarnation: me.incarnation },
-        vote: view.map(|view| VoteRecord { view, promised: None, accepted: None }),
+        vote: view.map(|view| PaxosState { view, promised: None, accepted: None }),
         committed,
         recent: Vec::new(),
         tail: Vec::new(),
@@ -84,7 +84,7 @@ fn history(count: u64) -> Vec<Arc<Entry>> {
 
 fn append(log: &mut Vec<Arc<Entry>>) {
     let (index, prev_hash) = log.last().map_or((Index(1), Hash::default()), |entry| (entry.index.next(), entry.hash));
-    let key = KeyOwner::new("ada", &format!("key-{index}")).expect("a key");
+    let key = ScopedKey::new("ada", &format!("key-{index}")).expect("a key");
     log.push(Arc::new(Entry::new(
         index,
         prev_hash,

@@ -15,7 +15,7 @@ use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Voter, WitnessN
 use lockstep_protocol::invariant::{Invariant, Violation};
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::Lane;
-use lockstep_protocol::operation::{Answer, ChannelName, KeyOwner, Operation, Outcome, Page, Post, Query, Text};
+use lockstep_protocol::operation::{Answer, ChannelName, Operation, Outcome, Page, Post, Query, ScopedKey, Text};
 use lockstep_protocol::route::MachineName;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
 use stateright::{Model, Property};
@@ -350,7 +350,7 @@ impl State {
 
 fn post() -> Operation {
     let (channel, text) = (ChannelName::new("general").expect("a name"), Text::new("hello").expect("a text"));
-    let owner = KeyOwner::new("ada", "k1").expect("a key");
+    let owner = ScopedKey::new("ada", "k1").expect("a key");
     Operation::new(owner, Post { channel, text, create_channel: true })
 }
 

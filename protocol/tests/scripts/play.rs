@@ -35,7 +35,7 @@ use lockstep_protocol::log::Entry;
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::PeerMessage;
 use lockstep_protocol::operation::{
-    Action, Answer, ChannelName, KeyOwner, Operation, Outcome, Page, Post, Query, Star, Text,
+    Action, Answer, ChannelName, Operation, Outcome, Page, Post, Query, ScopedKey, Star, Text,
 };
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
@@ -296,7 +296,7 @@ impl Play {
 
     fn write(&mut self, key: &str, action: Action, name: &str) -> Told {
         let node = self.place(name)?;
-        let owner = KeyOwner::new("ada", key).map_err(|error| error.to_string())?;
+        let owner = ScopedKey::new("ada", key).map_err(|error| error.to_string())?;
         self.asks(key, |stage| stage.write(node, Operation::new(owner, action)))
     }
 

@@ -187,7 +187,7 @@ fn is_last(last: bool) -> &'static str {
 /// Describes a disk write. `None` for reads and snapshot chunks.
 pub fn served(request: &StorageRequest) -> Option<String> {
     Some(match request {
-        StorageRequest::WriteVote { vote, .. } => {
+        StorageRequest::WritePaxosState { vote, .. } => {
             let promised = vote.promised.map(|ballot| format!(", promised b{ballot}")).unwrap_or_default();
             let accepted = vote.accepted.as_ref();
             let accepted = accepted.map(|(ballot, next)| format!(", accepted b{ballot} {}", view(next)));

@@ -12,7 +12,7 @@ use crate::api::v1::ClientApi;
 use actix_web::HttpRequest;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Action, ChannelName, Found, IdempotencyKey, KeyOwner, Operation, OperationError, Outcome, Proof, Query, Refusal,
+    Action, ChannelName, Found, IdempotencyKey, Operation, OperationError, Outcome, Proof, Query, Refusal, ScopedKey,
     UserName, slack,
 };
 use std::borrow::Cow;
@@ -60,7 +60,7 @@ pub async fn write(
 ) -> Result<Outcome, SlackError> {
     let mut key = key.map_or_else(fresh_key, str::to_owned);
     for _ in 0..TRIES_MAX {
-        let owner = KeyOwner { user: user.clone(), key: IdempotencyKey::new(&key)? };
+        let owner = ScopedKey { user: user.clone(), key: IdempotencyKey::new(&key)? };
         match service.write(Operation::new(owner, action.clone()).with_proof(proof)).await {
             Err(Failure::Operation(OperationError::Aborted)) => key = next(&key),
             written => return Ok(written?.0),

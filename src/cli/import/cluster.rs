@@ -12,8 +12,8 @@ use crate::cli::Failure;
 use crate::cli::operator::Operator;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_protocol::operation::{
-    Action, AddUser, Answer, ChangeUser, ChannelName, DisableUser, FileInfo, ImportFile, ImportedPart, KeyOwner,
-    Operation, OperationError, Outcome, PART_BYTES_MAX, Proof, Refusal, UserChange,
+    Action, AddUser, Answer, ChangeUser, ChannelName, DisableUser, FileInfo, ImportFile, ImportedPart, Operation,
+    OperationError, Outcome, PART_BYTES_MAX, Proof, Refusal, ScopedKey, UserChange,
 };
 use lockstep_protocol::packed::Packed;
 use std::fmt::Display;
@@ -44,7 +44,7 @@ impl Cluster {
     pub async fn write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
         let (Some(operator), action) = (&self.operator, action.into()) else { return Ok(Ok(None)) };
         for _ in 0..TRIES_MAX {
-            let operation = Operation::new(KeyOwner::new("operator", &fresh_key())?, action.clone());
+            let operation = Operation::new(ScopedKey::new("operator", &fresh_key())?, action.clone());
             match operator.gateway.call(ClientCall::write(operation.with_proof(Proof::Operator))).await {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),

@@ -102,7 +102,7 @@ fn r27_a_deposed_primary_reports_an_unknown_outcome() {
 /// `Idempotency-Key: "k"` is the standard's form of `k`.
 #[test]
 fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
-    let quoted = || Operation { owner: KeyOwner::new("ada", "\"k\"").expect("a key"), ..post("k") };
+    let quoted = || Operation { owner: ScopedKey::new("ada", "\"k\"").expect("a key"), ..post("k") };
     for (version, expected) in [(FIRST, "\"k\""), (NEWEST, "k")] {
         let mut primary = primary();
         let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
@@ -112,7 +112,7 @@ fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
             _ => None,
         });
         assert_eq!(asked, Some(quoted()), "the store may know it with its quotes");
-        assert!(primary.machine.queue.with_key(&KeyOwner::new("ada", expected).expect("a key")).is_some());
+        assert!(primary.machine.queue.with_key(&ScopedKey::new("ada", expected).expect("a key")).is_some());
     }
 }
 
@@ -151,7 +151,7 @@ fn r3_a_time_that_came_with_a_message_stays() {
 
 #[test]
 fn s3_a_retry_after_the_upgrade_joins_the_pending_write_with_its_quoted_key() {
-    let quoted = Operation { owner: KeyOwner::new("ada", "\"k\"").expect("a key"), ..post("k") };
+    let quoted = Operation { owner: ScopedKey::new("ada", "\"k\"").expect("a key"), ..post("k") };
     for is_sent in [false, true] {
         let mut primary = primary();
         let _ = primary.machine.step(at(10), Input::Note(Note::Version { version: FIRST }));
