@@ -27,8 +27,8 @@ const UNMERGED_MAX: u8 = 8;
 const ENGINE_BUFFER_BYTES: u64 = u64::MAX;
 /// The memtable size for the vote and the flush count, which changes with every flush.
 const META_BUFFER_BYTES: u64 = 4 << 20;
-/// The memtable size for the log, which is seldom read.
-const LOG_BUFFER_BYTES: u64 = 16 << 20;
+/// The memtable size for the log. Flushes of the journal wait while the disk writes a table, so tables are small.
+const LOG_BUFFER_BYTES: u64 = 4 << 20;
 /// The memtable size for all rare kinds of keys.
 const REST_BUFFER_BYTES: u64 = 4 << 20;
 /// The frequent kinds of keys, sorted: first byte, keyspace, memtable size in bytes. Up to four full memtables of each
