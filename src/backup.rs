@@ -10,6 +10,7 @@ mod flushing;
 use flushing::FlushingFile;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
+use postcard::experimental::serialized_size;
 use std::fs::File;
 use std::io::{self, BufReader, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
@@ -21,7 +22,11 @@ const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
 /// The title line, with the format version.
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
 /// The default zstd level. It finds only long repetitions, and so keeps up with a disk. Huffman coding does the rest.
-const LEVEL: i32 = -200;
+const LEVEL: i32 = -1_000;
+/// The number of `Record::Pairs` in the file.
+const PAIRS_VARIANT: u32 = 1;
+/// The most threads that compress.
+const THREADS_MAX: usize = 4;
 /// The size limit of a record. A longer record means that the file is damaged.
 const RECORD_BYTES_MAX: usize = 1 << 30;
 
@@ -62,8 +67,6 @@ pub struct Writer {
     unfinished: TempPath,
     out: zstd::Encoder<'static, FlushingFile>,
     records: blake3::Hasher,
-    /// Reused for the encoding of each record.
-    buffer: Vec<u8>,
 }
 
 impl Writer {
@@ -77,8 +80,9 @@ impl Writer {
         let mut out = zstd::Encoder::new(FlushingFile::new(file), level.unwrap_or(LEVEL)).map_err(failed)?;
         // Negative levels turn Huffman coding off by default.
         out.set_parameter(CParameter::LiteralCompressionMode(ParamSwitch::Enable)).map_err(failed)?;
-        let mut writer =
-            Self { path: path.to_owned(), unfinished, out, records: blake3::Hasher::new(), buffer: Vec::new() };
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        out.multithread(cores.min(THREADS_MAX) as u32).map_err(failed)?;
+        let mut writer = Self { path: path.to_owned(), unfinished, out, records: blake3::Hasher::new() };
         writer.put(&Record::Head(head.clone()))?;
         Ok(writer)
     }
@@ -88,11 +92,18 @@ impl Writer {
     }
 
     fn write(&mut self, record: &Record) -> io::Result<()> {
-        self.buffer.clear();
-        let bytes = postcard::to_io(record, &mut self.buffer).map_err(io::Error::other)?;
-        self.records.update(bytes);
-        self.out.write_all(&u32::try_from(bytes.len()).map_err(io::Error::other)?.to_le_bytes())?;
-        self.out.write_all(bytes)
+        let length = serialized_size(record).map_err(io::Error::other)?;
+        self.out.write_all(&u32::try_from(length).map_err(io::Error::other)?.to_le_bytes())?;
+        let (start, rest) = match record {
+            // Saves a copy of the pairs. They follow the variant and their length, as in postcard's own encoding.
+            Record::Pairs(pairs) => (postcard::to_stdvec(&(PAIRS_VARIANT, pairs.bytes().len())), pairs.bytes()),
+            Record::Head(_) | Record::Entries(_) | Record::End(_) => (postcard::to_stdvec(record), &[][..]),
+        };
+        for bytes in [&start.map_err(io::Error::other)?[..], rest] {
+            self.records.update(bytes);
+            self.out.write_all(bytes)?;
+        }
+        Ok(())
     }
 
     /// Ends the file. Returns its last record, and its size in bytes.

@@ -59,7 +59,7 @@ const SNAPSHOT_LIFETIME: Duration = Duration::from_secs(60);
 const SNAPSHOTS_MAX: usize = 4;
 
 /// The size of one part of a backup.
-const COPY_BYTES: usize = 2 << 20;
+const COPY_BYTES: usize = 4 << 20;
 
 /// The longest that a freeze waits for its index.
 const FREEZE_WAIT_MAX: Duration = Duration::from_secs(10);

@@ -13,6 +13,7 @@ use actix_web::dev::{Service, fn_service};
 use awc::error::{ConnectError, SendRequestError};
 use awc::http::{StatusCode, Uri, header};
 use bytes::Bytes;
+use futures_util::StreamExt;
 use lockstep_actors::clock::wall_us;
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::PROTOCOL_VERSION;
@@ -184,12 +185,17 @@ where
         return Ok(Bytes::new());
     }
     let bytes_max = if status.is_success() { bytes_max } else { REASON_BYTES_MAX };
-    let said = response.headers().get(header::CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse().ok());
-    let body = response.body().limit(bytes_max).await.map_err(|_| RequestFailed::Broken)?;
-    if said.is_some_and(|said: usize| body.len() < said) {
+    let declared = response.headers().get(header::CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse().ok());
+    // The library's own buffer starts small, and would copy a large body several times.
+    let mut body = Vec::with_capacity(bytes_max.min(declared.unwrap_or_default()));
+    while let Some(part) = response.next().await {
+        let part = part.ok().filter(|part| body.len() + part.len() <= bytes_max);
+        body.extend_from_slice(&part.ok_or(RequestFailed::Broken)?);
+    }
+    if declared.is_some_and(|declared| body.len() < declared) {
         return Err(RequestFailed::Broken); // The library mistakes the end of the connection for the end of the body.
     }
-    if status.is_success() { Ok(body) } else { Err(denied(status, &body)) }
+    if status.is_success() { Ok(body.into()) } else { Err(denied(status, &body)) }
 }
 
 pub fn denied(status: StatusCode, body: &[u8]) -> RequestFailed {

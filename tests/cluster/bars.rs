@@ -129,8 +129,8 @@ fn longest_read(address: SocketAddr, channel: &str, stop: &AtomicBool) -> Durati
 fn bar_join_with_one_gibibyte() {
     let mut cluster = Cluster::ready(DEMO);
     fill(&cluster.client_ports, "large", (1 << 30) / 32_768, 32_768);
-    under_load("30 s without a join", &mut cluster, |_| std::thread::sleep(Duration::from_secs(30)));
-    under_load("join of 1 GiB", &mut cluster, |cluster| {
+    under_load("30 s without a join", &mut cluster, 2, |_| std::thread::sleep(Duration::from_secs(30)));
+    under_load("join of 1 GiB", &mut cluster, 2, |cluster| {
         cluster.add_node(4);
         cluster.wait_for_members();
     });
@@ -141,14 +141,15 @@ fn bar_join_with_one_gibibyte() {
 
 /// Prints the longest waits of writers, readers and the bare disk during `act`. The disk's wait is a lower bound for
 /// any store that flushes.
-pub fn under_load(what: &str, cluster: &mut Cluster, act: impl FnOnce(&mut Cluster)) {
+pub fn under_load(what: &str, cluster: &mut Cluster, readers: usize, act: impl FnOnce(&mut Cluster)) {
     let load = Load::start(&cluster.client_ports, "bars", 8);
     load.wait_for_more(400);
     let (stop, ports, file) = (AtomicBool::new(false), cluster.client_ports.clone(), cluster.path("bare"));
     let begin = Instant::now();
     let (reads, flushes) = std::thread::scope(|scope| {
         let stop = &stop;
-        let readers: Vec<_> = ports.iter().map(|port| scope.spawn(move || longest_read(*port, "bars", stop))).collect();
+        let readers: Vec<_> =
+            ports[..readers].iter().map(|port| scope.spawn(move || longest_read(*port, "bars", stop))).collect();
         let flusher = scope.spawn(move || longest_flush(&file, stop));
         act(cluster);
         stop.store(true, Ordering::Relaxed);
@@ -156,7 +157,7 @@ pub fn under_load(what: &str, cluster: &mut Cluster, act: impl FnOnce(&mut Clust
         (reads.unwrap_or_default(), flusher.join().expect("flushes"))
     });
     let (took, writes) = (begin.elapsed(), load.finish().longest_stall());
-    println!("{what}, {took:.2?}; the longest wait of 8 writers {writes:.2?}, of 2 readers {reads:.2?},");
+    println!("{what}, {took:.2?}; the longest wait of 8 writers {writes:.2?}, of {readers} readers {reads:.2?},");
     println!("    and of one thread that writes and flushes 2 kB to the same disk {flushes:.2?}");
 }
 

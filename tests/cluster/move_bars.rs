@@ -107,10 +107,10 @@ fn bar_backup_of_one_gibibyte() {
     flush(&plain);
     for round in 0..3 {
         let file = cluster.path(&format!("{round}.backup")).to_string_lossy().into_owned();
-        under_load("backup of 1 GiB", &mut cluster, |cluster| {
+        under_load("backup of 1 GiB", &mut cluster, 0, |cluster| {
             assert_eq!(lockstep(cluster, &["backup", &file]).0, Some(0))
         });
-        under_load("cp of 1 GiB, flushed like the backup", &mut cluster, |_| {
+        under_load("cp of 1 GiB, flushed like the backup", &mut cluster, 0, |_| {
             let copy = copy.with_extension(round.to_string());
             assert!(Command::new("cp").args([&plain, &copy]).status().expect("cp").success());
             flush(&copy);
