@@ -72,6 +72,7 @@ impl<'e> Applier<'e> {
         (user, at): (&'e UserName, Timestamp),
         action: &'e Action,
     ) -> Result<Outcome> {
+        // An import uses several consecutive ids, which end at `at`. Even the first one must be new.
         let first = Timestamp(at.0.saturating_sub(action.id_count() - 1));
         let (version, is_newest) = (self.version, first > self.last);
         self.last = self.last.max(at);

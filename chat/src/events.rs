@@ -54,7 +54,7 @@ pub enum Change {
     ChannelRemoved {
         channel: ChannelName,
     },
-    /// Sent only to gateways.
+    /// Gateways use it themselves, and do not pass it on to clients.
     Account(AccountChange),
     /// A private conversation began.
     ConversationOpened {

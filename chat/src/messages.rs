@@ -7,7 +7,7 @@
 //! - An edited or deleted message has an empty text in its block. An edited text is a separate record, so a block never
 //!   grows.
 //! - A segment holds one range of ids for all channels. New blocks sort after all older segments, however many channels
-//!   exist. So the engine never merges them with older segments.
+//!   exist. So the engine, an LSM tree, never merges them with older segments during compaction.
 //!
 //! `history.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
 
@@ -98,7 +98,7 @@ impl<'e> NewMessages<'e> {
     }
 
     /// Writes the blocks, and returns the segment for the next messages. Runs last, so the entry's own operations do
-    /// not find these messages.
+    /// not find these messages. `hints` is a cache that avoids writing a channel's segment key again.
     pub(crate) fn finish(self, changes: &mut Overlay<'_>, mut segment: Segment, hints: &mut Hints) -> Segment {
         let ids = || self.channels.values().flatten().map(|(id, ..)| *id);
         let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return segment };
@@ -178,7 +178,7 @@ pub(crate) fn old_blocks(
     let mut found = Vec::new();
     for (block_ref, ids) in blocks {
         for id in ids.into_iter().filter(|id| *id > cutoff) {
-            // An imported message has a new id, but its age counts from its original time.
+            // An imported message has a new id, but its retention period counts from its original time.
             if crate::imports::retained_since(kv, channel, id)? > cutoff {
                 return Ok(found);
             }
@@ -235,8 +235,8 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
     Ok(found)
 }
 
-/// Finds a message in an encoded [`EntryIndex`]. Returns its segment, channel, and the age of the oldest message in its
-/// block.
+/// Finds a message in an encoded pair of a segment and an [`EntryIndex`]. Returns its segment, channel, and the age of
+/// the oldest message in its block.
 ///
 /// Decodes number by number without allocating, because an entry can have hundreds of messages.
 fn find_in_index(age: u64, index: &[u8]) -> postcard::Result<Option<(Timestamp, &str, u64)>> {

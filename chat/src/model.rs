@@ -23,7 +23,7 @@ pub const PAGE_BYTES_MAX: usize = 1 << 20;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
-    /// Also the time of posting, unless the message has a `Note::PostedAt`.
+    /// Also the time of posting, unless the message's metadata (its *notes*, `notes.rs`) has a `Note::PostedAt`.
     pub id: Timestamp,
     pub channel: ChannelName,
     pub user: UserName,
@@ -247,7 +247,8 @@ pub enum Query {
     File(Timestamp),
     /// The part of a file that begins at this byte.
     FilePart(Timestamp, u32),
-    /// The channels that need an `Expire` at this time: they hold expired messages or an abandoned upload.
+    /// The channels that need the cleanup operation `Expire` at this time. They hold messages beyond their retention
+    /// period, or an upload that no message has used for a day.
     Expired(Timestamp),
 }
 

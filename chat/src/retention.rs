@@ -45,7 +45,7 @@ fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> 
     Ok(())
 }
 
-/// The channels that hold expired messages or an abandoned upload.
+/// The channels that hold a whole block of expired messages, and the channel of at most one abandoned upload.
 pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp) -> Result<Found> {
     let mut names = Vec::from_iter(files::abandoned_in(&Overlay::new(kv), now)?);
     let read = |key: &[u8], value: &[u8]| {

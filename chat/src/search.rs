@@ -125,6 +125,7 @@ impl Walk<'_> {
         let after = self.after;
         let is_wanted = |id| before.is_none_or(|before| id < before) && after.is_none_or(|after| id > after);
         for block_ref in &blocks {
+            // The block itself counts, so that `SCANNED_MAX` also ends a scan of channels that the reader may not see.
             step.scanned += 1;
             if !self.may_see(&block_ref.channel)? {
                 continue;
@@ -149,7 +150,8 @@ pub(crate) fn channel_of(terms: &[Term]) -> Option<&ChannelName> {
     terms.iter().find_map(|term| if let Term::In(channel) = term { Some(channel) } else { None })
 }
 
-/// A page of the messages that match all terms, in channels that the reader may see.
+/// A page of the messages that match all terms, in channels that the reader may see. The channel of a `Term::In` is
+/// not checked here: the calling code must check it.
 pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, terms: &[Term], page: &Page) -> Result<Found> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after };

@@ -9,7 +9,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
-/// Creates a channel. If it exists, nothing changes.
+/// Creates a public channel. If it exists, nothing changes. A private name is refused: see [`OpenConversation`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct CreateChannel {
     pub channel: ChannelName,

@@ -24,7 +24,7 @@ pub struct Origin {
 /// Creates the channel for an import. If the source has a channel already, returns that channel, whatever its name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct BeginImport {
-    /// The new channel.
+    /// A new channel, or an existing one that has never had a message or an import.
     pub channel: ChannelName,
     /// Boxed to keep `Action` small.
     pub origin: Box<Origin>,

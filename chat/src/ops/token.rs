@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 /// Browser sessions per user. A further sign-in ends the oldest session.
 const BROWSERS_MAX: usize = 50;
-/// How many tokens a user can have.
+/// A user with this many tokens of any kind gets no further token for a program or webhook. Sign-ins still work.
 const TOKENS_MAX: usize = 500;
 
 /// Creates a token for a program, or for a browser at sign-in. It cannot create password links, which only admins make.
