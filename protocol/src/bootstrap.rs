@@ -24,7 +24,7 @@ use crate::view::{Seat, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The number of `Hello` rounds for which an answer counts.
+/// Each `Hello` round drops the answers that arrived more than this multiple of `seek_interval_ms` ago.
 const ANSWER_ROUNDS_MAX: u64 = 3;
 /// Separates this machine's random numbers from those of other machines with the same seed.
 const SEED_SALT: u64 = 0x6269_7274_6800;

@@ -29,7 +29,7 @@ use stats::{DecidedStats, Stats};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// How often an outbid primary retries at once. The limit is low, because the rival has won its trial with a quorum.
+/// How often an outbid primary retries. The limit is low, because the rival has won its trial with a quorum.
 const OUTBID_TRIES_MAX: u32 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -41,7 +41,7 @@ pub enum Fault {
     Slow { ms: u64 },
     /// The `slow_replica` rule: for a period of `ms`, its votes came more than `limit_ms` after all others.
     Late { limit_ms: u64, ms: u64 },
-    /// The voter voted `storage`: its disk fails, or its history has diverged.
+    /// The voter voted `storage`: its committed history has diverged.
     Storage,
     /// The voter rejected an entry as malformed, but the entry may be committed.
     Malformed,

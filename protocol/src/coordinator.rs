@@ -87,7 +87,7 @@ pub struct Coordinator {
     limits: Limits,
     view: Option<Arc<View>>,
     phase: Phase,
-    /// The last view in which this process led until the view's end.
+    /// Set only between `ViewChanged` and `Lead`: the previous view, if this process led it until its end.
     led: Option<ViewNumber>,
     attempt: Attempt,
     /// The last decided entry.

@@ -36,13 +36,13 @@ pub enum Refusal {
     StaleView,
     /// The replica has accepted a next view under this ballot.
     Accepted(Ballot),
-    /// The replica voted in this slot under a higher attempt of this view.
+    /// The replica voted in this slot under a higher attempt of this view, or has committed another entry there.
     StaleAttempt,
     /// The replica needs the entries after this index.
     Gap(Index),
     /// The replica did not get the entry's locks in time.
     LockTimeout,
-    /// The replica's storage fails, or its history has diverged.
+    /// The replica's committed history has diverged. A failed write ends the process instead.
     Storage,
     /// The entry's hash does not match its contents.
     Malformed,

@@ -142,7 +142,7 @@ impl Replica {
 
     fn adopt(&mut self, now: Now, view: View, out: &mut Effects) {
         if self.view_number() >= view.number {
-            return; // A later view was learnt during this write.
+            return; // This view or a later one is already in force.
         }
         if self.adopting.as_ref().is_some_and(|adopting| adopting.number == view.number) {
             self.adopting = None;

@@ -1,4 +1,5 @@
 //! The durable state of one node: its vote, its log and its store, in ordered key-value tables (section 4).
+//! Here "the vote" means the [`PaxosState`], not a vote on an entry.
 //!
 //! Requests are served in order. All waiting writes share one flush, and are answered after it. A failed write or flush
 //! is never retried: the node shuts down, and recovery reads the disk (section 9).
@@ -154,7 +155,8 @@ impl StorageRequest {
 pub enum StorageEvent {
     /// This write and all earlier ones are flushed.
     Durable { write: WriteId, by: Writer },
-    /// `outcomes` has one result per operation, in order. It is empty for other kinds of batches.
+    /// `outcomes` has one result per operation, in order. It is empty for other kinds of batches, and if a join has
+    /// already applied the entry.
     Applied { index: Index, outcomes: Vec<Outcome> },
     /// `channel` is `None` if the message does not exist.
     Located { request: RequestId, channel: Option<ChannelName> },

@@ -50,7 +50,8 @@ impl Goals {
             let noticed = Now { elapsed: suspicion.noticed_at, wall };
             Since { noticed, served_at: suspicion.served_at, stalled: Some(suspicion.served_at) }
         });
-        // A view made by an operator never serves, so the first view that serves reports its reason (section 9).
+        // `recover` and `restore` write a view to a stopped node. That view never serves, because a node needs a new
+        // view after its start (section 2). So the next view repeats the reason.
         let made = |reason: &&Reason| matches!(reason, Reason::Recovered { made, .. } | Reason::Restored { made, .. } if *made == view.number);
         let recovered = view.cause.reasons.iter().find(made).cloned();
         let reason = recovered.unwrap_or(Reason::PrimaryLost { primary: view.primary });
@@ -64,7 +65,7 @@ impl Goals {
         if !self.as_primary {
             *self = Self { as_primary: true, ..Self::default() };
         }
-        let is_known = self.reasons.iter().any(|known| is_about_same(known, &reason));
+        let is_known = self.reasons.iter().any(|known| is_duplicate(known, &reason));
         if !is_known && self.reasons.len() < LIST_MAX {
             self.reasons.push(reason);
         }
@@ -185,7 +186,7 @@ impl Goals {
 }
 
 /// Whether two reasons are duplicates. Only a voter's first fault is recorded.
-fn is_about_same(known: &Reason, reason: &Reason) -> bool {
+fn is_duplicate(known: &Reason, reason: &Reason) -> bool {
     match (known, reason) {
         (Reason::SetOffline { voter: known, .. }, Reason::SetOffline { voter, .. }) => known == voter,
         _ => known == reason,

@@ -110,6 +110,7 @@ impl Coordinator {
         match call {
             OperatorCall::Remove { voter } => self.on_remove(now, request, voter, out),
             OperatorCall::Drain { on } => self.on_drain(now, request, on, out),
+            // The actors send `Input::Upgrade` instead, which has the versions of the other processes.
             OperatorCall::Upgrade => self.on_upgrade(now, request, &KnownVersions::new(), out),
         }
     }

@@ -34,7 +34,7 @@ pub struct Access {
 }
 
 impl Access {
-    /// The cluster was closed. False when it was closed before.
+    /// Closes the cluster: callers must authenticate from now on. False if it was closed already.
     pub fn close(&mut self, at: Index) -> bool {
         self.closed.replace(self.closed.unwrap_or(at)).is_none()
     }

@@ -381,8 +381,8 @@ impl World {
     /// Flips a bit, and checks that the damage is detected. The node then gets an empty disk, so it must be allowed to
     /// lose its disk.
     ///
-    /// A start reads only the vote and the end of the log. `scan` reads the whole log, like the engine's journal check
-    /// and `lockstep verify`.
+    /// A start checks only the vote and the end of the log. `scan` checks the whole log, like the engine's journal
+    /// check and `lockstep verify`.
     fn flip_bit(&mut self, node: usize, dice: u64, away_us: u64) -> Checked {
         if !self.may_lose_disk(node) || self.nodes[node].gone {
             return Ok(());

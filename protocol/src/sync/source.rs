@@ -36,7 +36,8 @@ use std::sync::Arc;
 
 /// The first pause between batches.
 const PACE_FIRST_MS: u64 = 5;
-/// The longest pause between batches. Writers see a pause as a stall, and a batch is limited in bytes.
+/// The longest pause between batches. Writers see a pause as a stall. A batch is limited in bytes, so even a
+/// short pause limits how fast the log grows.
 const PACE_MAX_MS: u64 = 50;
 /// The longest interval between progress reports.
 const ANNOUNCE_MS: u64 = 5_000;
