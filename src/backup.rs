@@ -23,7 +23,7 @@ const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
 /// The default zstd level. It finds only long repetitions, and so keeps up with a disk. Huffman coding does the rest.
 const LEVEL: i32 = -1_000;
-/// The number of `Record::Pairs` in the file.
+/// The index of the variant `Record::Pairs`, which postcard writes as its tag.
 const PAIRS_VARIANT: u32 = 1;
 /// The most threads that compress.
 const THREADS_MAX: usize = 4;

@@ -152,6 +152,7 @@ async fn edit(
 /// In an open cluster anybody can claim to be the author, so edits need the setting `channels.edit`.
 pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: ChannelPolicy) -> Result<(), ApiError> {
     let is_allowed = proof != Proof::Claimed || rules.edits;
+    // In a closed cluster, the primary refuses a caller without a proof. That error tells the caller to sign in.
     if is_allowed || service.refresh_is_closed().await { Ok(()) } else { Err(ApiError::EditsOff) }
 }
 

@@ -66,6 +66,7 @@ struct CauseJson {
     asked_by: u32,
     reasons: Vec<ReasonJson>,
     seen_by: Vec<SignJson>,
+    /// Other voters that the view leaves out, because they did not promise in time.
     unheard: Vec<String>,
 }
 
@@ -177,5 +178,6 @@ struct PhasesJson {
     accept_ms: Option<u64>,
     /// The time to commit the entries left by the previous view.
     finish_ms: u64,
+    /// The time from the end of `finish_ms` until the primary began to serve.
     serve_ms: u64,
 }

@@ -141,7 +141,9 @@ struct OutlookJson {
     text: String,
     can_serve: bool,
     too_few_copies: bool,
+    /// How many data nodes may fail at the same moment.
     at_once: usize,
+    /// How many data nodes may fail in sequence, with a view change after each.
     one_by_one: usize,
     /// The voters whose single failure would stop the cluster.
     needed: Vec<String>,

@@ -22,7 +22,8 @@ pub fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>,
     }
 }
 
-/// The channel that a path names. `#general` and `General` mean `general`, because no channel can have these names.
+/// The channel that a path names. `#general` and `General` mean `general`, because no channel can have these names. The
+/// generated names of private conversations keep their capitals.
 pub fn channel(text: &str) -> Result<ChannelName, ApiError> {
     let text = text.strip_prefix('#').unwrap_or(text);
     if text.bytes().any(|byte| byte.is_ascii_uppercase()) && ChannelName::new(text).is_err() {

@@ -25,7 +25,7 @@ const FREE_TRIES_OF_ADDRESS: u32 = 100;
 const PAUSE_MAX: Duration = Duration::from_secs(60);
 /// The count of a name or an address is reset after this time without a wrong password.
 const FORGET: Duration = Duration::from_secs(900);
-/// Above this many names and addresses, those whose pause has ended are forgotten.
+/// Above this many names and addresses, those without a try within `PAUSE_MAX` are forgotten.
 const KNOWN_MAX: usize = 10_000;
 
 #[derive(Clone, Copy, Debug)]

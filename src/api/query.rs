@@ -1,7 +1,8 @@
 //! Parses query strings, including the paging parameters `limit`, `before`, `after`, `order` and `cursor`.
 //!
 //! A cursor names a list and the last message of a page. So the next page neither repeats nor skips messages while
-//! others post. A cursor of another list is refused. A cursor replaces `before`, `after` and `order`.
+//! others post. A cursor of another list is refused. A cursor replaces `before` and `after`. It also holds the order,
+//! and a different `order` is refused.
 
 use crate::api::error::ApiError;
 use crate::api::{hex, instants, names, search_terms};

@@ -113,6 +113,8 @@ impl ClientService {
                 let failure = Failure::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
                 if failure.is_unauthenticated() && !has_proof && !matches!(query, Query::Token(_)) {
+                    // The gateway takes this refusal as a sign of a closed cluster. `Query::Token` is excluded, because
+                    // an unknown token gives the same error in any cluster.
                     self.is_closed.store(true, Ordering::Relaxed);
                 }
                 Err(failure)

@@ -31,6 +31,8 @@ pub struct Source {
     pub folder: String,
     /// The title, for a conversation that gets another name here.
     pub title: String,
+    /// The data for `BeginImport`: a key that identifies the conversation across imports, its creator, details and
+    /// members.
     pub origin: Origin,
 }
 

@@ -274,6 +274,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The path of a file's content. Slack's own archives have none. slackdump keeps it in the folder of the channel.
+    /// `place` begins with the path of the day file, and so names that folder.
     fn content_of(&self, file: &Value, place: &str) -> Option<String> {
         let (files, id, (folder, _)) = (&self.walk.files, file["id"].as_str()?, place.rsplit_once('/')?);
         let path = files.find(&format!("{UPLOADS}/{id}/")).or(files.find(&format!("{folder}/attachments/{id}-")))?;

@@ -1,4 +1,6 @@
-//! Slack's export archive, read for an import and written for an export.
+//! Slack's export archive, read for an import and written for an export. An archive has lists, such as `users.json` and
+//! `channels.json`, and a folder for each conversation. A folder has day files, such as `2024-01-02.json`. Lists and
+//! day files are JSON arrays, whose elements are called records.
 //!
 //! Reading order: [`files`] (a zip or a folder), [`people`], [`channels`] and [`names`] (the lists), [`walk`] (all day
 //! files), [`message`] and [`markup`] (one record), [`report`] (counts and losses), [`writer`] (the export).

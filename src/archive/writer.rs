@@ -53,7 +53,7 @@ pub struct Writer<'k, K> {
     pub messages: u64,
 }
 
-/// The messages of one day, and the threads whose replies are still to come.
+/// The messages of one day, and all threads of the channel so far.
 struct Channel<'c> {
     name: &'c ChannelName,
     /// The date of the current file, in days since 1970. It only grows, because file names in a zip must be unique.

@@ -115,7 +115,7 @@ fn summary_json(Summary { head, end }: &Summary) -> Value {
 
 type Put<'a> = &'a mut dyn FnMut(Record) -> Result<(), Failure>;
 
-/// A data node with frozen tables.
+/// A data node that holds a snapshot for this command. `ticket` identifies the snapshot.
 pub struct Source {
     operator: Operator,
     view: View,

@@ -105,7 +105,7 @@ fn data_node(text: &str) -> Result<NodeId, String> {
 
 /// An operator's client for the peer ports.
 pub struct Operator {
-    /// Finds the nodes, and sends calls to the primary.
+    /// A `GatewayActor` inside this command's process. It finds the nodes, and sends calls to the primary.
     pub gateway: Gateway,
     /// Calls one specific node.
     pub port: CallClient,

@@ -104,7 +104,7 @@ pub(super) fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: PaxosState) -> R
     }
 }
 
-/// The vote to write, and the explanation that the operator sees first.
+/// The Paxos state to write, which holds the new view, and the explanation that the operator sees first.
 #[derive(Debug, PartialEq, Eq)]
 struct Plan {
     vote: PaxosState,

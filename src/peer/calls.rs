@@ -73,7 +73,7 @@ struct Waiting {
 }
 
 /// The queue of reads, or of writes, to one node.
-struct Route {
+struct CallQueue {
     shared: Rc<Shared>,
     to: Address,
     waiting: RefCell<VecDeque<Waiting>>,
@@ -82,8 +82,8 @@ struct Route {
 
 struct Shared {
     client: awc::Client,
-    /// A separate pool for queries that any client can trigger without limit. They must not take connections from calls
-    /// or from `leading`.
+    /// A separate pool for status, view changes, events, backups and `verify`. Clients can trigger some of these
+    /// queries without limit. They must not take connections from calls or from `leading`.
     client_for_status: awc::Client,
     refusals: Refusals,
     /// The highest cluster version that a node has reported. It never decreases.
@@ -95,7 +95,7 @@ pub struct CallClient {
     own_name: String,
     certificates: Certificates,
     shared: Rc<Shared>,
-    routes: RefCell<HashMap<(Address, bool), Rc<Route>>>,
+    queues: RefCell<HashMap<(Address, bool), Rc<CallQueue>>>,
 }
 
 impl CallClient {
@@ -110,7 +110,7 @@ impl CallClient {
             cluster_version: Cell::new(FIRST),
         };
         let (own_name, certificates) = (own_name.to_owned(), Certificates::default());
-        Self { own_name, certificates, shared: Rc::new(shared), routes: RefCell::default() }
+        Self { own_name, certificates, shared: Rc::new(shared), queues: RefCell::default() }
     }
 
     /// Reports the expiry of these certificates to the nodes.
@@ -119,12 +119,12 @@ impl CallClient {
         Self { certificates, ..self }
     }
 
-    fn route(&self, to: &Address, is_write: bool) -> Rc<Route> {
+    fn queue(&self, to: &Address, is_write: bool) -> Rc<CallQueue> {
         let make = || {
             let (shared, to) = (self.shared.clone(), to.clone());
-            Rc::new(Route { shared, to, waiting: RefCell::default(), in_flight: Cell::new(0) })
+            Rc::new(CallQueue { shared, to, waiting: RefCell::default(), in_flight: Cell::new(0) })
         };
-        self.routes.borrow_mut().entry((to.clone(), is_write)).or_insert_with(make).clone()
+        self.queues.borrow_mut().entry((to.clone(), is_write)).or_insert_with(make).clone()
     }
 
     fn ask<T>(
@@ -207,13 +207,13 @@ impl CallClient {
 
 impl NodePort for CallClient {
     fn call(&self, to: &Address, known: ViewNumber, call: ClientCall) -> LocalBoxFuture<'static, Reply> {
-        let route = self.route(to, call.operation().is_some());
+        let queue = self.queue(to, call.operation().is_some());
         let since = call.since();
         if since <= self.shared.cluster_version.get() {
-            return route.join(call, known).boxed_local();
+            return queue.join(call, known).boxed_local();
         }
         async move {
-            let (version, leading) = route.shared.ask_cluster_version(&route.to).await?;
+            let (version, leading) = queue.shared.ask_cluster_version(&queue.to).await?;
             if since > version {
                 // A new cluster raises its version before it serves.
                 let error = match leading.serving {
@@ -222,7 +222,7 @@ impl NodePort for CallClient {
                 };
                 return Ok(CallReply { answer: Answer::Failed(error), view: None });
             }
-            route.join(call, known).await
+            queue.join(call, known).await
         }
         .boxed_local()
     }
@@ -268,7 +268,7 @@ impl NodePort for CallClient {
     }
 }
 
-impl Route {
+impl CallQueue {
     /// Sends a call with the next request to the node.
     fn join(self: Rc<Self>, call: ClientCall, known: ViewNumber) -> impl Future<Output = Reply> {
         let (reply, answered) = oneshot::channel();

@@ -1,6 +1,6 @@
 //! The HTTP client for all requests to peers: headers, connections, and the kinds of failure.
 //!
-//! - **Refused**: no connection was made. The request had no effect, and the process is not there.
+//! - **ConnectFailed**: no connection was made. The request had no effect.
 //! - **Broken**: the connection ended before the answer. The peer may only have closed a pooled connection.
 //! - **Silent**: the request timed out, and counts as lost.
 

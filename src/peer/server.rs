@@ -56,7 +56,8 @@ use tokio::sync::watch;
 
 /// The header with the cluster's secret.
 pub const SECRET_HEADER: &str = "lockstep-secret";
-/// The header with the protocol's version.
+/// The header with `PROTOCOL_VERSION`, which must be equal on both sides. Cluster versions may differ during an
+/// upgrade, and have their own headers (`versions.rs`).
 pub const VERSION_HEADER: &str = "lockstep-version";
 /// Names the sender. A node records the sender's clock, and a gateway's version, URL and certificates, under this name.
 /// Delivery does not use the header, because a peer message names its sender.

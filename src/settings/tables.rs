@@ -68,7 +68,7 @@ pub struct ReplicationSettings {
 pub struct SlowReplicaSettings {
     /// A vote is late if it comes this long after all other votes.
     pub limit_ms: u64,
-    /// How long a replica may be late continuously.
+    /// A replica is removed from the view after this time with only late votes, if two other nodes have the data.
     pub window_s: u64,
 }
 

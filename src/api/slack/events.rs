@@ -71,6 +71,7 @@ pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent) -> Vec<Value> {
     let (channel, at) = (event.change.channel(), event.at.to_string());
     for json in &mut all {
         json["event_ts"] = json!(at);
+        // The test of `team` selects the events of `member_changed`, which also name their channel.
         if json["type"] == "message" || json["type"] == "app_mention" || json["team"] == TEAM {
             json["channel"] = json!(slack::channel_id(channel));
             json["channel_type"] = json!(kind(channel));
