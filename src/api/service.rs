@@ -112,9 +112,12 @@ impl ClientService {
             Answer::Failed(error) => {
                 let failure = Failure::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
-                if failure.is_unauthenticated() && !has_proof && !matches!(query, Query::Token(_)) {
-                    // The gateway takes this refusal as a sign of a closed cluster. `Query::Token` is excluded, because
-                    // an unknown token gives the same error in any cluster.
+                // An open cluster refuses these queries with the same error.
+                let needs_proof = matches!(
+                    query.split().1,
+                    Query::Token(_) | Query::Tokens(_) | Query::Joined(_) | Query::Audit { .. } | Query::Expired(_)
+                );
+                if failure.is_unauthenticated() && !has_proof && !needs_proof {
                     self.is_closed.store(true, Ordering::Relaxed);
                 }
                 Err(failure)

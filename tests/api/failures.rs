@@ -4,7 +4,7 @@ use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, channel_name, operati
 use lockstep::api::service::ClientService;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Answer, Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, OperationError, Outcome, Proof,
+    Answer, Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, OperationError, Outcome, Proof, Query,
     Refusal, Token, TokenKind, UserName,
 };
 use std::sync::Arc;
@@ -78,4 +78,17 @@ async fn a_read_position_is_written_although_the_one_before_it_failed() {
     assert!(first.is_err() && queued.is_ok());
     let last = fake.calls.lock().expect("calls").pop().expect("a write");
     assert_eq!(operation(&last).action, MarkRead { channel: channel_name(), id: ID }.into());
+}
+
+/// In a cluster that counts as closed, the gateway allows edits regardless of `channels.edit`.
+#[actix_rt::test]
+async fn a_query_that_always_needs_a_token_does_not_make_the_cluster_count_as_closed() {
+    let fake = Arc::new(Fake::default());
+    let service = ClientService::new(fake.clone());
+    for (query, is_closed) in [(Query::Tokens(ada()), false), (Query::Message { id: ID }, true)] {
+        let refused = Answer::Failed(OperationError::Refused(Refusal::Unauthenticated));
+        fake.answers.lock().expect("answers").push_back(refused);
+        assert!(service.read(query).await.is_err());
+        assert_eq!(service.is_closed(), is_closed);
+    }
 }
