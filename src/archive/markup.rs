@@ -91,15 +91,14 @@ pub fn without_tokens(text: &str) -> Cow<'_, str> {
     while let Some((before, behind)) = rest.split_once(BEGINNING) {
         let parameter = PARAMETERS.iter().find_map(|parameter| before.strip_suffix(parameter));
         let is_of_token = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_' | '%');
-        let after = behind.trim_start_matches(is_of_token);
-        let is_long = behind.len() - after.len() > WORD_BYTES_MAX;
+        let is_long = behind.chars().take_while(|letter| is_of_token(*letter)).nth(WORD_BYTES_MAX).is_some();
         let is_token = match behind.as_bytes() {
             [b'a'..=b'z', b'-', first, ..] => parameter.is_some() || first.is_ascii_digit() || is_long,
             _ => false,
         };
         if is_token {
             clean.push_str(parameter.unwrap_or(before));
-            rest = after;
+            rest = behind.trim_start_matches(is_of_token);
         } else {
             clean.push_str(before);
             clean.push_str(BEGINNING);
