@@ -2,7 +2,7 @@
 
 import { h } from "./dom.js";
 
-const fold = (text) => text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toLowerCase();
+const fold = (text) => text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toLowerCase().replaceAll("ς", "σ");
 
 // The words of a search, without the conditions for author and channel.
 export function wordsOf(typed) {
