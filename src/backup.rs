@@ -80,6 +80,8 @@ impl Writer {
         let mut out = zstd::Encoder::new(FlushingFile::new(file), level.unwrap_or(LEVEL)).map_err(failed)?;
         // Negative levels turn Huffman coding off by default.
         out.set_parameter(CParameter::LiteralCompressionMode(ParamSwitch::Enable)).map_err(failed)?;
+        // With larger jobs, a high level could pause the copy until the data node drops its snapshot.
+        out.set_parameter(CParameter::JobSize(2 << 20)).map_err(failed)?;
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         out.multithread(cores.min(THREADS_MAX) as u32).map_err(failed)?;
         let mut writer = Self { path: path.to_owned(), unfinished, out, records: blake3::Hasher::new() };
