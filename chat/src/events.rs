@@ -170,8 +170,8 @@ impl Subject {
     /// In a private conversation, hides the changes that came after `event`. A former member can still get earlier
     /// events, and must not see later changes.
     ///
-    /// Current members get a new text with the event of the edit. Stars, reactions and replies have no timestamp here,
-    /// so they are always hidden.
+    /// Current members get a new text with the event of the edit. Stars, reactions and the reply count are always
+    /// hidden, because the subject does not tell their state at the time of the event.
     #[must_use]
     pub fn as_of(mut self, event: &Event) -> Self {
         if let Self::Message(message, notes) = &mut self

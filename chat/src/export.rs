@@ -1,4 +1,4 @@
-//! Reads without a permission check, for exports and events. The caller must restrict access.
+//! Reads without a permission check, for exports and events. The calling code must restrict access.
 
 use crate::query::{Reader, answer_with_notes};
 use crate::reactions::Reaction;

@@ -4,7 +4,7 @@ use crate::{Refusal, Result, TableError};
 
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
-    /// The client gets this answer.
+    /// The client gets this answer. If the operation is already being applied, the client gets `Aborted` instead.
     #[error(transparent)]
     Refused(#[from] Refusal),
     /// The node shuts down.

@@ -44,7 +44,7 @@ pub struct Channel {
 pub enum Outcome {
     /// The message after the write.
     Message(Message),
-    /// `created` is false if the channel existed already.
+    /// `created` is false if the channel existed already. For an import, it says whether the import is new.
     Channel { channel: Channel, created: bool },
     /// The write had no effect, and never will.
     Aborted,
@@ -52,7 +52,8 @@ pub enum Outcome {
     FirstMessage(Message),
     /// Wraps an outcome with the metadata of its message.
     WithNotes(Box<Self>, Vec<Note>),
-    /// The timestamp of the write. If the write created something, this is its id.
+    /// The timestamp of the write. If the write created something, this is its id. A repeated request gets the id of
+    /// its message here if the message has expired, or if the user may no longer see it.
     Done(Timestamp),
     /// The number of newly imported messages. The others existed already.
     Imported(u32),
@@ -143,7 +144,7 @@ pub enum Refusal {
     /// The channel has messages that do not come from the source of this import.
     #[error("channel {0} has other messages already; import into a channel with another name")]
     ChannelTaken(ChannelName),
-    /// The write would have no effect. Only `ChangeStar`, `ImportFile` and `React::refuse_if_unchanged` cause this.
+    /// The write would have no effect. Only file imports, and Slack-style stars and reactions, are refused for this.
     #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
 }
@@ -217,7 +218,7 @@ pub enum Query {
     Channels { limit: u32, after: Option<ChannelName> },
     /// One channel with its title and topic.
     Channel { channel: ChannelName },
-    /// A user's starred messages in all channels. The first release does not know this query.
+    /// A user's starred messages in all channels. The first release knows only the queries above this one.
     StarsOf { user: UserName, page: Page },
     /// Wraps a query with its caller.
     By(Caller, Box<Self>),

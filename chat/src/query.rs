@@ -148,7 +148,7 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
     })
 }
 
-/// The answer of an empty store.
+/// The answer of an empty store, without a permission check. A joiner uses it while it installs a snapshot.
 pub fn query_empty(query: &Query) -> Result<Found, Refusal> {
     Failure::separate_fatal(answer(&Empty, query, Reader::Unrestricted))
         .expect("an empty table has no engine and no damaged record")

@@ -159,7 +159,7 @@ impl Operation for RemoveChannel {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { channel: name } = self;
-        // An operation before this one may have removed the channel or the caller, or posted to the channel.
+        // An earlier operation may have removed the channel, posted to it, or ended the caller's membership.
         let channel = conversations::require_visible(context.store, name, context.user)?;
         let is_used = context.messages.last(name).is_some() || messages::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
