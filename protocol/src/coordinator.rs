@@ -71,7 +71,7 @@ enum Phase {
     HandingOver { to: NodeId, leaves: Option<Leave>, since: Millis },
 }
 
-/// How many decided entries may wait for acknowledgements before the next one is sent for votes.
+/// No entry is sent for votes while this many decided entries wait for acknowledgements.
 const COMMITTING_MAX: usize = 4;
 
 /// A post also stores its true time if its id is more than this ahead of the wall clock.

@@ -67,8 +67,8 @@ pub enum Input {
     Read { request: RequestId, query: Query },
     /// a removal or a drain.
     Operator { request: RequestId, call: OperatorCall },
-    /// raise the cluster version. `versions` are the processes that this node heard from recently. The founder of
-    /// a new cluster has no `request`.
+    /// raise the cluster version. `versions` are the processes that this node heard from recently. Without a
+    /// `request`, the input only tells a node without a view whether to found its cluster with the newest version.
     Upgrade { request: Option<RequestId>, versions: KnownVersions },
     /// Section 11: the sender of a peer message knows another view than this node.
     ViewMismatch { from: Peer, view: ViewNumber },

@@ -124,6 +124,7 @@ pub enum OperationError {
     #[error("this call needs a newer cluster version: finish the upgrade with `lockstep upgrade`")]
     UpgradeUnfinished,
     /// The state of the store forbids it. The reasons that the first release knows have variants of their own.
+    /// This `Refusal` comes from `lockstep_chat`. It is unrelated to `message::Refusal`, a replica's no vote.
     #[error("{0}")]
     Refused(Refusal),
 }

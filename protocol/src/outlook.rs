@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 /// The search stops at this number of failures. More would be expensive, and add little.
 pub const FAILURES_MAX: usize = 3;
 
-/// With more voters, only single failures are tried, and only one way to recover is reported.
+/// With more voters, only single failures are tried. With more dead voters, only one way to recover is reported.
 const VOTERS_MAX: usize = 16;
 
 /// The most ways to recover that are reported.

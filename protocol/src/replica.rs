@@ -51,7 +51,7 @@ pub struct Replica {
     lock_timeout_ms: u64,
     started: bool,
     view: Option<Arc<View>>,
-    /// May be ahead of the disk. Refusals follow this value at once.
+    /// May be ahead of the disk. It rules out lower ballots at once, but the answer `Outbid` waits for the flush.
     promised: Option<Ballot>,
     accepted: Option<(Ballot, View)>,
     /// The decided view that is being made durable.

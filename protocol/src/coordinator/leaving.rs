@@ -47,7 +47,7 @@ impl Leaving {
         self.retry_at = None;
     }
 
-    /// Whether a removal waits to be sent.
+    /// Whether a removal is unanswered: it waits to be sent, or is in flight.
     pub fn is_waiting(&self) -> bool {
         !self.waiting.is_empty()
     }

@@ -19,7 +19,7 @@ impl World {
         match message {
             PeerMessage::Promised { answer: BallotAnswer::Outbid(_), .. }
             | PeerMessage::Accepted { answer: BallotAnswer::Outbid(_), .. } => self.coverage.add(Case::Outbids),
-            // A candidate sends `Accept` to itself first, and only once.
+            // A candidate sends `Accept` to itself first. A copy, sent while its disk is slow, comes here too.
             PeerMessage::Accept { view, proposal, .. } if from == to => self.count_proposal(from, *view, proposal),
             PeerMessage::SyncOk { from, .. } => {
                 self.coverage.add(Case::JoinsBegun);

@@ -9,8 +9,8 @@
 //! - That view lists the node, not as primary, and is stable. Every voter runs and has adopted the view, and none has
 //!   asked for promises in it. The remaining voters are a quorum that includes the primary.
 //!
-//! In both cases, another seed must know the last view. A wiped node can ask only the seeds. If all of them are empty,
-//! the bootstrap founds a new cluster (section 9).
+//! In both cases, another seed node (`cluster.seeds`) must know the last view. A wiped node can ask only the seeds. If
+//! all of them are empty, the bootstrap founds a new cluster (section 9).
 
 use super::checker::Asked;
 use super::coverage::Case;

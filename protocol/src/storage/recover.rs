@@ -60,7 +60,7 @@ fn identify<K: Kv>(kv: &mut K, voter: Voter, new_incarnation: Incarnation) -> Re
     Ok(identity)
 }
 
-/// The earliest layouts stored no number, and count as 0.
+/// A directory without a layout number counts as layout 0, and is refused.
 fn check_layout<K: Kv>(kv: &K) -> Result<(), StorageError> {
     let theirs = read_meta(kv, LAYOUT)?.unwrap_or_default();
     if LAYOUTS.contains(&theirs) { Ok(()) } else { Err(StorageError::Format { theirs }) }

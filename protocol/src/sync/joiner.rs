@@ -29,7 +29,7 @@ use std::sync::Arc;
 const FLAP_MS: u64 = 60_000;
 /// The longest back-off of a flapping node.
 const BACKOFF_MAX_MS: u64 = 30_000;
-/// Chunks that may be on their way to the disk while the next one is asked for.
+/// The joiner asks for no further chunk while this many chunks are not durable yet.
 const CHUNKS_IN_FLIGHT_MAX: usize = 2;
 /// Keep-alives per `sync_timeout_ms` while the joiner writes.
 const KEEPALIVES_PER_TIMEOUT: u64 = 4;

@@ -162,7 +162,7 @@ pub(super) struct Source {
     session: Option<Session>,
     acquisitions: u64,
     adding: Option<Adding>,
-    /// Nodes that were left out as too slow. Their first round shows whether they still are.
+    /// Nodes that were left out as too slow (`Fault::Late`). Their first round shows whether they still are.
     slow: BTreeSet<Voter>,
     members: Members,
     pace_ms: u64,
