@@ -1,5 +1,6 @@
 //! Connects Lockstep to the world: sockets, files, settings and the command line. `lockstep-protocol` makes the
 //! decisions, and `lockstep-actors` executes them. Neither of them knows sockets or settings files.
+//! This crate gets the types of `lockstep-chat` as re-exports, most of them from `lockstep_protocol::operation`.
 //!
 //! Reading order: [`settings`], then the processes ([`node`], [`gateway`]), their ports ([`acceptor`], [`api`],
 //! [`peer`], [`metrics`]), and the commands ([`cli`]). [`archive`] reads and writes Slack's exports, and [`mod@backup`]

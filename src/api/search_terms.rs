@@ -39,7 +39,7 @@ fn term(typed: &str) -> Result<Term, ApiError> {
     }
 }
 
-/// Parses a search.
+/// Parses a search. `fold` normalizes its words and phrases: lower case, without accents.
 pub fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
     let (mut terms, mut rest) = (Vec::new(), typed);
     while let Some((piece, is_phrase, behind)) = next(rest) {

@@ -58,7 +58,8 @@ impl Ids {
     }
 }
 
-/// Escapes each `&`, `<` and `>` that is not part of Slack's markup. Lockstep stores these characters unescaped.
+/// Escapes each `&`, `<` and `>` that is not part of Slack's markup. A stored text may have these characters
+/// escaped or not. Existing escapes stay as they are.
 pub fn escaped(text: &str) -> String {
     let (mut escaped, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(at) = rest.find(['&', '<', '>']) {

@@ -1,7 +1,8 @@
 //! Writes an archive in the form of Slack's export.
 //!
 //! Other importers need the replies listed at each thread, a creator for each channel, and every user in `users.json`.
-//! Data without a place in Slack's form stands under the key `lockstep`, so that our own import loses nothing.
+//! Data without a place in Slack's form stands under the key `lockstep`, for our own import. The archive omits
+//! some data, such as deleted messages without replies, and the retention of channels.
 
 use super::channels::LISTS;
 use super::markup::escaped;

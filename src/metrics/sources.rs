@@ -1,8 +1,8 @@
 //! Collects the metrics of a process: the state of its node or witness, its gateway's calls, and its resource use.
 //!
 //! The machines are asked for their state at each scrape. The storage is never asked, so a scrape delays no write, and
-//! does not wait for a flush. It does wait for `system::disk_usage`, without a timeout. Events are counted as they
-//! happen, with two atomic additions each.
+//! does not wait for a flush. It does wait for `system::disk_usage`, without a timeout. Requests and flushes are timed
+//! as they happen, with two atomic additions each.
 //!
 //! Not here: the names and the format (`page.rs`), and the ports (`server.rs`, and the client port).
 

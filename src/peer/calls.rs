@@ -44,7 +44,8 @@ const BATCH_PAGES_MAX: usize = 8;
 /// The largest page in bytes: messages, names of users who starred or reacted, one extra message, and all reactions.
 const PAGE_ANSWER_BYTES_MAX: usize =
     4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
-/// The largest message. Each character may have four bytes.
+/// The largest message. Each character may have four bytes. `NAMES_BYTES_MAX` covers the names of its reactions, and
+/// `USERS_BYTES_MAX` the users who reacted.
 const MESSAGE_BYTES_MAX: usize =
     4 * TEXT_CHARS_MAX + STARS_MAX * (USER_BYTES_MAX + 1) + NAMES_BYTES_MAX + USERS_BYTES_MAX + 1024;
 const _: () = assert!(

@@ -122,7 +122,7 @@ pub struct SyncSettings {
     /// How long the other side may be silent.
     pub timeout_ms: u64,
     pub chunk_bytes: usize,
-    /// After this many rounds of new entries, the primary slows its writes, so that the joiner catches up.
+    /// The primary slows its writes after this many rounds that brought the joiner no nearer to the log's end.
     pub rounds_max: u32,
 }
 

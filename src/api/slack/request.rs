@@ -18,7 +18,7 @@ use lockstep_protocol::operation::{
 use std::borrow::Cow;
 use std::sync::Arc;
 
-/// Limits the tries of an aborted write. Each abort means that the write waited too long for its turn.
+/// Limits the tries of an aborted write. Aborts follow a failed vote or a conflict with an earlier write.
 const TRIES_MAX: u32 = 5;
 
 /// The prefix of pseudo-tokens in an open cluster. `open-ada` claims to be ada, without a proof.
