@@ -167,8 +167,8 @@ pub enum Subject {
 }
 
 impl Subject {
-    /// In a private conversation, hides the changes that came after `event`. A former member can still get earlier
-    /// events, and must not see later changes.
+    /// In a private conversation, hides the content that came after `event`, because a former member can still get
+    /// earlier events. The time of a later edit or deletion stays visible.
     ///
     /// Current members get a new text with the event of the edit. Stars, reactions and the reply count are always
     /// hidden, because the subject does not tell their state at the time of the event.

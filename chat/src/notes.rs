@@ -115,7 +115,8 @@ pub(crate) fn add_to_outcome(store: &Overlay<'_>, outcome: Outcome) -> Result<Ou
     Ok(if notes.is_empty() { outcome } else { Outcome::WithNotes(Box::new(outcome), notes) })
 }
 
-/// Adds the notes of all messages to a query result. `is_sparse` means that the page skips messages of its channel.
+/// Adds the notes of all messages to a query result. `is_sparse` is true for a page of starred messages or of one
+/// thread. A page that skips only hidden replies is not sparse.
 pub(crate) fn add_to_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Result<Found> {
     let (mut found, mut stopped_at) = match found {
         Found::ScanStoppedAt(found, last) => (*found, Some(last)),

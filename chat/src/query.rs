@@ -64,6 +64,7 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
         Query::Access => caller.map(|_| Right::Read),
         Query::Token(_) | Query::Password(_) => None,
         Query::Joined(user) if caller.is_some_and(|caller| caller.user == *user) => Some(Right::Read),
+        // `Joined` would show an admin the private conversations of another user. Gateways ask only for the caller's.
         Query::Tokens(user) | Query::Joined(user) => Some(Right::Own(user)),
         Query::Audit { .. } => Some(Right::Admin),
         Query::Expired(_) => Some(Right::Operator),
@@ -148,7 +149,8 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
     })
 }
 
-/// The answer of an empty store, without a permission check. A joiner uses it while it installs a snapshot.
+/// The answer of an empty store, without a permission check. A joiner's storage gives it while it installs a
+/// snapshot. No client sees this answer: `protocol/src/read.rs` drops it, because the node does not serve.
 pub fn query_empty(query: &Query) -> Result<Found, Refusal> {
     Failure::separate_fatal(answer(&Empty, query, Reader::Unrestricted))
         .expect("an empty table has no engine and no damaged record")

@@ -49,7 +49,8 @@ impl Operation for Post {
         let Self { channel, text, create_channel } = self;
         let mut is_first = false;
         if !context.hints.has_channel(channel) {
-            // Older replicas get the same result: before version 9, no channel is private or archived.
+            // A replica that runs the first release does not check for private or archived channels. It gets the same
+            // result, because neither exists before cluster version 9.
             self.validate(context.store, context.user)?;
             if *create_channel && !channel.is_private() {
                 let (_, created) = channels::find_or_create(context.store, channel, context.user, context.at)?;
