@@ -7,7 +7,7 @@ use actix_web::HttpRequest;
 use actix_web::http::header::CONTENT_LENGTH;
 use lockstep_protocol::operation::FILE_BYTES_MAX;
 
-/// Beyond these limits, the request is refused and the connection is closed.
+/// Beyond `connections_max`, new clients wait. Beyond any other limit, the connection is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientLimits {
     pub header_timeout_ms: u64,

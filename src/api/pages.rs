@@ -1,5 +1,5 @@
-//! Reads a page once for all clients that ask for it at the same time. So a busy channel costs the cluster one read at
-//! a time, for any number of clients.
+//! Reads a page once for all clients that ask for it at the same time. Only equal queries share a read, and a query
+//! includes its authenticated caller. So unauthenticated clients share reads, but different signed-in users do not.
 //!
 //! A request that arrives during a read waits for the next read, because the current one may lack recent commits. The
 //! next read begins after all its requests have arrived, so each client sees what it would have seen alone (S2). The

@@ -217,6 +217,7 @@ impl<'a> Reader<'a> {
         let Content { text, extras } = content.ok()?;
         let text = self.cut(self.walk.ids.translate_ids(&without_tokens(text.as_str())), place);
         // Slack adds `rich_text` blocks to every typed message. They only repeat its text.
+        // `is_rich` means that the message has more than these blocks. Only then are its extras kept.
         let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text")
             || parameters.0.get("attachments").is_some_and(|all| !all[0].is_null())
             || parameters.0.contains_key("username");

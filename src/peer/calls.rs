@@ -3,8 +3,8 @@
 //! Calls to one node are batched. A single call goes at once. While `IN_FLIGHT_MAX` requests are in flight, new calls
 //! queue for the next request. Reads and writes use separate requests, because a read must not wait for a disk.
 //!
-//! A call that needs a newer cluster version is not sent until the cluster has this version. A node that cannot decode
-//! one call cannot decode its batch either.
+//! A call that needs a newer cluster version fails without being sent, because an older node could not decode the
+//! whole batch that contains it.
 //!
 //! Not here: choosing the node, and retries (`lockstep_actors::gateway`).
 

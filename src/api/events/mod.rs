@@ -204,7 +204,7 @@ impl Shared {
             .subscribe()
     }
 
-    /// Wakes the clients that have events after this position, or else all clients.
+    /// Wakes the clients that may have events after this position. If `after` is None, wakes all clients.
     fn wake(&self, after: Option<Position>) {
         self.news.send_modify(|news| news.count += 1);
         let mut state = self.state();

@@ -54,6 +54,7 @@ pub struct Subscription {
 
 /// Why `take` stopped reading the buffer.
 enum Blocked {
+    /// The buffer has no next event, `items` is full, or the client got a reset.
     CaughtUp,
     BehindBuffer,
     NeedsAccessCheck,

@@ -62,7 +62,7 @@ impl Content {
     }
 
     /// The content of a message after an edit. Omitted fields keep their values, but a new text without blocks removes
-    /// the old blocks.
+    /// the old blocks. Likewise, new blocks without a text remove the old text.
     pub fn changed(parameters: &Parameters, old: &str, mut extras: Map<String, Value>) -> Result<Self, SlackError> {
         let given = parameters.text("text").or(parameters.text("markdown_text"));
         let blocks = list(parameters, "blocks", "invalid_blocks_format")?;
