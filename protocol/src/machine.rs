@@ -180,7 +180,7 @@ pub enum Note {
     /// Coordinator to read: send this answer after a confirmation that begins now or later. The answer was read from
     /// the store, so a deposed primary must not send it.
     AnswerWhenConfirmed { request: RequestId, answer: Answer },
-    /// Replica to sync: this node's history is not the primary's; join from scratch once the view leaves it out.
+    /// Replica to sync, when a view leaves this node out: its history is not the primary's; join from scratch.
     Diverged,
     /// Replica to coordinator, heartbeat and sync, at the start: the members on disk. The storage reports later
     /// changes.

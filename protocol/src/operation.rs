@@ -85,7 +85,7 @@ impl Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedOperation {
     pub operation: Operation,
-    /// The channel that it touches.
+    /// The channel that it locks. An operation on accounts locks the pseudo-channel `@accounts`.
     pub channel: ChannelName,
     /// The timestamp. For a post, this is the message's id.
     pub at: Timestamp,

@@ -28,7 +28,7 @@ pub enum Heard {
     More,
     /// The buffer has not advanced. Ask the same node again.
     Nothing,
-    /// The node is behind, or follows another history: another node may know more.
+    /// The node is behind, or its cluster version has no events yet: another node may know more.
     AskAnotherNode,
 }
 

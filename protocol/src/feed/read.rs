@@ -81,6 +81,7 @@ fn read_events<K: ReadKv>(
             return Ok((events, last));
         }
         last = Some(id);
+        // An event is left out if its message has expired under the channel's retention.
         let Some(subject) = subjects.read(&event)? else { continue };
         let next = FeedEvent { id, event, subject };
         bytes += next.bytes();
