@@ -21,7 +21,7 @@ pub enum Proof {
     Operator,
 }
 
-/// The caller of a query. For a write, the caller is part of the operation in the crate `protocol`.
+/// The caller of a query. For a write, the name and the proof travel in a wrapper (`protocol/src/operation.rs`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Caller {
     pub user: UserName,

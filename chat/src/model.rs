@@ -249,7 +249,7 @@ pub enum Query {
     /// The part of a file that begins at this byte.
     FilePart(Timestamp, u32),
     /// The channels that need the cleanup operation `Expire` at this time. They hold messages beyond their retention
-    /// period, or an upload that no message has used for a day.
+    /// period, or an upload that no message has used for a day. At most one channel is listed for such uploads.
     Expired(Timestamp),
 }
 

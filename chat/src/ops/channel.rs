@@ -173,6 +173,7 @@ impl Operation for RemoveChannel {
 
 /// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
 /// It also removes abandoned uploads, in any channel.
+/// Each gateway sends it periodically, as an operator, for the channels that `Query::Expired` lists.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Expire {
     pub channel: ChannelName,

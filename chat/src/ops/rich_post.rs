@@ -11,6 +11,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 
 /// Posts a message with additional parts. A plain message uses [`Post`], which keeps the encoding of the first release.
+/// The primary turns a `Post` into a `RichPost` when it adds a part, for example because the text mentions a user.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RichPost {
     /// Boxed to keep `Action` small.

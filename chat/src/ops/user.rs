@@ -83,6 +83,7 @@ pub struct SetPassword {
 }
 
 impl Operation for SetPassword {
+    /// Omits the hash, because its random salt differs even for the same password.
     fn request_identity(&self) -> Vec<u8> {
         b"w".to_vec()
     }
