@@ -29,6 +29,7 @@ struct NewUser {
     #[serde(default)]
     admin: bool,
     /// Accepts any valid user name, for a user who posted before the cluster had accounts.
+    /// A user name is 1 to 80 visible ASCII characters. A new handle is stricter: 1 to 40 of a-z, 0-9, dot, _ and -.
     #[serde(default)]
     earlier: bool,
 }

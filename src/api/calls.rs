@@ -55,6 +55,7 @@ impl Request<'_> {
 pub struct Reply {
     pub status: StatusCode,
     /// The state of the store that the reply shows. None if the reply is not about stored data.
+    /// Its `copies` counts the replicas that have a write, and is 0 for a read.
     pub receipt: Option<Receipt>,
     pub json: Bytes,
 }

@@ -123,6 +123,7 @@ fn not_ours() -> Invalid {
 }
 
 /// `GET /v1/channels/{channel}/messages`.
+/// `replies=false` leaves out the hidden replies, which were posted to a thread without `broadcast`.
 pub fn history(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     if parameters.flag("replies")? == Some(false) {

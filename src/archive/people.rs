@@ -45,6 +45,7 @@ fn workspace(users: &[Value]) -> &str {
 
 impl Walk {
     fn add_user(&mut self, id: &str, (handle, name): (&str, &str), has_left: bool) -> Option<UserName> {
+        // The workspace `TEAM` marks an export of Lockstep, whose user names are kept unchanged.
         // Names from an open cluster need not be handles, and stay valid.
         let ours = UserName::new(handle).ok().filter(|_| self.report.workspace == TEAM);
         let user = ours.or_else(|| self.people.names.handle(first(&[handle, name]), id).ok())?;

@@ -102,6 +102,7 @@ fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
 /// The seeds of a witness are the data nodes that its gateway knows.
 fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &Path) -> NodeConfig {
     let seeds = if voter.node().is_some() { settings.seeds() } else { settings.data_nodes() };
+    // For fault tests: every flush fails while the file that this variable names exists.
     let fail_flush_file = std::env::var_os(FAIL_FLUSH_VARIABLE).map(PathBuf::from);
     NodeConfig {
         voter,

@@ -135,6 +135,7 @@ fn without_delay(stream: &TcpStream) {
     }
 }
 
+/// The scheme is `http` even with TLS, because `connector` does the TLS handshake below the HTTP library.
 pub fn url(of: &Address, call: &str) -> String {
     format!("http://{of}/peer/v1/{call}")
 }

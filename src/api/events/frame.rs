@@ -67,6 +67,7 @@ impl Frame {
     }
 
     /// A copy of this event that shows the message as it is in the event `later`.
+    /// In a private conversation, `as_of` hides a text that was edited after this event, and also stars and reactions.
     #[must_use]
     pub fn with_message_from(&self, later: &Self) -> Self {
         let FeedEvent { id, event, .. } = self.0.0.clone();
