@@ -281,6 +281,7 @@ impl Coordinator {
     /// read ids above `DECIMAL_TIMESTAMP_MAX`. An operation that needs `count` ids gets the last of them.
     fn next_timestamp(&mut self, now: Now, count: u64) -> Timestamp {
         let at = now.wall.0.max(self.last_timestamp.0.saturating_add(count));
+        // The higher ids need cluster version 9, which also added `RichPost`.
         let max = if self.upgrade.version >= RichPost::SINCE { TIMESTAMP_MAX } else { DECIMAL_TIMESTAMP_MAX };
         self.last_timestamp = Timestamp(at.min(max.0));
         self.last_timestamp

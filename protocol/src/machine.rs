@@ -104,8 +104,8 @@ pub enum Effect {
     Retire(String),
 }
 
-/// A message between the machines of one node. In a note to or from the campaign, `view` is the view whose voters
-/// decide, except in `Decided`.
+/// A message between the machines of one node. In a request to the campaign or a report of its failure, `view` is the
+/// view whose voters decide. In `Learnt` and `Decided`, it is the view that they have decided.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Note {
     /// Replica to all: this decided view is durable here and in force.

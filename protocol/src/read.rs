@@ -151,7 +151,7 @@ impl Reads {
         if self.serving_view().is_none() {
             return out.answer(request, self.not_primary());
         }
-        // No bound here: the coordinator's queue has one, and `overloaded` would say that nothing took effect.
+        // `queue_ops_max` does not apply: `overloaded` would say that a repeated write never took effect.
         self.confirm(now, request, Stage::Answer(answer), out);
     }
 

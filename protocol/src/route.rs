@@ -188,6 +188,7 @@ fn receiver(message: &P) -> MachineName {
         P::Vote { .. } | P::Committed { .. } | P::TakeOver { .. } | P::LetMeGo { .. } => Coordinator,
         P::Confirmed { .. } => Reads,
         P::Heartbeat { .. } | P::HeartbeatAnswer { .. } | P::ListMe { .. } | P::Removed { .. } => Heartbeat,
+        // Before a takeover, the election sends `AskView`. Each `ViewIs` shows that a voter is reachable.
         P::Election { .. } | P::Alive { .. } | P::Victory { .. } | P::ViewIs { .. } => Election,
         P::Trial { .. } | P::Promise { .. } | P::Accept { .. } | P::AskView => Replica,
         P::TrialAnswer { .. } | P::Promised { .. } | P::Accepted { .. } => Campaign,

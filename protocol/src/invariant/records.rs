@@ -99,7 +99,8 @@ fn names_left(cause: &Cause, who: &Voter) -> bool {
 
 fn can_be(reason: &Reason, before: &View, after: &View, timing: &Timing) -> bool {
     match reason {
-        Reason::Founded | Reason::Recovered { .. } | Reason::Restored { .. } => false, // Only for a first view.
+        // A founded view has no view before it. The simulator never runs `lockstep recover` or `lockstep restore`.
+        Reason::Founded | Reason::Recovered { .. } | Reason::Restored { .. } => false,
         Reason::PrimaryLost { primary } => *primary == before.primary && !after.cause.seen.is_empty(),
         Reason::SetOffline { voter, fault } => {
             let long_enough = match fault {

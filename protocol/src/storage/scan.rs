@@ -1,6 +1,6 @@
-//! Reads a frozen copy of the tables: whole for `lockstep verify`, and part by part for a backup.
+//! Reads a snapshot of all tables, called *frozen*: whole for `lockstep verify`, and part by part for a backup.
 //!
-//! Not here: freezing (the engine), and comparing replicas (`verify.rs`).
+//! Not here: taking the snapshot (the storage engine), and comparing replicas (`verify.rs`).
 
 use crate::backup::{Copied, CopyFrom, Pairs};
 use crate::ids::Hash;
