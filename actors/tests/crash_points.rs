@@ -25,9 +25,9 @@ use std::process::{Command, ExitStatus};
 use tempfile::TempDir;
 
 /// The sample size for each kind of crash.
-const SOME: usize = 40;
+const SOME: usize = 50;
 /// The sample size for each kind of error.
-const SOME_FAILURES: usize = 8;
+const SOME_FAILURES: usize = 12;
 /// A useful recording has more changes than this.
 const CHANGES_MIN: usize = 500;
 /// In a useful recording, merges remove more tables than this.
@@ -73,8 +73,7 @@ fn child(shim: &Path, below: &Path, variables: &[(&str, String)]) -> (ExitStatus
 #[ignore = "run by the others, with a recorder"]
 fn the_recorded_process() {
     let Some(below) = std::env::var_os(BELOW).map(PathBuf::from) else { return };
-    let elsewhere = TempDir::new().expect("a directory");
-    let history = History::new(elsewhere.path());
+    let history = History::new(false);
     // The injected error may also hit the test's own writes.
     let fail = |what: &str, error: &dyn std::error::Error| -> ! {
         eprintln!("{what} failed: {error}");
@@ -100,7 +99,7 @@ fn record() -> Option<Recorded> {
     let (below, journal) = (folder.path().join("below"), folder.path().join("journal"));
     let (status, said) = child(&shim, &below, &[("CRASH_JOURNAL", journal.display().to_string())]);
     assert!(status.success(), "{status}: {said}");
-    let history = History::new(&folder.path().join("reference"));
+    let history = History::new(true);
     let changes = read(&journal, &below);
     assert!(changes.len() > CHANGES_MIN, "only {} changes were recorded", changes.len());
     let mut disk = Disk::new();
@@ -135,7 +134,7 @@ fn crash_at(recorded: &Recorded, wanted: impl Fn(usize) -> bool) -> Tally {
             look(recorded, &torn, Way::Tear, at, &mut tally);
         }
         disk.apply(change);
-        if wanted(at) {
+        if wanted(at) && change.has_effect() {
             look(recorded, &disk, Way::Stop, at, &mut tally);
             look(recorded, &disk, Way::Lose, at, &mut tally);
         }
@@ -195,8 +194,11 @@ fn fail_at(recorded: &Recorded, wanted: impl Fn(usize) -> bool) {
     let shim = recorded.folder.path().join("shim.so");
     let mut ends: BTreeMap<String, usize> = BTreeMap::new();
     let mut findings = Vec::new();
-    for (name, number) in [("an I/O error", 5), ("no space", 28)] {
-        for at in (0..recorded.changes.len()).filter(|at| wanted(*at)) {
+    let count = |can_fail: fn(&Change) -> bool| recorded.changes.iter().filter(|change| can_fail(change)).count();
+    for (name, number, count) in
+        [("an I/O error", 5, count(Change::has_effect)), ("no space", 28, count(Change::needs_space))]
+    {
+        for at in (0..count).filter(|at| wanted(*at)) {
             let below = recorded.folder.path().join("failing");
             let variables = [("CRASH_FAIL_AT", at.to_string()), ("CRASH_ERRNO", number.to_string())];
             let (status, said) = child(&shim, &below, &variables);
@@ -226,7 +228,7 @@ fn section_9_a_change_that_fails_is_an_error_and_loses_nothing() {
 }
 
 #[test]
-#[ignore = "every change in two ways, a process each: a quarter of an hour"]
+#[ignore = "every change in two ways, a process each: most of an hour"]
 fn every_change_may_fail() {
     let Some(recorded) = record() else { return };
     let (part, of) = part();

@@ -30,6 +30,16 @@ pub struct Change {
 }
 
 impl Change {
+    /// False if the call only opens an existing file.
+    pub fn has_effect(&self) -> bool {
+        self.kind != b'o' || self.number != 0
+    }
+
+    /// Whether a full disk makes the change fail. Must agree with `must_fail` in `shim.c`.
+    pub fn needs_space(&self) -> bool {
+        b"cwtlm".contains(&self.kind)
+    }
+
     /// Whether the change removes a table of the running engine.
     pub fn removes_table(&self) -> bool {
         self.kind == b'u' && self.first.starts_with("data/engine/") && self.first.contains("/tables/")

@@ -13,6 +13,7 @@ use lockstep_protocol::log::{Batch, Entry, LogRecord};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::message::Pair;
 use lockstep_protocol::operation::{Action, ChannelName, LoggedOperation, Operation, Post, ScopedKey, Text};
+use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::scan::scan;
@@ -108,9 +109,10 @@ fn vote(number: u64) -> StorageRequest {
 }
 
 impl History {
-    /// Computes the expected states with a run without faults in `reference`.
-    pub fn new(reference: &Path) -> Self {
-        let mut storage = open(reference).expect("opens");
+    /// Computes the expected states with a run in memory. The digests are slow, and only `objection` needs them.
+    pub fn new(with_digests: bool) -> Self {
+        let opened = Storage::open(SimDisk::new(), Voter::Replica(NodeId(1)), Incarnation(7), &limits());
+        let (mut storage, _) = opened.expect("opens");
         let mut own = Self {
             steps: Vec::new(),
             states: vec![State::default()],
@@ -123,7 +125,7 @@ impl History {
             let real = entry(index, prev_hash, "real");
             let run = vec![log(&real, 1), StorageRequest::Apply { entry: real.clone() }];
             storage.perform(run).expect("performs");
-            own.digests.insert(index, storage.digest().expect("reads"));
+            own.digests.extend(with_digests.then(|| (index, storage.digest().expect("reads"))));
             own.chain.push(real.hash);
             if index % 10 == 4 {
                 own.push(Step::Ask(vote(index)), |state| state.vote = index);
@@ -163,7 +165,7 @@ impl History {
     }
 
     /// Adds the steps that replace the node's data with a snapshot of `source`.
-    fn install(&mut self, source: &mut Storage<Engine>) {
+    fn install(&mut self, source: &mut Storage<SimDisk>) {
         let (session, bytes_max) = (SessionId(1), 4_000);
         source.perform(vec![StorageRequest::Pin { session }]).expect("performs");
         let begin = self.steps.len();

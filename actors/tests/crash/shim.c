@@ -4,7 +4,7 @@
  *
  *   CRASH_BELOW    the directory
  *   CRASH_JOURNAL  where the journal goes (not below the directory); none when it is not set
- *   CRASH_FAIL_AT  the change that fails, counted from 0
+ *   CRASH_FAIL_AT  the change that fails, counted from 0; for a full disk, only changes that need space count
  *   CRASH_ERRNO    with what: 5 (an I/O error, once), 28 (no space: everything from there on that needs some)
  *
  * A record: kind (1), handle (4), number (8), first path's length (4), second's or the data's (4), path, path or data. Numbers
@@ -93,9 +93,10 @@ static void record(enum kind kind, uint32_t handle, uint64_t number, const char 
 
 /* Counts a change. Whether it must fail; with what is in errno. */
 static int must_fail(int needs_space) {
+    if (fail_errno == ENOSPC && !needs_space) return 0;
     long number = changes++;
     if (fail_at < 0) return 0;
-    int fails = fail_errno == ENOSPC ? number >= fail_at && needs_space : number == fail_at;
+    int fails = fail_errno == ENOSPC ? number >= fail_at : number == fail_at;
     if (fails) errno = fail_errno;
     return fails;
 }
