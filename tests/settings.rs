@@ -182,3 +182,10 @@ fn the_files_of_the_demo_load_and_agree() {
     }
     assert!(seeds.iter().all(|all| *all == seeds[0] && all.len() == 3));
 }
+
+/// Otherwise the peer port would speak plain HTTP, although the operator demanded TLS.
+#[test]
+fn required_tls_needs_a_certificate() {
+    let text = refusal("cluster.tls_required = true");
+    assert!(text.contains("cluster.tls_certificate") && text.contains("`cluster.tls_required` is set"), "{text}");
+}

@@ -84,6 +84,9 @@ pub(super) fn check(layers: &Layers, role: Role) -> Result<(), SettingsError> {
     }
     check_relations(layers)?;
     all_or_none(layers, &["cluster.tls_certificate", "cluster.tls_key", "cluster.tls_authority"])?;
+    if layers.is_true("cluster.tls_required") {
+        must_be_set(layers, "cluster.tls_certificate", "a PEM file, because `cluster.tls_required` is set")?;
+    }
     match role {
         Role::Node => check_node(layers),
         Role::Gateway => check_gateway(layers),

@@ -101,6 +101,10 @@ impl Layers {
         }
     }
 
+    pub(super) fn is_true(&self, key: &str) -> bool {
+        self.values.get(key).is_some_and(|placed| placed.value == ValueKind::Boolean(true))
+    }
+
     pub(super) fn text(&self, key: &str) -> &str {
         match self.values.get(key).map(|placed| &placed.value) {
             Some(ValueKind::String(text)) => text,
