@@ -135,7 +135,7 @@ pub enum Refusal {
     FileTaken(Timestamp),
     /// The parts of a file come in order.
     #[error(
-        "the next part of file {0} must begin at byte {1}; a part has at most 512 KiB and, unless it is the last, at \
+        "the next part for {0} must begin at byte {1}; a part has at most 512 KiB and, unless it is the last, at \
          least 1% of the file"
     )]
     PartMisplaced(Timestamp, u32),

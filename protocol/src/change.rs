@@ -240,6 +240,7 @@ impl fmt::Display for Fault {
                 write!(f, "held writes up (its votes came more than {limit_ms} ms after all others for {ms} ms)")
             }
             Self::Slow { ms } => write!(f, "was too slow (no vote or acknowledgement for {ms} ms)"),
+            // The first release fixed this text. Only another history causes the fault.
             Self::Storage => f.write_str("has a failing disk, or another history"),
             Self::Malformed => f.write_str("calls an entry malformed that may be committed"),
             Self::Gap => f.write_str("lacks entries that this view has sent"),

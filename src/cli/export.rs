@@ -31,7 +31,7 @@ pub struct Export {
 
 #[derive(Debug, Subcommand)]
 enum ExportCommand {
-    /// A zip as Slack's export makes it. `lockstep import slack` reads it without loss
+    /// A zip as Slack's export makes it. `lockstep import slack` reads all of it
     Slack(ExportArguments),
     /// A line of JSON for each message, as the HTTP API shows it
     Jsonl(ExportArguments),
