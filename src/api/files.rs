@@ -26,8 +26,8 @@ use futures_util::stream::try_unfold;
 use imagesize::ImageType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    AddPart, BeginFile, CreateChannel, File, FileInfo, Found, Invalid, MimeType, Operation, OperationError,
-    PART_BYTES_MAX, Query, Refusal,
+    AddPart, BeginFile, CreateChannel, File, FileInfo, Found, IdempotencyKey, Invalid, MimeType, Operation,
+    OperationError, PART_BYTES_MAX, Query, Refusal,
 };
 use lockstep_protocol::packed::Packed;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
@@ -67,11 +67,7 @@ impl UserRequest<'_> {
         let key = names::owner(Some(self.me.as_str()), sent_key)?.key;
         let file = File { id: self.begin(begun, key.as_str()).await?, info };
         let known = if sent_key.is_some() { self.find(file.id).await?.1 } else { 0 };
-        self.add(file.id, known, (first, parts)).await.map_err(|error| match error {
-            // A retry needs the key of the upload, not the key of one part.
-            ApiError::Operation { error, key: Some(_) } => ApiError::Operation { error, key: Some(key) },
-            error => error,
-        })?;
+        self.add(file.id, known, (first, parts)).await.map_err(|error| with_upload_key(error, key))?;
         Ok(HttpResponse::Created().json(json!({ "file": crate::api::json::FileJson::from(&file) })))
     }
 
@@ -154,6 +150,14 @@ impl UserRequest<'_> {
         });
         let body = SizedStream::new(received.into(), Box::pin(parts));
         Ok(head(StatusCode::OK, tag, &info).body(acceptor::keep_alive(body)))
+    }
+}
+
+/// A retry needs the key of the upload, not the key of one part.
+fn with_upload_key(error: ApiError, key: IdempotencyKey) -> ApiError {
+    match error {
+        ApiError::Operation { error, key: Some(_) } => ApiError::Operation { error, key: Some(key) },
+        error => error,
     }
 }
 
