@@ -86,8 +86,7 @@ impl Clients {
 pub(super) struct Queue {
     arrivals: Arrival,
     last_ticket: u64,
-    /// Boxed, because each removal from the front moves the following values.
-    waiting: BTreeMap<Arrival, Box<Pending>>,
+    waiting: BTreeMap<Arrival, Pending>,
     /// Operations that still need validation, in order. `validating` holds those that the store validates in `round`.
     unvalidated: Vec<Arrival>,
     validating: Vec<Arrival>,
@@ -122,13 +121,13 @@ impl Queue {
     /// The operation that waits under this key.
     pub fn with_key(&mut self, key: &ScopedKey) -> Option<&mut Pending> {
         let arrival = self.keys.get(key)?;
-        self.waiting.get_mut(arrival).map(Box::as_mut)
+        self.waiting.get_mut(arrival)
     }
 
     pub fn push(&mut self, request: RequestId, operation: Operation, quoted: Option<IdempotencyKey>) {
         self.arrivals += 1;
         self.keys.insert(operation.owner.clone(), self.arrivals);
-        self.waiting.insert(self.arrivals, Pending { requests: vec![request], operation, quoted }.into());
+        self.waiting.insert(self.arrivals, Pending { requests: vec![request], operation, quoted });
         self.unvalidated.push(self.arrivals);
     }
 
@@ -147,7 +146,7 @@ impl Queue {
         let count = self.unvalidated.iter().take(limits.batch_ops_max).take_while(fits).count().max(1);
         self.validating = self.unvalidated.drain(..count).collect();
         let operations = self.validating.iter().filter_map(|arrival| self.waiting.get(arrival));
-        Some((self.round, operations.map(|pending| pending.as_written()).collect()))
+        Some((self.round, operations.map(Pending::as_written).collect()))
     }
 
     /// Valid operations request their locks. The others are returned with their verdicts. An answer to an earlier round
@@ -191,7 +190,7 @@ impl Queue {
     fn take(&mut self, arrival: Arrival) -> Option<Pending> {
         let pending = self.waiting.remove(&arrival)?;
         self.keys.remove(&pending.operation.owner);
-        Some(*pending)
+        Some(pending)
     }
 
     /// Marks a ticket as granted. Returns false if it is unknown.
@@ -284,6 +283,6 @@ impl Queue {
         self.keys.clear();
         self.unvalidated.clear();
         self.validating.clear();
-        std::mem::take(&mut self.waiting).into_values().map(|pending| *pending).collect()
+        std::mem::take(&mut self.waiting).into_values().collect()
     }
 }
