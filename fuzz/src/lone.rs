@@ -23,9 +23,9 @@ struct Process {
     machines: Machines,
     storage: Storage<SimDisk>,
     known: LocalView,
-    born: u64,
+    start_ms: u64,
     queue: VecDeque<Delivery>,
-    asks: VecDeque<StorageRequest>,
+    disk_queue: VecDeque<StorageRequest>,
     open: BTreeSet<RequestId>,
 }
 
@@ -74,9 +74,9 @@ impl Lone {
             machines: Machines::new(&setup, &recovered),
             storage,
             known: LocalView { cluster: None, view: ViewNumber(0) },
-            born: self.now,
+            start_ms: self.now,
             queue: VecDeque::new(),
-            asks: VecDeque::new(),
+            disk_queue: VecDeque::new(),
             open: BTreeSet::new(),
         });
         self.wait(0);
@@ -131,8 +131,8 @@ impl Lone {
     }
 
     fn clock(&self) -> Now {
-        let born = self.process.as_ref().map_or(self.now, |process| process.start_us);
-        Now { elapsed: Millis(self.now - born), wall: Timestamp(WALL_AT_START + self.now * 1_000) }
+        let start_ms = self.process.as_ref().map_or(self.now, |process| process.start_ms);
+        Now { elapsed: Millis(self.now - start_ms), wall: Timestamp(WALL_AT_START + self.now * 1_000) }
     }
 
     /// Runs the node until it is idle.

@@ -15,5 +15,5 @@ fn a_demo_whose_port_is_in_use_names_the_way_out() {
     let output = lockstep(&["demo", "--port-offset", &offset, "--dir"]).arg(folder.path()).output().expect("it ends");
     let said = said(&output);
     assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains(&format!("needs port {port} ")) && said.contains("With --port-offset "), "{said}");
+    assert!(said.contains(&format!("needs port {port} ")) && said.contains("Use --port-offset "), "{said}");
 }
