@@ -4,8 +4,8 @@ use super::accounts::{Cluster, refused};
 use super::{page, user};
 use crate::ids::Timestamp;
 use crate::operation::{
-    BeginImport, ChannelName, CloseCluster, Import, ImportedDetail, ImportedMessage, Note, Origin, Outcome, Proof,
-    Query, Refusal, Text,
+    BeginImport, ChangeChannel, ChannelChange, ChannelName, CloseCluster, CreateChannel, Found, Import, ImportedDetail,
+    ImportedMessage, Note, Origin, Outcome, Proof, Query, Refusal, Text,
 };
 use crate::storage::tests::{channel, posting};
 use lockstep_chat::names::Label;
@@ -71,6 +71,18 @@ fn imports_add_each_message_once_and_keep_the_threads() {
     assert_eq!((replies, posted), (Note::PostedAt(Timestamp(5)), Note::Replies { count: 2, last_at: Timestamp(7) }));
     let thread = Note::Thread { first: Timestamp(first), is_shown: false };
     assert_eq!(cluster.notes_of(last), [Note::PostedAt(Timestamp(7)), thread]);
+}
+
+#[test]
+fn an_import_keeps_the_retention_of_an_empty_channel() {
+    let (mut cluster, general) = (Cluster::open(), channel("general"));
+    let change = ChannelChange::Retention(Some(1_000_000)).into();
+    cluster.done("operator", Proof::Operator, CreateChannel { channel: general.clone() });
+    cluster.done("operator", Proof::Operator, ChangeChannel { channel: general.clone(), change });
+    cluster.begun("general", "slack:T1:C1");
+    let found = cluster.bench.ask(Query::Channel { channel: general.clone() });
+    let Ok(Found::WithDetails(_, details)) = found else { panic!("{found:?}") };
+    assert_eq!(details[&general].retention_us, Some(1_000_000));
 }
 
 #[test]
