@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// How long an answer may take: longer than a gateway holds a request.
-const ANSWER_PATIENCE: Duration = Duration::from_secs(20);
+pub const ANSWER_PATIENCE: Duration = Duration::from_secs(20);
 const CONNECT_PATIENCE: Duration = Duration::from_secs(5);
 
 /// An answer, whatever its status.

@@ -6,7 +6,7 @@ use awc::ws::{Frame, Message};
 use bytes::Bytes;
 use futures_util::{SinkExt, StreamExt};
 use lockstep_client::Gateway;
-use lockstep_client::connection::Trouble;
+use lockstep_client::connection::{ANSWER_PATIENCE, Trouble};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use std::cell::{Cell, RefCell};
@@ -87,7 +87,7 @@ impl Socket {
         let (answer, answered) = oneshot::channel();
         self.waiting.borrow_mut().insert(self.last.get(), answer);
         self.requests.send(frame).map_err(|_| Trouble::NotSent)?;
-        answered.await.map_err(|_| Trouble::Lost)
+        tokio::time::timeout(ANSWER_PATIENCE, answered).await.map_err(|_| Trouble::Late)?.map_err(|_| Trouble::Lost)
     }
 }
 
