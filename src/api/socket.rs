@@ -29,6 +29,7 @@ use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
+use std::pin::pin;
 use std::time::Instant;
 
 /// How many requests of one socket may be in flight. At this limit, the socket is not read.
@@ -93,6 +94,8 @@ impl Socket {
         });
         self.session.text(hello.to_string()).await?;
         let mut items = Vec::new();
+        let api = self.api.clone();
+        let mut stopping = pin!(api.events.until_stopping());
         loop {
             tokio::select! {
                 frame = frames.next(), if self.in_flight.len() < REQUESTS_MAX => match frame {
@@ -107,11 +110,11 @@ impl Socket {
                     Some(Err(_)) => return Ok(Some(CloseCode::Protocol.into())),
                 },
                 Some(answer) = self.in_flight.next() => self.session.text(answer).await?,
-                () = next(&mut self.events, &mut items) => {
+                () = next(&mut self.events, &mut stopping, &mut items) => {
                     for item in items.drain(..) {
                         self.session.text(item.message()).await?;
                         match item {
-                            StreamItem::Stopping => return Ok(Some(CloseCode::Away.into())),
+                            StreamItem::Stopping => return self.drain().await,
                             StreamItem::SignedOut => return Ok(Some(CloseCode::Policy.into())),
                             StreamItem::Event(_) | StreamItem::Position(_) | StreamItem::Reset(_) => {}
                         }
@@ -121,16 +124,27 @@ impl Socket {
         }
     }
 
+    /// Answers the requests in flight, and reads no new ones.
+    async fn drain(&mut self) -> Result<Option<CloseReason>, Closed> {
+        while let Some(answer) = self.in_flight.next().await {
+            self.session.text(answer).await?;
+        }
+        Ok(Some(CloseCode::Away.into()))
+    }
+
     fn ask(&self, text: ByteString) -> LocalBoxFuture<'static, ByteString> {
         let (api, caller, sender) = (self.api.clone(), self.caller.clone(), self.sender.clone());
         Box::pin(async move { answer(&api, &caller, sender, &text).await })
     }
 }
 
-async fn next(events: &mut Option<Subscription>, items: &mut Vec<StreamItem>) {
+async fn next(events: &mut Option<Subscription>, stopping: impl Future<Output = ()>, items: &mut Vec<StreamItem>) {
     match events {
         Some(events) => events.next(items).await,
-        None => std::future::pending().await,
+        None => {
+            stopping.await;
+            items.push(StreamItem::Stopping);
+        }
     }
 }
 

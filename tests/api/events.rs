@@ -197,6 +197,30 @@ async fn a_socket_carries_events_and_numbered_requests() {
 }
 
 #[actix_rt::test]
+async fn a_stopping_gateway_tells_each_socket_and_answers_its_pending_requests() {
+    for query in ["", "?events=false"] {
+        let server = server_with([]);
+        let mut socket = Socket::open(&server, query, &[("Lockstep-User", "ada")]).await;
+        let gate = server.will_answer(written()).fake.gate.clone().lock_owned().await;
+        let path = "/v1/channels/general/messages";
+        socket.say(&json!({"n": 1, "method": "POST", "path": path, "body": {"text": "hi"}})).await;
+        // The answer to a later request shows that the gateway has read the post.
+        socket.say(&json!({"n": 2, "path": "/healthz"})).await;
+        while socket.hear().await["n"] != 2 {}
+
+        let stopped = actix_rt::spawn(server.port.stop());
+        while socket.hear().await["type"] != "stopping" {}
+        drop(gate);
+        let answer = socket.hear().await;
+        assert_eq!((&answer["n"], &answer["status"]), (&json!(1), &json!(201)), "{query}");
+        let last = socket.0.next().await;
+        assert!(matches!(last, Some(Ok(Frame::Close(_)))), "{last:?}");
+        drop(socket);
+        stopped.await.expect("the gateway stops");
+    }
+}
+
+#[actix_rt::test]
 async fn a_bad_request_on_a_socket_gets_its_error_and_the_socket_goes_on() {
     let server = server_with([]);
     let mut socket = Socket::open(&server, "?events=false", &[]).await;

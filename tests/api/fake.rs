@@ -2,7 +2,7 @@
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use lockstep::api::listener::serve;
+use lockstep::api::listener::{ClientServer, serve};
 use lockstep::api::v1::ClientApi;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
@@ -35,6 +35,8 @@ pub struct Fake {
     pub changes: Mutex<Option<Vec<Change>>>,
     pub feeds: Mutex<VecDeque<Feed>>,
     pub is_closed: Mutex<bool>,
+    /// Prepared answers wait while a test holds this lock.
+    pub gate: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl GatewayHandle for Fake {
@@ -50,7 +52,7 @@ impl GatewayHandle for Fake {
         }
         self.calls.lock().expect("calls").push(call);
         let answer = self.answers.lock().expect("answers").pop_front();
-        async move { answer.expect("the test expected no call") }.boxed()
+        self.gate.clone().lock_owned().map(|_| answer.expect("the test expected no call")).boxed()
     }
 
     fn cluster(&self) -> BoxFuture<'static, ClusterReport> {
@@ -89,6 +91,7 @@ impl GatewayHandle for Fake {
 pub struct Server {
     pub fake: Arc<Fake>,
     pub address: SocketAddr,
+    pub port: ClientServer,
 }
 
 #[derive(Debug)]
@@ -117,8 +120,8 @@ impl Server {
         all.extend(variables.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
         let settings = Settings::from_layers(None, Role::Gateway, all).expect("settings");
         let fake = Arc::new(Fake::default());
-        drop(serve(listener, ClientApi::new(fake.clone(), &settings), None, || {}).expect("serves"));
-        Self { fake, address }
+        let port = serve(listener, ClientApi::new(fake.clone(), &settings), None, || {}).expect("serves");
+        Self { fake, address, port }
     }
 
     pub fn will_answer(&self, answer: Answer) -> &Self {

@@ -141,6 +141,11 @@ impl Events {
         self.0.news.send_modify(|news| news.is_stopping = true);
         self.0.wake(None);
     }
+
+    /// Returns after `stop`. This serves clients without a subscription.
+    pub async fn until_stopping(&self) {
+        let _ = self.0.news.subscribe().wait_for(|news| news.is_stopping).await; // `self` keeps the sender alive.
+    }
 }
 
 fn operation_error(error: OperationError) -> ApiError {
