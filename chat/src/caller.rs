@@ -15,7 +15,7 @@ pub enum Proof {
     #[default]
     Claimed,
     Token(TokenHash),
-    /// A gateway has checked the password, or a trusted proxy has named the user.
+    /// A gateway vouches for the user, for example after a password check, or because a trusted proxy named the user.
     Gateway,
     /// An operator, who knows the cluster's secret.
     Operator,

@@ -6,7 +6,7 @@
 //!
 //! - A *block* holds messages of one log entry in one channel.
 //! - A *segment* holds all blocks of one range of ids (`messages.rs`).
-//! - A *hidden reply* appears only in its thread. A *run* is a sequence of hidden replies with no message between them.
+//! - A *hidden reply* appears only in its thread. A *run* is a sequence of consecutive hidden replies in a channel.
 //!
 //! | key | value |
 //! | --- | --- |
@@ -103,7 +103,7 @@ pub(crate) fn details(name: &ChannelName) -> Vec<u8> {
     compose(b'd', &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
 }
 
-/// The titles and topics from the first name to the last, both included. Both are public, or both are private.
+/// The `Details` of the channels from `first` to `last`, both included. Both must be public, or both private.
 pub(crate) fn details_between(first: &ChannelName, last: &ChannelName) -> KeyRange {
     inclusive(details(first), &details(last))
 }

@@ -20,6 +20,9 @@
 //! 5. Writes: [`apply`], `hints`, [`ops`], [`events`], `recall`.
 //! 6. Reads: `query`, `history`, `user_stars`, [`search`], [`export`], [`slack`].
 //!
+//! A *conversation* is a public channel, a private channel or a direct conversation. In names such as `ChannelName`,
+//! "channel" covers all three.
+//!
 //! A *closed* cluster requires authentication, and an *open* one does not. The *cluster version* says which formats all
 //! processes can read: the first release has version 8. Rules such as R-3 are in `docs/protocol.md`.
 

@@ -216,7 +216,7 @@ pub enum Query {
     Message { id: Timestamp },
     /// The public channels, by name.
     Channels { limit: u32, after: Option<ChannelName> },
-    /// One channel with its title and topic.
+    /// One channel with its `Details`, if it has any.
     Channel { channel: ChannelName },
     /// A user's starred messages in all channels. The first release knows only the queries above this one.
     StarsOf { user: UserName, page: Page },
@@ -248,8 +248,8 @@ pub enum Query {
     File(Timestamp),
     /// The part of a file that begins at this byte.
     FilePart(Timestamp, u32),
-    /// The channels that need the cleanup operation `Expire` at this time. They hold messages beyond their retention
-    /// period, or an upload that no message has used for a day. At most one channel is listed for such uploads.
+    /// The channels that need the cleanup operation `Expire` at this time. Each begins with a whole block of expired
+    /// messages, or has an upload that is still unattached after a day. At most one channel is listed for such uploads.
     Expired(Timestamp),
 }
 

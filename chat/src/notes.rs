@@ -31,6 +31,7 @@ pub enum Note {
         first: Timestamp,
         is_shown: bool,
     },
+    /// The message begins a thread. `last_at` is the newest reply's time of posting, which may differ from its id.
     Replies {
         count: u32,
         last_at: Timestamp,

@@ -1,6 +1,7 @@
 //! An overlay on the store table that buffers the writes of one log entry.
 //!
-//! Each operation of a batch sees the writes of the earlier ones. All writes reach the disk atomically.
+//! Each operation of a batch sees the writes of the earlier ones, except when it reads through `Overlay::kv`.
+//! New messages enter the overlay only after the last operation (`apply.rs`). All writes reach the disk atomically.
 
 use crate::kv::{KeyRange, Table, WriteBatch};
 use crate::{Invalid, ReadKv, Result, TableError, scan};

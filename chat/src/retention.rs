@@ -13,7 +13,7 @@ use crate::{
 /// Roughly how many messages one operation removes. Limited because nothing else is applied meanwhile.
 const REMOVED_MAX: usize = 1_000;
 
-/// Removes the oldest expired messages of a channel.
+/// Removes the expired messages of a channel in whole blocks, oldest first. Stops at a block with an unexpired message.
 pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Timestamp) -> Result<()> {
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
     let cutoff = Timestamp(now.0.saturating_sub(retention_us));

@@ -9,7 +9,7 @@ use crate::{
 };
 use std::collections::btree_map::{BTreeMap, Entry};
 
-/// The permission that an operation or a query needs.
+/// The permission that an operation or a query needs. An operator has every permission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Right<'a> {
     /// Any user, unless the token may only post.
@@ -23,9 +23,9 @@ pub enum Right<'a> {
     /// This user, or an admin.
     Own(&'a UserName),
     Admin,
-    /// The caller has a password link, or a gateway has checked the old password.
+    /// Setting a password. The caller needs a password link or `Proof::Gateway`.
     Password,
-    /// A gateway has checked the password.
+    /// Creating a browser session. The caller needs `Proof::Gateway`.
     SignIn,
     /// The caller knows the cluster's secret.
     Operator,

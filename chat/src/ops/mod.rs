@@ -175,7 +175,7 @@ operations! {
 }
 
 impl Action {
-    /// Whether the operation may revoke the caller's own token.
+    /// Whether the operation may revoke the caller's own token. A retry must then still learn that it succeeded.
     pub fn may_revoke_own_token(&self) -> bool {
         matches!(self, Self::SetPassword(_) | Self::RevokeToken(_) | Self::DisableUser(_))
     }
