@@ -88,7 +88,8 @@ pub enum Reason {
     /// `leaves` says why `from` leaves the view. If it is `None`, `to` asked to take over with its higher id
     ///
     HandedOver { from: NodeId, to: NodeId, leaves: Option<Leave> },
-    /// a voter had accepted a next view whose campaign never finished.
+    /// a voter had accepted a next view whose campaign never finished. The source of a join also gives this
+    /// reason, with its own name, if listing the joiner takes `sync_timeout_ms`.
     Unfinished { voter: Voter },
     /// a planned departure.
     Left { voter: Voter, why: Leave },
@@ -240,7 +241,7 @@ impl fmt::Display for Fault {
                 write!(f, "held writes up (its votes came more than {limit_ms} ms after all others for {ms} ms)")
             }
             Self::Slow { ms } => write!(f, "was too slow (no vote or acknowledgement for {ms} ms)"),
-            // The first release fixed this text. Only another history causes the fault.
+            // This text is kept from the first release. Only a diverged history causes the fault.
             Self::Storage => f.write_str("has a failing disk, or another history"),
             Self::Malformed => f.write_str("calls an entry malformed that may be committed"),
             Self::Gap => f.write_str("lacks entries that this view has sent"),
@@ -310,7 +311,7 @@ impl Decision {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ViewStats {
     pub view: ViewNumber,
-    /// `None` if another node decided the view and its message was lost.
+    /// `None` for view 1, or if another node decided the view and its `Victory` was lost.
     pub decision: Option<Decision>,
     /// From the start of the view on this node until the inherited entries were committed.
     pub finish_ms: u64,

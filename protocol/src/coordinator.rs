@@ -107,7 +107,8 @@ pub struct Coordinator {
     settled: Vec<(Index, Clients)>,
     /// Entries of this view and the attempts under which they were committed.
     recently_decided: VecDeque<(Attempt, Arc<Entry>)>,
-    /// A running campaign is not requested again before this time.
+    /// Until this time, a requested campaign counts as running. A hand-over waits, and a vote `accepted` is ignored.
+    /// Requests to leave out a voter are still sent.
     campaign_until: Option<Millis>,
     laggard: Laggard,
     pace_ms: u64,
@@ -278,7 +279,8 @@ impl Coordinator {
     }
 
     /// timestamps are unique and increase in log order, across failovers and clock jumps. The first release cannot
-    /// read ids above `DECIMAL_TIMESTAMP_MAX`. An operation that needs `count` ids gets the last of them.
+    /// read ids above `DECIMAL_TIMESTAMP_MAX`. Reserves `count` consecutive ids, and returns the last one.
+    /// An import needs one id for each of its messages.
     fn next_timestamp(&mut self, now: Now, count: u64) -> Timestamp {
         let at = now.wall.0.max(self.last_timestamp.0.saturating_add(count));
         // The higher ids need cluster version 9, which also added `RichPost`.

@@ -1,6 +1,6 @@
 //! Failure detection.
 //!
-//! Every other voter sends the primary a heartbeat each `heartbeat_interval_ms`. It also keeps one request open there,
+//! A voter sends the primary a heartbeat each `heartbeat_interval_ms`. The voter also keeps one request open there,
 //! which the kernel ends when the primary's process dies. So a dead process is noticed at once, and a silent one after
 //! `heartbeat_timeout_ms`.
 //!

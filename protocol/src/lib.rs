@@ -30,6 +30,7 @@
 //!
 //! Rules such as R-5, and section numbers, refer to `docs/protocol.md`. means step 5 of R-12. A view is *in
 //! force* on a node once it is durable there. An entry is *in doubt* while it is logged, but not known to be committed.
+//! A primary *leads* from the start of its view. It *serves* clients only after its view entry is committed.
 
 pub mod backup;
 pub mod bootstrap;

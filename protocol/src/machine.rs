@@ -121,7 +121,7 @@ pub enum Note {
     NotServing { view: ViewNumber, can_lead: bool },
     /// Heartbeat to election and replica: the primary of this view is suspected.
     Suspected { view: ViewNumber, suspicion: Suspicion },
-    /// Heartbeat to election and replica: the primary answers and serves, so it is not suspected.
+    /// Heartbeat to election and replica: the primary answers that it leads, so it is not suspected.
     Trusted { view: ViewNumber },
     /// Heartbeat to coordinator: nothing came from this voter for `heartbeat_timeout_ms`.
     Silent { view: ViewNumber, voter: Voter, ms: u64 },
@@ -147,8 +147,8 @@ pub enum Note {
     /// Campaign to coordinator, when its decided view comes into force: the facts for the view's record. A `Victory`
     /// with a decision also becomes this note, possibly before `ViewChanged`.
     Decided { view: ViewNumber, decision: Decision },
-    /// Campaign to election and coordinator: no view was decided. Unless `no_quorum` is set, the campaign was outbid or
-    /// refused. `reason` is for operators.
+    /// Campaign to election and coordinator: no view was decided. `no_quorum` means that too few voters answered, or
+    /// that this node's history has diverged. A primary then steps down. `reason` is for operators.
     CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
     /// Campaign, bootstrap or a peer message, to replica: this view is decided.
     Learnt { view: View },
@@ -344,7 +344,7 @@ pub struct Limits {
     pub log_retain_bytes: u64,
     /// The size of a snapshot chunk and of a round of entries, unless a single pair or entry is larger.
     pub chunk_bytes: usize,
-    /// Rounds of entries before the primary paces its batches.
+    /// Rounds without progress before the primary paces its batches. Also the limit on slow rounds.
     pub sync_rounds_max: u32,
 }
 
@@ -369,7 +369,7 @@ impl Default for Limits {
 #[derive(Clone, Debug)]
 pub struct Setup {
     pub me: Peer,
-    /// Sorted (section 9). For a witness, these are the data nodes in its gateway's settings.
+    /// `cluster.seeds`, sorted (section 9). For a witness, these are the data nodes in its gateway's settings.
     pub seeds: Vec<Address>,
     pub timing: Timing,
     pub limits: Limits,

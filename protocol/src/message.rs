@@ -104,7 +104,7 @@ pub enum PeerMessage {
     /// `is_answered` says whether an answer came within `heartbeat_timeout_ms`. If not, the sender counts as silent.
     Heartbeat { view: ViewNumber, beat: u64, log_end: Index, commit_index: Index, hash: Hash, is_answered: bool },
     /// R-11, the answer, with the answering node's view. `serving` is the primary's commit index and hash. `None` means
-    /// `not_primary`.
+    /// `not_primary`. A primary sends `Some` as soon as it leads, even before it serves.
     HeartbeatAnswer { view: ViewNumber, beat: u64, serving: Option<(Index, Hash)> },
     /// R-12, to replicas with a higher id: are you alive? The receiver adopts the sender's view if it is later.
     Election { view: View },

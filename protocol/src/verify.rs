@@ -53,7 +53,7 @@ pub enum ScanAnswer {
     Whole(Scan),
     /// The data is corrupt, or the engine failed. The text is for operators.
     Unreadable(String),
-    /// Nothing is frozen under that ticket (any more).
+    /// The requested snapshot was never taken, or is no longer kept.
     Gone,
     /// Like `Whole`, with the digest of the users' data.
     WithContent(Scan, Hash),

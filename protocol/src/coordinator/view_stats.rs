@@ -92,7 +92,8 @@ impl UnloggedStats {
 }
 
 impl Coordinator {
-    /// Sends the next batch. Sends the statistics instead if no batch is ready, or if they are overdue.
+    /// Chooses the next entry. A removal comes first, then an upgrade, then a batch, then statistics that are due.
+    /// Overdue statistics come before a batch.
     pub(super) fn send_next(&mut self, now: Now, out: &mut Effects) {
         if !self.may_send() {
             return; // Otherwise a decided but unanswered removal would be sent again.
