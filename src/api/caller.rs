@@ -52,7 +52,7 @@ impl Caller<'_> {
     }
 
     /// Attaches the caller even without a proof. Such a caller is anonymous, because reads do not depend on an unproven
-    /// name.
+    /// name. `Query::Access` needs this: it checks the right to read only if it has a caller.
     pub fn attach_or_anonymous(&self, query: Query) -> Result<Query, ApiError> {
         let user = self.user.as_deref().filter(|_| self.proof != Proof::Claimed);
         Ok(self.asks_as(&names::user(user)?, query))
@@ -122,8 +122,8 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
 /// How long the cluster page waits for the primary's answer. The page must work without a primary.
 const TIMEOUT: Duration = Duration::from_millis(200);
 
-/// Checks that the caller may see the cluster's state. A closed cluster requires a valid token. While there is no
-/// primary, a token in this gateway's cache is enough.
+/// Checks that the caller may see the cluster's state. A closed cluster requires a valid token. If no primary answers
+/// within `TIMEOUT`, a token in this gateway's cache is enough, even a revoked one.
 pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
     let asked = tokio::time::timeout(TIMEOUT, service.read(caller.attach_or_anonymous(Query::Access)?)).await;
     let is_known = match asked {

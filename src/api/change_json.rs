@@ -153,6 +153,7 @@ impl SignJson {
 #[derive(Debug, Serialize)]
 struct DecisionJson {
     ballot: String,
+    /// The number of voters in the previous view, including those that did not answer.
     votes: u32,
     promised: Vec<String>,
     accepted: Vec<String>,
@@ -171,6 +172,7 @@ impl From<&Decision> for DecisionJson {
 
 #[derive(Debug, Serialize)]
 struct PhasesJson {
+    /// The time from the last sign of life until the suspicion. It is 0 without a suspicion.
     suspect_ms: Option<u64>,
     /// The duration of the election and the trial (a pre-vote).
     trial_ms: Option<u64>,

@@ -1,5 +1,5 @@
 //! Retention: every gateway periodically looks for channels with expired messages, and asks the cluster to remove these
-//! messages.
+//! messages. The same operation, `Expire`, removes uploads that are still attached to no message after a day.
 //!
 //! Not here: which messages have expired. Each data node decides that from the log (`lockstep_chat::retention`).
 

@@ -20,7 +20,8 @@ pub struct Person {
 #[derive(Debug, Default)]
 pub struct People {
     names: Names,
-    /// By the id or the name of a bot.
+    /// Bots of `users.json` by their ids, and other bots by their names. `author` looks up an id only if the message
+    /// gives no name.
     bots: HashMap<String, UserName>,
     /// Users that the cluster has not heard of yet.
     pub new: Vec<Person>,

@@ -41,7 +41,8 @@ const IN_FLIGHT_MAX: usize = 4;
 const BATCH_CALLS_MAX: usize = 448;
 const BATCH_BYTES: usize = 4 << 20;
 const BATCH_PAGES_MAX: usize = 8;
-/// The largest page in bytes: messages, names of users who starred or reacted, one extra message, and all reactions.
+/// The size of a full page. Texts, users who starred, users who reacted, and extras with files each have a budget of
+/// `PAGE_BYTES_MAX`. Each message adds the names of its reactions.
 const PAGE_ANSWER_BYTES_MAX: usize =
     4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
 /// The largest message. Each character may have four bytes. `NAMES_BYTES_MAX` covers the names of its reactions, and

@@ -68,7 +68,7 @@ pub struct ReplicationSettings {
 pub struct SlowReplicaSettings {
     /// A vote is late if it comes this long after all other votes.
     pub limit_ms: u64,
-    /// A replica is removed from the view after this time with only late votes, if two other nodes have the data.
+    /// A replica is set offline after this time with only late votes, if two other nodes have the data.
     pub window_s: u64,
 }
 

@@ -35,7 +35,7 @@ const FEED_WAIT: Duration = Duration::from_secs(1);
 /// The pause before the next data node is asked.
 const RETRY: Duration = Duration::from_millis(50);
 /// How often all clients are woken while events come. A client without events must advance its position before the
-/// buffer drops that position.
+/// buffer drops that position. An idle feed also wakes all clients after each `FEED_WAIT`, for their keep-alives.
 const WAKE_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause between two deliveries of events.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
