@@ -59,7 +59,7 @@ pub enum CopyFrom {
 pub enum Copied {
     Pairs(Pairs, bool),
     Entries(Vec<Arc<Entry>>, bool),
-    /// The log does not reach back so far, or the tables are no longer frozen.
+    /// The log does not continue from the requested entry and hash, or the tables are no longer frozen.
     Gone,
     Unreadable(String),
 }

@@ -50,7 +50,7 @@ pub struct Bootstrap {
     /// This node decided view 1, which is being made durable.
     founded: bool,
     answers: BTreeMap<Address, SeedAnswer>,
-    /// The first and the latest `Hello` round of this process. Answers to other rounds were meant for an earlier
+    /// The first and the latest `Hello` round of this process. Answers outside this range were meant for an earlier
     /// process at this address. The seed may have learnt a view since.
     rounds: (u64, u64),
     ask_at: Millis,

@@ -58,7 +58,8 @@ struct Run {
     no: BTreeSet<Voter>,
     /// This node suspects the primary but refused its own trial: its history has diverged, so it cannot lead.
     is_unfit: bool,
-    /// The voters that gave any answer at this stage. In a trial, an unwilling quorum still counts as reachable.
+    /// In a trial, the voters that answered yes or no. An unwilling quorum still counts as reachable. Later stages
+    /// record the answers of other voters only in `yes`.
     answered: BTreeSet<Voter>,
     /// The accepted view of the highest ballot that was reported.
     accepted: Option<(Ballot, View)>,

@@ -60,7 +60,8 @@ impl Mode {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum LockOwner {
-    /// The primary's coordinator: the operations on one channel that will go into one batch.
+    /// The primary's coordinator: the operations on one channel that will go into one batch. An inherited entry or an
+    /// entry without client operations also takes its locks under a ticket.
     Ticket(u64),
     /// A replica: an entry in doubt. Each acquisition has a new number, so a late grant cannot count for the next
     /// one.

@@ -129,7 +129,8 @@ pub enum Note {
     /// election caused this.
     Campaign { view: ViewNumber, suspicion: Option<Suspicion> },
     /// Coordinator, read or sync to campaign: decide a next view without the voters in `reasons`, even if they promise
-    /// . `Reason::Unfinished` only finishes a half-decided view (R-5 `accepted`).
+    /// . `Reason::Unfinished` does not exclude its voter. It starts an ordinary campaign, which finishes a
+    /// half-decided view if a promise reports one.
     ChangeView { view: ViewNumber, reasons: Vec<Reason> },
     /// Sync to campaign: add this replica to the next view. The store was locked in `view`, and stays locked
     /// until either `ViewChanged` or `AddFailed`.
@@ -280,7 +281,8 @@ pub struct Timing {
     pub slow_replica_limit_ms: u64,
     /// How long a replica may be constantly late before it is set offline.
     pub slow_replica_window_ms: u64,
-    /// The retry interval for unanswered peer messages.
+    /// The retry interval for `Prepare`, `Commit`, `Confirm` and the requests of a sync session. The first two back off
+    /// from this value. A campaign retries after a third of `gather_timeout_ms` instead.
     pub resend_ms: u64,
     /// How long a read, a write or a join waits for its locks (section 6).
     pub lock_timeout_ms: u64,

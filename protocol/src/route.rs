@@ -95,7 +95,7 @@ pub enum EnvelopeRefused {
     Version { theirs: u16 },
     #[error("cluster {theirs}, and this node belongs to {ours}")]
     Cluster { theirs: ClusterId, ours: ClusterId },
-    /// Only `Hello` may come from, or go to, a node that knows no cluster.
+    /// Only `Hello` and `HelloAnswer` may come from, or go to, a node that knows no cluster.
     #[error("the sender or this node knows no cluster yet")]
     NoCluster,
     /// The message contains an invalid view or decision.

@@ -17,7 +17,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FreezeAnswer {
     /// The snapshot is kept until it is scanned, replaced by another freeze, or one minute old. `index` is its last
-    /// entry, which is lower than requested if entries did not arrive in time.
+    /// entry, which is lower than requested if entries did not arrive in time. `ticket` names the snapshot in later
+    /// requests, and is unrelated to locks.
     Frozen { ticket: u64, index: Index },
     /// Too late: the node had already applied more entries, up to `index`.
     Passed { index: Index },

@@ -69,7 +69,7 @@ impl Coordinator {
             // The later view arrives in a separate message. `StaleAttempt` is ignored: if no yes follows, the vote
             // times out.
             Refusal::StaleView | Refusal::StaleAttempt => {}
-            // finish the half-decided view, unless that was requested recently. No voter is left out.
+            // finish the half-decided view, unless that was requested recently. This vote is not a fault.
             Refusal::Accepted(_) if self.campaign_until.is_some() => {}
             Refusal::Accepted(_) => {
                 self.ask_next_view(now, vec![Reason::Unfinished { voter: Voter::Replica(from) }], out)

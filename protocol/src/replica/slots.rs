@@ -21,7 +21,8 @@ pub(super) struct Slot {
     pub stamp: (ViewNumber, Attempt),
     /// Entry and stamp are flushed.
     pub durable: bool,
-    /// The number under which this machine holds, or waits for, its locks; none when they are the coordinator's.
+    /// The number of the `LockOwner::Slot` that holds or awaits the entry's locks, if any. On the primary, the
+    /// coordinator owns these locks instead.
     pub lock: Option<u64>,
 }
 

@@ -197,7 +197,7 @@ impl Joiner {
         }
     }
 
-    /// Nothing happens until a view leaves this node out, because its log and its vote still count.
+    /// The join waits until a view leaves this node out. Until then, the node keeps its log and votes on views.
     pub fn on_diverged(&mut self, now: Now, out: &mut Effects) {
         if self.needs_snapshot && self.session().is_some() {
             return; // Already joining from scratch.

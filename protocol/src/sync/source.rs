@@ -10,7 +10,8 @@
 //!
 //! Keeping the pause in writes short:
 //! - The source requests the lock only if less than one round is left, and the joiner made its previous round durable
-//!   within twice `slow_replica_limit_ms`. A slow joiner also qualifies if it lacks no entry, or by `COPIES_MIN`.
+//!   within twice `slow_replica_limit_ms`. A slow joiner also qualifies if it lacks no entry. In a view with one
+//!   replica, it qualifies after more than `sync_rounds_max` slow rounds.
 //! - It waits at most `lock_timeout_ms` for the lock, and releases it if `EndSync` is late. In both cases it retries
 //!   later.
 //! - If rounds bring the joiner no nearer, the primary paces its batches.
