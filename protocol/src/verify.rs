@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 /// A node's answer to the request for a snapshot at an index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FreezeAnswer {
-    /// The snapshot is kept until it is scanned, replaced by another freeze, or one minute old. `index` is its last
+    /// The snapshot is kept until it is scanned, evicted by newer ones, or unused for a minute. `index` is its last
     /// entry, which is lower than requested if entries did not arrive in time. `ticket` names the snapshot in later
     /// requests, and is unrelated to locks.
     Frozen { ticket: u64, index: Index },
