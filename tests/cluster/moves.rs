@@ -234,6 +234,32 @@ fn large_archive(folder: PathBuf, days: u64, messages_a_day: u64) -> String {
 }
 
 #[test]
+fn moves_an_import_completes_the_accounts_of_a_killed_command() {
+    const USERS: usize = 500;
+    let cluster = Cluster::ready(SMALL);
+    let user = |n| json!({ "id": format!("U{n:08}"), "name": format!("u{n}"), "real_name": "Gone", "deleted": true });
+    let channels = json!([{ "id": "C00000001", "name": "general" }]);
+    let files = [("users.json", (0..USERS).map(user).collect()), ("channels.json", channels)];
+    let path = archive(&cluster.path("archive"), &files);
+    let config = cluster.path("node-1.toml").to_string_lossy().into_owned();
+    let accounts = || {
+        let page = cluster.client(0).get("/v1/users?limit=1000").expect("an answer");
+        page.json["users"].as_array().expect("users").clone()
+    };
+    // An account takes three writes, so most kills interrupt one.
+    for _ in 0..6 {
+        let next = USERS.min(accounts().len() + 1);
+        let mut command = Process::new("import", &cluster.path(""), &["import", "slack", &path, "--config", &config]);
+        command.start();
+        super::gate::eventually("more accounts", || (accounts().len() >= next).then_some(()));
+        command.kill();
+    }
+    assert_eq!(lockstep(&cluster, &["import", "slack", &path]).0, Some(0));
+    let is_complete = |account: &&Value| account["disabled"] == true && account["display_name"] == "Gone";
+    assert_eq!(accounts().iter().filter(is_complete).count(), USERS);
+}
+
+#[test]
 fn moves_an_import_goes_on_after_the_primary_and_the_command_were_killed() {
     const DAYS: u64 = 100;
     const A_DAY: u64 = 1_000;

@@ -13,7 +13,7 @@ use crate::cli::operator::Operator;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_protocol::operation::{
     Action, AddUser, Answer, ChangeUser, ChannelName, DisableUser, FileInfo, ImportFile, ImportedPart, Operation,
-    OperationError, Outcome, PART_BYTES_MAX, Proof, Refusal, ScopedKey, UserChange,
+    OperationError, Outcome, PART_BYTES_MAX, Proof, Query, Refusal, ScopedKey, TokenHash, UserChange,
 };
 use lockstep_protocol::packed::Packed;
 use std::fmt::Display;
@@ -42,9 +42,14 @@ impl Cluster {
 
     /// The outcome is None in a dry run.
     pub async fn write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
-        let (Some(operator), action) = (&self.operator, action.into()) else { return Ok(Ok(None)) };
-        for _ in 0..TRIES_MAX {
-            let operation = Operation::new(ScopedKey::new("operator", &fresh_key())?, action.clone());
+        self.write_with_key(&fresh_key(), action.into()).await
+    }
+
+    async fn write_with_key(&self, key: &str, action: Action) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
+        let Some(operator) = &self.operator else { return Ok(Ok(None)) };
+        for attempt in 0..TRIES_MAX {
+            // The same key would get the stored outcome `Aborted` again.
+            let operation = Operation::new(ScopedKey::new("operator", &format!("{key}-{attempt}"))?, action.clone());
             match operator.gateway.call(ClientCall::write(operation.with_proof(Proof::Operator))).await {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
@@ -76,22 +81,36 @@ impl Cluster {
     }
 
     /// Adds an account. Its link is thrown away, so nobody can sign in until an admin makes a new one.
+    ///
+    /// Each run uses the same keys for the same person. So the next run completes the account after a crash, and leaves
+    /// all other accounts unchanged.
     async fn add(&mut self, Person { user, name, has_left }: Person) -> Result<(), Failure> {
-        let link = caller::hash(&caller::generate_token().map_err(stopped)?).into();
-        let added = self.write(AddUser { user: user.clone(), is_admin: false, link }).await?;
-        if let Err(Refusal::UserExists(_)) = added {
+        let key = blake3::hash(format!("{user} {name:?} {has_left}").as_bytes());
+        let link = caller::hash(&caller::generate_token().map_err(stopped)?);
+        let add = AddUser { user: user.clone(), is_admin: false, link: link.into() };
+        let added = self.write_with_key(&format!("add-{key}"), add.into()).await?;
+        if self.lacks_link(link).await {
             self.answers.known_users.push(user.to_string());
+        }
+        if let Err(Refusal::UserExists(_)) = added {
             return Ok(());
         }
         added.map_err(stopped)?;
         if name.is_some() {
-            let change = UserChange::DisplayName(name).into();
-            self.write(ChangeUser { user: user.clone(), change }).await?.map_err(stopped)?;
+            let change = ChangeUser { user: user.clone(), change: UserChange::DisplayName(name).into() };
+            self.write_with_key(&format!("name-{key}"), change.into()).await?.map_err(stopped)?;
         }
         if has_left {
-            self.write(DisableUser { user }).await?.map_err(stopped)?;
+            self.write_with_key(&format!("disable-{key}"), DisableUser { user }.into()).await?.map_err(stopped)?;
         }
         Ok(())
+    }
+
+    /// True if the account existed before this run, because the cluster then ignores the new link.
+    async fn lacks_link(&self, link: TokenHash) -> bool {
+        let Some(operator) = &self.operator else { return false };
+        let answer = operator.gateway.call(ClientCall::Read(Query::Token(link))).await;
+        matches!(answer, Answer::Failed(OperationError::Refused(_)))
     }
 
     async fn upload(&mut self, channel: &ChannelName, upload: Upload, content: &[u8]) -> Result<(), Failure> {
