@@ -216,6 +216,7 @@ async fn a_private_channel_shows_to_its_members_alone() {
     let poster = operator(&cluster, &["token", "create", "ada", "alerts", "--scope", "post"]);
     let poster = format!("Bearer {}", poster["token"].as_str().expect("a token"));
     assert_eq!(send(&cluster, &poster, "chat.postMessage", &post).json["error"], "invalid_arguments");
+    assert_eq!(send(&cluster, &poster, "conversations.create", &create).json["error"], "missing_scope");
     let path = webhook(&cluster, &[private, "--user", "ada"]);
     assert_eq!(cluster.insist(&Request::with_body("POST", &path, &post)).status, 200);
     assert_eq!((history(&cluster, ada, private).len(), history(&cluster, bob, "hr").len()), (2, 0));

@@ -115,6 +115,7 @@ impl SlackRequest<'_> {
         check_name(name)?;
         let outcome = if self.parameters.is_true("is_private") {
             if !self.titled(name).await?.is_empty() {
+                self.read(Query::Joined(self.me.clone())).await?; // Only a token that may read learns of the title.
                 return Err(SlackError::because("name_taken", "you are in a private channel of this name"));
             }
             let opening = Opening { title: Some(Label::new(name)?), members: vec![self.me.clone()] };
