@@ -47,7 +47,7 @@ struct Target {
 
 #[derive(Debug, Args)]
 pub struct Remove {
-    /// A data node's id, such as 3 or node-3, or a gateway's name
+    /// A data node's id, such as 3 or node-3, or a gateway's name. For a gateway named like a node: gateway:node-3
     #[arg(value_parser = voter)]
     node: Voter,
     #[command(flatten)]
@@ -95,7 +95,8 @@ pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, Failure> {
 
 /// A number is a data node's id, with or without the demo's prefix `node-`. Any other text is a gateway's name.
 fn voter(text: &str) -> Result<Voter, Infallible> {
-    Ok(data_node(text).map_or_else(|_| Voter::Witness(WitnessName::new(text)), Voter::Replica))
+    let name = text.strip_prefix("gateway:").unwrap_or(text);
+    Ok(data_node(text).map_or_else(|_| Voter::Witness(WitnessName::new(name)), Voter::Replica))
 }
 
 fn data_node(text: &str) -> Result<NodeId, String> {
@@ -260,6 +261,7 @@ mod tests {
         for name in ["3", "node-3", "node 3"] {
             assert_eq!(voter(name), Ok(Voter::Replica(NodeId(3))), "{name}");
         }
+        assert_eq!(voter("gateway:node-3"), Ok(Voter::Witness(WitnessName::new("node-3"))));
         for name in ["gateway-1", "node-x", "nodes-3", "node"] {
             assert_eq!(voter(name), Ok(Voter::Witness(WitnessName::new(name))));
             assert!(data_node(name).is_err_and(|why| why.starts_with(name)));
