@@ -23,7 +23,8 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Address, Hash, Index, ViewNumber};
 use lockstep_protocol::operation::{
-    Answer, NAMES_BYTES_MAX, OperationError, PAGE_BYTES_MAX, STARS_MAX, TEXT_CHARS_MAX, USER_BYTES_MAX, USERS_BYTES_MAX,
+    Answer, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, OperationError, PAGE_BYTES_MAX, STARS_MAX, TEXT_CHARS_MAX,
+    USER_BYTES_MAX, USERS_BYTES_MAX,
 };
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::FIRST;
@@ -38,7 +39,7 @@ const IN_FLIGHT_MAX: usize = 4;
 
 /// A request is full when it reaches one of these limits on calls, text and pages. They keep the answer within the size
 /// that a node may send.
-const BATCH_CALLS_MAX: usize = 448;
+const BATCH_CALLS_MAX: usize = 416;
 const BATCH_BYTES: usize = 4 << 20;
 const BATCH_PAGES_MAX: usize = 8;
 /// The size of a full page. Texts, users who starred, users who reacted, and extras with files each have a budget of
@@ -47,10 +48,16 @@ const PAGE_ANSWER_BYTES_MAX: usize =
     4 * PAGE_BYTES_MAX + lockstep_protocol::operation::PAGE_MAX as usize * NAMES_BYTES_MAX;
 /// The largest message. Each character may have four bytes. `NAMES_BYTES_MAX` covers the names of its reactions, and
 /// `USERS_BYTES_MAX` the users who reacted.
-const MESSAGE_BYTES_MAX: usize =
-    4 * TEXT_CHARS_MAX + STARS_MAX * (USER_BYTES_MAX + 1) + NAMES_BYTES_MAX + USERS_BYTES_MAX + 1024;
+const MESSAGE_BYTES_MAX: usize = 4 * TEXT_CHARS_MAX
+    + STARS_MAX * (USER_BYTES_MAX + 1)
+    + NAMES_BYTES_MAX
+    + USERS_BYTES_MAX
+    + EXTRAS_BYTES_MAX
+    + FILES_MAX * 512
+    + 1024;
 const _: () = assert!(
-    BATCH_PAGES_MAX * PAGE_ANSWER_BYTES_MAX + BATCH_CALLS_MAX * MESSAGE_BYTES_MAX < crate::peer::server::BODY_BYTES_MAX
+    BATCH_PAGES_MAX * (PAGE_ANSWER_BYTES_MAX + MESSAGE_BYTES_MAX) + BATCH_CALLS_MAX * MESSAGE_BYTES_MAX
+        < crate::peer::server::BODY_BYTES_MAX
 );
 
 /// The timeout for calls. It is longer than a node holds a call, so that the node itself reports the outcome.
