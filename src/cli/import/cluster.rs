@@ -96,12 +96,13 @@ impl Cluster {
             return Ok(());
         }
         added.map_err(stopped)?;
+        // These writes are refused only if an admin has changed the account since a crash. That change stays.
         if name.is_some() {
             let change = ChangeUser { user: user.clone(), change: UserChange::DisplayName(name).into() };
-            self.write_with_key(&format!("name-{key}"), change.into()).await?.map_err(stopped)?;
+            let _ = self.write_with_key(&format!("name-{key}"), change.into()).await?;
         }
         if has_left {
-            self.write_with_key(&format!("disable-{key}"), DisableUser { user }.into()).await?.map_err(stopped)?;
+            let _ = self.write_with_key(&format!("disable-{key}"), DisableUser { user }.into()).await?;
         }
         Ok(())
     }
