@@ -98,10 +98,10 @@ pub enum OperationError {
     /// node knows.
     #[error("not the primary of view {view}")]
     NotPrimary { view: ViewNumber, primary: Option<NodeId> },
-    /// The view has fewer replicas than `replication.min_replicas`. The write never took effect.
+    /// The view has fewer replicas than `replication.min_replicas`. As with `Overloaded`, this try had no effect.
     #[error("the view has {replicas} replicas, and writes need {needed}")]
     TooFewReplicas { replicas: u32, needed: u32 },
-    /// Too many requests wait. This one never took effect.
+    /// Too many requests wait. This try had no effect, but an earlier try with the same key may have.
     #[error("overloaded: too many requests wait")]
     Overloaded,
     /// The write never took effect and never will (S4). A retry needs a new key.
