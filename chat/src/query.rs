@@ -64,9 +64,9 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
         Query::Access => caller.map(|_| Right::Read),
         Query::Token(_) | Query::Password(_) => None,
         Query::Joined(user) if caller.is_some_and(|caller| caller.user == *user) => Some(Right::Read),
-        // `Right::Own` lets an admin list the private conversations of another user with `Joined`.
+        // `Right::OwnerOrAdmin` lets an admin list the private conversations of another user with `Joined`.
         // Only the gateways prevent that: they always send `Joined` with the caller's own name.
-        Query::Tokens(user) | Query::Joined(user) => Some(Right::Own(user)),
+        Query::Tokens(user) | Query::Joined(user) => Some(Right::OwnerOrAdmin(user)),
         Query::Audit { .. } => Some(Right::Admin),
         Query::Expired(_) => Some(Right::Operator),
         Query::History { .. }

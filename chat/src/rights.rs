@@ -21,10 +21,10 @@ pub enum Right<'a> {
     /// Continuing an upload, which needed `Post` for the file's channel.
     ContinueUpload,
     /// This user, or an admin.
-    Own(&'a UserName),
+    OwnerOrAdmin(&'a UserName),
     Admin,
     /// Setting a password. The caller needs a password link or `Proof::Gateway`.
-    Password,
+    SetPassword,
     /// Creating a browser session. The caller needs `Proof::Gateway`.
     SignIn,
     /// The caller knows the cluster's secret.
@@ -74,18 +74,18 @@ impl<'s> Authorizer<'s> {
         };
         let is_gateway = proof == Proof::Gateway;
         let allowed = match (right, &kind) {
-            (Right::Password, TokenKind::Link) => true,
+            (Right::SetPassword, TokenKind::Link) => true,
             (_, TokenKind::Link) => return Err(Refusal::Unauthenticated.into()),
             (Right::Operator, _) => return Err(Refusal::AdminNeeded.into()),
             (Right::Token(token), _) => proof == Proof::Token(*token),
-            (Right::Password | Right::SignIn, _) => is_gateway,
+            (Right::SetPassword | Right::SignIn, _) => is_gateway,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
             (Right::Post(channel), TokenKind::Webhook { channel: own }) => channel == own || !channel.is_private(),
             (Right::Post(_) | Right::ContinueUpload, TokenKind::Program { scope, .. }) => *scope != Scope::Read,
             (Right::ContinueUpload, TokenKind::Webhook { .. }) => true,
             (_, TokenKind::Program { scope: Scope::Read | Scope::Post, .. } | TokenKind::Webhook { .. }) => false,
-            (Right::Own(owner), _) if owner == user => true,
-            (Right::Own(_) | Right::Admin, _) => {
+            (Right::OwnerOrAdmin(owner), _) if owner == user => true,
+            (Right::OwnerOrAdmin(_) | Right::Admin, _) => {
                 return require(accounts::is_admin(store, user)?, Refusal::AdminNeeded);
             }
             (Right::Read | Right::Write | Right::Post(_) | Right::ContinueUpload, _) => true,

@@ -260,27 +260,27 @@ impl Campaign {
     fn give_up(&mut self, view: &View, out: &mut Effects) {
         let Some(run) = &self.run else { return };
         let reached = &run.answered | &run.yes;
-        let no_quorum = run.is_unfit || !view.is_quorum(&reached) || run.stage == Stage::Accept;
+        let cannot_lead = run.is_unfit || !view.is_quorum(&reached) || run.stage == Stage::Accept;
         let silent: Vec<String> =
             view.voters().filter(|p| !reached.contains(&p.voter)).map(|p| p.voter.to_string()).collect();
         let reason = if run.is_unfit {
             "this node's history differs from the primary's".to_owned()
-        } else if no_quorum {
+        } else if cannot_lead {
             format!("no quorum of view {}: no answer from {}", view.number, silent.join(", "))
         } else {
             "the others do not suspect the primary".to_owned()
         };
-        self.fail(view, no_quorum, &reason, out)
+        self.fail(view, cannot_lead, &reason, out)
     }
 
-    fn fail(&mut self, view: &View, no_quorum: bool, reason: &str, out: &mut Effects) {
+    fn fail(&mut self, view: &View, cannot_lead: bool, reason: &str, out: &mut Effects) {
         self.run = None;
         self.outbid_tries = 0;
         self.retry_at = None;
         if let Some(peer) = std::mem::take(&mut self.goals).replica {
             out.tell(Note::AddFailed { view: view.number, peer });
         }
-        out.tell(Note::CampaignFailed { view: view.number, no_quorum, reason: reason.to_owned() });
+        out.tell(Note::CampaignFailed { view: view.number, cannot_lead, reason: reason.to_owned() });
     }
 
     /// a primary retries with a higher round after a random wait. For other candidates, the election schedules

@@ -415,9 +415,9 @@ impl Machine for Coordinator {
             }
             Input::Note(Note::Silent { view, voter, ms }) => self.on_silent(now, view, voter, ms, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
-            Input::Note(Note::CampaignFailed { view, no_quorum, reason }) => {
+            Input::Note(Note::CampaignFailed { view, cannot_lead, reason }) => {
                 if view == self.view_number() && self.is_leading() {
-                    self.on_campaign_failed(now, no_quorum, &reason, out);
+                    self.on_campaign_failed(now, cannot_lead, &reason, out);
                 }
             }
             Input::Note(Note::Decided { view, decision }) => self.unlogged.decided(now.elapsed, view, decision),

@@ -203,11 +203,11 @@ impl Election {
     }
 
     /// repeats R-12 after a random back-off, which grows to separate duelling candidates.
-    fn on_campaign_failed(&mut self, now: Now, view: ViewNumber, no_quorum: bool) {
+    fn on_campaign_failed(&mut self, now: Now, view: ViewNumber, cannot_lead: bool) {
         if self.view_if_replica().is_none_or(|(known, _)| known.number != view) {
             return;
         }
-        if no_quorum {
+        if cannot_lead {
             self.defer_candidacy(now);
         }
         let first_ms = (self.timing.election_retry_ms / 16).max(1);
@@ -302,7 +302,9 @@ impl Machine for Election {
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
             Input::Note(Note::Serving { view }) => self.on_trusted(view),
             Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(now, view, can_lead),
-            Input::Note(Note::CampaignFailed { view, no_quorum, .. }) => self.on_campaign_failed(now, view, no_quorum),
+            Input::Note(Note::CampaignFailed { view, cannot_lead, .. }) => {
+                self.on_campaign_failed(now, view, cannot_lead)
+            }
             other => misrouted(&other),
         }
     }

@@ -148,9 +148,9 @@ pub enum Note {
     /// Campaign to coordinator, when its decided view comes into force: the facts for the view's record. A `Victory`
     /// with a decision also becomes this note, possibly before `ViewChanged`.
     Decided { view: ViewNumber, decision: Decision },
-    /// Campaign to election and coordinator: no view was decided. `no_quorum` means that too few voters answered, or
+    /// Campaign to election and coordinator: no view was decided. `cannot_lead` means that too few voters answered, or
     /// that this node's history has diverged. A primary then steps down. `reason` is for operators.
-    CampaignFailed { view: ViewNumber, no_quorum: bool, reason: String },
+    CampaignFailed { view: ViewNumber, cannot_lead: bool, reason: String },
     /// Campaign, bootstrap or a peer message, to replica: this view is decided.
     Learnt { view: View },
     /// Owner to lock table: take these locks, and wait if necessary. Each owner asks once.
@@ -167,10 +167,10 @@ pub enum Note {
     /// Replica to heartbeat and sync.
     LogPosition { log_end: Index, committed: (Index, Hash) },
     /// Sync to replica: has this node accepted a view after this one? `SyncOk` waits for the answer.
-    Fence { view: ViewNumber, session: SessionId },
-    /// Replica to sync, the answer to `Fence`. `accepted` is true if a later view is known or accepted, even if that is
+    AskAccepted { view: ViewNumber, session: SessionId },
+    /// Replica to sync, the answer to `AskAccepted`. `accepted` is true if a later view is known or accepted, even if that is
     /// not durable yet.
-    Fenced { view: ViewNumber, session: SessionId, accepted: bool },
+    HasAccepted { view: ViewNumber, session: SessionId, accepted: bool },
     /// Sync to replica: `SyncOk` came. The entries above the commit index are dropped, or all entries for a
     /// snapshot.
     SyncBegan { from: SyncFrom },

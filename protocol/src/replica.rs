@@ -215,9 +215,9 @@ impl Replica {
     }
 
     /// whether a later view is known or accepted, in memory or on disk.
-    fn on_fence(&self, view: ViewNumber, session: SessionId, out: &mut Effects) {
+    fn on_ask_accepted(&self, view: ViewNumber, session: SessionId, out: &mut Effects) {
         let accepted = self.accepted.is_some() || self.adopting.is_some() || self.view_number() != view;
-        out.tell(Note::Fenced { view, session, accepted })
+        out.tell(Note::HasAccepted { view, session, accepted })
     }
 
     /// Section 9: puts the recovered state into force. The primary's role does not survive a restart (section 2).
@@ -279,7 +279,7 @@ impl Machine for Replica {
             Input::Note(Note::Suspected { view, suspicion }) => self.suspect(view, Some(suspicion.sign)),
             Input::Note(Note::Trusted { view }) => self.suspect(view, None),
             Input::Note(Note::CommitSeen { index, hash }) => self.on_commit_seen(now, index, hash, out),
-            Input::Note(Note::Fence { view, session }) => self.on_fence(view, session, out),
+            Input::Note(Note::AskAccepted { view, session }) => self.on_ask_accepted(view, session, out),
             Input::Note(Note::SyncBegan { from }) => self.on_sync_began(from, out),
             Input::Note(Note::Synced { index, hash, last_timestamp }) => {
                 self.on_synced((index, hash), last_timestamp, out)

@@ -28,7 +28,7 @@ impl Operation for CreateToken {
     }
 
     fn right(&self) -> Right<'_> {
-        if *self.kind == TokenKind::Browser { Right::SignIn } else { Right::Own(&self.user) }
+        if *self.kind == TokenKind::Browser { Right::SignIn } else { Right::OwnerOrAdmin(&self.user) }
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
@@ -108,7 +108,7 @@ impl Operation for RevokeToken {
     }
 
     fn right(&self) -> Right<'_> {
-        Right::Own(&self.user)
+        Right::OwnerOrAdmin(&self.user)
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {

@@ -89,7 +89,7 @@ impl Operation for SetPassword {
     }
 
     fn right(&self) -> Right<'_> {
-        Right::Password
+        Right::SetPassword
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
@@ -120,7 +120,7 @@ impl Operation for ChangeUser {
 
     fn right(&self) -> Right<'_> {
         match *self.change {
-            UserChange::DisplayName(_) => Right::Own(&self.user),
+            UserChange::DisplayName(_) => Right::OwnerOrAdmin(&self.user),
             UserChange::Admin(_) => Right::Admin,
         }
     }

@@ -81,8 +81,8 @@ fn r13_a_trial_that_nobody_supports_changes_nothing() {
         assert!(all_sent(&trial_answer(&mut campaign, &from, false)).is_empty());
     }
     let effects = trial_answer(&mut campaign, &node(3), true);
-    let [Note::CampaignFailed { no_quorum, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
-    assert!(!no_quorum, "they answered: they only trust the primary");
+    let [Note::CampaignFailed { cannot_lead, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
+    assert!(!cannot_lead, "they answered: they only trust the primary");
 }
 
 #[test]
@@ -99,9 +99,9 @@ fn r12_a_candidate_whose_trial_came_too_early_can_still_lead() {
             PeerMessage::TrialAnswer { view, campaign: number, willing: false, promised: None, sign: own },
         );
         let effects = campaign.step(at(2), own);
-        let [Note::CampaignFailed { no_quorum, ref reason, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
-        assert_eq!(reason.contains("history differs"), no_quorum, "{reason}");
-        no_quorum
+        let [Note::CampaignFailed { cannot_lead, ref reason, .. }] = notes(&effects)[..] else { panic!("{effects:?}") };
+        assert_eq!(reason.contains("history differs"), cannot_lead, "{reason}");
+        cannot_lead
     };
     assert!(!fails(None), "its own heartbeat will tell it soon");
     assert!(fails(Some(Symptom::Reset)), "it suspects, and is unwilling: its history has diverged");
@@ -274,7 +274,7 @@ fn r17_a_hand_over_names_the_other_or_fails() {
     let _ = trial_answer(&mut campaign, &node(3), true);
     all_but_node_2_promise(&mut campaign);
     let effects = campaign.step(at(1), Input::Unreachable { address: node(2).address });
-    assert!(matches!(notes(&effects)[..], [Note::CampaignFailed { no_quorum: false, .. }]));
+    assert!(matches!(notes(&effects)[..], [Note::CampaignFailed { cannot_lead: false, .. }]));
 }
 
 #[test]
@@ -333,7 +333,7 @@ fn r22_a_join_that_comes_to_nothing_is_told_and_forgotten() {
     let _ = promised(&mut campaign, &node(3), None);
     let effects = campaign.tick(at(10 * setup(&node(3)).timing.gather_timeout_ms));
     assert!(notes(&effects).contains(&Note::AddFailed { view: V1, peer: node(4) }), "{effects:?}");
-    assert!(matches!(notes(&effects)[..], [_, Note::CampaignFailed { no_quorum: true, .. }]));
+    assert!(matches!(notes(&effects)[..], [_, Note::CampaignFailed { cannot_lead: true, .. }]));
     let _ = primary_gathers(&mut campaign, 1);
     for from in [witness(1), witness(2)] {
         let _ = promised(&mut campaign, &from, None);
@@ -367,7 +367,7 @@ fn r24_nobody_is_left_out_for_a_witness() {
     };
     begin(&mut campaign);
     let late = campaign.tick(at(1 + setup(&node(3)).timing.gather_timeout_ms));
-    assert!(matches!(notes(&late)[..], [Note::CampaignFailed { no_quorum: false, .. }]), "{late:?}");
+    assert!(matches!(notes(&late)[..], [Note::CampaignFailed { cannot_lead: false, .. }]), "{late:?}");
     begin(&mut campaign);
     let next = proposal(&promised(&mut campaign, &node(1), None));
     assert_eq!((next.replicas.len(), next.witnesses.len()), (3, 2));
@@ -405,7 +405,7 @@ fn r13_a_slow_disk_is_waited_for_as_long_as_for_a_vote() {
     let effects = campaign.tick(at(1 + timing.gather_timeout_ms));
     assert!(notes(&effects).is_empty(), "no quorum yet, and no reason to give up: {effects:?}");
     let effects = campaign.tick(at(1 + timing.vote_timeout_ms));
-    assert!(matches!(notes(&effects)[..], [Note::CampaignFailed { no_quorum: true, .. }]));
+    assert!(matches!(notes(&effects)[..], [Note::CampaignFailed { cannot_lead: true, .. }]));
 }
 
 #[test]

@@ -183,9 +183,9 @@ impl Coordinator {
         self.phase = Phase::NotLeading;
     }
 
-    pub(super) fn on_campaign_failed(&mut self, now: Now, no_quorum: bool, reason: &str, out: &mut Effects) {
+    pub(super) fn on_campaign_failed(&mut self, now: Now, cannot_lead: bool, reason: &str, out: &mut Effects) {
         let is_own = self.campaign_until.take().is_some();
-        if no_quorum {
+        if cannot_lead {
             return self.step_down(reason, out);
         }
         // A failed campaign for a witness does not cancel a hand-over whose campaign has not begun.

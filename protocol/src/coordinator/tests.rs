@@ -509,7 +509,8 @@ fn r10_without_a_quorum_it_stops_being_primary() {
     let mut primary = Primary::new(&[1, 3]);
     let _ = primary.submit(1, post("sent"));
     let _ = primary.submit(2, post("waits"));
-    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: true, reason: "alone".to_owned() });
+    let failed =
+        Input::Note(Note::CampaignFailed { view: ViewNumber(1), cannot_lead: true, reason: "alone".to_owned() });
     let effects = primary.machine.step(at(12), failed);
     let told = answers(&effects);
     assert!(told.contains(&(RequestId(1), Answer::Failed(OperationError::OutcomeUnknown))), "{told:?}");
@@ -596,7 +597,7 @@ fn r17_a_witness_that_is_not_listed_stops_no_hand_over() {
     let reason = "a witness is listed only when all voters answer".to_owned();
     let _ = primary
         .machine
-        .step(at(12), Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: false, reason }));
+        .step(at(12), Input::Note(Note::CampaignFailed { view: ViewNumber(1), cannot_lead: false, reason }));
     let effects = primary.complete();
     assert!(notes(&effects).iter().any(|note| matches!(note, Note::HandOverNow { .. })));
 }
@@ -943,7 +944,7 @@ fn r2_the_answer_to_another_validation_round_is_ignored() {
 #[test]
 fn r10_a_campaign_of_another_view_that_failed_deposes_nobody() {
     let mut primary = Primary::new(&[1, 2, 3]);
-    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(9), no_quorum: true, reason: "late".into() });
+    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(9), cannot_lead: true, reason: "late".into() });
     assert!(primary.machine.step(at(11), failed).as_slice().is_empty());
     assert_eq!(primary.machine.phase, Phase::Serving);
 }

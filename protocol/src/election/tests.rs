@@ -93,7 +93,7 @@ fn stands_back_ms() -> u64 {
 fn r12_4_d12_a_node_that_reached_no_quorum_cannot_lead_for_a_while() {
     let mut election = machine(3);
     let _ = suspect(&mut election);
-    let failed = Input::Note(Note::CampaignFailed { view: V1, no_quorum: true, reason: String::new() });
+    let failed = Input::Note(Note::CampaignFailed { view: V1, cannot_lead: true, reason: String::new() });
     let _ = election.step(at(10), failed);
     let can_lead = |election: &mut Election, ms| {
         let effects =
@@ -154,7 +154,7 @@ fn r14_failed_campaigns_wait_at_random_and_longer_each_time() {
     let mut election = machine(4);
     let mut waits = Vec::new();
     for _ in 0..6 {
-        let failed = Input::Note(Note::CampaignFailed { view: V1, no_quorum: false, reason: String::new() });
+        let failed = Input::Note(Note::CampaignFailed { view: V1, cannot_lead: false, reason: String::new() });
         let _ = election.step(at(0), failed);
         waits.push(election.deadline().expect("it rests").0);
     }

@@ -131,8 +131,8 @@ impl Machine for Sync {
             }
             Input::Note(Note::Granted { owner }) => source.on_granted(now, owner, out),
             Input::Note(Note::AddFailed { view, peer }) => source.on_add_failed(now, view, &peer, out),
-            Input::Note(Note::Fenced { view, session, accepted }) => {
-                source.on_fenced(now, view, session, accepted, out)
+            Input::Note(Note::HasAccepted { view, session, accepted }) => {
+                source.on_has_accepted(now, view, session, accepted, out)
             }
             Input::Note(Note::Serving { view }) => source.on_serving(now, view, out),
             Input::Note(Note::NotServing { view, .. }) => source.on_not_serving(view, out),

@@ -73,7 +73,7 @@ enum Phase {
     /// A snapshot is being pinned.
     Pinning,
     /// The replica is being asked whether it has accepted a next view.
-    Fencing(SyncFrom),
+    AskingAccepted(SyncFrom),
     /// `SyncOk` was sent.
     Open(SyncFrom),
 }
@@ -180,9 +180,9 @@ impl Session {
 
     fn has_pin(&self) -> bool {
         match self.phase {
-            Phase::Comparing { .. } | Phase::Fencing(SyncFrom::Log(_)) | Phase::Open(SyncFrom::Log(_)) => false,
+            Phase::Comparing { .. } | Phase::AskingAccepted(SyncFrom::Log(_)) | Phase::Open(SyncFrom::Log(_)) => false,
             Phase::Pinning => true,
-            Phase::Fencing(SyncFrom::Snapshot { .. }) | Phase::Open(SyncFrom::Snapshot { .. }) => true,
+            Phase::AskingAccepted(SyncFrom::Snapshot { .. }) | Phase::Open(SyncFrom::Snapshot { .. }) => true,
         }
     }
 
@@ -300,7 +300,7 @@ impl Source {
             (Phase::Open(_), Lock::Held { .. }) => "ending",
             (Phase::Open(SyncFrom::Snapshot { .. }), _) if !session.takes_entries => "snapshot",
             (Phase::Open(_), _) => "entries",
-            (Phase::Comparing { .. } | Phase::Pinning | Phase::Fencing(_), _) => "beginning",
+            (Phase::Comparing { .. } | Phase::Pinning | Phase::AskingAccepted(_), _) => "beginning",
         };
         let Progress { bytes, bytes_total, .. } = session.progress;
         let (phase, index) = (phase.to_owned(), session.after);

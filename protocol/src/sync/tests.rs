@@ -146,7 +146,7 @@ fn note(note: &Note) -> String {
             "acquire".to_owned()
         }
         Note::Release { .. } => "release".to_owned(),
-        Note::Fence { view, .. } => format!("fence {view}"),
+        Note::AskAccepted { view, .. } => format!("ask accepted {view}"),
         Note::AddReplica { view, peer, .. } => format!("add {} in {view}", peer.voter),
         Note::ChangeView { view, reasons } if matches!(reasons[..], [Reason::Unfinished { .. }]) => {
             format!("end view {view}")

@@ -96,7 +96,7 @@ impl Subscription {
                 return items.push(StreamItem::Stopping);
             }
             if let Some(entry) = self.recheck_at {
-                if !self.is_confirmed(entry, items).await {
+                if !self.recheck_access(entry, items).await {
                     return;
                 }
                 self.recheck_at = None;
@@ -122,7 +122,7 @@ impl Subscription {
 
     /// Asks the primary whether the caller may still read, and in which private conversations. If not, appends
     /// `SignedOut`. The check survives cancellation, because a busy socket cancels this future often.
-    async fn is_confirmed(&mut self, entry: Index, items: &mut Vec<StreamItem>) -> bool {
+    async fn recheck_access(&mut self, entry: Index, items: &mut Vec<StreamItem>) -> bool {
         let (shared, caller) = (&self.slot.0, &self.caller);
         let checked = self.checked.get_or_insert_with(|| {
             let (tell, checked) = oneshot::channel();
@@ -195,7 +195,7 @@ impl Subscription {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
                 let mut changes = page.events.iter().filter_map(|feed_event| feed_event.event.change.account());
                 let needs_recheck = changes.any(|change| self.is_about_caller(change));
-                if needs_recheck && !self.is_confirmed(page.through.index, items).await {
+                if needs_recheck && !self.recheck_access(page.through.index, items).await {
                     return;
                 }
                 for feed_event in &page.events {

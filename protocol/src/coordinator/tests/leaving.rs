@@ -217,7 +217,7 @@ fn r25_r18_a_hand_over_drops_a_removal_that_waits_for_its_lock() {
     let _ = remove(&mut primary, 1, voter(1));
     let effects = primary.machine.step(at(11), Input::Note(Note::HandOver { to: None }));
     assert_eq!(handed_over(&effects), Some((NodeId(2), Some(Leave::Stops))), "a join may hold the store");
-    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: false, reason: "outbid".into() });
+    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(1), cannot_lead: false, reason: "outbid".into() });
     let _ = primary.machine.step(at(20), failed);
     assert_eq!(primary.flight().1.batch, Batch::Remove(voter(1)), "and is taken up again when that fails");
 }
@@ -249,7 +249,8 @@ fn r26_a_drained_primary_hands_over_and_a_drained_replica_is_let_go() {
 fn r26_a_primary_that_steps_down_during_a_hand_over_keeps_no_timer() {
     let mut primary = primary_of(&[1, 2, 3], 1);
     let _ = drain(&mut primary, true);
-    let failed = Input::Note(Note::CampaignFailed { view: ViewNumber(1), no_quorum: true, reason: "no quorum".into() });
+    let failed =
+        Input::Note(Note::CampaignFailed { view: ViewNumber(1), cannot_lead: true, reason: "no quorum".into() });
     let _ = primary.machine.step(at(20), failed);
     let due = primary.machine.deadline().unwrap_or(Millis(0));
     let _ = primary.machine.tick(at(due.0 + 60_000));

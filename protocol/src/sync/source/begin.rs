@@ -87,7 +87,7 @@ impl Source {
         let Some(session) = &mut self.session else { return };
         if read.hash == Some(commit.1) {
             session.after = commit.0;
-            self.fence(SyncFrom::Log(commit.0), out);
+            self.ask_accepted(SyncFrom::Log(commit.0), out);
         } else {
             session.phase = Phase::Pinning;
             out.storage(StorageRequest::Pin { session: session.id });
@@ -98,21 +98,21 @@ impl Source {
         let pinning = self.session.as_mut().filter(|session| session.id == id && session.phase == Phase::Pinning);
         if let Some(session) = pinning {
             session.progress.bytes_total = bytes;
-            self.fence(start, out);
+            self.ask_accepted(start, out);
         }
     }
 
-    fn fence(&mut self, start: SyncFrom, out: &mut Effects) {
+    fn ask_accepted(&mut self, start: SyncFrom, out: &mut Effects) {
         let (Some(session), Some(view)) = (&mut self.session, self.serving) else { return };
         assert!(!session.is_open(), "the start of a session is fixed once `SyncOk` is sent (R-18)");
-        session.phase = Phase::Fencing(start);
-        out.tell(Note::Fence { view, session: session.id });
+        session.phase = Phase::AskingAccepted(start);
+        out.tell(Note::AskAccepted { view, session: session.id });
     }
 
-    pub fn on_fenced(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool, out: &mut Effects) {
+    pub fn on_has_accepted(&mut self, now: Now, view: ViewNumber, id: SessionId, accepted: bool, out: &mut Effects) {
         let serving = self.serving == Some(view);
         let Some(session) = self.session.as_mut().filter(|session| serving && session.id == id) else { return };
-        let Phase::Fencing(start) = session.phase else { return };
+        let Phase::AskingAccepted(start) = session.phase else { return };
         if accepted {
             let reasons = vec![Reason::Unfinished { voter: self.setup.me.voter.clone() }];
             self.abort_session("the next view is half decided", Some(SyncRefusal::NotPrimary), out);

@@ -82,7 +82,7 @@ impl Source {
                 Some(Fetch::End(index, hash)) if index == read.after => self.on_end_read(now, hash, read, out),
                 Some(Fetch::Chunk(_) | Fetch::Entries(_) | Fetch::End(..)) | None => {}
             },
-            Phase::Pinning | Phase::Fencing(_) => {}
+            Phase::Pinning | Phase::AskingAccepted(_) => {}
         }
     }
 

@@ -43,9 +43,9 @@ impl Machine1 {
         )
     }
 
-    fn fenced(&mut self, ms: u64, accepted: bool) -> Vec<String> {
+    fn has_accepted(&mut self, ms: u64, accepted: bool) -> Vec<String> {
         let session = self.id();
-        self.hears(ms, Input::Note(Note::Fenced { view: ViewNumber(5), session, accepted }))
+        self.hears(ms, Input::Note(Note::HasAccepted { view: ViewNumber(5), session, accepted }))
     }
 
     fn give(&mut self, ms: u64, after: u64) -> Vec<String> {
@@ -69,7 +69,7 @@ fn open(commit: u64) -> Machine1 {
     let mut source = serving();
     source.begin(0, peer(1), 7, position(commit));
     source.log_read(0, commit, commit + 1, 50);
-    assert_eq!(source.fenced(0, false), [format!("n1: ok to 7 in 5: log {commit}")]);
+    assert_eq!(source.has_accepted(0, false), [format!("n1: ok to 7 in 5: log {commit}")]);
     source
 }
 
@@ -94,8 +94,8 @@ fn adding() -> Machine1 {
 fn r18_a_history_that_agrees_needs_only_the_entries_after_it() {
     let mut source = serving();
     assert_eq!(source.begin(0, peer(1), 7, position(40)), ["read log 40 1"]);
-    assert_eq!(source.log_read(0, 40, 41, 50), ["fence 5"]);
-    assert_eq!(source.fenced(0, false), ["n1: ok to 7 in 5: log 40"]);
+    assert_eq!(source.log_read(0, 40, 41, 50), ["ask accepted 5"]);
+    assert_eq!(source.has_accepted(0, false), ["n1: ok to 7 in 5: log 40"]);
     assert_eq!(source.sync_status(), Some((1, "entries".to_owned(), 0, 40)));
 }
 
@@ -103,8 +103,8 @@ fn r18_a_history_that_agrees_needs_only_the_entries_after_it() {
 fn r18_an_empty_node_needs_only_the_log_while_that_reaches_back() {
     let mut source = serving();
     assert_eq!(source.begin(0, peer(1), 7, position(0)), ["read log 0 1"]);
-    assert_eq!(source.log_read(0, 0, 1, 50), ["fence 5"]);
-    assert_eq!(source.fenced(0, false), ["n1: ok to 7 in 5: log 0"]);
+    assert_eq!(source.log_read(0, 0, 1, 50), ["ask accepted 5"]);
+    assert_eq!(source.has_accepted(0, false), ["n1: ok to 7 in 5: log 0"]);
 }
 
 #[test]
@@ -120,8 +120,8 @@ fn r18_another_history_or_a_short_log_needs_a_snapshot() {
         let (index, hash) = position(50);
         let pinned =
             Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 100, last_timestamp: Timestamp(50) });
-        assert_eq!(source.hears(0, pinned), ["fence 5"]);
-        assert_eq!(source.fenced(0, false), ["n1: ok to 7 in 5: snapshot 50"]);
+        assert_eq!(source.hears(0, pinned), ["ask accepted 5"]);
+        assert_eq!(source.has_accepted(0, false), ["n1: ok to 7 in 5: snapshot 50"]);
     }
     assert_eq!(
         serving().begin(0, peer(1), 7, (Index(0), SNAPSHOT_REQUEST_HASH)),
@@ -160,8 +160,12 @@ fn d9_sync_ok_comes_only_from_a_source_that_accepted_no_next_view() {
     source.begin(0, peer(1), 7, position(40));
     source.log_read(0, 40, 41, 50);
     let (session, view) = (source.id(), ViewNumber(4));
-    assert_eq!(source.hears(0, Input::Note(Note::Fenced { view, session, accepted: false })), NONE, "of another view");
-    assert_eq!(source.fenced(0, true), ["n1: refused session: NotPrimary", "end view 5"]);
+    assert_eq!(
+        source.hears(0, Input::Note(Note::HasAccepted { view, session, accepted: false })),
+        NONE,
+        "of another view"
+    );
+    assert_eq!(source.has_accepted(0, true), ["n1: refused session: NotPrimary", "end view 5"]);
     assert_eq!(source.sync_status(), None);
 }
 
@@ -181,7 +185,7 @@ fn r18_begin_sync_is_repeated_until_it_is_answered() {
     source.begin(0, peer(1), 7, position(40));
     assert_eq!(source.begin(1, peer(1), 7, position(40)), NONE, "it is on its way");
     source.log_read(1, 40, 41, 50);
-    source.fenced(1, false);
+    source.has_accepted(1, false);
     assert_eq!(source.begin(2, peer(1), 7, position(40)), ["n1: ok to 7 in 5: log 40"], "it was lost");
     source.give(3, 40);
     assert_eq!(source.begin(9_000, peer(1), 7, position(40)), NONE, "a sign of life of one that writes");
@@ -197,7 +201,7 @@ fn open_with_a_snapshot() -> Machine1 {
         0,
         Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 22, last_timestamp: Timestamp(50) }),
     );
-    source.fenced(0, false);
+    source.has_accepted(0, false);
     source
 }
 
@@ -587,7 +591,7 @@ fn r21_a_node_that_was_left_out_as_too_slow_shows_first_that_it_is_not() {
     source.begin(0, peer(1), 1, position(40));
     source.log_read(0, 40, 41, 50);
     let session = source.id();
-    source.hears(0, Input::Note(Note::Fenced { view: ViewNumber(6), session, accepted: false }));
+    source.hears(0, Input::Note(Note::HasAccepted { view: ViewNumber(6), session, accepted: false }));
     source.give(0, 40);
     assert_eq!(source.log_read(0, 40, 50, 50), ["n1: entries 40 41..50 false"], "any other would lock the store now");
     for n in 1..9 {
@@ -605,7 +609,7 @@ fn r18_only_messages_of_the_open_session_are_answered() {
     source.begin(0, peer(1), 7, position(40));
     source.log_read(0, 40, 41, 50);
     assert_eq!(source.give(1, 40), ["n1: refused session: NoSession"], "it is not told yet that it is open");
-    source.fenced(1, false);
+    source.has_accepted(1, false);
     let session = source.id();
     let give = |from, session| Input::Peer(from, PeerMessage::GiveEntries { session, after: Index(40) });
     let other = SessionId(session.0 ^ 1);
@@ -619,7 +623,7 @@ fn r18_only_messages_of_the_open_session_are_answered() {
 fn r18_a_session_that_is_not_open_ends_with_the_view() {
     let mut source = serving();
     source.begin(0, peer(1), 7, position(40));
-    assert_eq!(source.log_read(0, 40, 41, 50), ["fence 5"]);
+    assert_eq!(source.log_read(0, 40, 41, 50), ["ask accepted 5"]);
     assert_eq!(
         source.says(1, Input::Note(Note::ViewChanged { view: view(6, 3, &[3]) })),
         NONE,
@@ -628,7 +632,7 @@ fn r18_a_session_that_is_not_open_ends_with_the_view() {
     assert_eq!((source.sync_status(), source.0.deadline()), (None, None));
     assert_eq!(source.hears(2, Input::Note(Note::Serving { view: ViewNumber(6) })), NONE);
     assert_eq!(source.begin(3, peer(1), 7, position(40)), ["read log 40 1"], "it is no repeated question now");
-    assert_eq!(source.log_read(3, 40, 41, 50), ["fence 6"], "the replica is asked about this view");
+    assert_eq!(source.log_read(3, 40, 41, 50), ["ask accepted 6"], "the replica is asked about this view");
 }
 
 #[test]
@@ -644,9 +648,9 @@ fn r18_a_snapshot_that_was_pinned_for_an_earlier_session_is_not_given() {
     };
     let session = source.id();
     assert_eq!(source.hears(2, pinned(old)), NONE);
-    assert_eq!(source.hears(3, pinned(session)), ["fence 5"]);
+    assert_eq!(source.hears(3, pinned(session)), ["ask accepted 5"]);
     assert_eq!(source.hears(3, pinned(session)), NONE, "told twice");
-    assert_eq!(source.fenced(4, false), ["n1: ok to 8 in 5: snapshot 50"]);
+    assert_eq!(source.has_accepted(4, false), ["n1: ok to 8 in 5: snapshot 50"]);
     assert_eq!(source.give(5, 50), ["read log 50 1000"]);
     assert_eq!(source.sync_status(), Some((1, "entries".to_owned(), 0, 50)), "it has the snapshot");
 }
@@ -673,7 +677,7 @@ fn r19_progress_is_logged_each_tenth_of_a_snapshot_and_at_least_every_five_secon
         0,
         Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 220, last_timestamp: Timestamp(50) }),
     );
-    source.fenced(0, false);
+    source.has_accepted(0, false);
     let mut chunk = |ms: u64, key: u8| {
         let cursor = Some(vec![key]);
         source.hears(ms, Input::Peer(peer(1), PeerMessage::GiveMeAllData { session, cursor: cursor.clone() }));

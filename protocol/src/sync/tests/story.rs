@@ -233,9 +233,11 @@ impl World {
                 self.nodes[node].asks.take_if(|asks| *asks == owner);
                 self.nodes[node].lock.take_if(|held| *held == owner);
             }
-            Note::Fence { view, session } => {
-                self.coming
-                    .push((soon, Coming::Input(node, Input::Note(Note::Fenced { view, session, accepted: false }))));
+            Note::AskAccepted { view, session } => {
+                self.coming.push((
+                    soon,
+                    Coming::Input(node, Input::Note(Note::HasAccepted { view, session, accepted: false })),
+                ));
             }
             Note::AddReplica { view, peer, .. } => {
                 assert!(self.nodes[SOURCE].lock.is_some(), "R-22: the store is locked");
