@@ -1,6 +1,6 @@
 //! The parts in which a data node sends a backup, and the records of the backup file.
 //!
-//! - A full backup is the store after one log entry: every pair, in order of key.
+//! - A full backup is the store after one log entry: every key-value pair, in order of key.
 //! - An incremental backup holds the entries since an earlier backup, if the log still reaches back that far.
 //!
 //! Later releases must read these types, so new variants come at the end.
@@ -11,7 +11,8 @@ use crate::packed::Packed;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// Keys and values in one buffer, each after its length. A large store has too many pairs to allocate each.
+/// Keys and values in one buffer, each after its length (`u32`, little-endian). A large store has too many pairs to
+/// allocate each.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pairs(Packed);
 
@@ -48,13 +49,13 @@ impl Pairs {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CopyFrom {
-    /// The pairs of the store after this key.
+    /// The pairs of the store after this key. `None` starts at the first pair.
     Pair(Option<Vec<u8>>),
     /// The committed entries after this one.
     Entry(Index, Hash),
 }
 
-/// A part of the frozen tables. The flag marks the last part.
+/// A part of the frozen tables, which are a snapshot of the store and the log. The flag marks the last part.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Copied {
     Pairs(Pairs, bool),

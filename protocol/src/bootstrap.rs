@@ -28,7 +28,7 @@ use std::sync::Arc;
 const ANSWER_ROUNDS_MAX: u64 = 3;
 /// Separates this machine's random numbers from those of other machines with the same seed.
 const SEED_SALT: u64 = 0x6269_7274_6800;
-/// Likewise, for the number of the first round.
+/// The salt for the number of the first `Hello` round. `SEED_SALT` is for the cluster id.
 const ROUND_SALT: u64 = 0x0050_4c1d;
 
 /// The latest answer of a seed.
@@ -50,8 +50,8 @@ pub struct Bootstrap {
     /// This node decided view 1, which is being made durable.
     founded: bool,
     answers: BTreeMap<Address, SeedAnswer>,
-    /// The first and the latest `Hello` round of this process. Answers outside this range were meant for an earlier
-    /// process at this address. The seed may have learnt a view since.
+    /// The random start of this process's `Hello` rounds, and the latest round. Answers outside this range were meant
+    /// for an earlier process at this address. The seed may have learnt a view since.
     rounds: (u64, u64),
     ask_at: Millis,
     waiting_for: String,
@@ -127,7 +127,7 @@ impl Bootstrap {
         Some(format!("{knows} belongs to a cluster, whose view is on its way"))
     }
 
-    /// Two seeds with one id would both have the highest one.
+    /// Two seeds with the same id could both have the highest id, and found two clusters.
     fn duplicate_ids(&self) -> Option<String> {
         let me = (&self.setup.me.address, &self.setup.me.voter);
         let own = self.seeds.contains(me.0).then_some(me);

@@ -54,18 +54,18 @@ struct Run {
     ballot: Ballot,
     /// The voters that said yes at this stage.
     yes: BTreeSet<Voter>,
-    /// The voters that said no at this stage, or are unreachable.
+    /// The voters that refused the trial, or are unreachable at this stage. After the trial, each resend clears it.
     no: BTreeSet<Voter>,
     /// This node suspects the primary but refused its own trial: its history has diverged, so it cannot lead.
     is_unfit: bool,
-    /// In a trial, the voters that answered yes or no. An unwilling quorum still counts as reachable. Later stages
+    /// In a trial, the voters that answered yes or no. A voter that says no still counts as reachable. Later stages
     /// record the answers of other voters only in `yes`.
     answered: BTreeSet<Voter>,
     /// The accepted view of the highest ballot that was reported.
     accepted: Option<(Ballot, View)>,
     proposal: Option<View>,
     resend_at: Millis,
-    /// Until then the candidate waits for all voters, even with a quorum.
+    /// Until then `Stage::Promise` waits for all voters outside `Goals::offline`, even with a quorum.
     gather_until: Millis,
     deadline: Millis,
     stats: Stats,
@@ -83,7 +83,7 @@ pub struct Campaign {
     /// The highest ballot round heard of for the view after the one in force.
     round: u64,
     outbid_tries: u32,
-    /// A decided view that is not in force here yet. No campaign begins until it is.
+    /// The facts of a view that this node has decided. No campaign begins until that view or a later one is in force.
     decided: Option<DecidedStats>,
     retry_at: Option<Millis>,
 }
@@ -144,7 +144,7 @@ impl Campaign {
     }
 
     fn enter(&mut self, now: Now, view: &View, stage: Stage, out: &mut Effects) {
-        // Stages that need a disk get the vote timeout. The trial after an election is cheap to repeat.
+        // The trial after an election is cheap to repeat. All other stages get the vote timeout, for slow disks.
         let is_election_trial = stage == Stage::Trial && !self.goals.as_primary;
         let patience_ms = if is_election_trial { self.timing.gather_timeout_ms } else { self.timing.vote_timeout_ms };
         let resend_ms = (self.timing.gather_timeout_ms / 3).max(1);
@@ -161,7 +161,7 @@ impl Campaign {
         self.advance(now, out); // The only voter of a view is done already.
     }
 
-    /// Sends the stage's request to the voters that have not answered.
+    /// Sends the stage's request to the voters whose answer it still needs.
     fn ask(&self, view: &View, out: &mut Effects) {
         let Some(run) = &self.run else { return };
         for peer in view.voters().filter(|peer| self.is_awaited(run, &peer.voter)) {
@@ -304,7 +304,7 @@ impl Campaign {
         }
     }
 
-    /// A primary's remaining goals continue in the next view, if it leads that view.
+    /// A primary that also leads the new view campaigns again if that view still lists a voter of `Goals::offline`.
     fn on_view_changed(&mut self, now: Now, view: &Arc<View>, out: &mut Effects) {
         if self.view.as_ref().is_some_and(|known| known.number >= view.number) {
             return;

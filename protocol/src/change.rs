@@ -1,8 +1,9 @@
-//! The record of a view change, and all texts that describe one.
+//! The record of a view change, and its description for operators.
 //!
 //! - The [`Cause`] is decided with the view, so all nodes report the same reasons, proposer and observations.
-//! - The [`ViewStats`] holds facts that only the serving primary knows: votes, durations, and the time without service.
-//! - Lists are cut to [`LIST_MAX`]. A peer message with a longer list is malformed.
+//! - The [`ViewStats`] holds facts that the primary logs once it serves: votes, durations, and the time without
+//!   service.
+//! - The lists of a cause or a decision are cut to [`LIST_MAX`]. `route.rs` refuses views and decisions with more.
 //!
 //! Not here: detecting faults (`heartbeat.rs`, `coordinator.rs`), measuring (`campaign/stats.rs`,
 //! `coordinator/view_stats.rs`), and storing the records (`store/views.rs`).
@@ -13,14 +14,14 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 
-/// The most reasons, observations or voters that a record lists.
+/// The most reasons, observations or voters in a cause or a decision. Also the most `ViewStats` in one entry.
 pub const LIST_MAX: usize = 64;
 
 /// Why a voter suspects the primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename = "Sign")]
 pub enum Symptom {
-    /// Its connection was refused or reset: its process, or the link to it, ended.
+    /// A connection to the primary was refused or reset, or the open request to it (the watch) ended.
     Reset,
     /// The primary answered no heartbeat for `ms`.
     Silent { ms: u64 },
@@ -35,15 +36,15 @@ pub enum Symptom {
 pub enum Fault {
     /// Its connection was refused or reset while its answer was awaited.
     Reset,
-    /// No heartbeat came for `ms`.
+    /// No heartbeat came for `ms`. A heartbeat does not count if it names another view or reports missing answers.
     Silent { ms: u64 },
-    /// The vote timeout: the voter neither voted nor acknowledged for `ms`, though it may be alive.
+    /// The vote timeout: the voter's yes vote or acknowledgement for an entry was missing for `ms`. It may be alive.
     Slow { ms: u64 },
     /// The `slow_replica` rule: for a period of `ms`, its votes came more than `limit_ms` after all others.
     Late { limit_ms: u64, ms: u64 },
     /// The voter voted `storage`: its committed history has diverged.
     Storage,
-    /// The voter rejected an entry as malformed, but the entry may be committed.
+    /// The voter rejected an entry as malformed, and the primary may not abort that entry.
     Malformed,
     /// Its log has a gap that the recent entries of this view cannot fill.
     Gap,
@@ -79,7 +80,7 @@ pub enum Reason {
     Recovered { from: ViewNumber, made: ViewNumber },
     /// the primary is suspected. `Cause::seen` has the observations.
     PrimaryLost { primary: NodeId },
-    /// left out.
+    /// the primary leaves out a voter that has failed.
     SetOffline { voter: Voter, fault: Fault },
     ///
     NodeJoined { node: NodeId },
@@ -89,7 +90,8 @@ pub enum Reason {
     ///
     HandedOver { from: NodeId, to: NodeId, leaves: Option<Leave> },
     /// a voter had accepted a next view whose campaign never finished. The source of a join also gives this
-    /// reason, with its own name, if listing the joiner takes `sync_timeout_ms`.
+    /// reason, with its own name, if it has accepted a next view. It does so too if listing the joiner takes
+    /// `sync_timeout_ms`.
     Unfinished { voter: Voter },
     /// a planned departure.
     Left { voter: Voter, why: Leave },
@@ -288,15 +290,15 @@ pub struct Decision {
     pub promised: BTreeSet<Voter>,
     /// The voters known to have accepted: at least a quorum.
     pub accepted: BTreeSet<Voter>,
-    /// From the last sign of life until the suspicion; 0 without a suspicion.
+    /// From when a primary was last known to serve until the suspicion; 0 without a suspicion.
     pub suspect_ms: u64,
-    /// From there until the end of the election and the trial.
+    /// From the suspicion, or else from the request for the view, until the trial was won.
     pub trial_ms: u64,
     /// From there until the promises were gathered.
     pub promise_ms: u64,
     /// From there until a quorum had accepted.
     pub accept_ms: u64,
-    /// The time without service up to this report.
+    /// The time without service until the `Victory` was sent. On the deciding node: until the view came into force.
     pub stalled_ms: u64,
 }
 
@@ -311,7 +313,7 @@ impl Decision {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ViewStats {
     pub view: ViewNumber,
-    /// `None` for view 1, or if another node decided the view and its `Victory` was lost.
+    /// `None` for view 1, or if another node decided the view and its `Victory` was lost or came too late.
     pub decision: Option<Decision>,
     /// From the start of the view on this node until the inherited entries were committed.
     pub finish_ms: u64,
@@ -373,7 +375,7 @@ pub struct Suspicion {
     pub sign: Symptom,
     /// When the primary was last known to serve.
     pub served_at: Millis,
-    /// When it was first suspected.
+    /// When this suspicion began.
     pub noticed_at: Millis,
 }
 

@@ -74,10 +74,10 @@ enum Phase {
 /// No entry is sent for votes while this many decided entries wait for acknowledgements.
 const COMMITTING_MAX: usize = 4;
 
-/// A post also stores its true time if its id is more than this ahead of the wall clock.
+/// A post also stores the wall time if its id is more than this ahead of the wall clock.
 const AHEAD_US_MAX: u64 = 1_000_000;
 
-/// How many entries of this view are remembered for a replica with a gap.
+/// How many decided entries of this view are kept for a replica with a gap. A larger gap sets it offline.
 const RECENTLY_DECIDED_MAX: usize = 8;
 
 #[derive(Clone, Debug)]
@@ -103,9 +103,9 @@ pub struct Coordinator {
     /// entries of the log that are still to be committed again, in order.
     inherited: VecDeque<Flight>,
     is_view_entry_sent: bool,
-    /// Decided batches whose clients are answered once the view entry is committed.
+    /// Batches that were committed here, but unanswered when the view changed. They wait for the view entry.
     settled: Vec<(Index, Clients)>,
-    /// Entries of this view and the attempts under which they were committed.
+    /// The latest decided entries of this view, each with the attempt that decided it.
     recently_decided: VecDeque<(Attempt, Arc<Entry>)>,
     /// Until this time, a requested campaign counts as running. A hand-over waits, and a vote `accepted` is ignored.
     /// Requests to leave out a voter are still sent.
@@ -251,7 +251,7 @@ impl Coordinator {
         self.form_batch(now, out);
     }
 
-    /// forms the next batch when nothing is out for votes and something is ready, and sends it.
+    /// forms and sends the next batch, if an entry may be sent and an operation holds its locks.
     fn form_batch(&mut self, now: Now, out: &mut Effects) {
         let busy = self.phase != Phase::Serving || !self.may_send() || self.paced_until > now.elapsed;
         if busy || !self.queue.is_ready() {
@@ -289,10 +289,10 @@ impl Coordinator {
         self.last_timestamp
     }
 
-    /// Adds to a post the facts that only the primary can log: the mentioned users and the true time.
+    /// Adds to a post the facts that only the primary can log: the mentioned users and the wall time.
     ///
-    /// Ids only grow, so they are later than the real time after a clock was set back. A message then stores its
-    /// true time beside its id.
+    /// Ids only grow, so they can be ahead of the wall clock, for example after it was set back. Beyond
+    /// `AHEAD_US_MAX`, a message stores the wall time beside its id, unless it already has a time.
     fn enrich_post(&self, action: &mut Action, at: Timestamp, wall: Timestamp) {
         let (text, is_dated) = match &*action {
             Action::Post(post) => (&post.text, false),
@@ -335,8 +335,8 @@ impl Coordinator {
         }
     }
 
-    /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless a view change
-    /// settled the batch.
+    /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless the batch
+    /// comes from `settled`.
     fn answer_batch(&mut self, index: Index, clients: Clients, out: &mut Effects) {
         self.tally.finished(clients.aborted, clients.operations.len(), clients.bytes());
         out.release(clients.tickets);
@@ -347,7 +347,7 @@ impl Coordinator {
         }
     }
 
-    /// Whether the store was asked to apply all that was decided.
+    /// Whether the store was asked to apply every entry in `committing`.
     fn is_apply_requested(&self) -> bool {
         self.committing.iter().all(|flight| flight.is_apply_requested)
     }

@@ -1,4 +1,4 @@
-//! The Bully election, which picks the candidate for primary.
+//! The Bully election, which picks the candidate for primary. "R-12.1" means step 1 of that rule.
 //!
 //! A replica that suspects the primary asks all replicas with a higher id. It campaigns if none of them is alive and
 //! able to lead. Every replica of the view holds every committed entry, so ids decide and logs need no comparison.
@@ -30,7 +30,7 @@ enum Phase {
     AwaitingVictory { until: Millis },
     /// This node is a candidate. The timeout only guards against a campaign that never reports.
     Campaigning { until: Millis },
-    /// a random wait after a campaign that failed.
+    /// A wait after a failed campaign, after a `Victory` of the current primary, or while this node cannot lead.
     BackingOff { until: Millis },
 }
 
@@ -50,7 +50,7 @@ impl Phase {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TakeOver {
     at: Millis,
-    /// The voters that answered. `None` while no check runs.
+    /// This node and the voters that answered. `None` while no check runs.
     reached: Option<BTreeSet<Voter>>,
 }
 
@@ -66,7 +66,7 @@ pub struct Election {
     phase: Phase,
     /// Failed campaigns in a row: the random wait grows with them.
     failures: u32,
-    /// until then this node says that it cannot lead.
+    /// until then this node says that it cannot lead, delays new suspicions, and starts no takeover.
     cannot_lead_until: Millis,
     take_over: Option<TakeOver>,
     last_take_over: Option<Millis>,
@@ -110,7 +110,7 @@ impl Election {
         self.phase = Phase::Asking { waiting: higher, until };
     }
 
-    /// nobody higher lives, or none that can lead.
+    /// no higher replica has answered that it can lead.
     fn campaign(&mut self, now: Now, out: &mut Effects) {
         assert!(!self.leading, "a leading primary does not campaign against itself (R-12)");
         let Some((view, _)) = self.view_if_replica() else { return };
@@ -186,7 +186,7 @@ impl Election {
     }
 
     /// The primary of this view still leads: the suspicion was wrong, or this node's link is bad. Heartbeats will show
-    /// which. They get `not_primary` if the primary has lost its quorum.
+    /// which. They get `not_primary` if the primary has stepped down.
     fn on_victory(&mut self, now: Now, from: &Peer, view: &View) {
         let known =
             self.view_if_replica().is_some_and(|(known, _)| known.number == view.number && known.is_primary(from));
@@ -249,7 +249,7 @@ impl Election {
         }
     }
 
-    /// Waits for the new view to settle, and for `takeover_backoff_ms` after the join or the last attempt.
+    /// Waits at least `election_victory_timeout_ms`, and `takeover_backoff_ms` after the join or the last attempt.
     fn plan_take_over(&mut self, now: Now) {
         let settled = now.elapsed.plus(self.timing.election_victory_timeout_ms);
         let backoff_ms = self.timing.takeover_backoff_ms;

@@ -114,8 +114,8 @@ pub struct Page {
 }
 
 impl Page {
-    /// Whether the page advances past `position`. It may not if the data node lags behind the gateway. The reader must
-    /// then wait.
+    /// Whether the page advances past `position`, which must be the requested one. If not, the data node has nothing
+    /// newer, and the reader must wait.
     pub fn goes_beyond(&self, position: Position) -> bool {
         self.through != position
     }
@@ -128,7 +128,7 @@ pub enum Feed {
     Page(Page),
     /// The position belongs to another history, has expired, or is too far behind.
     Reset,
-    /// This node has not reached the position yet.
+    /// This node has not reached the position yet, is installing a snapshot, or cannot read its store.
     Behind,
     /// The cluster version is too low: there are no events.
     NoEvents,

@@ -4,8 +4,8 @@
 //! which the kernel ends when the primary's process dies. So a dead process is noticed at once, and a silent one after
 //! `heartbeat_timeout_ms`.
 //!
-//! A voter that is not listed, or has lost its primary, asks other nodes for the view. The primary sends its view to
-//! unlisted members, which may know no live node.
+//! A voter that suspects the primary asks other nodes for the view. So does an unlisted witness or drained node. The
+//! primary sends its view to unlisted members, which may know no live node.
 //!
 //! Not here: reacting to a suspicion (`election.rs`) or to a silent voter (`coordinator.rs`).
 
@@ -22,7 +22,7 @@ use crate::view::View;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// A node was frozen if it notices a silence late by `heartbeat_interval_ms / FREEZE_DIVISOR`.
+/// A node was frozen if it notices a silence late by `heartbeat_interval_ms / FREEZE_DIVISOR` or more.
 const FREEZE_DIVISOR: u64 = 20;
 
 #[derive(Clone, Debug)]
@@ -40,22 +40,22 @@ pub struct Heartbeats {
     /// The heartbeats after the last answered one, with their send times. They expire after the timeout.
     unanswered: VecDeque<(u64, Millis)>,
     next_beat: Millis,
-    /// When the primary last answered that it leads.
+    /// When the primary last answered that it leads, or else when the view came into force.
     answered_at: Millis,
     suspected: bool,
-    /// This node was frozen itself, and suspects no other node before this time.
+    /// This node was frozen itself, and reports no silence before this time. A lost connection still counts.
     grace_until: Millis,
-    /// When a primary was last known to serve. Kept from the first suspicion until a primary answers, even across
-    /// views.
+    /// When a primary was last known to serve. Kept from the first suspicion until a primary answers or this node
+    /// serves, even across views.
     lost_at: Option<Millis>,
-    /// On the primary: the last heartbeat of each other voter.
+    /// On the primary: the last heartbeat of each other voter. A new view or a `Note::Silent` also resets `heard_at`.
     heard: BTreeMap<Voter, PeerStatus>,
-    /// Rotates the requests for the view while the primary is silent.
+    /// Rotates the requests for the view among the other voters, the seeds and the members with data.
     poll_rotation: RoundRobin,
     members: Members,
     /// Rotates the announcements of the view among the unlisted members.
     announce_rotation: RoundRobin,
-    /// The view in which this node serves as primary.
+    /// The last view in which this node served as primary. A step-down clears it, but a view change does not.
     serving: Option<ViewNumber>,
     /// This node is drained.
     draining: bool,
@@ -112,8 +112,8 @@ impl Heartbeats {
         }
     }
 
-    /// Sends a heartbeat to the primary. An unlisted witness does so too. A node without answers also asks another node
-    /// for the view, which may have changed.
+    /// Sends a heartbeat to the primary. An unlisted witness does so too. Also asks another node for the view if this
+    /// node suspects the primary, or is an unlisted witness or drained node.
     fn beat(&mut self, now: Now, out: &mut Effects) {
         let Some(view) = self.view.clone() else { return };
         self.next_beat = now.elapsed.plus(self.timing.heartbeat_interval_ms);
@@ -158,7 +158,7 @@ impl Heartbeats {
         }
     }
 
-    /// Whether the primary has said nothing for `heartbeat_timeout_ms`.
+    /// Whether the primary has not answered that it leads for `heartbeat_timeout_ms`.
     fn is_unanswered(&self, now: Now) -> bool {
         now.elapsed >= self.answered_at.plus(self.timing.heartbeat_timeout_ms)
     }
@@ -280,7 +280,8 @@ impl Heartbeats {
     }
 
     /// A node that notices a silence late was frozen itself. Messages may be waiting unread, or the others were frozen
-    /// too. So they get two more intervals, but only once: a node that is always late must still detect failures.
+    /// too. So they get two more intervals, but not again within one timeout after those. Reason: a node that is always
+    /// late must still detect failures.
     fn extend_grace(&mut self, now: Now) {
         let Timing { heartbeat_interval_ms: interval_ms, heartbeat_timeout_ms: timeout_ms, .. } = self.timing;
         let is_late =

@@ -1,6 +1,6 @@
 //! Handles the answers to a candidate's trial, ballot and proposal, and unreachable voters.
 //!
-//! An answer counts only in the stage that asked for it. A late report about the lost primary is still recorded.
+//! An answer counts only in the trial or Paxos phase that asked for it. Late symptoms and acceptances go to `stats.rs`.
 //!
 //! Not here: moving to the next stage (`campaign.rs`).
 
@@ -22,8 +22,8 @@ impl Campaign {
                 if run.stage != Stage::Trial {
                     return;
                 }
-                // A lower node's election may start this trial before this node suspects the primary. That does not
-                // make it unfit.
+                // A lower node's election may start this trial before this node suspects the primary. This node then
+                // says no, but may still lead.
                 run.is_unfit |= is_own && !willing && sign.is_some();
                 run.answered.insert(from.voter.clone());
                 let side = if willing { &mut run.yes } else { &mut run.no };
@@ -56,7 +56,7 @@ impl Campaign {
         self.view_if_replica(view).filter(|known| known.lists(from)).and(self.run.as_mut())
     }
 
-    /// Counts an unreachable voter as a no. Its answer to an earlier request may still arrive.
+    /// Counts another voter that is unreachable as a no, unless it has said yes. A later yes still counts.
     pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         let (Some(view), Some(run)) = (&self.view, &mut self.run) else { return };
         let is_awaited = |voter: &Voter| *voter != self.me.voter && !run.yes.contains(voter);

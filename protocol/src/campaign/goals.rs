@@ -26,11 +26,11 @@ pub(super) struct Goals {
 /// Since when the next view is wanted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Since {
-    /// When that was noticed, by both clocks.
+    /// When this node noticed the need for the view, as elapsed time and as wall time.
     pub noticed: Now,
-    /// When the lost primary was last known to serve. Equals `noticed` if no primary was lost.
+    /// When the lost primary was last known to serve. Equals `noticed.elapsed` without a suspicion.
     pub served_at: Millis,
-    /// When writes stopped, if they have.
+    /// When writes stopped because of a lost primary, a join or a hand-over. Otherwise `None`.
     pub stalled: Option<Millis>,
 }
 
@@ -72,7 +72,7 @@ impl Goals {
         self.since.get_or_insert(Since::at(now))
     }
 
-    ///
+    /// records the reasons. Only `SetOffline` and `Left` also leave their voter out.
     pub fn set_offline(&mut self, now: Now, reasons: Vec<Reason>) {
         for reason in reasons {
             let voter = left_out(&reason).cloned();
@@ -81,7 +81,7 @@ impl Goals {
         }
     }
 
-    ///
+    /// `locked_at` is when the join locked the store, which stopped writes.
     pub fn add_replica(&mut self, now: Now, peer: Peer, locked_at: Millis) {
         let Voter::Replica(node) = peer.voter else { return };
         let since = self.add_primary_reason(now, Reason::NodeJoined { node });
@@ -171,8 +171,8 @@ impl Goals {
         cause
     }
 
-    /// Keeps the goals that continue in a new view, and returns whether any remain. Only a primary's goals continue. A
-    /// join counts only in the view of its lock, and hand-overs and witnesses are requested again.
+    /// Keeps the goals that continue in a new view, and returns whether any remain. Only `offline` can continue. A join
+    /// counts only in the view of its lock, and hand-overs and witnesses are requested again.
     pub fn carry_over(&mut self, now: Now, view: &View, me: &Peer) -> bool {
         let Self { as_primary, mut offline, mut reasons, .. } = std::mem::take(self);
         offline.retain(|voter| view.seat(voter).is_some());

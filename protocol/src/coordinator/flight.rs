@@ -1,4 +1,4 @@
-//! An entry that is out for votes, or decided and not yet acknowledged by all (R-4..R-9).
+//! An entry that waits to be sent, is out for votes, or is decided and not yet acknowledged by all (R-4..R-9).
 //!
 //! Not here: what follows from a vote (`sending.rs`).
 
@@ -34,7 +34,7 @@ pub(super) struct Flight {
     pub applied: bool,
     /// Every replica of some view voted yes: it can never be aborted any more.
     pub decided: bool,
-    /// Locks that the coordinator took for an inherited entry, or for an entry without client operations.
+    /// The lock owner for an entry without `clients`. `None` after the release, or without locks.
     pub entry_lock: Option<LockOwner>,
     /// Whether `entry_lock` is granted.
     pub lock_held: bool,
@@ -90,7 +90,7 @@ impl Flight {
         view.replicas.keys().copied().filter(|id| !self.heard.contains(id))
     }
 
-    /// The peer message of this stage. `None` while the entry waits for locks.
+    /// The peer message of this stage. `None` in `Stage::Unsent`.
     pub fn peer_message(&self, view: ViewNumber, commit_index: Index) -> Option<PeerMessage> {
         let (attempt, index) = (self.attempt, self.entry.index);
         match self.stage {
@@ -100,7 +100,7 @@ impl Flight {
         }
     }
 
-    /// Whether it may be aborted: formed here, never decided, not an abort already.
+    /// Whether it may be aborted: it has `clients`, was never decided, and is not an abort already.
     pub fn may_abort(&self) -> bool {
         !self.decided && self.clients.as_ref().is_some_and(|clients| !clients.aborted)
     }

@@ -10,7 +10,8 @@ use crate::view::View;
 use std::sync::Arc;
 
 impl Coordinator {
-    /// If the new view names this node as primary, `Lead` follows. Otherwise this node stops leading.
+    /// Unanswered writes wait for `Lead` if the new view directly follows the old one, and names this node as primary.
+    /// Otherwise this node gives them up.
     pub(super) fn on_view_changed(&mut self, view: Arc<View>, out: &mut Effects) {
         let was = self.view_number();
         let names_me = view.is_primary(&self.me);
@@ -32,7 +33,7 @@ impl Coordinator {
         self.campaign_until = None;
     }
 
-    /// This node's entries stay its own if no other node was primary in between.
+    /// This node's batches keep their clients only if it led the previous view until its end.
     pub(super) fn on_lead(&mut self, now: Now, tail: Vec<Arc<Entry>>, committed: (Index, Hash), out: &mut Effects) {
         let goes_on = self.led.take().is_some_and(|led| led.next() == self.view_number());
         if !goes_on {
@@ -171,7 +172,6 @@ impl Coordinator {
         out.answer_all(requests, answer);
     }
 
-    ///
     pub(super) fn step_down(&mut self, reason: &str, out: &mut Effects) {
         if !self.is_leading() {
             return;

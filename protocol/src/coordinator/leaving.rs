@@ -23,7 +23,7 @@ use crate::version::KnownVersions;
 use crate::view::View;
 use std::collections::BTreeSet;
 
-/// The limit on waiting removals.
+/// The most unanswered requests for a removal. One more gets `overloaded`.
 const WAITING_MAX: usize = 16;
 
 /// The planned departures that this node knows of.
@@ -32,7 +32,7 @@ pub(super) struct Leaving {
     pub members: Members,
     /// Unanswered removals. The first may be in flight.
     waiting: Vec<(RequestId, Voter)>,
-    /// Replicas of the view in force that asked to be let go.
+    /// Drained replicas that sent `LetMeGo` in the view in force.
     drained: BTreeSet<NodeId>,
     /// This node itself is drained.
     draining: bool,
@@ -79,7 +79,7 @@ impl Coordinator {
         }
     }
 
-    /// Returns a refusal if too few replicas would remain without this voter.
+    /// Returns a refusal if too few replicas would remain without this replica and all others that will leave.
     fn min_replicas_refusal(&self, view: &View, voter: &Voter) -> Option<OperatorRefusal> {
         let goes = |peer: &Peer| {
             let is_asked_for = self.leaving.waiting.iter().any(|(_, whom)| *whom == peer.voter);
@@ -144,7 +144,7 @@ impl Coordinator {
         while let Some((_, voter)) = self.leaving.waiting.first().cloned() {
             let refusal = self.view.as_ref().and_then(|view| self.removal_refusal(view, &voter));
             let answer = match refusal {
-                // Committed by an earlier view's primary, and so by every replica of the view that serves now.
+                // An entry from an earlier view has removed the voter. Every replica of this view holds that entry.
                 _ if self.leaving.members.has_left(&voter) => OperatorAnswer::Removed,
                 // Since the request, the view has shrunk, or has lost a voter that no view entry ever listed.
                 Some(refusal) => OperatorAnswer::Refused(refusal),
@@ -202,7 +202,7 @@ impl Coordinator {
         }
     }
 
-    /// Requests a view without the leaving voters, as far as they can be spared. This node leaves last.
+    /// Requests a view without the leaving voters, as far as `copies_min` replicas remain. This node leaves last.
     pub(super) fn evict_leavers(&mut self, now: Now, out: &mut Effects) {
         let hands_over = matches!(self.phase, Phase::HandingOver { .. });
         self.leaving.retry_at = Some(now.elapsed.plus(self.timing.election_retry_ms)).filter(|_| hands_over);

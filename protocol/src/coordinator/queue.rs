@@ -5,7 +5,7 @@
 //!   stars.
 //! - A ticket is the lock owner for all operations on one channel in one batch. It takes only IX on the store and then
 //!   X on its channel, so tickets cannot deadlock.
-//! - New operations join a waiting ticket. While its batch is in flight, they share the next ticket, which queues
+//! - New operations join a waiting ticket. Once that ticket is in a batch, they share the next ticket, which queues
 //!   behind it.
 //!
 //! Not here: sending (`sending.rs`), and the lock table (`lock.rs`).
@@ -26,7 +26,7 @@ pub(super) struct Pending {
     /// All requests for this operation with the same key.
     pub requests: Vec<RequestId>,
     pub operation: Operation,
-    /// The key as the client wrote it, if that was in quotes.
+    /// The key as the client wrote it, if the primary has removed its quotes.
     pub quoted: Option<IdempotencyKey>,
 }
 
@@ -54,7 +54,7 @@ struct Ticket {
 pub(super) struct Clients {
     /// In order of arrival, each with the channel that it touches.
     pub operations: Vec<(ChannelName, Pending)>,
-    /// Held until the batch is committed or aborted.
+    /// Held until the store was asked to apply the batch or its abort, or else until the clients are answered.
     pub tickets: Vec<LockOwner>,
     /// Sorted hashes of the operations' keys. A lookup skips the batch if the key's hash is missing.
     keys: Vec<u64>,
@@ -71,7 +71,7 @@ fn key_hash(key: &ScopedKey) -> u64 {
 }
 
 impl Clients {
-    /// The total size of the operations' texts.
+    /// The total size of the operations' texts and other content, such as parts of files.
     pub fn bytes(&self) -> usize {
         self.operations.iter().map(|(_, pending)| pending.operation.action.text_bytes()).sum()
     }
@@ -95,7 +95,7 @@ pub(super) struct Queue {
     /// The ticket of a channel that new operations may join.
     open: BTreeMap<ChannelName, u64>,
     keys: BTreeMap<ScopedKey, Arrival>,
-    /// Whether validation and locks may be requested. True only while this primary serves.
+    /// Whether validation and locks may be requested. True from the start of service until the next view.
     is_serving: bool,
 }
 

@@ -11,9 +11,9 @@ use crate::view::View;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// A request is repeated at least this many times before a silent replica is set offline.
+/// The retry interval grows to at most `vote_timeout_ms / RESENDS_MIN`, unless `resend_ms` is longer.
 const RESENDS_MIN: u64 = 4;
-/// A node was frozen if it notices a deadline late by `vote_timeout_ms / FREEZE_DIVISOR`.
+/// A node was frozen if it notices a deadline late by `vote_timeout_ms / FREEZE_DIVISOR` or more.
 const FREEZE_DIVISOR: u64 = 20;
 
 impl Coordinator {
@@ -47,7 +47,7 @@ impl Coordinator {
         self.send_stage(flight, out)
     }
 
-    /// Sends the stage's message to every replica that has not answered, including this node.
+    /// Sends the stage's message to every replica that has not voted yes or acknowledged, including this node.
     fn send_stage(&self, flight: &Flight, out: &mut Effects) {
         let Some(view) = &self.view else { return };
         let Some(peer_message) = flight.peer_message(view.number, self.last_decided.0) else { return };
@@ -216,7 +216,7 @@ impl Coordinator {
         }
         match owner {
             LockOwner::Ticket(number) if self.queue.granted(number) => self.form_batch(now, out),
-            // The ticket was given up meanwhile, and its release is on its way.
+            // The ticket was given up meanwhile, or belongs to an entry that cannot be sent yet.
             LockOwner::Ticket(_) | LockOwner::Slot(_) | LockOwner::Read(_) | LockOwner::Join(_) => {}
         }
     }
@@ -263,7 +263,7 @@ impl Coordinator {
         self.ask_next_view(now, replicas.iter().map(reason).collect(), out)
     }
 
-    /// Asks the campaign for the next view, and notes when the request may be repeated.
+    /// Asks the campaign for the next view, and sets `campaign_until`.
     pub(super) fn ask_next_view(&mut self, now: Now, reasons: Vec<Reason>, out: &mut Effects) {
         if !self.is_leading() {
             return;
@@ -280,7 +280,7 @@ impl Coordinator {
         self.ask_next_view(now, vec![Reason::SetOffline { voter, fault: Fault::Silent { ms } }], out)
     }
 
-    /// a replica whose answer is awaited has crashed.
+    /// sets an unreachable replica offline if an entry waits for its vote or acknowledgement.
     pub(super) fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         let Some(view) = &self.view else { return };
         let sent = self.committing.iter().chain(&self.flight).filter(|flight| flight.stage != Stage::Unsent);

@@ -1,6 +1,6 @@
 //! Detects a replica that slows down all writes: for a whole window, it votes long after all others.
 //!
-//! - Votes on the same batch are compared. If all replicas are slow, none is blamed.
+//! - Votes on the same entry are compared. The last vote is late if it comes long after the one before it.
 //! - One vote in time clears the replica, so a disk may stall now and then.
 //! - The rule never applies to the primary. It never leaves fewer than two copies, or fewer than
 //!   `replication.min_replicas`.
@@ -16,10 +16,10 @@ use crate::view::View;
 
 /// Fewer late votes prove nothing, however long they took.
 const VOTES_MIN: u32 = 3;
-/// This many copies remain, however slow a replica is.
+/// This rule leaves at least this many copies, so that the data still survives the loss of one disk.
 const COPIES_MIN: usize = 2;
 
-/// The replica that voted last, and late, on the latest batches.
+/// The replica that voted last, and late, on the latest entries.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Laggard {
     latest: Option<Late>,

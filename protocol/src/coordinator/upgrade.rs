@@ -1,7 +1,7 @@
 //! Raising the cluster version: the primary's side.
 //!
-//! The version is an entry of the log, committed like any other. A process that does not know the next version
-//! could not read that entry. So the primary first checks that all of them do.
+//! The version is an entry of the log, committed like any other. A process that does not know the new version could not
+//! read that entry. So the primary first checks that all of them do.
 //!
 //! Not here: what the version allows (`version.rs`), and how processes report their versions (`src/peer`).
 
@@ -18,9 +18,9 @@ use std::collections::BTreeMap;
 pub(super) struct Upgrade {
     /// The cluster version in the store.
     pub version: u16,
-    /// The next version is to be logged, or is in flight.
+    /// Version `NEWEST` is to be logged, or is in flight.
     pub wanted: bool,
-    /// This node founds a cluster that begins with the newest version.
+    /// If this node founds a cluster, it raises the version to `NEWEST` before it serves.
     pub founding: bool,
     waiting: Vec<RequestId>,
 }
@@ -48,7 +48,7 @@ impl Upgrade {
 }
 
 impl Coordinator {
-    /// The processes that do not know the next version, each with its own version. `None` means not heard from
+    /// The processes that do not know version `NEWEST`, each with its own version. `None` means not heard from
     /// recently.
     pub(super) fn behind(&self, versions: &KnownVersions) -> BTreeMap<String, Option<u16>> {
         let members =
@@ -83,7 +83,7 @@ impl Coordinator {
     pub(super) fn form_upgrade(&mut self, now: Now, out: &mut Effects) {
         assert!(self.committing.is_empty(), "an upgrade waits until all earlier entries are acknowledged (R-27)");
         if self.upgrade.version >= NEWEST {
-            // An earlier primary's entry was in the log.
+            // An entry from an earlier view has already raised the version.
             self.upgrade.done(NEWEST, out);
             return self.advance(now, out);
         }

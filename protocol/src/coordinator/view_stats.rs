@@ -15,15 +15,15 @@ use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Note};
 
-/// Under load, the entry waits for an idle moment for this multiple of its usual delay.
+/// Under load, the entry waits for an idle moment for at most this multiple of `resend_ms`.
 const BUSY_WAITS: u64 = 10;
 
 /// Views whose statistics are not committed yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct UnloggedStats {
-    /// The last decided view, its decision, and the start of the outage according to that decision.
+    /// The latest view whose decision was reported here, that decision, and the start of the outage according to it.
     decision: Option<(ViewNumber, Decision, Millis)>,
-    /// The send time of the batch that this primary's last view change interrupted.
+    /// The send time of the oldest entry that this primary's last view change interrupted.
     interrupted_at: Option<Millis>,
     /// When this node began to lead the view, and when it had committed the inherited entries.
     pub led_at: Millis,
@@ -31,7 +31,7 @@ pub(super) struct UnloggedStats {
     /// The view and the start of its service. Its decision may still be on its way.
     served: Option<(ViewNumber, Millis)>,
     waiting: Vec<ViewStats>,
-    /// When the statistics may be logged, and when they must be.
+    /// When the statistics may be logged, and when they get priority over batches.
     due_at: Option<(Millis, Millis)>,
 }
 
@@ -44,7 +44,7 @@ impl UnloggedStats {
         }
     }
 
-    /// Ends the previous view. `sent_at` is the send time of the interrupted batch, if any.
+    /// Ends the previous view. `sent_at` is the send time of the oldest interrupted entry, if any.
     pub fn view_changed(&mut self, sent_at: Option<Millis>) {
         self.close();
         self.interrupted_at = sent_at;
@@ -80,7 +80,7 @@ impl UnloggedStats {
         }
     }
 
-    /// Drops all statistics, because this node is no longer primary.
+    /// Drops everything but `decision`, because this node does not continue as primary.
     pub fn forget(&mut self) {
         let decision = self.decision.take(); // It may belong to the next view.
         *self = Self { decision, ..Self::default() };
@@ -117,7 +117,6 @@ impl Coordinator {
         }
     }
 
-    /// Whether an entry may be sent that answers no client.
     pub(super) fn may_log_stats(&self) -> bool {
         self.is_idle() && self.may_send()
     }
@@ -134,7 +133,7 @@ impl Coordinator {
         self.flight = Some(flight);
     }
 
-    /// Lets a ready batch overtake an entry that has waited a while for its lock. That lock may be queued behind a
+    /// Lets a ready batch overtake an entry that has waited `resend_ms` for its lock. That lock may be queued behind a
     /// reader of the whole store, which waits for the batch's locks.
     pub(super) fn yield_to_batch(&mut self, now: Now, out: &mut Effects) {
         let waits = |flight: &Flight| flight.stage == Stage::Unsent && flight.resend_at <= now.elapsed;
@@ -149,8 +148,8 @@ impl Coordinator {
         self.form_batch(now, out);
     }
 
-    /// Drops an unsent entry without client operations. A hand-over does this too, so that a join that locks the
-    /// store cannot delay it.
+    /// Drops an unsent `ViewStats`, `Remove` or `Upgrade`. A hand-over does this too, so that a join that locks
+    /// the store cannot delay it.
     pub(super) fn cancel_unsent(&mut self, out: &mut Effects) {
         let unsent = |flight: &mut Flight| {
             flight.stage == Stage::Unsent

@@ -24,7 +24,7 @@ impl Default for BufferLimits {
 /// The effect of a data node's answer on the buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Heard {
-    /// The buffer has advanced.
+    /// The buffer has advanced, or has started at a new position.
     More,
     /// The buffer has not advanced. Ask the same node again.
     Nothing,
@@ -47,7 +47,7 @@ pub struct Buffer<T> {
     kept: VecDeque<Kept<T>>,
     /// The sequence number of the first event that is kept.
     first: u64,
-    /// All events between these two positions are kept. None before the first answer of a node.
+    /// All events after the first position, up to and including the second, are kept. `None` before the first page.
     span: Option<(Position, Position)>,
     /// The view at the beginning of the span, and the views that began in it.
     views: VecDeque<(Index, ViewNumber)>,
@@ -61,9 +61,9 @@ pub struct Buffer<T> {
 pub(super) enum Found {
     /// The next event has this sequence number.
     At(u64),
-    /// Before the first event that is kept.
+    /// Before the beginning of the span, so the next events may be missing here.
     Older,
-    /// After the end of the buffer.
+    /// After the end of the buffer, or the buffer has had no page yet.
     Later,
     /// In another history.
     OtherHistory,
@@ -75,12 +75,12 @@ impl<T> Buffer<T> {
         Self { limits, kept, first: 0, span: None, views, bytes: 0, is_lost: false }
     }
 
-    /// The end of the buffer. `None` before the first answer of a node.
+    /// The end of the buffer. `None` before the first page.
     pub fn through(&self) -> Option<Position> {
         self.span.map(|(_, through)| through)
     }
 
-    /// The position for the next request to a data node. `None` asks for the end of the log.
+    /// The position for the next request to a data node. `None` asks for the position of its last applied entry.
     pub fn next_request(&self) -> Option<Position> {
         self.through().filter(|_| !self.is_lost)
     }

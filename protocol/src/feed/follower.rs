@@ -1,11 +1,11 @@
-//! One client that follows events: a position, and its sequence number in the gateway's buffer.
+//! One client that follows events: a position, and the sequence number of its next event in the gateway's buffer.
 
 use super::buffer::{Buffer, Found};
 use super::{Feed, Position};
 use crate::ids::Millis;
 
 /// How long a client may be ahead of the buffer. A client gets its position from a query at the primary, but the buffer
-/// follows a replica. A position that stays ahead for longer did not come from this cluster.
+/// follows a replica. After this time, the position counts as part of another history, and the client is reset.
 const AHEAD_MAX_MS: u64 = 10_000;
 
 /// The next action for a client.
@@ -15,7 +15,7 @@ pub enum Step<'b, T> {
     Event(Position, &'b T),
     /// Wait until the buffer advances.
     Wait,
-    /// The next events have left the buffer. Ask a data node for the events after [`Follower::position`].
+    /// The buffer begins after this position. Ask a data node for the events after [`Follower::position`].
     Read,
     /// The client must read the state again, and continues from its new position.
     Reset,
@@ -38,8 +38,8 @@ impl Follower {
         self.position
     }
 
-    /// Skips to the end of the buffer if the client wants none of the remaining events. `newest` is the latest event
-    /// ever buffered that the client wants.
+    /// Skips to the end of the buffer if the client wants none of the remaining events. `newest` is the latest buffered
+    /// event that the client may want.
     pub fn skip<T>(&mut self, buffer: &Buffer<T>, newest: Option<Position>) {
         let is_in_buffer = self.sequence.is_some_and(|sequence| !buffer.has_evicted(sequence));
         if is_in_buffer && newest.is_none_or(|newest| newest.sort_key() <= self.position.sort_key()) {

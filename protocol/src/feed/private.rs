@@ -1,7 +1,7 @@
 //! Tracks the private conversations whose events a client may see.
 //!
-//! Memberships are read once, when the client begins to follow. Then membership events update them in log order. So a
-//! user sees nothing that was posted after the user's removal.
+//! Memberships are read when the client begins to follow, and again after a change of its account. Membership events
+//! update them in log order. So a user sees nothing that was posted after the user's removal.
 
 use super::Change;
 use crate::ids::Index;
@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 /// The private conversations of one client.
 #[derive(Clone, Debug, Default)]
 pub struct Memberships {
-    /// None for a caller without a proof.
+    /// `None` for a caller that has not authenticated (`Proof::Claimed`).
     user: Option<UserName>,
     channels: BTreeSet<ChannelName>,
     /// `channels` already includes all changes up to this entry.
@@ -24,7 +24,8 @@ impl Memberships {
         Self { user: Some(user), channels: channels.filter(ChannelName::is_private).collect(), as_of }
     }
 
-    /// Whether the client may see this event. Events must be passed in log order.
+    /// Whether the client may see this event. Only its reader sees a `ConversationRead`, also in a public channel.
+    /// Events must be passed in log order.
     pub fn admits(&mut self, entry: Index, change: &Change) -> bool {
         assert!(self.user.is_some() || self.channels.is_empty(), "only a proven user has private conversations");
         if let Change::ConversationRead { reader, .. } = change

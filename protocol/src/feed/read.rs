@@ -8,7 +8,7 @@ use lockstep_chat::kv::{ReadKv, TableError};
 use lockstep_chat::{Event, Subjects};
 use std::ops::ControlFlow;
 
-/// A client that is further behind must read the state again.
+/// A position gets `Feed::Reset` if it is more than this many entries behind the store.
 pub const ENTRIES_BEHIND_MAX: u64 = 10_000;
 
 /// A page takes no more entries once it has this many events.
