@@ -39,13 +39,13 @@ numbers! {
     ViewNumber,
     /// The position of an entry in the log, from 1. An empty log ends at 0.
     Index,
-    /// Counts the entries that the primary sends for votes, from 1 in each view (section 4).
+    /// Numbers the primary's vote requests, from 1 in each view (section 4). A resent request keeps its number.
     Attempt,
     /// Drawn at random when a data directory is created: a node that lost its disk is another voter (section 1).
     Incarnation,
     /// One transfer to a joining node (section 8), drawn at random by the primary.
     SessionId,
-    /// A client's request at one node; chosen by the actors, and unique while the process lives.
+    /// A request of a client or an operator at one node; chosen by the actors, and unique while the process lives.
     RequestId,
     /// A pending write to the disk; unique within the machine that asked.
     WriteId,
@@ -80,7 +80,7 @@ pub struct NodeId(pub u32);
 
 display_as_inner!(NodeId);
 
-/// Identifies a cluster for ever; drawn at random by its founder (section 9).
+/// Identifies a cluster for ever; drawn at random by its founder (section 9), or by `lockstep restore`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ClusterId(pub u128);
@@ -134,7 +134,7 @@ display_as_inner!(WitnessName);
 pub enum Voter {
     /// A data node, whether or not a view lists it.
     Replica(NodeId),
-    /// A gateway's vote.
+    /// A voter that runs in a gateway, and has no log.
     Witness(WitnessName),
 }
 
@@ -191,9 +191,9 @@ impl fmt::Display for Ballot {
 /// The time of a step, by both clocks. Machines never read a clock themselves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Now {
-    /// For timeouts.
+    /// For timeouts and durations. It also advances the clock by which idempotency keys expire (section 4).
     pub elapsed: Millis,
-    /// For the timestamps of messages; it may jump.
+    /// For the timestamps of operations and of view changes, and to seed a new cluster's id. It may jump.
     pub wall: Timestamp,
 }
 

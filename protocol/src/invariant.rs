@@ -21,17 +21,17 @@ use std::fmt;
 /// The invariant that was violated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Invariant {
-    /// S1: a confirmed write was lost.
+    /// S1: a confirmed write or a decided entry was lost.
     Lost,
     /// S2: a read, or the order of writes, contradicts real time.
     Stale,
-    /// S2: an answer does not match the store.
+    /// S2: an answer does not match the decided log, or a logged operation or timestamp is impossible.
     WrongAnswer,
     /// S3: an idempotency key took effect twice.
     Twice,
     /// S4: an aborted or refused operation took effect.
     Resurrected,
-    /// S5: two replicas applied different entries at one index.
+    /// S5: two replicas applied different entries at one index, or their stores differ.
     Diverged,
     /// S6: a client missed an event, got one twice, or got one that never happened.
     Missed,
@@ -39,13 +39,13 @@ pub enum Invariant {
     TwoViews,
     /// Section 4: one `(view, attempt)` names two entries.
     TwoContents,
-    /// Section 2: a replica of an active view lacks a committed entry.
+    /// Section 2: a replica of the view lacks a committed entry, or a voter votes or confirms against R-14.
     Lacks,
     /// Section 12: the record of a view change is missing or wrong.
     BadRecord,
     /// a removed node is back.
     Returned,
-    /// a message was sent before its state was durable.
+    /// a node voted, promised, accepted or acted on a view before that state was durable.
     NotDurable,
     /// A request was answered twice, or an answer or a logged write has no request.
     Unasked,
@@ -53,7 +53,7 @@ pub enum Invariant {
     Stopped,
     /// A corrupted byte on a disk was not detected.
     Unnoticed,
-    /// The cluster did not serve again, although a quorum with a data node was healthy.
+    /// A healthy cluster did not serve, list its nodes or become idle in time, or a node is in an endless loop.
     Liveness,
 }
 
@@ -155,7 +155,7 @@ impl DecidedLog {
         }
     }
 
-    /// The first slot that was decided before `view` and that a log lacks.
+    /// Among the last `LOOK_BACK` slots, the first one that was decided before `view` and that a log lacks.
     pub fn lacking(&self, view: ViewNumber, mut holds: impl FnMut(Index, Hash) -> bool) -> Option<Index> {
         let newest = self.0.iter().enumerate().rev().take(LOOK_BACK);
         let slots = newest.map(|(offset, slot)| (Index(offset as u64 + 1), slot));
@@ -163,7 +163,7 @@ impl DecidedLog {
     }
 }
 
-/// How many of the last slots `lacking` compares. Older slots were compared earlier.
+/// How many of the last slots `lacking` compares. The hash of a slot also covers all older slots.
 const LOOK_BACK: usize = 64;
 
 #[derive(Clone, Debug, Default)]
@@ -206,7 +206,7 @@ pub struct Keys {
 }
 
 impl Keys {
-    /// The log drops keys older than this.
+    /// Records that stores may drop the keys that are older than `before`.
     pub fn expire(&mut self, before: Timestamp) {
         self.expired_before = self.expired_before.max(before);
     }

@@ -1,10 +1,10 @@
-//! Every decision of Lockstep, as pure state machines: an input in, effects out.
+//! The replication protocol of Lockstep, as pure state machines: an input in, effects out.
 //!
 //! # The contract
 //!
 //! - A [`machine::Machine`] takes inputs and returns [`machine::Effects`], which must be carried out in order.
-//! - Durability is explicit: a machine asks the storage to write, and learns later that the write is flushed. A vote or
-//!   a promise is durable before it is sent.
+//! - Durability is explicit: a machine asks the storage to write, and learns later that the write is flushed. A yes
+//!   vote or a promise is durable before it is sent.
 //! - Peer messages may be lost, delayed, repeated and reordered. Every step is idempotent, or refuses its input.
 //! - No machine reads a clock or the system's randomness. The same inputs always give the same effects.
 //!
@@ -12,7 +12,7 @@
 //!
 //! - S1: A confirmed write is never lost while one replica of the last view keeps its disk.
 //! - S2: Reads and writes are linearizable.
-//! - S3: An idempotency key takes effect at most once.
+//! - S3: An idempotency key takes effect at most once. S3 and S4 hold until the key expires.
 //! - S4: An operation that was reported as `aborted` never takes effect.
 //! - S5: Any two replicas have applied the same entries in the same order.
 //! - S6: A client that follows events gets each one once and in order, or gets `reset` and reads the state again.

@@ -9,7 +9,7 @@
 //! - A request waits if it conflicts with a holder or with an earlier waiting request. So no request starves, and a
 //!   reader can pass a waiting join (R-21: writes wait, reads go on).
 //!
-//! Locks are never written to disk. After a restart they are taken again for the entry in doubt.
+//! Locks are never written to disk. After a restart or a view change they are taken again for the entries in doubt.
 //!
 //! Not here: timeouts, which each owner runs itself, and the protected data (the store).
 //!
@@ -27,7 +27,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Resource {
     Store,
-    /// One channel with its messages and stars.
+    /// One channel with its contents, or the pseudo-channel `@accounts` (see `LoggedOperation::channel`).
     Channel(ChannelName),
 }
 
@@ -38,9 +38,9 @@ pub enum Mode {
     IntentShared,
     /// IX: the owner will write a part of the store.
     IntentExclusive,
-    /// S: reads all of it.
+    /// S: the owner reads the whole resource.
     Shared,
-    /// X: writes it.
+    /// X: the owner writes the resource.
     Exclusive,
 }
 
@@ -63,8 +63,8 @@ pub enum LockOwner {
     /// The primary's coordinator: the operations on one channel that will go into one batch. An inherited entry or an
     /// entry without client operations also takes its locks under a ticket.
     Ticket(u64),
-    /// A replica: an entry in doubt. Each acquisition has a new number, so a late grant cannot count for the next
-    /// one.
+    /// A replica other than the primary: an entry in doubt. Each acquisition has a new number, so a late grant
+    /// cannot count for the next one.
     Slot(u64),
     /// The primary: a read.
     Read(RequestId),
@@ -72,7 +72,7 @@ pub enum LockOwner {
     Join(u64),
 }
 
-/// How many of each mode there are.
+/// The number of holders, or of waiters, in each mode.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct ModeCounts([u32; 4]);
 

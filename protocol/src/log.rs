@@ -17,8 +17,8 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Batch {
     /// One or more client operations, in order of arrival. `keys_at` is the creation time of their idempotency keys, on
-    /// the clock by which keys expire (section 4). Every replica drops the keys that are older than
-    /// `expire_keys_before`.
+    /// the clock by which keys expire (section 4). Keys older than `expire_keys_before` may be dropped, but one entry
+    /// drops only a limited number.
     Operations { operations: Vec<LoggedOperation>, keys_at: Timestamp, expire_keys_before: Timestamp },
     /// these keys took no effect and never will. Each key comes with its operation's timestamp. `keys_at` is
     /// as in `Operations`.
@@ -28,7 +28,7 @@ pub enum Batch {
     /// Section 12: how recent views began, as their primary saw it. Never empty.
     #[serde(rename = "Courses")]
     ViewStats(Vec<ViewStats>),
-    /// this member has left for good.
+    /// removes this member for good. A later view leaves the member out.
     Remove(Voter),
     /// from here on the cluster has this version.
     Upgrade(u16),
@@ -37,7 +37,7 @@ pub enum Batch {
 /// The typical encoded size of an operation, without its text.
 const OPERATION_BYTES: usize = 128;
 
-/// The typical encoded size of everything else.
+/// The estimated size of a batch without its operations, and again for the other fields of an entry.
 const REST_BYTES: usize = 256;
 
 impl Batch {
@@ -67,7 +67,7 @@ impl Entry {
         Self { index, prev_hash, batch, hash }
     }
 
-    /// Whether the hash matches the contents. Check this before using an entry from the network or the disk.
+    /// Whether the index is above 0 and the hash matches the contents. Check entries from the network or the disk.
     pub fn is_intact(&self) -> bool {
         self.index.0 > 0 && self.hash == chain_hash(self.index, self.prev_hash, &self.batch)
     }
@@ -92,7 +92,7 @@ impl Entry {
         std::iter::once((Resource::Store, Mode::IntentExclusive)).chain(exclusive).collect()
     }
 
-    /// The time of the entry's idempotency keys by the keys' clock, if it has keys.
+    /// The time of the entry's idempotency keys on the clock by which keys expire, if it has keys.
     pub fn keys_at(&self) -> Option<Timestamp> {
         match &self.batch {
             Batch::Operations { keys_at, .. } | Batch::Abort { keys_at, .. } => Some(*keys_at),
@@ -100,7 +100,7 @@ impl Entry {
         }
     }
 
-    /// The highest timestamp in the entry, if any.
+    /// The highest timestamp of the entry's operations, aborted or not.
     pub fn last_timestamp(&self) -> Option<Timestamp> {
         match &self.batch {
             Batch::Operations { operations, .. } => operations.iter().map(|operation| operation.at).max(),
@@ -123,11 +123,12 @@ fn chain_hash(index: Index, prev_hash: Hash, batch: &Batch) -> Hash {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogRecord {
     pub entry: std::sync::Arc<Entry>,
-    /// The view in which it was last voted for; 0 when it came by synchronisation.
+    /// The view of this node's last vote for the entry; 0 if the entry was logged as committed, as in a join.
     pub view: ViewNumber,
-    /// The attempt of that view.
+    /// The attempt of that vote; 0 if `view` is 0.
     pub attempt: Attempt,
-    /// The sender's commit index. With it, only the last entries are in doubt after a restart.
+    /// The commit index of the vote request, or the entry's own index if `view` is 0. With it, only the last entries
+    /// are in doubt after a restart.
     pub commit_index: Index,
 }
 
@@ -140,7 +141,7 @@ pub enum RecordError {
     Checksum,
 }
 
-/// Bytes of checksum before each record or chunk.
+/// Bytes of checksum before each value that `seal` or `seal_record` encodes.
 const CHECKSUM_BYTES: usize = 16;
 
 /// The initial buffer size, enough for most sealed values.

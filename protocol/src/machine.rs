@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 /// A state machine that decides one thing.
 pub trait Machine {
-    /// Takes one input. Never panics on anything that came from outside.
+    /// Takes one input. Must not panic on data from the network or the disk.
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects);
 
     /// When [`Machine::on_deadline`] is due, if at all.
@@ -92,7 +92,7 @@ pub enum Effect {
     Tell(Note),
     /// Ask the storage, which serves in order.
     Storage(StorageRequest),
-    /// Answer a client's request, once.
+    /// Answer the request of a client or an operator, once.
     Answer { request: RequestId, answer: Answer },
     /// Keep one request open at this address, replacing any other. `None` closes it. `WatchEnded` reports its end.
     Watch(Option<Address>),
@@ -108,22 +108,22 @@ pub enum Effect {
 /// view whose voters decide. In `Learnt` and `Decided`, it is the view that they have decided.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Note {
-    /// Replica to all: this decided view is durable here and in force.
+    /// Replica to all other machines but the lock table: this decided view is durable here and in force.
     ViewChanged { view: Arc<View> },
     /// Replica to coordinator, right after `ViewChanged`: the view names this node as primary, and was learnt since
-    /// this process started (section 2). `tail` holds the entries above `committed`, in order. `last_timestamp` is the
-    /// highest in the log.
+    /// this process started (section 2). `tail` holds the entries above `committed`, in order. No timestamp in the log
+    /// is above `last_timestamp`.
     Lead { view: Arc<View>, tail: Vec<Arc<Entry>>, committed: (Index, Hash), last_timestamp: Timestamp },
     /// Coordinator to others: the view entry is committed, this primary serves.
     Serving { view: ViewNumber },
     /// Coordinator or replica to others: this node is no longer the primary of `view`. `can_lead` says
-    /// whether it may stand again at once: true after a restart, false after a step-down.
+    /// whether it may be a candidate again at once: true after a restart, false after a step-down.
     NotServing { view: ViewNumber, can_lead: bool },
     /// Heartbeat to election and replica: the primary of this view is suspected.
     Suspected { view: ViewNumber, suspicion: Suspicion },
     /// Heartbeat to election and replica: the primary answers that it leads, so it is not suspected.
     Trusted { view: ViewNumber },
-    /// Heartbeat to coordinator: nothing came from this voter for `heartbeat_timeout_ms`.
+    /// Heartbeat to coordinator: for `ms`, the voter sent no heartbeat of this view with `is_answered`.
     Silent { view: ViewNumber, voter: Voter, ms: u64 },
     /// Election to campaign: stand for primary of the next view. `suspicion` is `None` if only a lower node's
     /// election caused this.
@@ -148,7 +148,7 @@ pub enum Note {
     /// Campaign to coordinator, when its decided view comes into force: the facts for the view's record. A `Victory`
     /// with a decision also becomes this note, possibly before `ViewChanged`.
     Decided { view: ViewNumber, decision: Decision },
-    /// Campaign to election and coordinator: no view was decided. `cannot_lead` means that too few voters answered, or
+    /// Campaign to election and coordinator: the campaign gave up. `cannot_lead` means that too few voters answered, or
     /// that this node's history has diverged. A primary then steps down. `reason` is for operators.
     CampaignFailed { view: ViewNumber, cannot_lead: bool, reason: String },
     /// Campaign, bootstrap or a peer message, to replica: this view is decided.
@@ -164,12 +164,11 @@ pub enum Note {
     /// The primary's replica to coordinator: the store was asked to apply the entries up to `index`. It serves in
     /// order, so all later requests see them.
     Applying { index: Index },
-    /// Replica to heartbeat and sync.
+    /// Replica to heartbeat and sync: the last index of the log, and the last committed entry.
     LogPosition { log_end: Index, committed: (Index, Hash) },
     /// Sync to replica: has this node accepted a view after this one? `SyncOk` waits for the answer.
     AskAccepted { view: ViewNumber, session: SessionId },
-    /// Replica to sync, the answer to `AskAccepted`. `accepted` is true if a later view is known or accepted, even if that is
-    /// not durable yet.
+    /// Replica to sync, the answer to `AskAccepted`: whether a later view is known or accepted, durably or not.
     HasAccepted { view: ViewNumber, session: SessionId, accepted: bool },
     /// Sync to replica: `SyncOk` came. The entries above the commit index are dropped, or all entries for a
     /// snapshot.
@@ -178,10 +177,10 @@ pub enum Note {
     Synced { index: Index, hash: Hash, last_timestamp: Timestamp },
     /// Sync to coordinator: pause between batches, so that a joiner catches up. 0 ends the pacing.
     Pace { delay_ms: u64 },
-    /// Coordinator to read: send this answer after a confirmation that begins now or later. The answer was read from
-    /// the store, so a deposed primary must not send it.
+    /// Coordinator to read: send this answer after a confirmation that begins now or later. The answer depends on this
+    /// node's state, so a deposed primary must not send it.
     AnswerWhenConfirmed { request: RequestId, answer: Answer },
-    /// Replica to sync, when a view leaves this node out: its history is not the primary's; join from scratch.
+    /// Replica to sync, when a view leaves this node out: its history has diverged, so it needs a snapshot.
     Diverged,
     /// Replica to coordinator, heartbeat and sync, at the start: the members on disk. The storage reports later
     /// changes.
@@ -271,35 +270,39 @@ impl IntoIterator for Effects {
 /// The protocol's timeouts. No safety rule depends on them: a wrong value only costs time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timing {
-    /// How often a replica or a witness sends a heartbeat.
+    /// How often a replica or a witness sends a heartbeat, and a confirmation asks all voters (section 6).
     pub heartbeat_interval_ms: u64,
-    /// How long a node may be silent before it is suspected or set offline.
+    /// How long a node may be silent, and how long a read waits for its confirmation (section 6).
     pub heartbeat_timeout_ms: u64,
-    /// How long the primary waits for a vote or a commit's acknowledgement before it sets a replica offline.
+    /// How long the primary waits for a vote or a commit's acknowledgement before it sets a replica offline. It
+    /// also limits a campaign's stages. The last round of a join may take twice this time.
     pub vote_timeout_ms: u64,
-    /// A replica is late if its vote comes more than this after all others.
+    /// A replica is late if its vote comes more than this after all others. A joiner is slow if a round takes
+    /// more than twice this time.
     pub slow_replica_limit_ms: u64,
     /// How long a replica may be constantly late before it is set offline.
     pub slow_replica_window_ms: u64,
     /// The retry interval for `Prepare`, `Commit`, `Confirm` and the requests of a sync session. The first two back off
-    /// from this value. A campaign retries after a third of `gather_timeout_ms` instead.
+    /// from this value. A campaign retries after a third of `gather_timeout_ms` instead. `resend_ms` is also the
+    /// delay of a `ViewStats` entry, and the longest back-off of an outbid primary.
     pub resend_ms: u64,
-    /// How long a read, a write or a join waits for its locks (section 6).
+    /// How long a read, a write or a join waits for its locks (section 6), and a join before it locks again.
     pub lock_timeout_ms: u64,
     /// How long a candidate waits for `Alive`.
     pub election_answer_timeout_ms: u64,
-    /// How long a candidate that heard `Alive` waits for `Victory`.
+    /// How long a candidate that heard `Alive` waits for `Victory`. A takeover request also waits at least
+    /// this time after a view change.
     pub election_victory_timeout_ms: u64,
-    /// The longest random wait before the next try. `can_lead` stays false for this time plus
-    /// `heartbeat_interval_ms`.
+    /// The longest back-off before the next election. `can_lead` stays false for this time plus
+    /// `heartbeat_interval_ms`. Also the retry interval for the view change of a removal or a drain.
     pub election_retry_ms: u64,
     /// The minimum time between takeover requests, and after a join.
     pub takeover_backoff_ms: u64,
-    /// How long a candidate waits for slow voters.
+    /// How long a candidate waits for further promises if it has a quorum, and for its trial after an election.
     pub gather_timeout_ms: u64,
     /// How long a sync session's other side may be silent.
     pub sync_timeout_ms: u64,
-    /// The retry interval for a seed or a primary that did not answer.
+    /// The retry interval for `Hello` and `BeginSync`, and the base of a joiner's back-off.
     pub seek_interval_ms: u64,
 }
 
@@ -327,22 +330,22 @@ impl Default for Timing {
 /// Limits on sizes, counts and retention.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The most operations in one batch.
+    /// The most operations in one batch, and in one validation request to the store.
     pub batch_ops_max: usize,
     /// The most bytes of text and returned messages (`Action::weight`) in one batch, unless one operation alone is
-    /// larger.
+    /// larger. It also limits one validation request.
     pub batch_bytes_max: usize,
     /// The most operations, and the most reads, that may wait at a primary; one more gets `overloaded`.
     pub queue_ops_max: usize,
-    /// Voting attempts per batch.
+    /// Voting attempts before the primary aborts a batch. An entry that it may not abort has no limit.
     pub attempts_max: u32,
     /// `replication.min_replicas` (section 3).
     pub replicas_min: u32,
     /// How long idempotency keys are kept (section 4).
     pub idempotency_retention_us: u64,
-    /// How many applied entries the log keeps (section 4).
+    /// The most applied entries that the log keeps, unless a running join needs more (section 4).
     pub log_retain_entries: u64,
-    /// How many bytes of log records are kept. The newest record is exempt (section 4).
+    /// The size above which the log drops applied entries, except the newest and those that a join needs (section 4).
     pub log_retain_bytes: u64,
     /// The size of a snapshot chunk and of a round of entries, unless a single pair or entry is larger.
     pub chunk_bytes: usize,
@@ -367,7 +370,7 @@ impl Default for Limits {
     }
 }
 
-/// A node's identity and settings, from which every machine is built.
+/// A node's identity and settings, from which every machine but the lock table is built.
 #[derive(Clone, Debug)]
 pub struct Setup {
     pub me: Peer,

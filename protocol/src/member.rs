@@ -1,7 +1,7 @@
 //! All past and present voters of the cluster, and their removals. The list is replicated as part of the store.
 //!
-//! A voter becomes a member when a serving view lists it. A removal covers all incarnations that ever had the name. An
-//! empty disk under that name becomes a new member once a view lists it.
+//! A voter becomes a member when a view entry lists it. A removal covers all incarnations that ever had the
+//! name. An empty disk under that name becomes a new member once a view lists it.
 //!
 //! Not here: storing members (`store/members.rs`), and carrying out a removal (`coordinator/leaving.rs`).
 
@@ -15,9 +15,9 @@ use std::sync::Arc;
 /// One incarnation of a voter.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Member {
-    /// The address is from the last view that listed the member.
+    /// The address is from the last view entry that listed the member.
     pub peer: Peer,
-    /// No view may list a removed member again.
+    /// A removed member stays in the view until it can be spared, and then never joins again.
     pub removed: bool,
 }
 
@@ -43,7 +43,7 @@ impl Members {
         Self(Arc::new(members))
     }
 
-    /// Whether no view has served yet.
+    /// True until this node's store holds a view entry.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -12,8 +12,8 @@ use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The version of the envelope. It stays 8, and any other value is refused. New messages need a new cluster version
-/// (`version.rs`).
+/// The version of the envelope. It stays 8, as in the first release, and any other value is refused. New messages need
+/// a new cluster version (`version.rs`).
 pub const PROTOCOL_VERSION: u16 = 8;
 
 /// A peer message with its sender.
@@ -24,12 +24,12 @@ pub struct Envelope {
     /// The sender's cluster; none before it knows one.
     pub cluster: Option<ClusterId>,
     pub from: Peer,
-    /// The number of the last decided view that the sender knows; 0 for none.
+    /// The number of the view in force at the sender; 0 for none.
     pub view: ViewNumber,
     pub message: PeerMessage,
 }
 
-/// Why a replica votes no.
+/// Why a replica votes no, or a voter does not confirm a view (section 6).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
     /// The replica knows a later view, which it sends in a separate message.
@@ -66,16 +66,16 @@ pub enum SyncFrom {
     Snapshot { index: Index, hash: Hash, last_timestamp: Timestamp },
 }
 
-/// Why no session begins.
+/// Why the source refuses a new session, or ends a running one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SyncRefusal {
-    /// Another node is joining; wait.
+    /// Another node is joining, or a campaign to add a replica is running; wait.
     Busy,
     /// The view lists this id, under this incarnation or another, until it is set offline.
     Listed,
     /// The node does not serve as primary, or has accepted a next view.
     NotPrimary,
-    /// The session is not known (any more): begin again.
+    /// The session is unknown, or the source has ended it: begin again.
     NoSession,
 }
 
@@ -84,11 +84,10 @@ pub type Pair = (Vec<u8>, Vec<u8>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PeerMessage {
-    /// R-4, primary to replica: vote on this entry. Repeated until a vote comes. A higher attempt or view supersedes a
+    /// R-4, primary to replica: vote on this entry. Repeated until a yes comes. A higher attempt or view supersedes a
     /// late copy.
     Prepare { view: ViewNumber, attempt: Attempt, entry: Arc<Entry>, commit_index: Index },
-    /// R-5, replica to primary. No refusal means yes: the entry is durable and its locks are held. Counts only for the
-    /// last attempt sent.
+    /// R-5, replica to primary. No refusal means yes: the entry is durable there. Counts only for the last attempt sent.
     Vote { view: ViewNumber, attempt: Attempt, index: Index, refusal: Option<Refusal> },
     /// R-6, primary to replica. Final, but applied only if the hash matches. Repeated until acknowledged.
     Commit { view: ViewNumber, attempt: Attempt, index: Index, hash: Hash },
@@ -118,7 +117,8 @@ pub enum PeerMessage {
     /// R-13, candidate to voters: would you promise? Changes nothing. `campaign` counts the candidate's campaigns.
     Trial { view: ViewNumber, campaign: u64 },
     /// R-13, the answer. A voter is `willing` if it suspects the primary, or if the primary asks. The candidate starts
-    /// above `promised`, the voter's highest ballot. `sign` is only for the view's record.
+    /// above `promised`, the voter's highest ballot. `sign` is why the voter suspects the primary, for the view's
+    /// record. A diverged candidate refuses its own trial.
     TrialAnswer { view: ViewNumber, campaign: u64, willing: bool, promised: Option<Ballot>, sign: Option<Symptom> },
     /// R-13, phase 1 for the view after `view`.
     Promise { view: ViewNumber, ballot: Ballot },
@@ -128,14 +128,13 @@ pub enum PeerMessage {
     Accept { view: ViewNumber, ballot: Ballot, proposal: View },
     /// R-14, the answer, durable.
     Accepted { view: ViewNumber, ballot: Ballot, answer: BallotAnswer },
-    /// Section 11: the receiver seems to know a later view; please tell it.
+    /// Section 11: asks for the receiver's view. Also used to find a primary, and to probe voters.
     AskView,
-    /// Section 11: the last decided view that the sender knows. A late one is older than the receiver's and changes
-    /// nothing.
+    /// Section 11: the view in force at the sender. The receiver adopts it only if it is later than its own.
     ViewIs { view: View },
-    /// R-18, joiner to primary. Repeated until answered. `nonce` is drawn at random for each requested session.
-    /// `commit_index` is 0 if the joiner has no usable data. The hash `sync::SNAPSHOT_REQUEST_HASH` requests a
-    /// snapshot.
+    /// R-18, joiner to primary. Repeated until `SyncOk`, then as a keep-alive. `nonce` is drawn at random for each
+    /// requested session. `commit_index` is 0 if the joiner has no usable data. The hash `sync::SNAPSHOT_REQUEST_HASH`
+    /// requests a snapshot.
     BeginSync { nonce: u64, commit_index: Index, hash: Hash },
     /// R-18, the answer, which ends the joiner's earlier sessions. It counts only for the same `nonce`, and only if the
     /// source's `view` is the joiner's. A late copy could make the joiner drop data that a next view relies on.
@@ -153,20 +152,20 @@ pub enum PeerMessage {
     /// the committed entries that follow `after`, possibly none. Copies are ignored. With `last`, the store
     /// is locked, and the joiner sends `EndSync` once the entries are durable.
     Entries { session: SessionId, after: Index, entries: Vec<Arc<Entry>>, last: bool },
-    /// R-21, joiner to primary: all entries up to `index` are durable. Counts only in the view in which the lock was
-    /// taken.
+    /// R-21, joiner to primary: all entries up to `index` are durable. After the lock was released or the view has
+    /// changed, it only requests further entries.
     EndSync { session: SessionId, index: Index, hash: Hash },
     /// R-24, unlisted witness to primary: list me if there is room. Repeated until listed. `view` proves that the
     /// witness keeps up with views.
     ListMe { view: ViewNumber },
-    /// R-25, primary to a node that asks to join or to be listed: this incarnation was removed for good. A late copy is
-    /// still true, and does not affect a new disk at the same address.
+    /// R-25, primary to a node that sent `BeginSync`, `ListMe` or `LetMeGo`: this incarnation was removed for good. A
+    /// late copy is still true, and does not affect a new disk at the same address.
     Removed { incarnation: Incarnation },
     /// R-26, drained replica to primary: decide the next view without me. Repeated during the whole drain, so that the
     /// sender learns of later views.
     LetMeGo { view: ViewNumber },
-    /// Section 9: asks for the receiver's identity and view. No earlier process at the sender's address used this
-    /// `round`. `seeds` are sorted.
+    /// Section 9: asks for the receiver's identity and view. Each process counts `round` from a random start, to detect
+    /// answers meant for an earlier process. `seeds` are sorted.
     Hello { round: u64, seeds: Vec<Address> },
     /// Section 9, the answer, with the answering node's sorted seeds and last decided view.
     HelloAnswer { round: u64, seeds: Vec<Address>, view: Option<View> },

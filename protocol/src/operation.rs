@@ -85,23 +85,23 @@ impl Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoggedOperation {
     pub operation: Operation,
-    /// The channel that it locks. An operation on accounts locks the pseudo-channel `@accounts`.
+    /// The locked channel. `MarkRead` and the operations on accounts lock the pseudo-channel `@accounts`.
     pub channel: ChannelName,
-    /// The timestamp. For a post, this is the message's id.
+    /// For a post, this is the message's id. For an import, it is the last of the reserved ids.
     pub at: Timestamp,
 }
 
-/// Why an operation or a query was not carried out. Each variant tells the caller what it may do next.
+/// Why an operation or a query failed or has no known outcome. Each variant tells the caller what it may do next.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 pub enum OperationError {
-    /// Ask `primary` instead. If it is `None`, an election is running, so retry soon. `view` is the last one that this
-    /// node knows.
+    /// Ask `primary` instead. If it is `None`, this node knows no other primary, so retry soon. `view` is the last one
+    /// that this node knows.
     #[error("not the primary of view {view}")]
     NotPrimary { view: ViewNumber, primary: Option<NodeId> },
     /// The view has fewer replicas than `replication.min_replicas`. As with `Overloaded`, this try had no effect.
     #[error("the view has {replicas} replicas, and writes need {needed}")]
     TooFewReplicas { replicas: u32, needed: u32 },
-    /// Too many requests wait. This try had no effect, but an earlier try with the same key may have.
+    /// A queue is full, or a lock timed out. This try had no effect, but an earlier try with the same key may have.
     #[error("overloaded: too many requests wait")]
     Overloaded,
     /// The write never took effect and never will (S4). A retry needs a new key.
@@ -120,10 +120,10 @@ pub enum OperationError {
     /// The message already has `STARS_MAX` stars.
     #[error("message {id} was starred by {STARS_MAX} users, and no other can star it")]
     TooManyStars { id: Timestamp },
-    /// the operation needs a newer cluster version. It never took effect.
+    /// the operation or query needs a newer cluster version. It never took effect.
     #[error("this call needs a newer cluster version: finish the upgrade with `lockstep upgrade`")]
     UpgradeUnfinished,
-    /// The state of the store forbids it. The reasons that the first release knows have variants of their own.
+    /// The store forbids the request. The reasons that the first release knows have variants of their own.
     /// This `Refusal` comes from `lockstep_chat`. It is unrelated to `message::Refusal`, a replica's no vote.
     #[error("{0}")]
     Refused(Refusal),

@@ -40,10 +40,9 @@ fn listed(processes: &BTreeMap<String, Option<u16>>) -> String {
     processes.iter().map(one).collect::<Vec<_>>().join(", ")
 }
 
-/// Why nothing was changed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 pub enum OperatorRefusal {
-    /// No serving view ever listed the voter.
+    /// Neither the view in force nor any view entry lists the voter.
     #[error("{voter} was never a member of this cluster")]
     Unknown { voter: Voter },
     #[error("{voter} holds the last copy")]

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 /// The search stops at this number of failures. More would be expensive, and add little.
 pub const FAILURES_MAX: usize = 3;
 
-/// With more voters, only single failures are tried. With more dead voters, only one way to recover is reported.
+/// Bounds the search. With more voters, it tries only single failures; with more dead voters, only one way to recover.
 const VOTERS_MAX: usize = 16;
 
 /// The most ways to recover that are reported.
@@ -23,15 +23,15 @@ const WAYS_MAX: usize = 3;
 pub struct FaultTolerance {
     /// Whether the live voters can decide a next view, and hold enough copies for writes.
     pub can_serve: bool,
-    /// How many arbitrary data nodes may fail at the same moment.
+    /// How many arbitrary data nodes may fail at the same moment; at most `FAILURES_MAX`.
     pub at_once: usize,
-    /// How many arbitrary data nodes may fail in sequence, with a view change after each.
+    /// How many arbitrary data nodes may fail in sequence, with a view change after each; at most `FAILURES_MAX`.
     pub one_by_one: usize,
-    /// The single points of failure.
+    /// The single points of failure. Empty if the cluster cannot serve.
     pub needed: BTreeSet<Voter>,
     /// If a quorum exists but writes are refused: the number of copies, and `replication.min_replicas`.
     pub too_few_copies: Option<(usize, usize)>,
-    /// If the cluster cannot serve: the smallest sets of missing voters whose return would suffice.
+    /// If the cluster cannot serve: up to `WAYS_MAX` smallest sets of missing voters whose return would suffice.
     pub waits_for: Vec<BTreeSet<Voter>>,
 }
 
@@ -60,7 +60,7 @@ impl FaultTolerance {
         Self { can_serve, at_once, one_by_one, needed, too_few_copies: None, waits_for: Vec::new() }
     }
 
-    /// In a sentence or two.
+    /// A summary for operators, in a sentence or two.
     pub fn text(&self) -> String {
         if let Some((copies, copies_min)) = self.too_few_copies {
             let are = if copies == 1 { "one data node is" } else { &format!("{copies} data nodes are") };
@@ -103,8 +103,8 @@ fn copies(alive: &BTreeSet<Voter>) -> usize {
     alive.iter().filter(|voter| voter.node().is_some()).count()
 }
 
-/// The smallest sets of dead voters whose return would restore service. Only one set if more than `VOTERS_MAX` are
-/// dead.
+/// Up to `WAYS_MAX` smallest sets of dead voters whose return would restore service. Only one set if more than
+/// `VOTERS_MAX` are dead.
 fn recovery_sets(view: &View, alive: &BTreeSet<Voter>, dead: &[Voter], copies_min: usize) -> Vec<BTreeSet<Voter>> {
     let enough = |back: &[Voter]| serves(view, &alive.iter().chain(back).cloned().collect(), copies_min);
     // Sort the most useful voters first: the primary breaks a tie, and only data nodes are copies.
@@ -117,7 +117,7 @@ fn recovery_sets(view: &View, alive: &BTreeSet<Voter>, dead: &[Voter], copies_mi
     ways.into_iter().filter(|way| enough(way)).take(WAYS_MAX).map(|way| way.into_iter().collect()).collect()
 }
 
-/// The worst order counts: after each failure the survivors change the view.
+/// How many data nodes may fail in the worst order, up to `depth`. After each failure the survivors change the view.
 fn one_by_one(view: &View, alive: &BTreeSet<Voter>, copies_min: usize, depth: usize) -> usize {
     if depth == 0 {
         return 0;

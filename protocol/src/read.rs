@@ -9,12 +9,12 @@
 //! - The primary asks only the quorum that answered fastest in the last full round. It asks all voters if one of that
 //!   quorum is late or refuses, and once every `heartbeat_interval_ms`.
 //! - An answer counts only for the view and round of its request. `accepted` never turns into a yes in this view. So
-//!   the campaign is asked periodically to finish the half-decided view.
+//!   the campaign is asked periodically to finish the half-decided view: the next view that a voter has accepted.
 //! - A read fails with `overloaded` after `lock_timeout_ms` without its locks, and with `not_primary` after
 //!   `heartbeat_timeout_ms` without a confirmation.
 //! - A new view or a step-down fails every read with `not_primary`, even if this node leads again. The caller retries.
 //!
-//! Not here: running a query (`store.rs`), and a voter's answer (`replica.rs`).
+//! Not here: running a query (`store.rs`), and a voter's answer (`replica/voting.rs`).
 
 use crate::change::Reason;
 use crate::ids::{Index, Millis, Now, Peer, RequestId, ViewNumber, Voter};
@@ -38,11 +38,11 @@ enum Stage {
     Query(Query),
     /// The answer is known, and waits for a confirmation.
     Answer(Answer),
-    /// The store is being asked.
+    /// The store runs the query. The read still holds its locks.
     Reading,
 }
 
-/// One read that is not answered yet.
+/// An unanswered read, or an answer of the coordinator that waits for a confirmation.
 #[derive(Clone, Debug)]
 struct Read {
     stage: Stage,
@@ -339,7 +339,7 @@ impl Reads {
 /// These queries lock no channel. They see the applied state, which includes every confirmed write:
 ///
 /// - Searches and a user's stars. They span all channels, and one user's page must not block all writes.
-/// - Queries about accounts.
+/// - Queries about accounts, files, a user's conversations, and expired messages.
 /// - Queries for a missing message. Only the store knows whether the caller may learn that it is missing.
 /// - Private conversations. Otherwise the response time would show strangers when somebody writes there.
 fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {

@@ -3,8 +3,8 @@
 //! After it accepts a next view, a replica must not vote on entries. So votes and ballots both live here, and
 //! reach the disk through one queue. Every yes is durable before it is sent.
 //!
-//! This file tracks the view in force, and holds back messages of a later view. `slots.rs` judges entries, `voting.rs`
-//! votes on them, and `ballots.rs` votes on next views.
+//! This file tracks the view in force, and holds back `Prepare`, `Commit` and `Confirm` of a later view. `slots.rs`
+//! judges entries, `voting.rs` votes on them, and `ballots.rs` votes on next views.
 //!
 //! Not here: the primary's role (`coordinator.rs`), and failure detection (`heartbeat.rs`).
 //!
@@ -39,7 +39,7 @@ const DEFERRED_MAX: usize = 32;
 enum AfterWrite {
     /// The view comes into force.
     Adopt(View),
-    /// A ballot is answered.
+    /// A ballot is answered, if `view` is still in force.
     Reply { to: Address, view: ViewNumber, message: PeerMessage },
     /// A vote is cast, if the slot still holds what was written.
     Vote(Prepare),
@@ -61,7 +61,7 @@ pub struct Replica {
     slots: LogTail,
     /// The entry whose locks this node waits for.
     waiting: Option<LockWait>,
-    /// Committed entries, in order, that the store will be asked to apply at `apply_at`.
+    /// Committed entries, in order, that the store will be asked to apply, at `apply_at` or earlier.
     unapplied: Vec<Arc<Entry>>,
     apply_at: Option<Millis>,
     /// Counts acquisitions of locks.
@@ -236,7 +236,6 @@ impl Replica {
         }
     }
 
-    /// Where the log stands, for heartbeats and synchronisation.
     fn log_position(&self, out: &mut Effects) {
         out.tell(Note::LogPosition { log_end: self.slots.end().0, committed: self.slots.committed })
     }

@@ -1,7 +1,7 @@
 //! The only routing table for the machines' inputs. The actors and the simulator both use it.
 //!
 //! Peer messages, notes, storage events and network events become inputs of the machines concerned, in a fixed order.
-//! Messages of other clusters and versions are refused (section 11).
+//! Messages of other clusters or protocol versions are refused (section 11).
 //!
 //! Not here: any other decision of the protocol.
 
@@ -112,7 +112,7 @@ pub struct LocalView {
 }
 
 impl LocalView {
-    /// A view is in force here.
+    /// Records that `view` has come into force on this node.
     pub fn learn(&mut self, view: &View) {
         self.cluster = Some(view.cluster);
         self.view = self.view.max(view.number);

@@ -22,8 +22,8 @@ impl Records {
         require(before.is_none(), Invariant::BadRecord, || format!("view {} begins twice", view.number))
     }
 
-    /// Records how a view was decided. The view must have served, and its votes must be a quorum of the view `before`,
-    /// if that is known.
+    /// Records how a view was decided. Its view entry must be decided. The promises and the acceptances must each be a
+    /// quorum of the view `before`, if that is known.
     pub fn add_stats(&mut self, stats: &ViewStats, before: Option<&View>) -> Checked {
         let view = stats.view;
         let Some(change) = self.0.get_mut(&view) else {
@@ -52,7 +52,8 @@ impl Records {
     }
 }
 
-/// Checks that the cause of a view is plausible, and names every voter that joined or left.
+/// Checks that the cause of a view is plausible, and names every voter that joined or left. A witness may leave unnamed
+/// if `after` has no room for it (section 3).
 pub fn cause_fits(before: &View, after: &View, timing: &Timing) -> Checked {
     let wrong = |what: &str| format!("view {}, after {before:?}, is {what}: {after:?}", after.number);
     let cause = &after.cause;

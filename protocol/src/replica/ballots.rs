@@ -43,7 +43,7 @@ impl Replica {
         self.reply_when_durable(&known, from, answer(BallotAnswer::Yes(self.accepted.clone())), out)
     }
 
-    /// R-14, phase 2: from here on this node votes on nothing and confirms nothing in this view any more.
+    /// R-14, phase 2: after a yes, this node refuses entries and confirmations in this view. It still answers ballots.
     pub(super) fn on_accept(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, next: View, out: &mut Effects) {
         let fits = next.number == view.next() && from.voter.node() == Some(ballot.node);
         let Some(known) = self.view_if_voter(from, view).filter(|known| fits && next.cluster == known.cluster) else {

@@ -9,8 +9,8 @@ use crate::storage::Recovered;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many committed hashes are kept, to tell a repeated message from a wrong one. Late copies of older entries need
-/// no answer, because their senders have moved on.
+/// How many committed hashes are kept, to tell a repeated message from a wrong one. For an older entry, a `Prepare`
+/// gets `StaleAttempt` and a `Commit` no answer. Its sender no longer waits.
 const RECENT_MAX: usize = 64;
 
 /// A slot in doubt: its entry is in the log, but this node does not know yet whether it is committed.
@@ -35,7 +35,7 @@ pub(super) enum Judgement {
     Committed,
     /// The slot holds the entry under this attempt: vote as soon as it is durable.
     Repeated,
-    /// The slot holds the entry under an earlier attempt: write the new attempt, then vote.
+    /// The slot holds the entry under an earlier attempt or view: write the new attempt, then vote.
     Restamp,
     /// Put the entry into its slot, and drop the old entries from there on.
     Put,
@@ -47,7 +47,7 @@ pub(super) struct LogTail {
     pub committed: (Index, Hash),
     /// The last entry that the store has applied.
     pub applied: Index,
-    /// The highest timestamp in the log.
+    /// At least the highest timestamp in the log. Dropping entries does not lower it.
     pub last_timestamp: Timestamp,
     recent: VecDeque<(Index, Hash)>,
     /// The entries above the commit index, in order.
@@ -124,7 +124,7 @@ impl LogTail {
         dropped
     }
 
-    /// Commits everything up to and including this index, which is in the tail. Returns the slots, in order.
+    /// Commits the slots in doubt up to and including this index, if any. Returns them in order.
     pub fn commit_to(&mut self, index: Index) -> Vec<Slot> {
         let count = self.tail.iter().take_while(|slot| slot.entry.index <= index).count();
         let slots: Vec<Slot> = self.tail.drain(..count).collect();

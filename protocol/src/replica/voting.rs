@@ -97,7 +97,7 @@ impl Replica {
     fn lock_then_put(&mut self, now: Now, prepare: Prepare, out: &mut Effects) {
         let known = self.waiting.as_ref().map(|waiting| &waiting.prepare);
         if known.is_some_and(|known| known.view == prepare.view && known.attempt >= prepare.attempt) {
-            return; // A copy of a request that already waits or was given up.
+            return; // This attempt, or a later one, already waits for its locks.
         }
         self.stop_waiting(out);
         let locks = prepare.entry.locks();
@@ -160,12 +160,12 @@ impl Replica {
             return vote(&prepare, Some(refusal), out);
         }
         if self.slots.judge(prepare.view, prepare.attempt, &prepare.entry) != Judgement::Put {
-            return out.tell(Note::Release { owner }); // Another entry took the slot meanwhile.
+            return out.tell(Note::Release { owner }); // The log has changed meanwhile.
         }
         self.put(prepare, Some(lock), out)
     }
 
-    /// Applies committed entries. A `Prepare` that came with the commit has arrived by now.
+    /// Applies committed entries, unless the next entry has waited for its locks for less than `APPLY_WITHIN_MS`.
     pub(super) fn on_apply_deadline(&mut self, now: Now, out: &mut Effects) {
         if self.apply_at.is_none_or(|at| at > now.elapsed) {
             return;
@@ -292,7 +292,7 @@ impl Replica {
         self.log_position(out);
     }
 
-    /// `SyncOk` came; a node that a view lists never gets one.
+    /// drops the entries in doubt, or the whole log for a snapshot. Only an unlisted node acts on `SyncOk`.
     pub(super) fn on_sync_began(&mut self, from: SyncFrom, out: &mut Effects) {
         self.apply_committed(out);
         self.stop_waiting(out);
