@@ -87,7 +87,7 @@ pub enum PeerMessage {
     /// R-4, primary to replica: vote on this entry. Repeated until a yes comes. A higher attempt or view supersedes a
     /// late copy.
     Prepare { view: ViewNumber, attempt: Attempt, entry: Arc<Entry>, commit_index: Index },
-    /// R-5, replica to primary. No refusal means yes: the entry is durable there. Counts only for the last attempt sent.
+    /// R-5, replica to primary. No refusal means yes: the entry is durable. Counts only for the last attempt sent.
     Vote { view: ViewNumber, attempt: Attempt, index: Index, refusal: Option<Refusal> },
     /// R-6, primary to replica. Final, but applied only if the hash matches. Repeated until acknowledged.
     Commit { view: ViewNumber, attempt: Attempt, index: Index, hash: Hash },
