@@ -21,7 +21,7 @@ use zstd::zstd_safe::{CParameter, ParamSwitch};
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
 /// The title line, with the format version.
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 1\n";
-/// The default zstd level. It finds only long repetitions, and so keeps up with a disk. Huffman coding does the rest.
+/// Our default zstd level. It finds only long repetitions, and so keeps up with a disk. Huffman coding does the rest.
 const LEVEL: i32 = -1_000;
 /// The index of the variant `Record::Pairs`, which postcard writes as its tag.
 const PAIRS_VARIANT: u32 = 1;
@@ -30,7 +30,7 @@ const THREADS_MAX: usize = 4;
 /// The size limit of a record. A longer record means that the file is damaged.
 const RECORD_BYTES_MAX: usize = 1 << 30;
 
-/// The reason why a backup cannot be used.
+/// The reason why a backup cannot be written or read.
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
     #[error("{0}: {1}")]
@@ -97,7 +97,7 @@ impl Writer {
         let length = serialized_size(record).map_err(io::Error::other)?;
         self.out.write_all(&u32::try_from(length).map_err(io::Error::other)?.to_le_bytes())?;
         let (start, rest) = match record {
-            // Saves a copy of the pairs. They follow the variant and their length, as in postcard's own encoding.
+            // Avoids copying the pairs. They follow the variant and their length, as in postcard's own encoding.
             Record::Pairs(pairs) => (postcard::to_stdvec(&(PAIRS_VARIANT, pairs.bytes().len())), pairs.bytes()),
             Record::Head(_) | Record::Entries(_) | Record::End(_) => (postcard::to_stdvec(record), &[][..]),
         };
@@ -131,7 +131,7 @@ pub struct Summary {
     pub end: End,
 }
 
-/// Reads a backup to its end. `visit` sees the records before their digest is checked.
+/// Reads a backup to its end. `visit` sees all records but `Head` and `End`, before their digest is checked.
 pub fn read<E: From<BackupError>>(path: &Path, mut visit: impl FnMut(Record) -> Result<(), E>) -> Result<Summary, E> {
     let failed = |error: io::Error| match error.kind() {
         ErrorKind::NotFound | ErrorKind::PermissionDenied | ErrorKind::IsADirectory => {

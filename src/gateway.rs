@@ -48,7 +48,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         Some(plan) => Some(node::start(plan).await?),
         None => None,
     };
-    // The witness's disk may already know the cluster id. The rest of this probe's answer is not needed.
+    // The witness's disk may already know the cluster id. `leading` returns it for any view number.
     config.cluster = witness.as_ref().and_then(|witness| witness.node.leading(ViewNumber(0)).cluster);
     let seed = getrandom::u64().map_err(|error| format!("cannot get random numbers: {error}"))?;
     let gateway = Gateway::default();

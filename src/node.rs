@@ -29,7 +29,8 @@ pub const EXIT_HALTED: i32 = 70;
 /// The exit code of a process that was removed from its cluster. A restart is useless.
 pub const EXIT_REMOVED: u8 = 71;
 
-/// The timeout of a handover. After it the process stops anyway, and the other nodes hold an election.
+/// The timeout of a handover, and then again of the wait for open calls. After that the process stops anyway. If the
+/// handover failed, the other nodes hold an election.
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The time for the last answers to be sent.
@@ -139,7 +140,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let api = PeerApi::new(&key, node.clone(), stopping, &data_dir);
     let peers = api.connections.clone();
     let server = peer::serve(listener, api, move || {
-        let _ = on_thread.send(Arbiter::current()); // Only the first value is received.
+        let _ = on_thread.send(Arbiter::current()); // Fails only if `start` has already ended.
     });
     let server = server.map_err(|error| format!("{listen}: {error}"))?;
     let work: ArbiterHandle = threads.recv().await.ok_or("the peer port's thread did not start")?;
@@ -165,8 +166,8 @@ pub fn listen_on(address: SocketAddr) -> Result<TcpListener, String> {
     TcpListener::bind(address).map_err(|error| format!("cannot listen on {address}: {error}"))
 }
 
-/// A halt ends the process at once, so that no thread can do harm. The next start recovers from the disk. A removed
-/// node is in no view, and stops gracefully.
+/// A halt (see `EXIT_HALTED`) ends the process at once, so that no thread can do harm. The next start recovers from the
+/// disk. A removed node is in no view, and stops gracefully.
 fn on_end(remove: watch::Sender<bool>) -> OnEnd {
     Arc::new(move |end| match end {
         End::Halted(_) => std::process::exit(EXIT_HALTED),
@@ -174,7 +175,7 @@ fn on_end(remove: watch::Sender<bool>) -> OnEnd {
     })
 }
 
-/// Makes a failed assertion on any thread end the process like a halt.
+/// Makes a panic on any thread end the process like a halt.
 pub fn halt_on_panic() {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
@@ -197,7 +198,7 @@ impl Running {
     pub async fn stop(self) {
         self.node.hand_over(HAND_OVER_TIMEOUT).await;
         self.stop.send_replace(true);
-        // All answers are written by now. A graceful stop would wait in vain for connections that peers keep open.
+        // The last answers get `DRAIN_DELAY`. A graceful stop would wait in vain for connections that peers keep open.
         sleep(DRAIN_DELAY).await;
         self.server.stop_at_once().await;
         for arbiter in self.arbiters {

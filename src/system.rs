@@ -1,4 +1,5 @@
-//! Reads the resource use of this process for metrics: memory, CPU time, open files and disk space.
+//! Reads the resource use of this process for metrics and status reports: memory, CPU time, open files and disk space.
+//! Also raises the limit on open files.
 //!
 //! A figure is left out if the system does not provide it, for example on another kernel.
 

@@ -16,7 +16,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 
-/// How often the files are checked for changes.
+/// The shortest time between two checks of the files. Only `Reloadable::get` checks them.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Files in PEM.

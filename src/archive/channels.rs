@@ -29,7 +29,7 @@ pub struct Source {
     pub id: String,
     /// The folder of its messages: its name at Slack, or else its id.
     pub folder: String,
-    /// The title, for a conversation that gets another name here.
+    /// The name at Slack, or the handles in a direct conversation. It is the fallback title after a renaming.
     pub title: String,
     /// The data for `BeginImport`: a key that identifies the conversation across imports, its creator, details and
     /// members.

@@ -11,9 +11,9 @@ use std::path::{Path, PathBuf};
 use zip::ZipArchive;
 use zip::result::ZipError;
 
-/// The largest file that is read. Bytes. Mattermost's limit is 70 MiB.
+/// The largest file that is read, because a file is held in memory whole. Mattermost's limit is 70 MiB.
 const FILE_BYTES_MAX: u64 = 256 << 20;
-/// Above this size in bytes, the compression ratio must be plausible for JSON.
+/// A zip that unpacks to more bytes than this is refused if its compression ratio is above `RATIO_MAX`.
 const SMALL_BYTES: u64 = 1 << 30;
 const RATIO_MAX: u64 = 100;
 
@@ -56,7 +56,7 @@ pub struct Files {
     place: Place,
     /// By normalized path. If several names give one path, `read` joins the files, and `bytes` takes the first.
     all: BTreeMap<String, Vec<FileLocation>>,
-    /// The number of files outside the folder of `channels.json`, plus 1 if the zip has duplicate names.
+    /// The number of non-system files outside the folder of `channels.json`, plus 1 if the zip has duplicate names.
     pub passed_over: usize,
 }
 
@@ -82,10 +82,10 @@ impl From<ZipError> for Unreadable {
 }
 
 impl Files {
-    /// Opens an archive, and looks at all its names and sizes.
+    /// Opens an archive, and lists its files. For a zip, it also checks the total unpacked size.
     ///
     /// # Errors
-    /// If the archive is not a complete Slack export.
+    /// If the archive is unreadable, encrypted, a zip bomb, or not the JSON export of one workspace.
     pub fn open(path: &Path) -> Result<Self, Unreadable> {
         let mut found = Vec::new();
         let mut doubles = 0;
@@ -125,7 +125,6 @@ impl Files {
         Ok(files)
     }
 
-    /// The paths of all files.
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.all.keys().map(String::as_str)
     }
@@ -150,7 +149,7 @@ impl Files {
         self.place.read(self.all.get(path)?.first()?)
     }
 
-    /// The text of all files with this path. None if one is damaged or too large.
+    /// The text of all files with this path. None if there is no such file, or if one is damaged or too large.
     pub fn read(&mut self, path: &str) -> Option<String> {
         let text =
             |bytes: Vec<u8>| characters(&bytes, None).unwrap_or_else(|_| String::from_utf8_lossy(&bytes)).into_owned();
@@ -191,7 +190,7 @@ fn list(folder: &Path, inner: &str, found: &mut Vec<(String, FileLocation)>) -> 
     Ok(())
 }
 
-/// The folder of the one `channels.json`, with a slash at its end.
+/// The folder of the one `channels.json`, with a slash at its end. Empty for the top folder.
 fn root_of(found: &[(String, FileLocation)]) -> Result<String, Unreadable> {
     let is_there = |wanted: &str| found.iter().any(|(name, _)| name.rsplit('/').next() == Some(wanted));
     let roots: Vec<_> = found.iter().filter_map(|(name, _)| name.strip_suffix(CHANNELS)).collect();

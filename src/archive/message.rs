@@ -71,7 +71,7 @@ pub(super) fn parse(record: &RawValue) -> Value {
     serde_json::from_str(record.get()).or_else(|_| serde_json::from_str(&mended(record.get()))).unwrap_or_default()
 }
 
-/// A record's instant, which may be a number.
+/// Parses a time such as `ts`, which may be a JSON string or a number.
 fn instant(value: &Value) -> Option<Timestamp> {
     let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let (seconds, decimals) = text.trim().split_once('.').unwrap_or((text.trim(), ""));
@@ -115,7 +115,7 @@ impl<'a> Reader<'a> {
         Self { walk, uploads: Vec::new(), seen: HashSet::new() }
     }
 
-    /// The messages of a day file, oldest first.
+    /// The messages of a day file, oldest first. A placeholder from `missing_start` comes right before its first reply.
     pub fn read(&mut self, path: &str) -> Vec<ImportedMessage> {
         let (content, mut messages) = (self.walk.content(path), Vec::new());
         for (number, record) in (1..).zip(self.walk.records(path, &content)) {
@@ -132,7 +132,7 @@ impl<'a> Reader<'a> {
         complete
     }
 
-    /// A thread must have a first message. If the archive has none, a deleted one takes its place.
+    /// A thread must have a first message. If none was read so far, a deleted one takes its place.
     fn missing_start(&mut self, message: &ImportedMessage, path: &str) -> Option<ImportedMessage> {
         let first = message.with.iter().find_map(|with| match with {
             ImportedDetail::Reply { first, .. } => Some(*first),
@@ -245,7 +245,8 @@ impl<'a> Reader<'a> {
         text.chars().take(TEXT_CHARS_MAX - CUT.len()).chain(CUT.chars()).collect()
     }
 
-    /// Notes the files whose contents are in the archive. Returns attachments with links to the others.
+    /// Adds the files whose contents can be imported to `uploads`. Returns attachments with links to the others. If the
+    /// message has no text, the attachments also name the uploads.
     fn files(&mut self, record: &Value, posted_at: Timestamp, place: &str) -> Vec<Value> {
         let (mut links, mut position) = (Vec::new(), 0);
         let files = record["files"].as_array().into_iter().flatten().chain([&record["file"]]);
@@ -274,15 +275,15 @@ impl<'a> Reader<'a> {
         links
     }
 
-    /// The path of a file's content. Slack's own archives have none. slackdump keeps it in the folder of the channel.
-    /// `place` begins with the path of the day file, and so names that folder.
+    /// The path of a file's content, unless it is empty or too large. Slack's own archives have none. slackdump keeps
+    /// it in the folder of the channel. `place` begins with the path of the day file, and so names that folder.
     fn content_of(&self, file: &Value, place: &str) -> Option<String> {
         let (files, id, (folder, _)) = (&self.walk.files, file["id"].as_str()?, place.rsplit_once('/')?);
         let path = files.find(&format!("{UPLOADS}/{id}/")).or(files.find(&format!("{folder}/attachments/{id}-")))?;
         (1..=FILE_BYTES_MAX.into()).contains(&files.size(path)?).then(|| path.to_owned())
     }
 
-    /// Thread, edit, reactions and stars.
+    /// Thread, edit, reactions, deletion and stars.
     fn details(&mut self, record: &Value, (at, kind): (Timestamp, &str), place: &str) -> Vec<ImportedDetail> {
         let mut with = Vec::new();
         if let Some(first) = instant(&record["thread_ts"]).filter(|first| *first != at) {

@@ -1,4 +1,4 @@
-//! Turns Slack's names into valid channel names and handles. No two names of an archive get the same result.
+//! Turns Slack's names into valid channel names and handles. One `Names` never returns the same name twice.
 
 use lockstep_protocol::operation::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName, fold};
 use std::collections::BTreeSet;

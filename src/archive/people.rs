@@ -20,10 +20,10 @@ pub struct Person {
 #[derive(Debug, Default)]
 pub struct People {
     names: Names,
-    /// Bots of `users.json` by their ids, and other bots by their names. `author` looks up an id only if the message
-    /// gives no name.
+    /// Bots of `users.json` by their `bot_id`, and other bots by their names. `author` looks up an id only if the
+    /// message gives no name.
     bots: HashMap<String, UserName>,
-    /// Users that the cluster has not heard of yet.
+    /// Users that this run has not sent to the cluster yet.
     pub new: Vec<Person>,
 }
 
@@ -99,7 +99,7 @@ impl Walk {
         Some(user)
     }
 
-    /// The author of messages that are gone.
+    /// The disabled user `deleted-message`, who is the author of Slack's deleted messages and of placeholders.
     pub(super) fn nobody(&mut self) -> Option<UserName> {
         const ID: &str = "deleted";
         self.ids.users.get(ID).cloned().or_else(|| self.add_user(ID, ("deleted-message", ""), true))

@@ -25,12 +25,12 @@ pub struct Report {
     pub oldest: Option<Timestamp>,
     #[serde(serialize_with = "as_instant")]
     pub newest: Option<Timestamp>,
-    /// Messages in the archive. `read + made = new + known + left_out`.
+    /// Records in the day files, without those in `events`. `read + made = new + known + left_out`.
     pub read: u64,
     /// Placeholders for missing first messages of threads.
     pub made: u64,
     pub new: u64,
-    /// Messages that an earlier import has brought.
+    /// Messages whose channel and `ts` were already imported.
     pub known: u64,
     pub left_out: u64,
     /// This count and the next four cover new and known messages.
@@ -40,7 +40,7 @@ pub struct Report {
     pub stars: u64,
     /// Files with their contents.
     pub files: u64,
-    /// Records that are no messages, such as joins.
+    /// Records that are no messages, such as joins. In a conversation that is left out, they count as `left_out`.
     pub events: u64,
     pub users: u64,
     /// Handles that had an account before. These accounts get the messages and memberships of the archive's users.

@@ -12,11 +12,11 @@ use std::collections::BTreeMap;
 use std::mem::take;
 use tokio::sync::mpsc::Sender;
 
-/// The bounds of one write. Other writes wait while the replicas apply it.
+/// The bounds of one write, unless a single message is larger. Other writes wait while the replicas apply it.
 const BATCH_MESSAGES: usize = 500;
 const BATCH_BYTES: usize = 256 << 10;
 
-/// The next write of an import.
+/// The next step of an import. `People` and `File` may need several writes.
 pub enum Step {
     People(Vec<Person>),
     Messages(Import),
@@ -24,7 +24,7 @@ pub enum Step {
     File(ChannelName, Upload, Vec<u8>),
 }
 
-/// An archive whose lists have been read.
+/// An archive that is being read, with the ids and the report so far.
 pub struct Walk {
     pub files: Files,
     pub ids: Ids,
@@ -69,7 +69,7 @@ impl Walk {
         lists.flatten().collect()
     }
 
-    /// Sends the messages of each folder to its channel, and counts all others as left out. None if the receiver stops.
+    /// Sends the messages of each folder to its channel, and leaves out all other folders. None if the receiver stops.
     pub fn run(mut self, channels: &[(String, ChannelName)], steps: &Sender<Step>) -> Option<Report> {
         let mut folders = self.days_by_folder();
         let exact: Vec<_> = channels.iter().map(|(folder, _)| folders.remove(folder)).collect();

@@ -43,7 +43,6 @@ impl From<zip::result::ZipError> for ExportError {
     }
 }
 
-/// Writes an archive.
 pub struct Writer<'k, K> {
     kv: &'k K,
     zip: ZipWriter<BufWriter<File>>,
@@ -65,7 +64,7 @@ struct Channel<'c> {
     threads: BTreeMap<Timestamp, Timestamp>,
 }
 
-/// All pages of a list.
+/// Visits each message on all pages of `query`, oldest first.
 fn walk<K: ReadKv>(
     kv: &K,
     query: impl Fn(Page) -> Query,
@@ -90,7 +89,6 @@ fn walk<K: ReadKv>(
 }
 
 impl<'k, K: ReadKv> Writer<'k, K> {
-    /// Begins an archive of this store.
     pub fn new(kv: &'k K, file: File, me: UserName) -> Self {
         Self { kv, zip: ZipWriter::new(BufWriter::new(file)), users: BTreeSet::new(), me, messages: 0 }
     }
@@ -106,7 +104,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         Ok(export::source_id(self.kv, (channel, id), notes)?.unwrap_or(id))
     }
 
-    /// Writes these channels with their messages, and then the lists.
+    /// Writes these channels with their messages, and then the lists. Returns the number of messages.
     pub fn write(mut self, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());

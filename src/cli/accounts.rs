@@ -28,7 +28,7 @@ use std::time::Duration;
 /// The name of operators in the audit trail.
 const OPERATOR: &str = "operator";
 
-/// The arguments that all account commands share.
+/// The arguments that the commands of this file and `webhook` share.
 #[derive(Debug, Args)]
 pub(super) struct Target {
     /// The settings file of any node or gateway, for the seeds and the secret
@@ -180,7 +180,7 @@ impl From<Invalid> for Failure {
     }
 }
 
-/// Closes the cluster.
+/// Closes the cluster: from then on, callers must authenticate.
 pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
     let Auth { what: AuthCommand::On, target } = arguments;
     target.write(CloseCluster {})?;
@@ -362,7 +362,7 @@ impl Target {
     }
 }
 
-/// Closes a cluster, and adds its first admin. Returns the admin's link; none when there is such a user already.
+/// Adds the first admin, and then closes the cluster. Returns the admin's password link, or None if the user exists.
 pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<Option<String>, Failure> {
     let user = UserName::handle(admin)?;
     let add = |link: TokenHash| AddUser { user: user.clone(), is_admin: true, link: link.into() }.into();
@@ -419,7 +419,7 @@ async fn link(
     Ok(caller::link(&gateway_url(operator).await, user, &secret))
 }
 
-/// The URL of any gateway of the cluster.
+/// The URL of any gateway that the primary knows, or else the placeholder `http://GATEWAY`.
 pub(super) async fn gateway_url(operator: &Operator) -> String {
     let report = operator.gateway.cluster().await;
     let gateway = report.primary().and_then(|primary| primary.gateways.first());

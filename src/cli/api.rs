@@ -58,7 +58,7 @@ impl Target {
         }
     }
 
-    /// A client for reads. It fails quickly if no gateway runs.
+    /// A client for reads. It fails quickly if no gateway runs, unless `--patience` is given.
     pub fn reader(&self) -> Result<Client, Failure> {
         let client = self.writer()?;
         if self.patience.is_some() {

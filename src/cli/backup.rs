@@ -28,7 +28,7 @@ use std::sync::mpsc::{SyncSender, sync_channel};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-/// How long the data node waits for the last entry that others have applied.
+/// How long the data node waits for the last entry that others have applied. Then it freezes at its current entry.
 const FREEZE_WAIT: Duration = Duration::from_secs(2);
 /// How many parts may wait for the disk.
 const PARTS_MAX: usize = 2;
@@ -115,7 +115,7 @@ fn summary_json(Summary { head, end }: &Summary) -> Value {
 
 type Put<'a> = &'a mut dyn FnMut(Record) -> Result<(), Failure>;
 
-/// A data node that holds a snapshot for this command. `ticket` identifies the snapshot.
+/// A data node that holds a snapshot for a backup or an export. `ticket` identifies the snapshot.
 pub struct Source {
     operator: Operator,
     view: View,
@@ -145,7 +145,7 @@ impl Source {
         Err(Failure::new(format!("the data node at {address} is still syncing; try again")))
     }
 
-    /// The next part. None when the log does not reach back so far.
+    /// The next part. None if `from` is an entry, and the log does not continue from it or the snapshot is gone.
     async fn part(&self, from: CopyFrom) -> Result<Option<Copied>, Failure> {
         let part = self.operator.port.copy(&self.address, self.ticket, &from).await;
         match part.map_err(|failed| Failure::new(format!("{}: {failed}", self.address)))? {
@@ -214,7 +214,6 @@ impl Source {
     }
 }
 
-/// The error for an answer of an unexpected type.
 fn unexpected_answer() -> Failure {
     Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
 }

@@ -28,13 +28,12 @@ use std::time::{Duration, Instant};
 
 /// How long the cluster may take until it serves.
 const START: Duration = Duration::from_secs(60);
-/// How long it may then take until every data node is in the view.
+/// How long the demo then waits for all data nodes to be in the view. After that, it continues with fewer.
 const JOIN: Duration = Duration::from_secs(30);
 /// How long a gateway may take to answer.
 const ANSWER: Duration = Duration::from_secs(3);
 /// The handle of the first admin.
 const ADMIN: &str = "admin";
-/// The polling interval.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]

@@ -1,6 +1,6 @@
 //! `lockstep export`: the messages of a cluster in a file that other programs can read.
 //!
-//! The export reads a temporary copy of the cluster. So it shows one moment, and delays no write.
+//! The export reads a temporary copy of the cluster. So it shows one moment, and takes no lock.
 //!
 //! Not here: the form of the files (`crate::archive::writer`).
 
@@ -62,7 +62,6 @@ impl From<ExportError> for Failure {
     }
 }
 
-/// Writes an export.
 pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     let (ExportCommand::Slack(wanted) | ExportCommand::Jsonl(wanted)) = &arguments.what;
     let file = File::options().write(true).create_new(true).mode(0o600).open(&wanted.file);

@@ -40,7 +40,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
         Role::Gateway => block_on(gateway(settings.gateway.listen)),
         Role::Node => {
             let address = match settings.cluster_tls() {
-                Some(_) => settings.node_address(), // The certificate names only this host.
+                Some(_) => settings.node_address(), // The certificate must match this address.
                 None => Address::new(&here(settings.node.listen).to_string()),
             };
             block_on(node(address, peer_key(&settings)?))

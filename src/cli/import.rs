@@ -29,7 +29,7 @@ use tokio::sync::mpsc;
 
 /// The most steps that wait for the cluster.
 const STEPS_MAX: usize = 4;
-/// The pause between two lines about the progress.
+/// The shortest pause between two lines about the progress.
 const PROGRESS: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]

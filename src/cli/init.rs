@@ -43,8 +43,8 @@ struct Endpoint {
 }
 
 impl Endpoint {
-    /// The listen address. A host name gives the wildcard address, because it may stand for several addresses of the
-    /// machine.
+    /// The listen address. A host name other than `localhost` gives the wildcard address, because it may stand for
+    /// several addresses of the machine.
     fn listen(&self, port: u16) -> String {
         let ip = self.host.parse::<IpAddr>().unwrap_or(match self.host.as_str() {
             "localhost" => Ipv4Addr::LOCALHOST.into(),
@@ -74,7 +74,7 @@ fn parse_endpoint(default: u16) -> impl Fn(&str) -> Result<Endpoint, String> + C
     }
 }
 
-/// A process. `own` holds the settings that it does not share with others.
+/// A process. `own` holds its settings as TOML, without the table `[cluster]`.
 struct Member {
     name: String,
     command: &'static str,
@@ -185,7 +185,7 @@ fn unit(folder: &Path, member: &Member) -> String {
     )
 }
 
-/// The cluster's certificate authority. Its key is needed only to add processes later.
+/// The cluster's certificate authority. Its key is needed only to issue certificates.
 struct Authority {
     issuer: Issuer<'static, KeyPair>,
     certificate: String,

@@ -1,12 +1,13 @@
 //! The command line, with one file for each command or group of related commands.
 //!
-//! Commands print through `lockstep_lab::output`, so that a closed pipe or terminal does not end them halfway.
+//! Most commands print through `lockstep_lab::output`, so that a closed pipe or terminal does not end them halfway.
 //!
 //! Exit codes:
 //!
 //! - 0: success.
 //! - 1: failure. For `status`: degraded. For `verify`: not equal. For `import`: complete, with losses.
-//! - 2: a wrong command line. For `status`: not serving. For `import`: stopped.
+//! - 2: a wrong command line. For `status`: not serving. For `import`: stopped. For `drill`: could not run.
+//! - 70 and 71: `node` or `gateway` has halted, or was removed (`node.rs`).
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 

@@ -2,8 +2,8 @@
 //! raises the cluster version.
 //!
 //! These commands use the peer ports, with the cluster's secret from a settings file. The client port lacks these
-//! calls, because clients cannot prove that they are operators. The commands find the primary and retry after a
-//! failover, as a gateway does.
+//! calls, because clients cannot prove that they are operators. `remove` and `upgrade` find the primary and retry after
+//! a failover, as a gateway does. `drain` calls the named node itself, once.
 //!
 //! Not here: when and how a node may leave (`lockstep_protocol`).
 
@@ -93,7 +93,7 @@ pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// A number is a data node's id, with or without the demo's prefix `node-`. Any other text is a gateway's name.
+/// A number is a data node's id, with or without `node-`. Other text names a gateway, with or without `gateway:`.
 fn voter(text: &str) -> Result<Voter, Infallible> {
     let name = text.strip_prefix("gateway:").unwrap_or(text);
     Ok(data_node(text).map_or_else(|_| Voter::Witness(WitnessName::new(name)), Voter::Replica))
@@ -119,7 +119,7 @@ impl Operator {
         Self::new(&target.config, Duration::from_secs(target.patience))
     }
 
-    /// Takes the seeds and the secret from the settings of any process.
+    /// Takes the data nodes, the credentials and `files.max_bytes` from the settings of any process.
     pub fn new(config: &Path, patience: Duration) -> Result<Self, Failure> {
         let (settings, _) = Settings::load_any(config)?;
         let key = peer_key(&settings)?;

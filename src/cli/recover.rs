@@ -85,8 +85,8 @@ fn refuse_empty(data_dir: &Path) -> Result<(), Failure> {
     entries.next().map(|_| ()).ok_or_else(|| Failure::new(format!("{shown} is empty: there is nothing to recover")))
 }
 
-/// A random id for a data directory, so that peers can recognize an emptied node. Only an empty directory adopts it, as
-/// in a restore.
+/// A random id for a data directory, so that peers can recognize an emptied node. `Storage::open` uses it only for an
+/// empty directory, as in a restore.
 pub(super) fn fresh_incarnation() -> Result<Incarnation, Failure> {
     let digits = random_hex(8)?;
     u64::from_str_radix(&digits, 16).map(Incarnation).map_err(|e| Failure::new(e.to_string()))

@@ -39,7 +39,6 @@ pub struct Restore {
     json: bool,
 }
 
-/// Restores a backup.
 pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     let Restore { files, config, json } = arguments;
     let settings = Settings::load(Some(config), Role::Node)?;
@@ -109,7 +108,7 @@ pub struct Installer {
 }
 
 impl Installer {
-    /// Begins a directory of this voter.
+    /// Creates the storage of `voter` in `directory`, and begins to install a snapshot.
     pub fn begin(directory: &Path, voter: Voter, incarnation: Incarnation, limits: &Limits) -> Result<Self, Failure> {
         let engine = Engine::open(directory, FaultPlan::default()).map_err(StorageError::from)?;
         let (mut storage, _) = Storage::open(engine, voter, incarnation, limits)?;

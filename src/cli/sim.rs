@@ -1,4 +1,4 @@
-//! `lockstep sim`: runs seeds of the simulator on all cores. Prints the faults and corner cases that they covered, and
+//! `lockstep sim`: runs seeds of the simulator in parallel. Prints the faults and corner cases that they covered, and
 //! the shortest trace of a failure.
 //!
 //! Not here: the simulation and its checks (`lockstep_protocol::sim`).

@@ -28,18 +28,18 @@ pub struct Arguments {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Health {
-    /// Every known node and witness takes part.
+    /// Every known data node is a replica, and no witness is offline.
     Healthy,
     /// The cluster serves, but a member is missing.
     Degraded,
     /// The primary refuses writes, because there are too few copies.
     NoWrites,
-    /// There is no primary.
+    /// There is no primary. The command also uses this exit code if its request fails.
     NotServing,
 }
 
 impl Health {
-    /// Judges the answer of `GET /v1/cluster`. A witness that waits for a seat is not missing.
+    /// Judges the answer of `GET /v1/cluster`. A witness that waits for a place in the view is not missing.
     pub fn of(cluster: &Value) -> Self {
         let states = |name: &str| -> Vec<String> {
             cluster[name].as_array().into_iter().flatten().map(|node| field(node, "state")).collect()

@@ -29,7 +29,7 @@ pub fn moment(rfc_3339: &str) -> String {
     rfc_3339.chars().take(19).map(|c| if c == 'T' { ' ' } else { c }).collect()
 }
 
-/// A message's time, author, id and stars, followed by its indented text.
+/// A message's time, author, id, stars, reactions, thread and edit mark, followed by its indented text and files.
 pub fn message(message: &Value) -> String {
     line(message, "")
 }

@@ -1,5 +1,5 @@
 //! `lockstep verify`: checks that all replicas hold the same data (S5), while they serve. The exit code is 0 if all are
-//! equal. It is 1 if a replica differs, cannot read its data, or is unreachable.
+//! equal. It is 1 if a data node differs, cannot read its data, is unreachable, or is outside the view.
 //!
 //! All replicas freeze a snapshot at the same index. Each one scans its snapshot, and this command compares the
 //! results. It uses the peer ports, like `remove` and `drain`. It changes nothing, and only advises the operator.
@@ -28,7 +28,7 @@ use std::time::Duration;
 /// How long a node waits to reach the index of the snapshot.
 const FREEZE_WAIT: Duration = Duration::from_secs(2);
 
-/// The most tries to freeze at a common index. A try fails if a replica has already passed the index.
+/// The most tries to freeze at a common index. A try fails if a replica has passed the index, or lags behind others.
 const ROUNDS_MAX: u32 = 10;
 
 #[derive(Debug, Args)]
@@ -170,7 +170,7 @@ fn held(answer: Result<ScanAnswer, CallFailed>) -> ScanResult {
     }
 }
 
-/// The last entry that any node has applied.
+/// The last entry that any answering node has applied.
 pub(super) fn last_applied(cluster: &ClusterReport) -> Index {
     let reports = cluster.nodes.iter().filter_map(|node| node.report.as_ref().ok());
     reports.map(|report| report.status.applied).max().unwrap_or_default()

@@ -12,7 +12,7 @@ use lockstep_protocol::operation::{AddUser, ChannelName, CreateToken, TokenKind,
 use serde_json::json;
 use std::process::ExitCode;
 
-/// The user of webhooks, unless another one is named. It is added with the first webhook, and nobody can sign in as it.
+/// The default user of webhooks. If this user is missing, the command adds it and discards its password link.
 const USER: &str = "webhook";
 
 #[derive(Debug, Args)]

@@ -49,7 +49,7 @@ impl CallMetrics {
         classes[class].add_duration(begun.elapsed());
     }
 
-    /// Microseconds, by labels. Calls without a request are left out.
+    /// The durations in microseconds, by call and class. Empty histograms are left out.
     pub fn read(&self) -> Vec<(Vec<(&'static str, &'static str)>, Histogram)> {
         let calls = ROUTES.iter().map(|route| route.label).zip(&self.calls).chain([(OTHER, &self.others)]);
         let each = calls.flat_map(|(call, classes)| CLASSES.into_iter().zip(classes).map(move |at| (call, at)));

@@ -5,8 +5,8 @@
 //! The crate `prometheus` writes the text, in the format that every Prometheus reads. `prometheus-client` writes only
 //! OpenMetrics, in which `promtool check metrics` finds errors.
 //!
-//! Names begin with `lockstep_`, or with `process_` if every program has the metric. They end with the base unit
-//! (seconds, bytes), and with `_total` if the value only grows.
+//! Names begin with `lockstep_`, or with `process_` if every program has the metric. Times and sizes end with the base
+//! unit (seconds, bytes). Counters end with `_total`.
 //!
 //! Not here: where the numbers come from (`sources.rs`).
 
@@ -14,7 +14,7 @@ use lockstep_protocol::tally::Histogram;
 use prometheus::TextEncoder;
 use prometheus::proto::{self, Bucket, Counter, Gauge, LabelPair, Metric, MetricFamily, MetricType};
 
-/// The media type of a page.
+/// The media type of a page, which is the answer to `GET /metrics`.
 pub const TEXT_FORMAT: &str = prometheus::TEXT_FORMAT;
 
 /// The definition of one metric.

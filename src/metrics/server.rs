@@ -3,7 +3,7 @@
 //!
 //! The port has no authentication. It shows numbers and ids, but no user text and no address.
 //!
-//! Not here: the values (`sources.rs`). A gateway also serves them at its client port (`v1.rs`).
+//! Not here: the values (`sources.rs`). A gateway also serves them at its client port (`api/v1.rs`).
 
 use crate::acceptor::{self, Port, PortLimits, Server, Serving};
 use crate::api::routes::{self, Call};

@@ -111,7 +111,7 @@ impl Sources {
         self.add_process(&mut page, &process);
         page.each(names::CERTIFICATE_END, ends.into_iter().map(|(port, end)| (vec![("port", port)], end as f64)));
         if let Some(source) = &self.node {
-            // Machines that do not answer are left out.
+            // Without a status in time, the page lacks the metrics of all machines.
             if let Some(status) = source.node.status().await {
                 add_status(&mut page, &status, source.node.elapsed());
                 add_tally(&mut page, &status.tally);

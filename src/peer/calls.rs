@@ -1,4 +1,5 @@
-//! Sends the calls of clients from a gateway to data nodes: the [`NodePort`] of the gateway's actor.
+//! Sends the calls of clients from a gateway to data nodes: the [`NodePort`] of the gateway's actor. The commands of
+//! operators use the same client.
 //!
 //! Calls to one node are batched. A single call goes at once. While `IN_FLIGHT_MAX` requests are in flight, new calls
 //! queue for the next request. Reads and writes use separate requests, because a read must not wait for a disk.
@@ -37,8 +38,8 @@ use tokio::sync::oneshot;
 /// The most requests in flight to one node. Reads and writes are counted separately.
 const IN_FLIGHT_MAX: usize = 4;
 
-/// A request is full when it reaches one of these limits on calls, text and pages. They keep the answer within the size
-/// that a node may send.
+/// A request is full when it reaches one of these limits on calls, text and pages. The limits keep the request and its
+/// answer below `BODY_BYTES_MAX`.
 const BATCH_CALLS_MAX: usize = 416;
 const BATCH_BYTES: usize = 4 << 20;
 const BATCH_PAGES_MAX: usize = 8;
@@ -69,7 +70,7 @@ const ASK_TIMEOUT: Duration = Duration::from_secs(5);
 /// The timeout for a part of a backup. Disks may be busy.
 const COPY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// How many connections to nodes there may be.
+/// The most connections to nodes, in each of the two pools of `Shared`.
 const CONNECTIONS_MAX: usize = 256;
 
 type Reply = Result<CallReply, CallFailed>;
@@ -95,7 +96,7 @@ struct Shared {
     /// queries without limit. They must not take connections from calls or from `leading`.
     client_for_status: awc::Client,
     refusals: Refusals,
-    /// The highest cluster version that a node has reported. It never decreases.
+    /// The highest cluster version that `ask_cluster_version` has learned. It begins at `FIRST`.
     cluster_version: Cell<u16>,
 }
 
@@ -362,7 +363,7 @@ impl CallQueue {
 }
 
 impl Shared {
-    /// The cluster version, as the node knows it, and whether that node leads.
+    /// Asks one node. Returns the highest cluster version learned so far, and whether that node serves as primary.
     async fn ask_cluster_version(&self, of: &Address) -> Result<(u16, Leading), CallFailed> {
         let url = peer_http::url(of, &format!("leading?known={}", u64::MAX));
         let answered = peer_http::get_with_versions(&self.client, &url, ASK_TIMEOUT).await;

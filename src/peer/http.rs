@@ -1,8 +1,8 @@
 //! The HTTP client for all requests to peers: headers, connections, and the kinds of failure.
 //!
-//! - **ConnectFailed**: no connection was made. The request had no effect.
+//! - **ConnectFailed**: connecting failed before its timeout. The request had no effect.
 //! - **Broken**: the connection ended before the answer. The peer may only have closed a pooled connection.
-//! - **Silent**: the request timed out, and counts as lost.
+//! - **Silent**: connecting or the request timed out. The request counts as lost.
 
 use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions};
 use crate::peer::key::{PeerKey, PeerStream};
@@ -38,21 +38,21 @@ const REASON_BYTES_MAX: usize = 4_096;
 /// The same refusal is logged this often at most.
 const REFUSAL_QUIET: Duration = Duration::from_secs(60);
 
-/// How many refusals are remembered.
+/// How many refusals are remembered. Further ones are not logged until one expires.
 const REFUSALS_MAX: usize = 256;
 
 /// Why there is no answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RequestFailed {
-    /// The connection was not made.
+    /// The connection was not made. A connect timeout is `Silent` instead.
     ConnectFailed,
-    /// The connection ended before the answer.
+    /// The connection ended before the whole answer, or the answer was malformed or too large.
     Broken,
-    /// No answer in time.
+    /// No connection or no answer in time. Also any other error of the HTTP library.
     Silent,
-    /// The peer is starting or stopping. The request had no effect.
+    /// Status 503: the peer is starting, or one of the two sides knows no cluster yet.
     NotReady,
-    /// The peer refused the request unread, and says why.
+    /// Any other error status, with the peer's reason. Other peer messages of the request may have been delivered.
     Denied(String),
 }
 
@@ -154,7 +154,7 @@ pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Byt
     actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
 }
 
-/// Like `get`, but also returns the versions from the headers of the answer.
+/// Like `get`, but also returns the versions from the headers of the answer. Sends no `CLOCK_HEADER`.
 pub async fn get_with_versions(
     client: &awc::Client,
     url: &str,

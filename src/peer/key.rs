@@ -53,8 +53,8 @@ impl PeerKey {
         self.tls.as_ref().map(|tls| tls.server.clone())
     }
 
-    /// Speaks TLS over a new connection, if the cluster has it. `again` connects once more, to a peer that speaks no
-    /// TLS yet.
+    /// Speaks TLS over a new connection, if this process has a certificate. Unless TLS is required, `again` opens a
+    /// plain connection after any failed handshake. That peer then gets plain connections for `PLAIN_FOR`.
     pub(super) async fn secured(
         &self,
         host: &str,

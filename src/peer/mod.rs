@@ -1,4 +1,4 @@
-//! The peer port and its clients. Only the nodes and gateways of one cluster use it.
+//! The peer port and its clients. The nodes and gateways of one cluster use it, and so do the commands of operators.
 //!
 //! Reading order: [`server`] (the port), [`outbox`] (peer messages), [`calls`] (calls of gateways), [`http`] (the
 //! connections for both), [`key`] (credentials), [`versions`] (version headers), [`certificates`] (expiry times).

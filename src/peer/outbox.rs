@@ -43,7 +43,8 @@ const LANE_MESSAGES_MAX: usize = 4_096;
 /// A bundle takes no more messages once it has this size.
 const REQUEST_BYTES: usize = 4 << 20;
 
-/// The timeout for sending a bundle.
+/// The timeout for sending a bundle and for a pong, outside the bulk lane. In all lanes, it limits opening a stream. A
+/// stream that ends within this time after a send causes a probe, which is a request without messages.
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// The timeout in the bulk lane, which carries snapshots.
 const BULK_TIMEOUT: Duration = Duration::from_secs(20);
@@ -366,7 +367,7 @@ async fn address_changed(watched: &mut watch::Receiver<Option<Address>>, address
     watched.wait_for(|now| now.as_ref() != Some(address)).await.is_ok()
 }
 
-/// Returns when the other process ended, or cannot be reached.
+/// Returns when the other process ended, cannot be reached, or refuses the watch.
 async fn hold_open(context: &LaneContext, client: &awc::Client, address: &Address) {
     while falls_silent(context, client, address).await {
         log::debug!("the watch at {address} timed out; reopening it");

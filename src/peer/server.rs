@@ -1,4 +1,4 @@
-//! The peer port: serves the requests of other nodes and of gateways (`docs/protocol.md`, section 11).
+//! The peer port: serves the requests of other nodes, gateways and operators (`docs/protocol.md`, section 11).
 //!
 //! | call | body | answer |
 //! | --- | --- | --- |
@@ -11,13 +11,14 @@
 //! | `GET /peer/v1/feed?after=&wait_ms=` | | postcard, `Feed`: events after a position, as soon as there are some |
 //! | `GET /peer/v1/freeze?at=&wait_ms=` | | postcard, `FreezeAnswer`: freezes a snapshot at one index |
 //! | `GET /peer/v1/scan?ticket=` | | postcard, `ScanAnswer`, after the node has read the whole snapshot |
-//! | `GET /peer/v1/copy?ticket=&from=` | | postcard, `Copied`: a part of the snapshot, for a backup |
+//! | `GET /peer/v1/copy?ticket=&from=` | | postcard, `Copied`: a part of the snapshot, for a backup or export |
 //! | `GET /peer/v1/chain?at=` | | postcard, `Option<Hash>`: the hash of all log entries up to this index |
 //! | `GET /peer/v1/watch` | | a body that ends when this process does |
 //!
 //! Every request must carry the cluster's secret and the protocol version. Otherwise it is not read and has no effect.
 //! A refusal gives its reason as text. The status is 401 for the secret, 400 for the version or a malformed body, and
-//! 409 for another cluster. 503 is not a refusal: the node is starting, is stopping, or knows no cluster yet.
+//! 409 for another cluster. A slow body gets 408. 503 means that the node is starting, or that one side knows no
+//! cluster yet.
 //!
 //! Not here: the meaning of peer messages, and the client side (`outbox.rs`, `calls.rs`).
 
@@ -63,7 +64,7 @@ pub const VERSION_HEADER: &str = "lockstep-version";
 /// Delivery does not use the header, because a peer message names its sender.
 pub const FROM_HEADER: &str = "lockstep-from";
 
-/// Fits the largest batch that the settings allow, including all overhead.
+/// The size limit of a request, a frame and an answer. It fits the largest batch that the settings allow.
 pub const BODY_BYTES_MAX: usize = 192 << 20;
 
 /// A client that has sent the secret is exempt from `silence_max`, because its watches and streams stay open for days.
@@ -76,10 +77,10 @@ const LIMITS: PortLimits = PortLimits {
     connections_per_address_max: usize::MAX,
 };
 
-/// How long a request's body may take. Longer than any client waits for its answer.
+/// How long a request's body may take. Longer than any client waits for the answer to a POST.
 const BODY_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// How often a watch sends a byte, so that the node notices when its reader is gone.
+/// How often a watch sends a byte, so that each side notices when the other is gone (`WATCH_TIMEOUT` in `outbox.rs`).
 const WATCH_BEAT: Duration = Duration::from_secs(5);
 
 /// How often the sender pings a stream of peer messages.
@@ -88,7 +89,7 @@ pub const STREAM_BEAT: Duration = Duration::from_secs(1);
 /// A stream is closed after this time without a message or a ping.
 const STREAM_QUIET: Duration = Duration::from_secs(60);
 
-/// Why a request was refused. Nothing changed.
+/// Why a request was refused. After `Envelope`, the valid peer messages of the request are still delivered.
 #[derive(Debug, thiserror::Error)]
 pub enum PeerRefused {
     #[error("{SECRET_HEADER} is missing or wrong: peers of one cluster share one secret")]
@@ -104,12 +105,12 @@ pub enum PeerRefused {
     Malformed(postcard::Error),
     #[error(transparent)]
     Position(#[from] ParsePositionError),
-    /// The peer message was for another cluster, or from another version.
+    /// A peer message is invalid, or has another cluster or protocol version. Or one side knows no cluster yet.
     #[error("{0}")]
     Envelope(#[from] EnvelopeRefused),
     #[error("the body took longer than {BODY_TIMEOUT:?}")]
     BodyTimeout,
-    /// The process is starting or stopping.
+    /// The process is starting: the port is open, but the node is not set yet.
     #[error("this node does not run yet")]
     NotRunning,
 }
@@ -230,8 +231,8 @@ async fn stream(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payloa
     Ok(response)
 }
 
-/// Ends when the sender closes the stream, or when a message is refused. The sender learns the reason from its next
-/// request.
+/// Ends when the stream closes or fails, after `STREAM_QUIET`, or when a message is refused. The sender learns the
+/// reason of a refusal from its next request.
 async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session, mut frames: MessageStream) {
     while let Ok(Some(Ok(frame))) = timeout(STREAM_QUIET, frames.next()).await {
         let taken = match frame {

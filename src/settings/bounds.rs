@@ -76,7 +76,7 @@ pub const BOUNDS: &[Bound] = &[
 /// The longest name of a gateway.
 const NAME_BYTES_MAX: usize = 40;
 
-/// Checks everything that a process of this role uses.
+/// Checks all numbers and the cluster's TLS keys, and then the keys that this role needs.
 pub(super) fn check(layers: &Layers, role: Role) -> Result<(), SettingsError> {
     for bound in BOUNDS {
         let fits = (bound.min..=bound.max).contains(&layers.number(bound.key));

@@ -1,9 +1,9 @@
-//! Why a process does not start with its settings. Each error names the file or the variable, the key, and the next
-//! step.
+//! Why a process does not start with its settings. Each error names the file or the variable. Most also name the key
+//! and the next step.
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SettingsError {
-    /// The file cannot be read, or is not TOML.
+    /// The settings file or the secret's file cannot be read, or its content is malformed.
     #[error("{path}: {reason}.")]
     File { path: String, reason: String },
     /// A misspelt key or table. `hint` is the nearest key, in the syntax of the file or variable `origin`.

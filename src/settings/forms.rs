@@ -132,7 +132,7 @@ fn flag(text: &str) -> Option<bool> {
     }
 }
 
-/// `15000`, `15_000` or `15000.0`. Three zeros after the point are refused: `10.000` means ten thousand in many
+/// `15000`, `15_000` or `15000.0`. Exactly three zeros after the point are refused: `10.000` means ten thousand in many
 /// countries.
 fn parse_integer(text: &str) -> Option<i64> {
     let text = unquote(text).replace('_', "");

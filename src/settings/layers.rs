@@ -24,7 +24,7 @@ struct SourcedValue {
 #[derive(Debug)]
 pub(super) struct Layers {
     values: BTreeMap<String, SourcedValue>,
-    /// The file that the error for a missing key names.
+    /// The name of the settings file in errors, or "the settings" without a file.
     file: String,
     pub(super) warnings: Vec<String>,
 }
@@ -120,7 +120,7 @@ impl Layers {
         }
     }
 
-    /// Whether the value of a key is that of the built-in defaults.
+    /// Whether neither the file nor a variable sets the key.
     pub(super) fn is_default(&self, key: &str) -> bool {
         self.values.get(key).is_some_and(|placed| placed.origin.is_none())
     }

@@ -57,7 +57,8 @@ impl Settings {
         Ok(settings)
     }
 
-    /// Loads the settings of a gateway, or else those of a data node. An error is about the role that the file names.
+    /// Loads the settings of a gateway, or else those of a data node. If both fail, the error is the data node's,
+    /// unless `gateway.name` is set and `node.id` is not.
     pub fn load_any(file: &Path) -> Result<(Self, Role), SettingsError> {
         let load = |role| Self::load(Some(file), role).map(|settings| (settings, role));
         let lacks =

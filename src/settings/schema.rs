@@ -105,7 +105,7 @@ fn variable(key: &str) -> String {
     format!("{PREFIX}{}", key.to_uppercase().replace('.', "__"))
 }
 
-/// How far apart two keys are. A misspelt name counts more than a table that is left out.
+/// How far apart two keys are. An edit in the name counts twice as much as an edit in the table.
 fn distance(wrong: &str, known: &str) -> usize {
     let (wrong_table, wrong_name) = wrong.rsplit_once('.').unwrap_or(("", wrong));
     let (table, name) = known.rsplit_once('.').unwrap_or(("", known));

@@ -48,7 +48,7 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// A warning if every user of this machine can open the secret's file. A missing file is an error later.
+/// A warning if the secret's file has one of the permission bits `OTHERS`. A missing file is an error later.
 pub(super) fn permission_warning(path: &Path) -> Option<String> {
     let mode = std::fs::metadata(path).ok()?.permissions().mode() & 0o777;
     let shown = path.display();

@@ -24,7 +24,7 @@ pub struct NodeSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ClusterSettings {
-    /// The data nodes that a new cluster is made of, `host:port`.
+    /// The data nodes that a new cluster is made of, `host:port`. Processes also ask them for the view later.
     pub seeds: Vec<String>,
     pub secret_file: PathBuf,
     /// The certificate that this process shows its peers, in PEM; empty: no TLS between peers.
@@ -34,7 +34,7 @@ pub struct ClusterSettings {
     pub tls_authority: PathBuf,
     /// Whether peers without TLS are refused.
     pub tls_required: bool,
-    /// The pause before a silent seed is tried again.
+    /// The pause before a silent seed or primary is asked again. The back-off of a joiner is a multiple of it.
     pub seek_interval_ms: u64,
 }
 
@@ -52,9 +52,9 @@ pub struct HeartbeatSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReplicationSettings {
-    /// How long the primary waits for a vote.
+    /// How long the primary waits for a vote or an acknowledgement. Timeouts of campaigns and joins derive from it.
     pub vote_timeout_ms: u64,
-    /// How often an unanswered peer message is resent.
+    /// The first wait before an unanswered message of a write, read or join is resent. It also delays `ViewStats`.
     pub resend_ms: u64,
     /// Voting attempts for one batch.
     pub attempts_max: u32,
@@ -66,9 +66,9 @@ pub struct ReplicationSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SlowReplicaSettings {
-    /// A vote is late if it comes this long after all other votes.
+    /// A vote is late if it comes more than this long after all other votes. It also defines a slow joiner.
     pub limit_ms: u64,
-    /// A replica is set offline after this time with only late votes, if two other nodes have the data.
+    /// A replica is set offline after this time with only late votes, if enough copies remain.
     pub window_s: u64,
 }
 
@@ -78,7 +78,7 @@ pub struct SlowReplicaSettings {
 pub struct BatchSettings {
     /// The most writes in one batch.
     pub max_ops: usize,
-    /// The most text in one batch.
+    /// The limit on the sum of `Action::weight` in one batch. A single larger write forms a batch of its own.
     pub max_bytes: usize,
 }
 
@@ -107,11 +107,11 @@ pub struct ElectionSettings {
     /// How long the candidate then waits for that node to announce its win (`Victory`). At least twice
     /// `answer_timeout_ms`.
     pub victory_timeout_ms: u64,
-    /// The longest random wait before the next try.
+    /// The longest random wait before the next election. The primary also retries a removal or drain after this time.
     pub retry_ms: u64,
     /// How long a replica with a higher id waits before it asks to become primary, after its join or its last request.
     pub takeover_backoff_ms: u64,
-    /// How long a candidate waits for slow voters.
+    /// How long a candidate with a quorum waits for the other voters. It resends after a third of this time.
     pub gather_timeout_ms: u64,
 }
 
@@ -119,7 +119,7 @@ pub struct ElectionSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SyncSettings {
-    /// How long the other side may be silent.
+    /// How long the source or the joiner may be silent during a join.
     pub timeout_ms: u64,
     pub chunk_bytes: usize,
     /// The primary slows its writes after this many rounds that brought the joiner no nearer to the log's end.
@@ -138,9 +138,9 @@ pub struct IdempotencySettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LogSettings {
-    /// How many applied entries are kept.
+    /// The most applied entries that are kept. A running join may keep more.
     pub retain_entries: u64,
-    /// How many bytes of applied entries are kept.
+    /// The same limit, in bytes.
     pub retain_bytes: u64,
 }
 
@@ -158,7 +158,7 @@ pub struct ChannelSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileSettings {
-    /// This gateway's limit on the total size of all files in the cluster.
+    /// The limit on the total size of all files in the cluster, for uploads at this gateway and for `lockstep import`.
     pub max_bytes: u64,
 }
 
@@ -185,16 +185,17 @@ pub struct GatewaySettings {
     pub connections_max: usize,
     /// 0 means no limit.
     pub connections_per_address_max: usize,
-    /// The limit for one token or address. 0 means 1,000 in a closed cluster, and no limit in an open one.
+    /// The limit for one token, one address, or one user of a trusted proxy. 0 means 1,000 in a closed cluster, and no
+    /// limit in an open one.
     pub requests_per_second_max: u32,
-    /// How long the gateway keeps serving after SIGTERM, while `/readyz` says 503.
+    /// How long the gateway keeps serving after it is told to stop, while `/readyz` says 503.
     pub stop_delay_ms: u64,
     /// The certificate of the client port, with its chain, in PEM; empty: plain HTTP.
     pub tls_certificate: PathBuf,
     pub tls_key: PathBuf,
-    /// The origins whose pages may call the API from a browser.
+    /// The origins whose pages may call the API from a browser, in addition to `url`.
     pub allowed_origins: Vec<String>,
-    /// The addresses of proxies that sign users in. The gateway believes the user names that they send.
+    /// The addresses of proxies that sign users in. In a closed cluster, the gateway believes their user names.
     pub trusted_proxies: Vec<String>,
 }
 

@@ -16,7 +16,7 @@ pub(super) enum RawValue {
 }
 
 impl RawValue {
-    /// Whether a part of the text was not in UTF-8 and got lost.
+    /// Whether a part of the text is U+FFFD, which replaces bytes that are invalid in the file's encoding.
     pub(super) fn is_broken(&self) -> bool {
         match self {
             Self::Bare(text) | Self::Text(text) => text.contains(char::REPLACEMENT_CHARACTER),

@@ -80,10 +80,10 @@ impl Cluster {
         Ok(())
     }
 
-    /// Adds an account. Its link is thrown away, so nobody can sign in until an admin makes a new one.
+    /// Adds an account. Its password link is thrown away, so nobody can sign in until an admin makes a new one.
     ///
-    /// Each run uses the same keys for the same person. So the next run completes the account after a crash, and leaves
-    /// all other accounts unchanged.
+    /// Each run uses the same idempotency keys for the same person. Until these keys expire, the next run completes the
+    /// account after a crash. It leaves all other accounts unchanged.
     async fn add(&mut self, Person { user, name, has_left }: Person) -> Result<(), Failure> {
         let key = blake3::hash(format!("{user} {name:?} {has_left}").as_bytes());
         let link = caller::hash(&caller::generate_token().map_err(stopped)?);

@@ -68,7 +68,7 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     lines
 }
 
-/// The cluster version, and the newest version that each process knows. An older gateway reports neither.
+/// The cluster version, and the newest version that each node and witness knows. An older gateway reports neither.
 fn version(cluster: &Value) -> Option<String> {
     let version = cluster["version"].as_u64()?;
     let members = |name: &str, key: &'static str| {
