@@ -1,4 +1,4 @@
-//! A node's status for operators: a copy of each machine's state. No machine reads it back.
+//! A node's status for operators: a summary of the machines' state. No machine reads it back.
 
 use crate::ids::{Index, Millis, NodeId, SessionId, ViewNumber, Voter};
 use crate::member::Members;
@@ -10,22 +10,22 @@ use std::sync::Arc;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
-    /// Knows no view yet.
+    /// A data node that knows no view yet.
     #[default]
     Waiting,
-    /// Serves as primary.
+    /// Serves as primary, or is handing over.
     Primary,
-    /// Listed by its view, and not serving as primary.
+    /// A data node that its view lists, and that does not serve as primary.
     Replica,
-    /// Not listed: joins, or waits for its turn.
+    /// A data node that its view does not list. It joins, or waits to join.
     Syncing,
-    /// Votes, but holds no data.
+    /// A witness, whether or not a view lists it.
     Witness,
-    /// Not listed, and stays out.
+    /// A drained data node that its view no longer lists.
     Drained,
 }
 
-/// The primary's record of another voter's last heartbeat.
+/// The primary's record of another voter's last heartbeat. A new view or a reported silence also resets `heard_at`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerStatus {
     pub log_end: Index,
@@ -33,7 +33,7 @@ pub struct PeerStatus {
     pub heard_at: Millis,
 }
 
-/// A sync session as its source, or its joiner, sees it.
+/// A running join, as its source or its joiner sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SyncStatus {
     pub session: SessionId,
@@ -41,9 +41,9 @@ pub struct SyncStatus {
     pub node: NodeId,
     /// `beginning` (only at the source), `snapshot`, `entries` or `ending`.
     pub phase: String,
-    /// Bytes of the snapshot that were sent or received.
+    /// Bytes of the snapshot that were sent or received. The source counts a repeated chunk again.
     pub bytes: u64,
-    /// The estimated size of the snapshot; 0 if unknown.
+    /// The estimated size of the snapshot. It is 0 at the joiner, without a snapshot, or if the size is unknown.
     pub bytes_total: u64,
     /// The last entry that the joiner is known to have.
     pub index: Index,
@@ -53,27 +53,26 @@ pub struct SyncStatus {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeStatus {
     pub role: Role,
-    /// The last decided view that it knows.
+    /// The last decided view that the node knows.
     pub view: Option<Arc<View>>,
-    /// The view in which it serves as primary.
+    /// The view in which the node serves as primary. It stays set during a hand-over.
     pub serving: Option<ViewNumber>,
     pub log_end: Index,
     pub commit_index: Index,
-    /// The last entry that the store has applied.
+    /// The last entry that the store has applied. A joiner's progress is in `sync` instead, until it sends `EndSync`.
     pub applied: Index,
     /// Only on the primary. Serialized as a list of pairs, because JSON keys must be strings.
     #[serde(with = "as_pairs")]
     pub peers: BTreeMap<Voter, PeerStatus>,
-    /// The session under way.
     pub sync: Option<SyncStatus>,
     /// Writes that wait or are in flight.
     pub writes_waiting: u64,
     pub reads_waiting: u64,
     pub locks_held: u64,
     pub locks_waiting: u64,
-    /// Why the node cannot serve yet, for operators. Empty if it does not wait.
+    /// A text for operators that says why the node waits, or empty. A serving primary may also wait, for a next view.
     pub waiting_for: String,
-    /// Counters since the process started. Not sent to other processes.
+    /// Counters for this node's metrics. They are zero in a status that came from another process.
     #[serde(skip)]
     pub tally: Tally,
     /// The members in the applied store; empty on a witness.

@@ -1,16 +1,16 @@
 //! The durable state of one node: its vote, its log and its store, in ordered key-value tables (section 4).
 //! Here "the vote" means the [`PaxosState`], not a vote on an entry.
 //!
-//! Requests are served in order. All waiting writes share one flush, and are answered after it. A failed write or flush
+//! Requests are served in order. Writes that need a flush share one, and are answered after it. A failed write or flush
 //! is never retried: the node shuts down, and recovery reads the disk (section 9).
 //!
 //! `replica.rs` and `sync/` decide which writes are allowed. `store.rs` applies entries.
 //!
 //! - `recover` opens the disk at startup.
-//! - [`scan`] reads all data.
+//! - [`scan`] reads a snapshot for `lockstep verify` and for backups.
 //! - `serve` handles requests.
 //! - `slots` stores the log.
-//! - `snapshot` reads and installs snapshots for joins.
+//! - `snapshot` reads and installs snapshots for joins. `lockstep restore` also installs one.
 
 mod recover;
 pub mod scan;
@@ -63,7 +63,7 @@ pub struct Recovered {
     pub vote: Option<PaxosState>,
     /// The last entry that this disk knows to be committed. All entries up to it are applied.
     pub committed: (Index, Hash),
-    /// The last committed entries that are still in the log, in order. Used to recognize repeated peer messages.
+    /// The last committed entries in the log, oldest first, at most 64. They identify repeated peer messages.
     pub recent: Vec<(Index, Hash)>,
     /// The records above the commit index, in order.
     pub tail: Vec<LogRecord>,
@@ -78,7 +78,7 @@ pub struct Recovered {
 /// The result of validating an operation before it is logged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// The operation may enter a batch, and locks this channel.
+    /// The operation may enter a batch, and locks this channel. Account operations lock a pseudo-channel.
     Valid(ChannelName),
     /// A repeated request: the first result and its entry.
     Known(Outcome, Index),
@@ -86,7 +86,8 @@ pub enum Verdict {
     Failed(OperationError),
 }
 
-/// A request from a state machine. The answer repeats its `write`, `request`, `round` or `session`.
+/// A request from a state machine, `lockstep recover` or `lockstep restore`. The answer repeats its `write`, `request`,
+/// `round` or `session`. A stale request may get no answer (`serve.rs`).
 #[derive(Clone, Debug, PartialEq)]
 pub enum StorageRequest {
     /// Replaces the Paxos state. Answered by `Durable`.
@@ -123,7 +124,7 @@ pub enum StorageRequest {
     /// entry.
     InstallEnd { write: WriteId, index: Index, hash: Hash },
     /// logs and applies committed entries, and skips those that are applied already. The rest must follow the
-    /// last applied entry without a gap. Answered by `Durable`.
+    /// last applied entry without a gap. Answered by `Durable`, or by `Mismatch` if they do not follow.
     WriteCommitted { write: WriteId, entries: Vec<Arc<Entry>> },
 }
 
@@ -158,10 +159,10 @@ pub enum StorageEvent {
     /// `outcomes` has one result per operation, in order. It is empty for other kinds of batches, and if a join has
     /// already applied the entry.
     Applied { index: Index, outcomes: Vec<Outcome> },
-    /// `channel` is `None` if the message does not exist.
+    /// `channel` is `None` if the message does not exist, or while a snapshot is being installed.
     Located { request: RequestId, channel: Option<ChannelName> },
     /// One verdict per operation, in order, and the clock of idempotency keys (section 4). Both are as of the last
-    /// applied entry.
+    /// applied entry. `verdicts` is empty while a snapshot is being installed.
     Validated { round: u64, verdicts: Vec<Verdict>, keys_at: Timestamp },
     /// The result of a query, in the state after entry `index`.
     Queried { request: RequestId, found: Result<Found, OperationError>, index: Index },
@@ -172,13 +173,13 @@ pub enum StorageEvent {
     /// is not pinned.
     ChunkRead { session: SessionId, cursor: Option<Vec<u8>>, chunk: Option<(Vec<Pair>, bool)> },
     /// Committed entries in order, and the last applied index. `hash` is the hash of entry `after`, or `None` if the
-    /// log does not reach it.
+    /// store has not applied that entry, or the log no longer knows its hash. `entries` is empty then.
     LogRead { session: SessionId, after: Index, hash: Option<Hash>, entries: Vec<Arc<Entry>>, applied: Index },
-    /// the full list of members, after a change. Sent before the event that reports the change as applied.
+    /// all members, after a request that may have changed them. Sent before the answer to that request.
     Members { members: Members },
     /// the cluster version has changed.
     Version { version: u16 },
-    /// the snapshot did not end at the announced entry, or entries do not follow the store. Start over.
+    /// the snapshot did not end at the announced entry, or entries do not follow the store.
     Mismatch { write: WriteId },
 }
 
@@ -199,7 +200,6 @@ pub enum StorageError {
     Table(#[from] TableError),
     #[error("this data directory belongs to {theirs}, and the settings say {ours}")]
     Owner { theirs: Voter, ours: Voter },
-    /// This program cannot read the layout of the directory.
     #[error(
         "this data directory has layout {theirs}, and this program reads the layouts {} to {}; start the version that wrote it",
         LAYOUTS.start(), LAYOUTS.end()

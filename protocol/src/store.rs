@@ -36,7 +36,7 @@ use lockstep_chat::{Applier, Authorizer, Failure, Overlay, ReadKv, Result, Store
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
-/// How far the store is applied.
+/// The last applied entry, and the values that `apply` carries from one entry to the next.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct State {
     /// The last applied entry.
@@ -49,7 +49,7 @@ pub struct State {
     /// No idempotency key is older, so the expiry scan starts here. Otherwise the engine would scan the tombstones of
     /// dropped keys, which takes seconds after a day and a restart.
     pub keys_from: Timestamp,
-    /// Where the next messages go.
+    /// The segment (section 4) that takes new messages.
     pub segment: Segment,
 }
 
@@ -181,7 +181,7 @@ pub fn digest<K: ReadKv>(kv: &K) -> Result<Hash> {
     Ok(Hash(*hasher.finalize().as_bytes()))
 }
 
-/// Whether a key holds replication state instead of user data.
+/// Whether a key belongs to `keys.rs`, and not to `lockstep_chat`. Idempotency keys and events count, too.
 pub(crate) fn is_replication_key(key: &[u8]) -> bool {
     key.first().is_some_and(|letter| keys::PREFIXES.contains(letter))
 }
@@ -192,7 +192,7 @@ pub fn last_applied_in(key: &[u8], value: &[u8]) -> Option<(Index, Hash)> {
     Some((state.index, state.hash))
 }
 
-/// Adds a pair to a digest of the store.
+/// Adds a pair to a digest of the store, or to the checksum of a chunk.
 pub(crate) fn digest_pair(hasher: &mut blake3::Hasher, key: &[u8], value: &[u8]) {
     for part in [key, value] {
         hasher.update(&(part.len() as u64).to_be_bytes());

@@ -8,12 +8,12 @@ use crate::message::Refusal;
 
 /// Bucket bounds for the operations in a batch.
 const OPERATIONS_BOUNDS: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000];
-/// Bucket bounds for the text in a batch.
+/// Bucket bounds for the bytes of texts and file contents in a batch.
 const BYTES_BOUNDS: &[u64] = &[64, 256, 1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20, 4 << 20];
 /// Bucket bounds for the duration of an entry.
 const ENTRY_MS_BOUNDS: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000];
 
-/// A histogram.
+/// The actors use this type for their metrics, too.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Histogram {
     bounds: &'static [u64],
@@ -90,13 +90,13 @@ pub struct Tally {
     pub aborted: u64,
     /// Operations of each committed batch.
     pub operations: Histogram,
-    /// The size of each committed batch's text.
+    /// The bytes of texts and file contents in each committed batch.
     pub bytes: Histogram,
     /// From an entry's first vote request until every replica acknowledged its commit.
     pub entry_ms: Histogram,
     /// Voting attempts. A repeated message is not a new attempt.
     pub attempts: u64,
-    /// Votes for the requested view, attempt and slot, by kind. See [`VOTES`].
+    /// Votes for the requested view, attempt and slot, by kind ([`VOTES`]). A repeated yes counts once.
     pub votes: [u64; VOTES.len()],
 }
 

@@ -13,16 +13,16 @@ use crate::ids::{Hash, Index, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A node's answer to the request for a snapshot at an index.
+/// A node's answer to the request for a snapshot at an index. `lockstep backup` uses it, too.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FreezeAnswer {
     /// The snapshot is kept until it is scanned, evicted by newer ones, or unused for a minute. `index` is its last
-    /// entry, which is lower than requested if entries did not arrive in time. `ticket` names the snapshot in later
+    /// entry, which may differ from the request if entries did not arrive in time. `ticket` names the snapshot in later
     /// requests, and is unrelated to locks.
     Frozen { ticket: u64, index: Index },
     /// Too late: the node had already applied more entries, up to `index`.
     Passed { index: Index },
-    /// The node has no complete store: it is a joiner or a witness.
+    /// The node has no complete store: it is a witness, or installs a snapshot. Also sent if the node failed to freeze.
     NoStore,
 }
 
@@ -33,11 +33,10 @@ pub struct Scan {
     pub index: Index,
     /// The log's hash at `index`.
     pub hash: Hash,
-    /// Over every pair of the store.
+    /// The hash of all key-value pairs of the store.
     pub digest: Hash,
-    /// Pairs in the store.
     pub pairs: u64,
-    /// The size of the pairs.
+    /// The total size of the store's keys and values.
     pub bytes: u64,
     /// The log begins here; every record from here on is intact and follows the one before it.
     pub log_first: Index,
@@ -103,7 +102,7 @@ pub struct Comparison {
 }
 
 impl Comparison {
-    /// Whether all were compared, and are equal.
+    /// Whether all replicas were compared, and are equal.
     pub fn is_good(&self) -> bool {
         self.reference.is_some() && self.findings.values().all(|finding| *finding == Finding::Equal)
     }
@@ -150,7 +149,7 @@ fn finding(held: &ScanResult, against: Option<&Scan>) -> Finding {
 /// The index at which the replicas are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// All replicas are frozen at this index.
+    /// All replicas that answered and have a store hold a snapshot at this index.
     Reached(Index),
     /// Ask all replicas again, for this index.
     Again(Index),
@@ -181,14 +180,15 @@ pub fn next_target(asked: Index, answers: &[FreezeAnswer]) -> Target {
 pub enum Divergence {
     /// This is the first entry that differs.
     Entry(Index),
-    /// The logs already differ at this entry, and one of them reaches no further back.
+    /// The logs already differ at this entry, and perhaps earlier. A log reaches no further back, or the search is
+    /// unfinished.
     NoLater(Index),
 }
 
 /// A binary search for the first differing entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bisect {
-    /// The last entry at which the chains are known to be equal.
+    /// The last entry at which the hashes of both logs are known to be equal.
     equal: Option<Index>,
     /// The earliest index at which both logs know their hash.
     floor: Index,
@@ -197,11 +197,11 @@ pub struct Bisect {
 }
 
 impl Bisect {
-    /// Two nodes whose chains differ at `differs`, and where their logs begin.
+    /// The hashes of two logs differ at `differs`. The logs begin at `first` and `other_first`.
     pub fn new(differs: Index, first: Index, other_first: Index) -> Self {
-        // A log knows the chain right before its first record, too.
+        // A log knows the hash of the entry before its first record, too.
         let floor = first.max(other_first).before().min(differs);
-        let equal = (floor == Index(0)).then_some(floor); // Before the first entry all are equal.
+        let equal = (floor == Index(0)).then_some(floor); // All logs are equal at index 0.
         Self { equal, floor, differs }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! - The version is a number in the store that only grows. The first release has [`FIRST`], and does not store it.
 //! - Below a version, no process sends, logs or stores anything that this version added.
-//! - A log entry raises the version once every process knows the next one. From then on, older processes are refused.
+//! - A log entry raises the version once every process knows the new one. From then on, older processes are refused.
 //!
 //! Not here: the version of the peer protocol's envelope (`message.rs`), which does not change.
 

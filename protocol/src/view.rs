@@ -29,7 +29,7 @@ impl Seat {
 pub struct View {
     /// Tells a new node which cluster the view belongs to.
     pub cluster: ClusterId,
-    /// Counts decided views, from 1.
+    /// Starts at 1, and grows by 1 with each decided view. `lockstep recover` and `lockstep restore` skip numbers.
     pub number: ViewNumber,
     /// Orders all writes in this view; one of `replicas`.
     pub primary: NodeId,
@@ -37,7 +37,7 @@ pub struct View {
     pub replicas: BTreeMap<NodeId, Seat>,
     /// Voters without data; at most `replicas.len() - 1`.
     pub witnesses: BTreeMap<WitnessName, Seat>,
-    /// For operators only. No rule depends on it.
+    /// Why the view was proposed. No safety rule depends on it. The source of a join reads it to find slow nodes.
     pub cause: Arc<Cause>,
 }
 

@@ -1,9 +1,9 @@
 //! Recovery from the disk at startup (section 9).
 //!
 //! - An empty directory gets an identity. A directory of another voter, or with an unknown layout, is refused.
-//! - The vote and the uncommitted tail of the log are written and flushed again before they are used. Reason: a flush
+//! - The vote and the tail of the log are written and flushed again before they are used. Reason: a flush
 //!   that failed before the crash must not count as successful.
-//! - Entries are applied up to the highest commit index in the records of the tail.
+//! - The *tail* is the log after the last applied entry. It is applied up to the highest commit index in its records.
 //! - An incomplete snapshot is dropped, together with the log. The vote stays.
 //!
 //! `replica.rs` and `bootstrap.rs` decide the node's next steps.
@@ -25,7 +25,7 @@ pub(super) const VOTE: &[u8] = b"vote";
 /// Present while a snapshot is being installed.
 pub(super) const INSTALLING: &[u8] = b"installing";
 
-/// How many committed entries are reported after a restart. A peer message about an older one is very late.
+/// The limit of `Recovered::recent`. A running replica remembers the same number (`RECENT_MAX` in `replica/slots.rs`).
 const RECENT_ENTRIES_MAX: u64 = 64;
 
 fn read_meta<K: Kv, T: for<'a> Deserialize<'a>>(kv: &K, key: &[u8]) -> Result<Option<T>, TableError> {
@@ -133,7 +133,7 @@ impl<K: Kv> Storage<K> {
         };
         let tail = storage.apply_committed(tail)?;
         storage.assert_invariants();
-        storage.must_report_metadata = false; // `Recovered` reports the members.
+        storage.must_report_metadata = false; // `Recovered` reports the members and the version.
         let (version, members) = (store::version(&storage.kv)?, store::members(&storage.kv)?);
         storage.reported_version = version;
         let (committed, recent) = (storage.applied(), storage.recent()?);

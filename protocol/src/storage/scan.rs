@@ -12,7 +12,7 @@ use lockstep_chat::kv::{Direction, KeyRange, ReadKv, Table, TableError};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-/// Reads every pair and log record, and checks that the log leads to the store. Too slow for the storage thread.
+/// Reads the whole store and log, and checks that both have the same history. Too slow for the storage thread.
 pub fn scan<R: ReadKv>(frozen: &R) -> Result<Scan, TableError> {
     let State { index, hash, .. } = store::state(frozen)?;
     let (log_first, log_end) = slots::check_chain(frozen, index, hash)?;
@@ -29,10 +29,10 @@ pub fn scan<R: ReadKv>(frozen: &R) -> Result<Scan, TableError> {
     Ok(Scan { index, hash, digest, pairs, bytes, log_first, log_end, content: Some(content.digest()) })
 }
 
-/// BLAKE3 is several times faster on long inputs, so pairs are hashed in pieces of this size.
+/// BLAKE3 is several times faster on long inputs, so pairs are hashed in pieces of about this size.
 const HASHED_BYTES: usize = 128 << 10;
 
-/// A digest of the users' data. It leaves out views and idempotency keys, which change when a restored cluster starts.
+/// A digest of the users' data. It leaves out all keys of `store/keys.rs`, because a restored cluster changes them.
 #[derive(Debug, Default)]
 pub struct Content {
     hasher: blake3::Hasher,
@@ -68,7 +68,7 @@ pub fn copy<R: ReadKv>(frozen: &R, from: &CopyFrom, bytes_max: usize) -> Result<
     match from {
         CopyFrom::Pair(after) => {
             let range = after.as_deref().map_or_else(KeyRange::all, KeyRange::after);
-            let mut pairs = Pairs::with_capacity(bytes_max + bytes_max / 4); // The last pair exceeds the limit.
+            let mut pairs = Pairs::with_capacity(bytes_max + bytes_max / 4); // The last pair may exceed the limit.
             frozen.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
                 pairs.push(key, value);
                 Ok(if pairs.bytes().len() < bytes_max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })

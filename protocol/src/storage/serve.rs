@@ -2,9 +2,9 @@
 //!
 //! - `Durable` is sent only after the flush that covers the write.
 //! - `replica` and `sync` do not see each other's pending requests, so a request can be stale. Examples are a slot
-//!   beyond a gap, an entry that is applied already, or a log write during a snapshot installation. Such a write does
+//!   beyond a gap, a slot that is applied already, or a log write during a snapshot installation. Such a write does
 //!   nothing, and is never reported as durable.
-//! - If a committed entry does not follow the history of the store, the node shuts down (S5).
+//! - If `Apply` brings the next entry with a wrong `prev_hash`, the node shuts down (S5). A join gets `Mismatch`.
 
 use crate::change::Change;
 use crate::feed::{self, Feed, Position};
@@ -19,7 +19,7 @@ use crate::store::{self, Hints, State};
 use lockstep_chat::kv::{Kv, TableError, WriteBatch};
 use std::sync::Arc;
 
-/// The answer to a request. A stale request has none.
+/// The answer to a request. `Unpin`, `DropTail`, `InstallBegin` and ignored stale requests have none.
 pub(super) type Served = Result<Option<StorageEvent>, TableError>;
 
 /// The vote, the log and the store of one node, on top of the engine `K`.
@@ -42,18 +42,18 @@ pub struct Storage<K> {
     pub(super) reported_version: u16,
 }
 
-/// The data that is kept for one join session.
+/// The data that is kept for a join that began with a snapshot. Other joins pin nothing.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pinned {
     pub session: SessionId,
-    /// The last entry of the snapshot. The log is kept from there.
+    /// The last entry of the snapshot. The log keeps all later entries.
     pub index: Index,
     /// Whether the store is still pinned. That costs engine memory, so it ends when the session asks for entries.
     pub has_store: bool,
 }
 
 impl<K: Kv> Storage<K> {
-    /// Serves requests in order. Flushes before it returns, so the caller may send all answers at once.
+    /// Serves requests in order. Flushes if needed before it returns, so the caller may send all answers at once.
     ///
     /// # Errors
     /// After any error, the node must shut down without a retry.
@@ -62,6 +62,7 @@ impl<K: Kv> Storage<K> {
     }
 
     /// Like [`Storage::perform`], but calls `watch` after each request, with the tables and the last applied index.
+    /// `watch` is not called while a snapshot is being installed.
     pub fn perform_watched(
         &mut self,
         requests: Vec<StorageRequest>,
@@ -216,7 +217,7 @@ impl<K: Kv> Storage<K> {
             return Ok(None);
         }
         if entry.index <= self.state.index {
-            // Sync has applied the entry meanwhile, so its outcomes are in the store.
+            // Sync has applied the entry meanwhile, and has not kept its outcomes for this answer.
             let known = self.slots.hash_at(&self.kv, entry.index)? == Some(entry.hash);
             return Ok(known.then(|| StorageEvent::Applied { index: entry.index, outcomes: Vec::new() }));
         }

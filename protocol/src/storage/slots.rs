@@ -1,11 +1,11 @@
-//! The log table: one sealed record per index, without gaps.
+//! The log table: one record with a checksum per index, without gaps.
 //!
-//! - Writing a new entry drops all later records in the same batch. So no stale tail follows a new entry.
+//! - Writing a new entry drops all later records in the same atomic write. So no stale tail follows a new entry.
 //! - An upgrade record is written together with the directory's new layout number. So a program that cannot read
 //!   the record refuses the directory.
-//! - Applied entries beyond `log_retain_entries` or `log_retain_bytes` are retired. The newest entry stays, and so do
+//! - Applied entries beyond `log_retain_entries` or `log_retain_bytes` are retired. The last applied one stays, as do
 //!   the entries after a pinned snapshot.
-//! - The engine drops retired records later, in bulk. Until then, records before the first slot are ignored.
+//! - The engine drops retired records later, in bulk. Until then, a restart, a scan or a backup can still find them.
 //!
 //! `replica.rs` decides when a record may replace another.
 
@@ -25,7 +25,7 @@ use std::sync::Arc;
 pub(super) struct LogTable {
     pub first: Index,
     pub end: Index,
-    /// The hash of the last entry, if this process wrote it. The next entry is checked against it.
+    /// The hash of the last entry, if `put` wrote it and no `cut` dropped a record since. It saves a read in `hash_at`.
     end_hash: Option<Hash>,
     /// The size of each record in bytes, oldest first. `bytes` is their sum.
     sizes: VecDeque<u32>,
@@ -213,8 +213,7 @@ pub(super) fn entries<K: ReadKv>(
     Ok(entries)
 }
 
-/// The record for an entry that arrived already committed. It has no view or attempt, because this node did not vote on
-/// it.
+/// The record for an entry that arrived already committed. Its view and attempt are 0, because it records no vote.
 pub(super) fn committed(entry: &Arc<Entry>) -> LogRecord {
     LogRecord { entry: Arc::clone(entry), view: ViewNumber(0), attempt: Attempt(0), commit_index: entry.index }
 }

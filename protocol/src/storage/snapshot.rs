@@ -1,4 +1,4 @@
-//! Reads a snapshot in chunks at the source, and installs it at the joiner.
+//! Reads a snapshot in chunks at the source, and installs it at the joiner or for a restore.
 //!
 //! A snapshot consists of the pairs of the store table, which include its last applied index. A marker is on disk from
 //! `InstallBegin` until `InstallEnd`, and is flushed before any data is dropped. A restart in between finds an empty
@@ -92,7 +92,7 @@ impl<K: Kv> Storage<K> {
         if !self.installing {
             return Ok(None);
         }
-        // An unreadable state counts as a mismatch, too.
+        // An unreadable state counts as an empty store, so it matches no entry.
         let state = store::state(&self.kv).unwrap_or_default();
         if (state.index, state.hash) != (index, hash) {
             return Ok(Some(StorageEvent::Mismatch { write }));

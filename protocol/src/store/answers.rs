@@ -1,7 +1,7 @@
-//! Idempotency keys and their first results. A repeated request gets the same answer, and has no effect (S3, S4, R-2).
+//! Idempotency keys and their first results. A repeated request gets that result, and has no effect (S3, S4, R-2).
 //!
-//! Keys expire by a clock that is stored in the log (section 4). The keys of one entry expire together. Each new entry
-//! drops a bounded number of expired keys, the same ones on every replica.
+//! Keys expire by a clock that is stored in the log (section 4). The keys of one entry expire together. Each
+//! `Operations` entry drops a bounded number of expired keys, the same ones on every replica.
 //!
 //! The coordinator tracks the keys in flight.
 
@@ -18,19 +18,20 @@ use lockstep_chat::scan::stop_if;
 use lockstep_chat::{Overlay, Result, StoredOutcome, recall};
 use serde::{Deserialize, Serialize};
 
-/// An entry stops dropping expired keys after this many, plus two for each of its operations. So expired keys never
-/// pile up.
+/// An entry stops dropping expired keys after this many, plus two for each of its operations. So keys can expire faster
+/// than operations add them. The limit may be exceeded, because the keys of one old entry are dropped together.
 const EXPIRY_BUDGET_BASE: usize = 16;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct KeyRecord {
-    /// By the keys' clock.
+    /// The time of entry `index`, by the clock of idempotency keys (section 4).
     at: Timestamp,
     index: Index,
     first: StoredOutcome,
 }
 
-/// For a known key, returns the first result and its entry, or `KeyReused` if the request differs.
+/// For a known key, returns the first result and its entry, or `KeyReused` if the request differs. An aborted key
+/// matches every request.
 pub(super) fn known(store: &Overlay<'_>, operation: &Operation) -> Result<Option<Verdict>> {
     let Some(record) = record_of(store, &operation.owner)? else { return Ok(None) };
     if !record.first.matches_request(&operation.action) {
@@ -39,7 +40,7 @@ pub(super) fn known(store: &Overlay<'_>, operation: &Operation) -> Result<Option
     Ok(Some(Verdict::Known(recall(store, &operation.owner.user, &record.first)?, record.index)))
 }
 
-/// Looks up a quoted key with and without its quotes, because cluster versions below `UNQUOTED_SINCE` stored them.
+/// Looks up the key as given, because older versions stored quotes. From `UNQUOTED_SINCE` on, also tries it unquoted.
 fn record_of(store: &Overlay<'_>, owner: &ScopedKey) -> Result<Option<KeyRecord>> {
     let record = store.read(&keys::stored_key(owner))?;
     let unquoted = if record.is_none() { owner.key.unquoted() } else { None };
@@ -70,7 +71,7 @@ impl NewKeys {
         self.stored_keys.push(stored_key);
     }
 
-    /// Writes one expiry record for all these keys. Must run last in an entry.
+    /// Writes one expiry record for all these keys.
     pub(super) fn finish(self, changes: &mut Overlay<'_>) {
         if !self.stored_keys.is_empty() {
             changes.put(keys::expiry(self.at, self.index), self.stored_keys.concat());
@@ -87,7 +88,7 @@ pub(super) fn abort(changes: &mut Overlay<'_>, new: &mut NewKeys, owner: &Scoped
     Ok(())
 }
 
-/// Drops the oldest keys that are older than `before`. Their maximum number depends only on the entry. From cluster
+/// Drops the oldest keys that are older than `before`. `EXPIRY_BUDGET_BASE` explains the limit. From cluster
 /// version 9 on, the events of the same entries are dropped, too.
 ///
 /// Must run first in an entry, because it ignores buffered changes. No key is older than `from`. Returns the new value

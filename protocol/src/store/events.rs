@@ -38,7 +38,7 @@ pub(super) fn begin(changes: &mut Overlay<'_>, entry: Index, view: ViewNumber) -
     begin_view(changes, entry, view)
 }
 
-/// From this entry on, entries belong to this view.
+/// From this entry on, entries belong to this view. Only the last `VIEWS_MAX` of these records are kept.
 pub(super) fn begin_view(changes: &mut Overlay<'_>, entry: Index, view: ViewNumber) -> Result<()> {
     make_room(changes, &keys::view_entries())?;
     changes.put(keys::view_entry(entry), encode(&view));
@@ -50,7 +50,7 @@ pub(crate) fn kept_from(kv: &dyn ReadKv) -> Result<Option<Index>> {
     Overlay::new(kv).read(keys::KEPT_FROM)
 }
 
-/// The view of `entry` and all later views, in order, each with its first entry.
+/// The view of `entry` and all later views, in order, each with its first recorded entry. Dropped views are missing.
 pub(crate) fn views_from(kv: &dyn ReadKv, entry: Index) -> Result<Vec<(Index, ViewNumber)>> {
     let all = keys::view_entries();
     let before = KeyRange { from: all.from, to: Some(keys::view_entry(entry.next())) };
@@ -59,7 +59,7 @@ pub(crate) fn views_from(kv: &dyn ReadKv, entry: Index) -> Result<Vec<(Index, Vi
     Ok(scan::first(kv, &before, Direction::Reverse, read)?.into_iter().chain(scan::all(kv, &after, read)?).collect())
 }
 
-/// Visits the events of each entry in order, starting at `from`, until the visitor breaks.
+/// Visits each entry that has events in order, starting at `from`, until the visitor breaks.
 pub(crate) fn walk(
     kv: &dyn ReadKv,
     from: Index,

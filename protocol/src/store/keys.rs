@@ -3,15 +3,15 @@
 //! | key | value |
 //! | --- | --- |
 //! | `a` | how far the table is applied: [`super::State`] |
-//! | `b` | the cluster version: [`crate::version`]; absent in the first release |
+//! | `b` | the cluster version: [`crate::version`]; absent until the first upgrade |
 //! | `e` entry | its events: [`super::events`]; from cluster version 9 on |
 //! | `f` entry | the view that begins there; from version 9 on |
 //! | `g` | the entry after which all events are stored; from version 9 on |
 //! | `k` digest of user and key | the first result of an idempotency key |
 //! | `n` voter, incarnation | a past or present voter: [`crate::member::Member`] |
-//! | `t` timestamp, digest | like `k`, for a key that contains its creation time |
+//! | `t` timestamp, digest | like `k`, for a key that is a UUID of version 7, with the time from that UUID |
 //! | `v` view | the record of the view change: [`crate::change::Change`] |
-//! | `x` timestamp, entry | the expiry index: the idempotency keys that the entry added, by the keys' clock |
+//! | `x` timestamp, entry | the expiry index: the idempotency keys that the entry added; the time is its `keys_at` |
 //!
 //! An idempotency key is stored in 19 bytes, so that the engine keeps it inline. At least 12 of them are a
 //! cryptographic hash.
@@ -92,7 +92,7 @@ pub(super) fn view_entry(entry: Index) -> Vec<u8> {
     compose(b'f', &[], Some(entry.0))
 }
 
-/// The first entries of all views, in order.
+/// The first entries of the views that are still kept, in order.
 pub(super) fn view_entries() -> KeyRange {
     KeyRange { from: b"f".to_vec(), to: Some(b"g".to_vec()) }
 }

@@ -1,7 +1,7 @@
 //! The members of the cluster. They are replicated state, so every later primary knows of a removal.
 //!
 //! - A view entry makes all its voters members. A removal permanently marks all known incarnations of one name.
-//! - Each incarnation that ever voted has one record. These records are few, and are never dropped.
+//! - Each incarnation that a view entry has listed has one record. These records are few, and are never dropped.
 //!
 //! `coordinator/leaving.rs` decides whether a member may be removed, and carries out the removal.
 

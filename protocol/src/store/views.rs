@@ -1,7 +1,7 @@
 //! The records of view changes (`change.rs`). They are replicated state, so they are equal on all replicas, travel with
 //! snapshots and survive restarts.
 //!
-//! - The view entry creates a record. The view's primary completes it later, once.
+//! - The view entry creates a record. A `ViewStats` entry may complete it later, at most once.
 //! - Every replica keeps the last [`VIEWS_MAX`] records.
 
 use super::keys;
@@ -11,7 +11,7 @@ use lockstep_chat::kv::{Direction, KeyRange};
 use lockstep_chat::overlay::{decode, encode};
 use lockstep_chat::{Overlay, ReadKv, Result, scan};
 
-/// How many view changes are kept.
+/// How many view changes are kept. It also limits the records of each view's first entry (`events.rs`).
 pub const VIEWS_MAX: usize = 1_000;
 
 /// Creates the record of a view, and drops the oldest record if the limit is reached.

@@ -3,7 +3,7 @@
 //! Safety:
 //! - The joiner drops data only after a `SyncOk` for its latest `BeginSync`, from the primary of the view that it
 //!   knows. Any other `SyncOk` may be late, and a next view may already rely on this node's data.
-//! - After that, it writes only committed entries and a verified snapshot. It tells `Synced` before it sends `EndSync`,
+//! - After that, it writes only committed entries and a verified snapshot. It sends `Note::Synced` before `EndSync`,
 //!   because a view may list it at any time from then on.
 //! - A partly installed store is unusable, and needs a new snapshot (`needs_snapshot`). If a view lists the node in
 //!   this state, the node stops.
@@ -29,7 +29,7 @@ use std::sync::Arc;
 const FLAP_MS: u64 = 60_000;
 /// The longest back-off of a flapping node.
 const BACKOFF_MAX_MS: u64 = 30_000;
-/// The joiner asks for no further chunk while this many chunks are not durable yet.
+/// The joiner asks for no further chunk while this many chunks are not durable yet. This limits its memory use.
 const CHUNKS_IN_FLIGHT_MAX: usize = 2;
 /// Keep-alives per `sync_timeout_ms` while the joiner writes.
 const KEEPALIVES_PER_TIMEOUT: u64 = 4;
@@ -57,9 +57,9 @@ pub(super) struct Entries {
 #[derive(Clone, Debug)]
 enum Phase {
     /// receives the snapshot that ends at `target`. `cursor` is the last key received. `is_asking` is false while
-    /// two chunks are being written.
+    /// `CHUNKS_IN_FLIGHT_MAX` chunks are being written.
     Snapshot { target: (Index, Hash), cursor: Option<Vec<u8>>, is_asking: bool, in_flight: BTreeSet<WriteId> },
-    /// The snapshot is whole, and is being made durable.
+    /// All chunks have arrived. The storage checks that the snapshot ends at `target`, and makes it durable.
     Installing { write: WriteId, target: (Index, Hash) },
     /// the next entries were asked for.
     Asking,
@@ -78,9 +78,9 @@ struct Session {
     phase: Phase,
     began_at: Millis,
     heard_at: Millis,
-    /// When the last request is repeated.
+    /// When the last request is repeated. During a write: when the next keep-alive is sent.
     repeat_at: Millis,
-    /// When the others are asked for the view, if the source is silent till then.
+    /// When another node is asked for the view, if the source is silent till then.
     seek_at: Millis,
     bytes: u64,
     entries: u64,
@@ -88,7 +88,7 @@ struct Session {
 
 #[derive(Clone, Debug)]
 enum State {
-    /// Listed by the view, or knows none, or is a witness.
+    /// The node is listed by the view, knows no view, is drained, or is a witness.
     Idle,
     /// Asks for a session.
     Seeking { nonce: u64, ask_at: Millis, is_retry: bool },
@@ -102,11 +102,11 @@ pub(super) struct Joiner {
     rng: fastrand::Rng,
     view: Option<Arc<View>>,
     state: State,
-    /// The last applied entry.
+    /// The last committed entry. In a session it advances only after a flush, and is 0 until a snapshot is installed.
     position: (Index, Hash),
-    /// The highest timestamp that this machine knows.
+    /// The highest timestamp from the disk at startup or from the last snapshot, and from the entries of joins since.
     last_timestamp: Timestamp,
-    /// From `SyncOk` on, this machine advances `position`. The replica machine learns it only at the end.
+    /// From `SyncOk` until a view lists the node, this machine advances `position`, and ignores `Note::LogPosition`.
     owns_position: bool,
     /// The local data is unusable: a diverged history, or a partial snapshot.
     needs_snapshot: bool,
@@ -118,7 +118,7 @@ pub(super) struct Joiner {
     /// This node is drained, and stays out of the view.
     draining: bool,
     pub members: Members,
-    /// The status text that says why this node waits.
+    /// The status text that says why this node waits. It also keeps the same line from being logged twice in a row.
     obstacle: String,
 }
 
@@ -333,11 +333,11 @@ impl Joiner {
         let why = format!("{} says: {why}", from.voter);
         match &self.state {
             State::Idle => {}
-            State::Seeking { .. } => self.report_wait(why, out), // It asks again in a while anyway.
+            State::Seeking { .. } => self.report_wait(why, out), // The joiner asks again at `ask_at`.
             State::Receiving(session) if Some(session.id) == id && session.source == *from => {
                 self.restart_join(now, self.setup.timing.seek_interval_ms, &why, out);
             }
-            State::Receiving(_) => {} // Late.
+            State::Receiving(_) => {} // The refusal is not about this session.
         }
     }
 
@@ -347,7 +347,7 @@ impl Joiner {
         is_primary && matches!(self.state, State::Seeking { nonce, .. } if nonce == answered)
     }
 
-    /// Handles the awaited `SyncOk`. This is the only place where local data is dropped.
+    /// Handles the awaited `SyncOk`. The joiner drops local data only here.
     pub fn begin(&mut self, now: Now, source: Peer, nonce: u64, id: SessionId, start: SyncFrom, out: &mut Effects) {
         assert!(matches!(self.state, State::Seeking { .. }), "a node drops data only after it asked to join (R-18)");
         if matches!(start, SyncFrom::Log(index) if self.needs_snapshot || index > self.position.0) {
@@ -445,7 +445,7 @@ impl Joiner {
         let Some(session) = self.heard(now, from, id) else { return };
         let Phase::Snapshot { target, cursor, is_asking, in_flight } = &mut session.phase else { return };
         if !*is_asking || *cursor != chunk.cursor {
-            return; // Repeated, or overtaken.
+            return; // The chunk is repeated or reordered.
         }
         if !is_valid(&chunk) {
             return out.log(format!("a chunk from {} is broken: asks for it again", from.voter));
@@ -509,7 +509,7 @@ impl Joiner {
                 self.needs_snapshot = true;
                 self.restart_join(now, delay_ms, "the primary's entries do not follow this node's log", out);
             }
-            Some(_) | None => {} // An earlier session's.
+            Some(_) | None => {} // The write belongs to an earlier session.
         }
     }
 
@@ -529,7 +529,7 @@ impl Joiner {
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {
-                (true, true) => self.send_request(now, out), // Perhaps under a new lock. `Synced` was sent.
+                (true, true) => self.send_request(now, out), // Repeats `EndSync`, perhaps for a new lock.
                 (true, false) => self.send_end_sync(now, out),
                 (false, _) => {}
             }

@@ -1,16 +1,16 @@
-//! Copies the data to a new or returning node, until the view can list it (R-18..R-24).
+//! Copies the data to a new or returning node, until the view can list it (R-18..R-23).
 //!
 //! ```text
 //! joiner             source (the primary)
 //! BeginSync      ->  SyncOk    compares the histories, pins a snapshot if needed, checks that no next view is accepted
 //! GiveMeAllData  ->  Chunk     reads and writes continue
 //! GiveEntries    ->  Entries   in rounds, until less than one round is left (R-20)
-//! GiveEntries    ->  Entries   the last ones, with S on the store: writes wait, reads continue (R-21)
+//! GiveEntries    ->  Entries   the last ones, under a shared lock on the store: writes wait, reads continue (R-21)
 //! EndSync        ->            AddReplica, ViewChanged, and then the lock is released (R-22)
 //! ```
 //!
 //! Both sides are one machine, because a node may change sides in any view. This file passes each input to `source.rs`
-//! or `joiner.rs`. The joiner repeats each peer message until it is answered, and the source only answers.
+//! or `joiner.rs`. The joiner repeats each request until it is answered. The source repeats an answer on request.
 //!
 //! Not here: the decision on the view (`campaign.rs`), and witnesses, which hold no data (R-24, `heartbeat.rs`).
 
@@ -30,7 +30,7 @@ use joiner::Joiner;
 use source::Source;
 use std::sync::Arc;
 
-/// A hash that no log has. With index 0 it requests a snapshot, even if the source's log would suffice.
+/// A hash that no log has. In `BeginSync` it requests a snapshot, even if the source's log would suffice.
 pub const SNAPSHOT_REQUEST_HASH: Hash = Hash([0xff; 32]);
 
 /// Separates this machine's random numbers from those of other machines with the same seed.
@@ -51,7 +51,7 @@ fn bytes_of(pairs: &[Pair]) -> u64 {
 pub struct Sync {
     /// The view found on disk, kept until the first tick.
     recovered: Option<Arc<View>>,
-    /// A data node needs a first tick.
+    /// True on a data node until the first tick, which is due at once.
     is_starting: bool,
     source: Source,
     joiner: Joiner,

@@ -1,7 +1,7 @@
 //! The source's side of a join: a serving primary lets one node at a time catch up.
 //!
 //! Safety:
-//! - The source locks the store (S) before it reads the last entries. During `Adding` it keeps the lock until the view
+//! - The source takes a shared lock (S) on the store before the last round. During `Adding` it keeps it until the view
 //!   changes or the campaign gives the joiner up. This holds even if the joiner falls silent or this node stops
 //!   serving. Otherwise a replica of the next view could miss a write.
 //! - `EndSync` counts only under a lock of the view in force, and only if the storage says that no entry follows.
@@ -9,12 +9,12 @@
 //!   must have ended, no `AddReplica` may be open, and this node must have accepted no next view.
 //!
 //! Keeping the pause in writes short:
-//! - The source requests the lock only if less than one round is left, and the joiner made its previous round durable
+//! - The source requests the lock only if at most one round is left, and the joiner made its previous round durable
 //!   within twice `slow_replica_limit_ms`. A slow joiner also qualifies if it lacks no entry. In a view with one
 //!   replica, it qualifies after more than `sync_rounds_max` slow rounds.
 //! - It waits at most `lock_timeout_ms` for the lock, and releases it if `EndSync` is late. In both cases it retries
 //!   later.
-//! - If rounds bring the joiner no nearer, the primary paces its batches.
+//! - If rounds bring the joiner no nearer, the primary pauses between batches, unless the joiner is too slow.
 //!
 //! The storage answers in order. Only its answer to the latest request counts.
 
@@ -35,21 +35,21 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The first pause between batches.
+/// The first pause between batches. Each further round without progress doubles it.
 const PACE_FIRST_MS: u64 = 5;
 /// The longest pause between batches. Writers see a pause as a stall. A batch is limited in bytes, so even a
 /// short pause limits how fast the log grows.
 const PACE_MAX_MS: u64 = 50;
-/// The longest interval between progress reports.
+/// After this time without a progress line in the log, the next chunk or round causes one.
 const ANNOUNCE_MS: u64 = 5_000;
-/// The store is locked only for a joiner that finishes a round within this multiple of `slow_replica_limit_ms`. A
-/// slower joiner is still busy with earlier data, or would be too slow as a replica.
+/// A round is *slow* if the joiner needs more than this multiple of `slow_replica_limit_ms` for it. Such a
+/// joiner is still busy with earlier data, or would be too slow as a replica.
 const ROUND_TIME_FACTOR: u64 = 2;
-/// Below this number of copies, a slow replica is better than none. The store is then locked after `sync_rounds_max`
-/// slow rounds.
+/// Below this number of copies, a slow replica is better than none. The store is then locked after more than
+/// `sync_rounds_max` slow rounds, and the primary pauses between batches even for a slow joiner.
 const COPIES_MIN: usize = 2;
 /// A chunk or round is sent again only at this repetition of its request, and then at each doubling. The answer may be
-/// on its way, and copies make a slow link slower.
+/// on its way, and copies make a slow link slower. Under the store's lock, a round is repeated at once.
 const REPEATS_MIN: u32 = 4;
 /// A joiner may spend this multiple of `sync_timeout_ms` on one write. A hung joiner must not keep others out,
 /// or keep its snapshot pinned.
@@ -68,22 +68,22 @@ pub(super) struct LogRange {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
-    /// Does the joiner's history agree, and does the log reach back to it?
+    /// The source reads its own hash at the joiner's commit index, to compare the histories.
     Comparing { commit: (Index, Hash) },
     /// A snapshot is being pinned.
     Pinning,
-    /// The replica is being asked whether it has accepted a next view.
+    /// This node's machine `replica` is being asked whether it has accepted a next view.
     AskingAccepted(SyncFrom),
     /// `SyncOk` was sent.
     Open(SyncFrom),
 }
 
-/// The latest request to the storage.
+/// A read from the storage for an open session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Fetch {
     Chunk(Option<Vec<u8>>),
     Entries(Index),
-    /// Does any entry follow the joiner's last one?
+    /// Checks an `EndSync`: the hash must match, and no entry may follow.
     End(Index, Hash),
 }
 
@@ -105,17 +105,17 @@ struct Session {
     /// The joiner has sent a message of this session, so it got the `SyncOk`.
     has_sync_ok: bool,
     heard_at: Millis,
-    /// The time of the joiner's last request. Keep-alives count only for `WRITE_TIMEOUTS` after it.
+    /// The time of the joiner's last request. Keep-alives count for `WRITE_TIMEOUTS` times `sync_timeout_ms` after it.
     requested_at: Millis,
     fetch: Option<Fetch>,
-    /// Open requests to the storage.
+    /// The number of `Fetch` requests that the storage has not answered.
     unanswered: u32,
     lock: Lock,
     /// The number of the session's latest lock acquisition.
     acquisition: u64,
     /// The last entry that the joiner reported.
     after: Index,
-    /// The joiner asked for entries, so it needs no more chunks. The storage has released the snapshot.
+    /// The joiner asked for entries, so it needs no more chunks. The first `ReadLog` releases the snapshot.
     takes_entries: bool,
     /// The end and the send time of the oldest round that the joiner may still lack.
     sent: Option<(Index, Millis)>,
@@ -123,12 +123,12 @@ struct Session {
     last_chunk: Option<Fetch>,
     /// How often the last chunk or round was requested again.
     repeats: u32,
-    /// Consecutive rounds in which the joiner was slow.
+    /// Consecutive rounds in which the joiner was slow. It starts at 1 for a node in `Source::slow`.
     slow_rounds: u32,
-    /// the smallest backlog after a round. `stalled_rounds` counts the rounds since then.
+    /// the fewest entries that were left after a round. `stalled_rounds` counts the rounds since then.
     backlog_min: Option<u64>,
     stalled_rounds: u32,
-    /// The start of the last counted round, so that a repeated round counts only once.
+    /// The start of the last round that `pace` counted, so that a repeated round counts only once.
     counted: Option<Index>,
     progress: Progress,
 }
@@ -222,7 +222,7 @@ impl Session {
         if self.unanswered == 0 { self.fetch.take() } else { None }
     }
 
-    /// The joiner asks for the next round, so the last one is durable there.
+    /// Counts the round in `sent` as slow or not, once the joiner asks for the entries after it.
     fn measure_round(&mut self, now: Now, after: Index, prompt_ms: u64) {
         let Some((_, sent_at)) = self.sent.take_if(|(end, _)| *end <= after) else { return };
         self.slow_rounds = if now.elapsed.since(sent_at) > prompt_ms { self.slow_rounds + 1 } else { 0 };
@@ -377,8 +377,8 @@ impl Source {
         }
     }
 
-    /// A crashed joiner need not be waited for with the store locked. The session stays: it may only have lost a
-    /// connection.
+    /// A crashed joiner need not be waited for with the store locked. The session stays: the joiner may only have lost
+    /// a connection.
     pub fn on_unreachable(&mut self, now: Now, address: &Address, out: &mut Effects) {
         if self.session.as_ref().is_some_and(|session| session.peer.address == *address) {
             self.unlock(now, out);
@@ -394,7 +394,7 @@ impl Source {
         }
     }
 
-    /// Aborts the session, and logs the reason.
+    /// Ends the session. The reason is logged only if `SyncOk` was sent.
     fn abort_session(&mut self, why: &str, refusal: Option<SyncRefusal>, out: &mut Effects) {
         let Some(session) = &self.session else { return };
         if let Some(reason) = refusal {

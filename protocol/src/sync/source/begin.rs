@@ -69,7 +69,7 @@ impl Source {
         });
     }
 
-    /// Handles a repeated `BeginSync`: the `SyncOk` is lost or delayed, or the message is a keep-alive.
+    /// Handles a repeated `BeginSync`, which is a retry or a keep-alive. Returns false for any other `BeginSync`.
     fn on_begin_again(&mut self, now: Now, from: &Peer, nonce: u64, out: &mut Effects) -> bool {
         let serving = self.serving;
         let Some(session) = self.session.as_mut().filter(|s| s.peer == *from && s.nonce == nonce) else { return false };

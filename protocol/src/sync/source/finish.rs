@@ -19,7 +19,7 @@ impl Source {
                 session.ask(Fetch::Entries(session.after), self.setup.limits.chunk_bytes, out);
             }
             (Some(session), _) if session.holds(self.serving) => {} // A repeated grant.
-            (Some(_) | None, _) => out.tell(Note::Release { owner }), // It was given up meanwhile.
+            (Some(_) | None, _) => out.tell(Note::Release { owner }), // The lock is no longer wanted.
         }
     }
 

@@ -86,7 +86,7 @@ impl Source {
         }
     }
 
-    /// sends a round. Requests the lock if only this round is left, and sends the last round under it.
+    /// sends a round. Before the last one, requests the lock if the joiner qualifies (`source.rs`).
     pub(super) fn on_round(&mut self, now: Now, read: LogRange, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
         if read.hash.is_none() {
@@ -124,7 +124,7 @@ impl Source {
         session.progress.announce(now, &session.peer, out);
     }
 
-    /// after `sync_rounds_max` rounds without progress, each further such round lengthens the pause.
+    /// pauses begin after `sync_rounds_max` rounds without progress. Each further such round doubles the pause.
     fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, out: &mut Effects) {
         if session.backlog_min.is_none_or(|fewest| left < fewest) {
             session.backlog_min = Some(left);
