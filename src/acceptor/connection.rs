@@ -1,10 +1,10 @@
 //! Tracks the activity of one connection, and closes a silent one.
 //!
-//! The framework limits the time for a header and the time between two requests. A client could still hold a connection
-//! with an endless body, or by not reading an answer. So a connection is closed if no request was served on it for
-//! `silence_max`.
+//! The web framework limits the time for a header and the time between two requests. A client could still hold a
+//! connection with an endless body, or by not reading an answer. So a connection is closed after one to two times
+//! `silence_max` without activity.
 //!
-//! An event stream or a download is one long answer. Each part that its client reads counts as activity.
+//! An event stream, a web socket or a download is one long answer. Each part that is sent counts as activity.
 
 use actix_http::body::{BodySize, MessageBody};
 use bytes::Bytes;
@@ -23,14 +23,13 @@ use tokio::sync::Notify;
 pub(super) struct Open {
     pub(super) count: Cell<usize>,
     addresses: RefCell<HashMap<Option<IpAddr>, usize>>,
-    /// The number of connections with a request in progress.
+    /// The number of `Serving` guards. A guard ends with its handler, so streams and downloads do not count.
     pub(super) requests_in_progress: Cell<usize>,
     /// Notified when a connection closes or a request ends.
     pub(super) released: Notify,
 }
 
 impl Open {
-    /// The number of connections from this address.
     pub(super) fn of(&self, address: Option<IpAddr>) -> usize {
         self.addresses.borrow().get(&address).copied().unwrap_or_default()
     }
@@ -80,7 +79,7 @@ impl Connection {
         });
     }
 
-    /// Returns after no request was served for one to two times `silence_max`.
+    /// Returns after one to two times `silence_max` without activity or a `Serving` guard. Never returns after `trust`.
     async fn wait_until_silent(&self, silence_max: Duration) {
         loop {
             let activity = self.activity.get();
@@ -107,7 +106,8 @@ impl Drop for Connection {
     }
 }
 
-/// A guard for a request in progress. While it exists, the connection is not silent, and a graceful stop waits.
+/// A guard for a request in progress. While it exists, the connection is not silent, and a graceful stop waits. The
+/// peer port uses no guards.
 pub struct Serving(Rc<Connection>);
 
 impl Serving {
@@ -126,7 +126,7 @@ impl Drop for Serving {
     }
 }
 
-/// Wraps the body of a stream, so that the connection stays open while its client keeps reading.
+/// Wraps the body of a stream, so that each part that is sent counts as activity. This sends no pings.
 pub fn keep_alive<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
     KeepAlive(Box::pin(body))
 }
@@ -150,7 +150,7 @@ impl<B: MessageBody> MessageBody for KeepAlive<B> {
     }
 }
 
-/// Exempts this task's connection from `silence_max`, because its client is authenticated.
+/// Exempts this task's connection from `silence_max`. Only the peer port does this, for an authenticated caller.
 pub fn trust() {
     let _ = CONNECTION.try_with(|connection| connection.is_trusted.set(true)); // There is none in tests.
 }

@@ -3,9 +3,9 @@
 //! The acceptor limits the time for a request's header, the time without a request, and the number of connections. The
 //! port's handlers limit bodies, because only they know how long a body may take.
 //!
-//! A graceful stop first closes the port, and still serves all connected clients. From then on, each answer closes its
-//! connection. In the opposite order, a client could reconnect just before the port closes, and lose its request. The
-//! web framework's own server also drops clients that are connected but not yet served.
+//! A graceful stop first closes the port, and still serves all connected clients. From then on, each answer of the
+//! client port closes its connection. In the opposite order, a client could reconnect just before the port closes, and
+//! lose its request. The web framework's own server also drops clients that are connected but not yet served.
 //!
 //! Not here: the answers (`api`, `peer/server.rs`, `metrics/server.rs`).
 
@@ -36,7 +36,7 @@ use tls::{Io, Tls};
 use tokio::sync::oneshot;
 use tokio_util::either::Either;
 
-/// How long idle connections may stay when the port stops. A stop waits for all requests in progress.
+/// How long a graceful stop waits for connections to close. After this time it waits only for `Serving` guards.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long closing a connection may take.
@@ -50,8 +50,8 @@ pub struct PortLimits {
     pub header_timeout: Duration,
     /// How long a connection may be idle between two requests.
     pub idle_timeout: Duration,
-    /// A connection is closed after one to two times this duration without a served request. `trust` exempts an
-    /// authenticated peer.
+    /// A connection is closed after one to two times this duration without a request or a part of a stream. `trust`
+    /// exempts an authenticated peer.
     pub silence_max: Duration,
     /// How many connections may be open at once. More clients wait until one is closed.
     pub connections_max: usize,
@@ -65,7 +65,7 @@ pub struct Port {
     pub connections: Connections,
     /// None: the port speaks plain HTTP.
     pub tls: Option<Arc<Tls>>,
-    /// Set when the port has closed: each answer must then end its connection.
+    /// Set when a graceful stop has closed the port: each answer must then end its connection.
     pub is_closed: Arc<AtomicBool>,
 }
 
@@ -84,7 +84,7 @@ enum Stop {
 
 impl Server {
     /// Closes the port and answers requests on open connections. Returns when all connections are closed. After 5 s, it
-    /// waits only for requests in progress.
+    /// waits only for requests with a `Serving` guard.
     pub async fn stop(self) {
         self.end(Stop::Gracefully).await;
     }
@@ -188,7 +188,7 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
         }
         drop(port);
         is_closed.store(true, Ordering::Relaxed);
-        // A connection that is open after this time is idle, or waits for its last answer.
+        // A connection that is open after this time is idle, carries a stream, or waits for its last answer.
         let _ = tokio::time::timeout(STOP_TIMEOUT, self.until_none(|open| &open.count)).await;
         self.until_none(|open| &open.requests_in_progress).await;
         Ok(())
@@ -217,7 +217,8 @@ impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
         }
     }
 
-    /// Serves a connection in a new task.
+    /// Serves a connection in a new task, or closes it if its address has too many. `header_timeout` also limits the
+    /// TLS handshake.
     async fn take(&self, stream: TcpStream) {
         let address = stream.peer_addr().ok();
         let ip = address.map(|address| address.ip());

@@ -48,12 +48,12 @@ impl Tls {
         Ok(Self { loaded: Reloadable::read(files, make)?, plain })
     }
 
-    /// The expiry of the certificate, or of its authority if that is earlier. Seconds since 1970.
+    /// The earliest expiry of the certificate and its authorities, in seconds since 1970. None if it is unreadable.
     pub fn expires_at(&self) -> Option<u64> {
         self.loaded.get().end
     }
 
-    /// Performs the TLS handshake. A client that uses plain HTTP without permission gets a 400 answer.
+    /// Performs the TLS handshake within `patience`. Plain HTTP passes if `plain` allows it, and else gets a 400.
     pub(super) async fn accept(&self, mut stream: TcpStream, patience: Duration) -> io::Result<Io> {
         let agreed = async {
             let mut first = [0];

@@ -1,5 +1,5 @@
-//! The calls about accounts: users, their tokens, and the audit trail. They work over HTTP only, because some of them
-//! show a secret.
+//! The calls about accounts: users, their tokens, and the audit trail. A web socket cannot carry them, because some of
+//! them show a secret. `conversations.rs`, `files.rs` and `session.rs` share the helpers of this file.
 //!
 //! Not here: who may do what (`lockstep_chat::rights`), and sign-in (`session.rs`).
 
@@ -153,7 +153,7 @@ impl UserRequest<'_> {
     }
 
     /// Answers with the link at which the user sets a password. The link is null if an earlier request with the same
-    /// idempotency key created it. Only the first answer has the secret.
+    /// idempotency key created it, or if the lookup of the new link fails. Only the first answer has the secret.
     async fn with_link(
         &self,
         user: &UserName,

@@ -18,7 +18,7 @@ pub async fn read(body: web::Payload, limits: &ClientLimits) -> Result<Bytes, Ap
     bytes.unwrap_or(Err(ApiError::BodyTimeout))
 }
 
-/// A long body, in parts of one length. Only the last one is shorter.
+/// A long body, in parts of one length. The last one may be shorter. The total size is not limited here.
 pub struct Parts {
     body: web::Payload,
     /// The beginning of the next part.

@@ -1,7 +1,8 @@
-//! Identifies the caller of a request: the owner of its token, or else the name that the request claims.
+//! Identifies the caller of a request: the owner of its token, a user that a trusted proxy names, or a claimed name.
 //!
 //! The gateway caches the owner of a token, because the owner never changes. The primary decides whether the token is
-//! still valid: each call carries the token's hash. So every gateway refuses a revoked token at once.
+//! still valid: each call carries the token's hash. So every gateway refuses a revoked token at once. `may_see_cluster`
+//! has an exception.
 
 use crate::api::error::ApiError;
 use crate::api::names::{self, USER_HEADER, single};
@@ -21,7 +22,7 @@ pub const USER_COOKIE: &str = "lockstep_user";
 /// The cookie with the token of a browser.
 pub const TOKEN_COOKIE: &str = "lockstep_token";
 
-/// Every token begins with this prefix. Other text in the header `Authorization` is meant for a proxy.
+/// Every token begins with this prefix. `/v1` ignores other text in `Authorization`, which may be meant for a proxy.
 pub(crate) const TOKEN_PREFIX: &str = "lst_";
 const TOKEN_BYTES: usize = 32;
 
@@ -119,11 +120,11 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
     Ok(Caller { user: Some(Cow::Owned(user.as_str().to_owned())), proof: Proof::Token(hash), needs_origin_check })
 }
 
-/// How long the cluster page waits for the primary's answer. The page must work without a primary.
+/// How long `may_see_cluster` waits for the primary's answer. The cluster page must work without a primary.
 const TIMEOUT: Duration = Duration::from_millis(200);
 
-/// Checks that the caller may see the cluster's state. A closed cluster requires a valid token. If no primary answers
-/// within `TIMEOUT`, a token in this gateway's cache is enough, even a revoked one.
+/// Checks that the caller may see the cluster's state. A closed cluster requires a proof. If no primary answers
+/// within `TIMEOUT`, a trusted proxy's user or any cached token is enough, even a revoked token.
 pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
     let asked = tokio::time::timeout(TIMEOUT, service.read(caller.attach_or_anonymous(Query::Access)?)).await;
     let is_known = match asked {

@@ -1,5 +1,5 @@
-//! One function for each call of the client API: it parses, asks the cluster and answers. Arguments and results are
-//! plain values, so a call does the same over HTTP and over any other connection.
+//! The calls that work both over HTTP and over a web socket. Each call parses, asks the cluster and answers. Arguments
+//! and results are plain values, so a call does the same on both.
 //!
 //! Not here: the routes (`routes.rs`), HTTP itself (`v1.rs`), and error responses (`error.rs`).
 
@@ -38,7 +38,7 @@ pub struct Request<'a> {
 /// The settings `[channels]` of a gateway.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ChannelPolicy {
-    /// Whether posting to an unknown channel creates it.
+    /// Whether a post or an upload creates an unknown public channel. Slack's API and webhooks ignore this.
     pub creates: bool,
     /// Whether authors may edit and delete messages even if their names are not verified.
     pub edits: bool,
@@ -54,7 +54,7 @@ impl Request<'_> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reply {
     pub status: StatusCode,
-    /// The state of the store that the reply shows. None if the reply is not about stored data.
+    /// The state of the store that the reply shows. None for `MarkRead`, and for the cluster's state and health.
     /// Its `copies` counts the replicas that have a write, and is 0 for a read.
     pub receipt: Option<Receipt>,
     pub json: Bytes,
@@ -150,7 +150,8 @@ async fn edit(
     execute(service, request, owner, EditMessage { id, text: text.into(), known_edit, extras }.into()).await
 }
 
-/// In an open cluster anybody can claim to be the author, so edits need the setting `channels.edit`.
+/// In an open cluster anybody can claim to be the author, so edits and deletions without a proof need the setting
+/// `channels.edit`.
 pub(super) async fn may_edit(service: &ClientService, proof: Proof, rules: ChannelPolicy) -> Result<(), ApiError> {
     let is_allowed = proof != Proof::Claimed || rules.edits;
     // In a closed cluster, the primary refuses a caller without a proof. That error tells the caller to sign in.
@@ -191,7 +192,7 @@ async fn ready(service: &ClientService) -> CallResult {
 
 const NO_JSON: ApiError = ApiError::Internal("cannot serialize the answer as JSON");
 
-/// An answer that is not about stored data.
+/// A 200 answer without a receipt.
 fn json_reply(body: &impl Serialize) -> CallResult {
     let json = serde_json::to_vec(body).map_err(|_| NO_JSON)?.into();
     Ok(Reply { status: StatusCode::OK, receipt: None, json })

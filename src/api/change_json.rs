@@ -172,7 +172,7 @@ impl From<&Decision> for DecisionJson {
 
 #[derive(Debug, Serialize)]
 struct PhasesJson {
-    /// The time from the last sign of life until the suspicion. It is 0 without a suspicion.
+    /// The time from when a primary was last known to serve until the suspicion. It is 0 without a suspicion.
     suspect_ms: Option<u64>,
     /// The duration of the election and the trial (a pre-vote).
     trial_ms: Option<u64>,

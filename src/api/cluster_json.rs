@@ -22,7 +22,7 @@ pub struct ClusterJson<'a> {
     view: Option<ViewJson>,
     nodes: Vec<NodeJson<'a>>,
     witnesses: Vec<WitnessJson<'a>>,
-    /// The gateways that a data node heard of lately, by name.
+    /// The gateways that a data node heard from in the last hour, sorted by name.
     gateways: BTreeSet<&'a GatewaySeen>,
     certificates: Vec<CertificateJson<'a>>,
     sync: Option<SyncJson<'a>>,
@@ -77,7 +77,7 @@ impl<'a> KnownMembers<'a> {
         self.0.into_iter().flat_map(Members::iter)
     }
 
-    /// Whether to hide the node: it was removed, or it is the unreachable old address of a member that moved.
+    /// Whether to hide the node: it was removed, or its unreachable address belongs to no current member.
     /// The old address of a member may stay in `cluster.seeds`.
     fn has_left(&self, node: &NodeAnswer, view: Option<&View>) -> bool {
         let (Some(members), Some(view)) = (self.0, view) else { return false };
@@ -91,7 +91,7 @@ impl<'a> KnownMembers<'a> {
         }
     }
 
-    /// Adds members that the gateway never heard of, and the ids of nodes that do not answer.
+    /// Adds data nodes that the gateway never heard of, and the ids of nodes that do not answer.
     fn add_missing(&self, nodes: &mut Vec<NodeJson<'a>>) {
         for member in self.iter().filter(|member| !member.removed) {
             let (Some(id), address) = (member.peer.voter.node(), member.peer.address.as_str()) else { continue };
@@ -147,7 +147,7 @@ struct OutlookJson {
     one_by_one: usize,
     /// The voters whose single failure would stop the cluster.
     needed: Vec<String>,
-    /// Alternative sets of missing voters. The return of any one set lets the cluster serve.
+    /// Up to three alternative sets of missing voters. The return of any one set lets the cluster serve.
     waits_for: Vec<Vec<String>>,
 }
 
@@ -259,7 +259,7 @@ struct WitnessJson<'a> {
 }
 
 impl<'a> WitnessJson<'a> {
-    /// A witness votes, waits for a seat in the view, or does not answer.
+    /// A witness votes, waits to be listed in the view, or does not answer.
     fn new(node: &'a NodeAnswer, view: Option<&View>) -> Self {
         let name = match &node.voter {
             Some(Voter::Witness(name)) => Some(name.to_string()),

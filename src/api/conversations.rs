@@ -1,4 +1,4 @@
-//! The calls about private conversations, and about the members and the title of a channel.
+//! The calls about private conversations, and about a channel's members, title, topic and archiving.
 //!
 //! Not here: who may see what (`lockstep_chat::conversations`).
 
@@ -19,7 +19,7 @@ use lockstep_protocol::operation::{
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// The most members that a new private channel may have. More can be added later.
+/// The most members that a new private channel may have, including its creator. More can be added later.
 const MEMBERS_MAX: usize = 100;
 
 #[derive(Deserialize)]
@@ -148,7 +148,7 @@ pub(super) fn open_operation(mut opening: Opening) -> Result<OpenConversation, A
     Ok(OpenConversation { channel, opening: opening.into() })
 }
 
-/// The name of a direct conversation. `members` must be sorted.
+/// The name of a direct conversation. `members` must be sorted, without duplicates.
 pub fn direct_name(members: &[UserName]) -> ChannelName {
     let names: Vec<_> = members.iter().map(UserName::as_str).collect();
     let hash = blake3::hash(names.join("\0").as_bytes());

@@ -11,15 +11,15 @@ use lockstep_protocol::operation::{IdempotencyKey, Invalid, OperationError, Refu
 use serde::Serialize;
 use std::fmt;
 
-/// The media type of every error.
+/// The media type of errors, except those of Slack's methods and of webhooks.
 pub const PROBLEM_JSON: &str = "application/problem+json";
 
-/// The `Retry-After` of a 503. A failover takes about this long.
+/// The `Retry-After` of a 503 and of `TooManyRequests`. A failover takes about this long.
 const RETRY_AFTER_S: u64 = 1;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ApiError {
-    /// The request cannot be parsed: it is not JSON, is truncated, or has a duplicate key.
+    /// The request cannot be read. Examples: invalid JSON, a truncated body, a failed web socket handshake.
     Malformed(String),
     InvalidArgument(Invalid),
     /// No such path.
@@ -43,7 +43,7 @@ pub enum ApiError {
     TooManyStreams {
         streams_max: usize,
     },
-    /// The password is wrong, or there is no such user.
+    /// The password is wrong, or the user is unknown or has no password.
     WrongPassword,
     /// There were too many wrong passwords recently. The caller must wait for `seconds`.
     TooManyTries {
@@ -53,13 +53,13 @@ pub enum ApiError {
     TooManyRequests {
         max: u32,
     },
-    /// The link for a new password is too old, or was used.
+    /// The link for a new password is unknown, too old, used or replaced.
     DeadLink,
-    /// The author's name is not verified, and the gateway does not allow edits in that case.
+    /// The author's name is not verified, and the gateway does not allow edits or deletions in that case.
     EditsOff,
     /// The caller tried to add another user to a public channel.
     JoinForOther,
-    /// The cluster returned an error. Only a write has a `key`.
+    /// An error of the cluster, or an equivalent one that the gateway found itself. Only a write has a `key`.
     Operation {
         error: OperationError,
         key: Option<IdempotencyKey>,

@@ -86,7 +86,7 @@ impl UserRequest<'_> {
         }
     }
 
-    /// Stores the parts, except for the first `known` bytes, which are stored already.
+    /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
     async fn add(&self, id: Timestamp, known: u32, (first, mut parts): (Bytes, Parts)) -> Result<(), ApiError> {
         let (mut next, mut end) = (Some(first), 0);
         while let Some(part) = next {
@@ -202,8 +202,8 @@ async fn next_part(
     }
 }
 
-/// The type of a file, and the size of an image. The page shows images, so only the content decides whether a file is
-/// one.
+/// The type of a file, and an image's width and height in pixels. `said` is the declared type. The web page shows
+/// images, so only the content decides whether a file is one.
 pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(MimeType, Option<(u32, u32)>), ApiError> {
     let image = match imagesize::image_type(first) {
         Ok(ImageType::Png) => Some("image/png"),

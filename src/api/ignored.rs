@@ -10,10 +10,10 @@ use url::form_urlencoded;
 
 pub const IGNORED: HeaderName = HeaderName::from_static("lockstep-ignored");
 
-/// The length limit of the header's value.
+/// The length limit of the header's value, without the final `, ...`.
 const BYTES_MAX: usize = 1_024;
 
-/// The characters that are escaped in a name: the separators of the list, and `%` itself.
+/// The characters that are escaped in a name: control and non-ASCII characters, the list's separators, and `%` itself.
 const SPECIAL: &AsciiSet = &CONTROLS.add(b' ').add(b',').add(b'%');
 
 /// The query parameters that the route does not read, plus `body` for an unexpected body. A strict route fails instead.

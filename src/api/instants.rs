@@ -16,7 +16,7 @@ pub fn now() -> Timestamp {
     Timestamp(u64::try_from(jiff::Timestamp::now().as_microsecond()).unwrap_or_default())
 }
 
-/// Reads an instant. Parts of a microsecond are cut off.
+/// Reads an instant of a query, or the `edited_at` of an edit. Parts of a microsecond are cut off.
 pub fn parse(text: &str) -> Option<Timestamp> {
     Timestamp::parse(text).ok().or_else(|| since_1970(text)).or_else(|| rfc_3339(text))
 }

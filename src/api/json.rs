@@ -47,7 +47,7 @@ impl Serialize for Instant {
     }
 }
 
-/// An id, as clients see it.
+/// The id of a message or a file, as a string such as `1700000000.000123`.
 #[derive(Clone, Copy, Debug)]
 pub struct Id(pub(super) Timestamp);
 
@@ -84,7 +84,7 @@ pub struct MessageJson<'a> {
     last_reply_at: Option<Instant>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     files: Vec<FileJson<'a>>,
-    /// The JSON object that a program attached to the message, unchanged.
+    /// The JSON object that a program attached to the message. Its control characters have become spaces.
     #[serde(skip_serializing_if = "Option::is_none")]
     extras: Option<&'a RawValue>,
 }
@@ -159,7 +159,7 @@ impl<'a> MessageJson<'a> {
     }
 }
 
-/// One message as a line of JSON.
+/// One message as a line of JSON for an export, without the line break.
 pub fn line(message: MessageRef<'_>, notes: &[Note]) -> serde_json::Result<Vec<u8>> {
     plain_json::write(&MessageJson::new(message, notes), MESSAGE_BYTES + message.text.len())
 }
@@ -228,7 +228,7 @@ pub enum Body<'a> {
     Channel {
         channel: ChannelJson<'a>,
     },
-    /// A successful write, with the id of the object that it created.
+    /// A write's timestamp, or only the message's id if a retry finds the message expired or inaccessible.
     Done {
         id: Id,
     },
@@ -259,7 +259,7 @@ const MESSAGE_BYTES: usize = 256;
 type Annotations<'a> = (Option<&'a Notes>, Option<&'a BTreeMap<ChannelName, Details>>);
 
 impl<'a> Body<'a> {
-    /// The answer to a query about stored messages. None when it is about something else.
+    /// The answer to a query about messages or channels. None when it is about something else.
     pub fn found(query: &Query, found: &'a Found) -> Option<Self> {
         let (found, last) =
             if let Found::ScanStoppedAt(found, last) = found { (&**found, Some(*last)) } else { (found, None) };
@@ -270,7 +270,7 @@ impl<'a> Body<'a> {
         }
     }
 
-    /// Like `found`, with the notes of messages and the titles and topics of channels.
+    /// Like `found`, with the notes of messages and the details of channels. `last` is where a scan stopped early.
     fn noted(
         query: &Query,
         (found, last): (&'a Found, Option<Timestamp>),

@@ -13,7 +13,7 @@ pub struct ClientLimits {
     pub header_timeout_ms: u64,
     pub body_timeout_ms: u64,
     pub header_bytes_max: usize,
-    /// Applies both before and after decompression. An upload has the limit `FILE_BYTES_MAX` instead.
+    /// Applies before and after decompression, and to each web socket message. An upload has `FILE_BYTES_MAX` instead.
     pub body_bytes_max: usize,
     pub connections_max: usize,
     pub connections_per_address_max: usize,

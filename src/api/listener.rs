@@ -25,7 +25,7 @@ pub struct ClientServer {
 impl ClientServer {
     /// Keeps serving for `gateway.stop_delay_ms` while `/readyz` says 503, so that load balancers send new clients
     /// elsewhere. Then closes the port, ends the event streams within 3 s, and answers requests on open connections.
-    /// Returns when all connections are closed. After 5 s, it waits only for pending answers.
+    /// Returns when all connections are closed. After 5 s, it waits only for running HTTP handlers.
     pub async fn stop(self) {
         self.service.leave();
         if !self.stop_delay.is_zero() {

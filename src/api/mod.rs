@@ -6,7 +6,7 @@
 //!
 //! In reading order:
 //!
-//! - Calls: [`routes`] (the table of all calls), [`calls`] (one function for each), [`service`] (typed reads and
+//! - Calls: [`routes`] (the table of all calls), [`calls`] (also for web sockets), [`service`] (typed reads and
 //!   writes), [`pages`] (one read for many equal requests), [`positions`] (how far users have read).
 //! - Request parsing: [`names`], [`query`], [`search_terms`], [`instants`].
 //! - Answers: [`json`], [`cluster_json`], [`change_json`], [`plain_json`], [`error`].

@@ -41,7 +41,7 @@ pub fn user(name: Option<&str>) -> Result<UserName, ApiError> {
     UserName::new(name).map_err(|invalid| Invalid::new(USER_HEADER, invalid.reason).into())
 }
 
-/// Parses a handle from a request's body. People may write `@ada`.
+/// Parses a handle from a request's body or a search. People may write `@ada`.
 pub fn handle(text: &str) -> Result<UserName, ApiError> {
     let user = UserName::new(text.trim().trim_start_matches('@'));
     user.map_err(|invalid| Invalid::new("handle", invalid.reason).into())
@@ -63,7 +63,8 @@ pub fn owner(user: Option<&str>, key: Option<&str>) -> Result<ScopedKey, ApiErro
     Ok(ScopedKey { user, key })
 }
 
-/// A UUID of version 7. It begins with the time, so the store keeps recent keys together, which is cheapest.
+/// A UUID of version 7. It begins with the time, so the store keeps recent keys together, which is cheapest. Slack's
+/// envelopes also use it as their id.
 pub fn fresh_key() -> String {
     Uuid::now_v7().to_string()
 }

@@ -1,9 +1,10 @@
 //! Restricts requests from pages of other websites (CSRF and CORS).
 //!
 //! A browser lets any page send a form or plain text to any server, without a preflight. The gateway refuses such a
-//! request if the browser marks it as cross-site. Otherwise every page that an employee opens could post.
+//! request if the browser marks it as cross-site. Otherwise every page that an employee opens could post. Webhooks, and
+//! Slack's methods with a real token, skip this check.
 //!
-//! A page needs CORS permission to send JSON or to read an answer. Only the origins in `gateway.allowed_origins` get
+//! A page needs CORS permission to send JSON or to read an answer. Only `gateway.allowed_origins` and `gateway.url` get
 //! it, and never with cookies.
 
 use crate::api::error::ApiError;
@@ -43,7 +44,7 @@ pub fn origin(text: &str) -> Option<String> {
 }
 
 impl Origins {
-    /// `allowed` comes from the settings, and is validated already.
+    /// `allowed` comes from the settings. A text that is no origin, such as an empty `gateway.url`, is skipped.
     pub fn new<'a>(allowed: impl IntoIterator<Item = &'a String>) -> Self {
         Self(allowed.into_iter().filter_map(|text| origin(text)).collect())
     }
@@ -97,7 +98,7 @@ impl Origins {
     }
 }
 
-/// Browsers send `Sec-Fetch-Site` over HTTPS and to localhost, and `Origin` with every post. Other programs send
+/// Browsers send `Sec-Fetch-Site` over HTTPS and to localhost, and `Origin` with every post. Most other programs send
 /// neither.
 fn is_from_another_site(headers: &HeaderMap) -> bool {
     match (headers.get(FETCH_SITE), headers.get(ORIGIN)) {

@@ -24,7 +24,6 @@ use tokio::time::timeout;
 /// How long later requests wait for a running read. Then their own read starts in parallel.
 const TIMEOUT: Duration = Duration::from_millis(50);
 
-/// The result of a query.
 #[derive(Debug, PartialEq, Eq)]
 pub struct QueryResult {
     pub query: Query,
@@ -39,7 +38,7 @@ impl QueryResult {
         Self { query, found, receipt, json: OnceLock::new() }
     }
 
-    /// The JSON, serialized once for all requests that share the result. None if it cannot be serialized.
+    /// The JSON, serialized once for all requests that share the result. None unless it holds messages or channels.
     pub fn json(&self) -> Option<Bytes> {
         let write = || Body::found(&self.query, &self.found)?.json().ok().map(Bytes::from);
         self.json.get_or_init(write).clone()
@@ -51,7 +50,7 @@ pub type ReadResult = Result<Arc<QueryResult>, Failure>;
 /// The requests that wait for the next read of a page.
 type Waiters = Vec<oneshot::Sender<ReadResult>>;
 
-/// The pages that are being read now.
+/// The pages that are being read now. A page is a list or a part of a file (`Query::is_page`).
 #[derive(Debug, Default)]
 pub struct Pages(Mutex<HashMap<Query, Waiters>>);
 

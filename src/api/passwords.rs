@@ -18,14 +18,14 @@ const CHARS_MAX: usize = 200;
 /// How many hashes are computed at a time.
 const AT_ONCE: usize = 2;
 
-/// The number of wrong passwords that cause no pause for a user. Each further one doubles the pause.
+/// The number of wrong passwords that cause no pause for a user. The pause then starts at 2 s, and doubles.
 const FREE_TRIES: u32 = 5;
 /// The limit for an address is higher, because a whole company may share one.
 const FREE_TRIES_OF_ADDRESS: u32 = 100;
 const PAUSE_MAX: Duration = Duration::from_secs(60);
-/// The count of a name or an address is reset after this time without a wrong password.
+/// The count of a name or an address is reset after this time without a checked password, right or wrong.
 const FORGET: Duration = Duration::from_secs(900);
-/// Above this many names and addresses, those without a try within `PAUSE_MAX` are forgotten.
+/// At this many names and addresses, those without a try within `PAUSE_MAX` are forgotten.
 const KNOWN_MAX: usize = 10_000;
 
 #[derive(Clone, Copy, Debug)]
@@ -108,7 +108,7 @@ impl Passwords {
         Ok(())
     }
 
-    /// Counts a try as wrong in advance. `check` undoes this if the password is right.
+    /// Counts a try as wrong in advance. After a right password, `check` undoes this and resets the user's count.
     fn count(&self, keys: &[(String, u32)]) {
         let mut wrong = self.wrong.lock().unwrap_or_else(PoisonError::into_inner);
         if wrong.len() >= KNOWN_MAX {

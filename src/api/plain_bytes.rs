@@ -44,8 +44,8 @@ pub fn characters<'a>(body: &'a [u8], charset: Option<&str>) -> Result<Cow<'a, s
     }
 }
 
-/// Detects UTF-16 without a byte order mark. One byte of its first character is 0, and no text begins with the
-/// character 0.
+/// Detects UTF-16 without a byte order mark. This works if exactly one byte of the first character is 0, as in ASCII
+/// characters.
 fn utf_16(body: &[u8]) -> Option<&'static Encoding> {
     match body {
         [0, 1..=255, ..] => Some(UTF_16BE),

@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::sleep;
 
-/// The pause between two writes of one caller.
+/// The pause between two rounds of writes of one caller. A round has one write for each queued channel.
 const PAUSE: Duration = Duration::from_secs(10);
 
 /// A user, with the proof of the name.

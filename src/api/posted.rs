@@ -1,8 +1,8 @@
 //! Finds the text of a post in a body: JSON, a form, or plain text, as people's scripts send them.
 //!
 //! A body that begins with `{` is JSON, regardless of its type. Unknown JSON fields are ignored, so that newer clients
-//! can talk to older gateways. The answer lists these fields. A duplicate key is refused, because parsers disagree on
-//! which value counts.
+//! can talk to older gateways. The answer lists these fields. A duplicate top-level key is refused, because parsers
+//! disagree on which value counts.
 //!
 //! Not here: the encoding of the body (`plain_bytes.rs`), and cross-site requests (`origins.rs`).
 
@@ -105,7 +105,8 @@ fn not_an_object(error: &serde_json::Error) -> ApiError {
 }
 
 /// Parses `text=hello&other=1`. An encoded form has no spaces. A form with a space was written by hand, as in
-/// `curl -d 'text=see /?a=1&b=2 now'`. Then `+`, `%` and `&` are literal, and the text runs to the end of the body.
+/// `curl -d 'text=see /?a=1&b=2 now'`. The same holds for line breaks and non-ASCII characters. Then `+`, `%` and `&`
+/// in the text are literal, and the text runs to the end of the body.
 fn form(body: &str) -> Result<Posted, ApiError> {
     let mut fields = Fields::default();
     let is_encoded = body.bytes().all(|byte| byte.is_ascii_graphic());
@@ -129,7 +130,7 @@ fn field_to_the_end(body: &str) -> Option<(&str, &str)> {
     }
 }
 
-/// Without this check, a text with `&` in it would lose its end.
+/// The error for a field without `=`. Without this error, a text with `&` in it would lose its end.
 fn not_a_form() -> ApiError {
     let reason =
         "the body is neither a JSON object nor a form. In a form, `&` must be encoded: with curl, use --data-urlencode";
@@ -160,7 +161,6 @@ fn not_parts(error: &multer::Error) -> ApiError {
     ApiError::Malformed(format!("the body is not valid multipart/form-data: {error}"))
 }
 
-/// The fields of a form.
 #[derive(Default)]
 struct Fields {
     text: Option<String>,

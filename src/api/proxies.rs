@@ -22,7 +22,7 @@ impl Proxies {
         Self(trusted.iter().filter_map(|text| network(text)).collect())
     }
 
-    /// Whether the gateway believes the user name in requests from this address.
+    /// Whether this address is a trusted proxy. Its user names count as a proof only in a closed cluster.
     pub fn trusts(&self, peer: Option<SocketAddr>) -> bool {
         // A dual-stack socket reports an IPv4 address as a mapped IPv6 address.
         peer.is_some_and(|peer| self.0.iter().any(|network| network.contains(&peer.ip().to_canonical())))

@@ -1,8 +1,8 @@
 //! Parses query strings, including the paging parameters `limit`, `before`, `after`, `order` and `cursor`.
 //!
-//! A cursor names a list and the last message of a page. So the next page neither repeats nor skips messages while
-//! others post. A cursor of another list is refused. A cursor replaces `before` and `after`. It also holds the order,
-//! and a different `order` is refused.
+//! A cursor of messages names a list and the place where a page ended. So the next page neither repeats nor skips
+//! messages while others post. A cursor of another list is refused. A cursor replaces `before` and `after`. It also
+//! holds the order, and a different `order` is refused.
 
 use crate::api::error::ApiError;
 use crate::api::{hex, instants, names, search_terms};
@@ -15,7 +15,7 @@ use lockstep_protocol::operation::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// How many messages or channels a page has without a `limit`.
+/// How many items a page has without a `limit`.
 const PAGE_DEFAULT: u32 = 100;
 
 /// The content of a cursor. Its text is opaque to clients.
@@ -47,7 +47,7 @@ pub struct EventFilter {
     pub has_events: bool,
 }
 
-/// The parameters of a request, each at most once. Unknown ones are ignored here; the answer names them.
+/// The parameters of a request, in their order. `get` refuses a repeated one. `ignored.rs` handles unknown ones.
 struct Parameters(Vec<(String, String)>);
 
 impl Parameters {

@@ -1,7 +1,7 @@
 //! Limits the request rate of each client, so that one client cannot starve the others.
 //!
-//! A client is a token, or else an address. By default only closed clusters have a limit. In an open cluster, all
-//! clients behind a proxy look like one.
+//! A client is a known token in a header or a cookie, a user behind a trusted proxy, or else an address. By default
+//! only closed clusters have a limit. In an open cluster, all clients behind a proxy look like one.
 
 use crate::api::caller;
 use crate::api::error::ApiError;
@@ -14,11 +14,11 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
-/// The limit in a closed cluster. Requests a second.
+/// The default limit in a closed cluster, in requests a second.
 const CLOSED_MAX: u32 = 1_000;
 /// A client may send a burst of this many seconds' worth of requests.
 const BURST_S: f64 = 2.0;
-/// How many clients are tracked. Beyond this number, clients far below their limit are forgotten.
+/// At this many tracked clients, those whose bucket is at most a quarter full are forgotten.
 const KNOWN_MAX: usize = 10_000;
 
 /// The identity that a limit applies to.

@@ -63,14 +63,13 @@ pub enum Call {
 }
 
 impl Call {
-    /// Whether the call works over HTTP only.
+    /// Whether the call needs an HTTP request of its own. `/v1/socket` refuses such a call.
     pub fn is_http_only(self) -> bool {
         self.is_of_slack()
             || self.is_management()
             || matches!(self, Self::Metrics | Self::Events | Self::Socket | Self::Upload | Self::File)
     }
 
-    /// Whether the call belongs to the Slack-compatible API.
     pub fn is_of_slack(self) -> bool {
         matches!(self, Self::Slack | Self::SlackSocket | Self::Webhook)
     }
@@ -161,9 +160,10 @@ pub struct Route {
     pub call: Call,
     /// The value of the metrics' label `call`.
     pub label: &'static str,
-    /// The query parameters that the call reads.
+    /// The query parameters that the call reads. Slack's methods and webhooks do not list theirs.
     pub parameters: &'static [&'static str],
-    /// Whether unknown parameters and unexpected bodies are refused. Calls of the first release ignore and report them.
+    /// Whether unknown parameters and unexpected bodies are refused. Otherwise they are ignored, and reported in
+    /// `Lockstep-Ignored` unless the call `is_http_only`. Calls of the first release are not strict.
     pub is_strict: bool,
 }
 

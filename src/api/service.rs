@@ -41,9 +41,9 @@ pub struct ClientService {
     gateway: Arc<dyn GatewayHandle>,
     pages: Arc<Pages>,
     is_leaving: Arc<AtomicBool>,
-    /// Whether the cluster is known to be closed. It is never opened again.
+    /// Whether the cluster is known to be closed. A closed cluster is never opened again.
     is_closed: Arc<AtomicBool>,
-    /// Whether the cluster has said if it is closed.
+    /// Whether a `Query::Access` has succeeded. A refused read can set `is_closed` without this.
     is_access_known: Arc<AtomicBool>,
     /// Caches the owner and kind of each token. They never change, so entries are evicted only to save memory.
     tokens: Arc<Mutex<HashMap<TokenHash, CachedToken>>>,
@@ -112,7 +112,7 @@ impl ClientService {
             Answer::Failed(error) => {
                 let failure = Failure::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
-                // An open cluster refuses these queries with the same error.
+                // An open cluster can refuse these queries with the same error, so the error proves nothing.
                 let needs_proof = matches!(
                     query.split().1,
                     Query::Token(_) | Query::Tokens(_) | Query::Joined(_) | Query::Audit { .. } | Query::Expired(_)
@@ -133,7 +133,7 @@ impl ClientService {
         }
     }
 
-    /// Whether the cluster is closed. Asks the cluster only if it has never answered.
+    /// Whether the cluster is closed. Asks the cluster only until a `Query::Access` has succeeded.
     pub async fn learn_closed(&self) -> bool {
         if !self.is_access_known.load(Ordering::Relaxed) {
             let _ = self.ask(Query::Access).await; // The next caller asks again.
@@ -179,7 +179,7 @@ impl ClientService {
         }
     }
 
-    /// Whether the cluster has confirmed this token to this gateway.
+    /// Whether this token is in the cache. It may have been revoked since.
     pub fn has_seen(&self, hash: &TokenHash) -> bool {
         self.tokens.lock().unwrap_or_else(PoisonError::into_inner).contains_key(hash)
     }
@@ -208,7 +208,7 @@ impl ClientService {
         Ok(token.clone())
     }
 
-    /// Records in the cluster that a token is in use, unless another gateway did so recently.
+    /// Records in the cluster that a token is in use. Skips password links, and tokens recorded within the last hour.
     async fn record_token_use(&self, token: TokenHash, known: &Token) {
         let is_noted = known.used_at.is_some_and(|at| now().0.saturating_sub(at.0) < USE_PAUSE_US);
         if is_noted || known.kind == TokenKind::Link {

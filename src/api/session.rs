@@ -38,7 +38,7 @@ struct SignIn {
 #[derive(Deserialize)]
 struct NewPassword {
     password: String,
-    /// The secret of a link.
+    /// The secret of a password link. If it is given, `old` is ignored.
     #[serde(default)]
     secret: Option<String>,
     /// The current password.
@@ -69,7 +69,7 @@ pub async fn answer(
 /// Whether the cluster is closed, and the account of a caller with a proof.
 type Access = (bool, Option<Account>);
 
-/// None if the cluster gives no answer within `TIMEOUT`.
+/// None if the cluster gives no answer within `TIMEOUT`, or fails with an error other than `Unauthenticated`.
 async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, ApiError> {
     let asked = tokio::time::timeout(TIMEOUT, api.service.read(caller.attach_if_authenticated(Query::Access)?)).await;
     match asked {
@@ -99,7 +99,7 @@ fn session_json(api: &ClientApi, caller: Caller<'_>, access: Option<Access>) -> 
     let is_unknown = access.is_none();
     let (is_closed, account) = access.unwrap_or((api.service.is_closed(), None));
     let is_believed = caller.proof != Proof::Claimed || !is_closed;
-    // Without a primary the account is unknown, but only accounts have tokens.
+    // Without a primary the account is unknown, so a caller with a proof is assumed to have one.
     let has_account = account.is_some() || (is_unknown && caller.proof != Proof::Claimed);
     json!({
         "user": caller.user.filter(|_| is_believed),

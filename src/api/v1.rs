@@ -62,7 +62,7 @@ pub struct ClientApi {
     pub(super) rates: Rates,
     pub(super) proxies: Proxies,
     pub(super) tickets: Tickets,
-    /// The URL at which browsers reach this gateway. Links begin with it.
+    /// The URL at which browsers reach this gateway. Links begin with it. With `https`, cookies are `Secure`.
     pub(super) url: Arc<str>,
     pub(super) calls: Arc<CallMetrics>,
     sources: Sources,
@@ -70,7 +70,7 @@ pub struct ClientApi {
 
 impl ClientApi {
     pub fn new(gateway: Arc<dyn GatewayHandle>, settings: &Settings) -> Self {
-        // A quarter of the connections is reserved for requests, above all for health checks.
+        // Event subscriptions leave a quarter of the connections to other requests, above all to health checks.
         let streams_max = (settings.gateway.connections_max / 4 * 3).max(1);
         Self {
             service: ClientService::new(gateway.clone()),
@@ -153,7 +153,6 @@ fn refusal(call: Option<Call>, error: ApiError) -> HttpResponse {
 /// The rate limit applies to these paths. Health checks must always be answered.
 const COUNTED: [&str; 4] = ["/v1/", "/api/", "/services/", "/hooks/"];
 
-/// Applies the rate limit.
 fn check_rate_limit(api: &ClientApi, request: &HttpRequest, path: &str) -> Result<(), ApiError> {
     let is_counted = COUNTED.iter().any(|counted| path.starts_with(counted));
     if !api.rates.is_on(api.service.is_closed()) || !is_counted {
@@ -164,7 +163,7 @@ fn check_rate_limit(api: &ClientApi, request: &HttpRequest, path: &str) -> Resul
 
 fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpResponse) {
     let headers = response.headers_mut();
-    // A cache between client and gateway would break linearizable reads. The web page's files set their own header.
+    // A cache between client and gateway would break linearizable reads. Page files and downloads set their own.
     if !headers.contains_key(CACHE_CONTROL) {
         headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     }
@@ -262,7 +261,7 @@ fn without_body<'a>(
     Ok(Request { subject, query, caller, key, rules: api.rules })
 }
 
-/// The text of a post or an edit.
+/// Reads the text and the other fields of a post or an edit, after the cross-site check.
 async fn text(
     api: &ClientApi,
     request: &HttpRequest,
@@ -278,7 +277,7 @@ async fn text(
     Ok(posted.read_by(call, &mut ignored.borrow_mut()))
 }
 
-/// The error for a `Content-Encoding` other than gzip.
+/// The error for a `Content-Encoding` other than gzip or identity. It is used only if the body cannot be parsed.
 fn encoding_error(headers: &HeaderMap) -> Option<ApiError> {
     let encoding = headers.get(CONTENT_ENCODING)?.to_str().ok()?;
     let is_read = ["gzip", "x-gzip", "identity"].iter().any(|known| encoding.eq_ignore_ascii_case(known));

@@ -17,7 +17,7 @@ use std::sync::OnceLock;
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; \
     form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
-/// Paths of screens. One that ends with a slash stands for all paths below it.
+/// Paths of screens. One that ends with a slash stands for all paths below it, except for `/` itself.
 const SCREENS: &[&str] = &["/", "/c/", "/channels", "/search", "/stars", "/cluster", "/settings", "/users", "/invite"];
 
 const JS: &str = "text/javascript; charset=utf-8";

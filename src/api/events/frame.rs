@@ -1,4 +1,4 @@
-//! An event as clients receive it. It is serialized once for all clients, when the first one needs it.
+//! An event as clients receive it. A buffered event is serialized once for all `/v1` clients, on first use.
 
 use super::StreamItem;
 use crate::api::json::{ChannelJson, Id, Instant, MessageJson};
@@ -27,7 +27,7 @@ struct Encoded {
     stream: Bytes,
 }
 
-/// The event of a write looks like the write's answer, with four fields before it.
+/// Every event has the first four fields. The others depend on its type.
 #[derive(Serialize)]
 struct EventJson<'a> {
     id: &'a str,
@@ -67,7 +67,8 @@ impl Frame {
     }
 
     /// A copy of this event that shows the message as it is in the event `later`.
-    /// In a private conversation, `as_of` hides a text that was edited after this event, and also stars and reactions.
+    /// In a private conversation, `as_of` hides a text that was edited after this event, and also stars, reactions and
+    /// the reply count.
     #[must_use]
     pub fn with_message_from(&self, later: &Self) -> Self {
         let FeedEvent { id, event, .. } = self.0.0.clone();
@@ -83,7 +84,7 @@ impl Frame {
         self.0.0.event.change.channel()
     }
 
-    /// The event as the data node sent it.
+    /// The event as the data node sent it, or as `with_message_from` revised it.
     pub fn feed_event(&self) -> &FeedEvent {
         &self.0.0
     }

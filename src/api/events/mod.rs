@@ -32,12 +32,12 @@ use tokio::time::{sleep, timeout_at};
 
 /// How long a data node waits before it says that nothing has happened.
 const FEED_WAIT: Duration = Duration::from_secs(1);
-/// The pause before the next data node is asked.
+/// The pause before a retry: of the feed at the next data node, or of an access check at the primary.
 const RETRY: Duration = Duration::from_millis(50);
 /// How often all clients are woken while events come. A client without events must advance its position before the
 /// buffer drops that position. An idle feed also wakes all clients after each `FEED_WAIT`, for their keep-alives.
 const WAKE_INTERVAL: Duration = Duration::from_millis(250);
-/// The pause between two deliveries of events.
+/// The shortest pause between two deliveries of events. The pause grows to `PAUSE_MAX` while the thread is busy.
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(100);
 /// How long the feed is followed without a client.
@@ -59,16 +59,17 @@ struct Shared {
 
 struct State {
     buffer: Buffer<Frame>,
-    /// The newest buffered event of each channel. It lets a client skip the events of busy channels that it does not
-    /// follow.
+    /// The position of each channel's newest event, even if the buffer has dropped the event. It lets a client skip the
+    /// events of busy channels that it does not follow.
     newest: HashMap<ChannelName, Position>,
     /// Whether the cluster version supports events. None while no data node has said so.
     has_events: Option<bool>,
-    /// The clients that follow some channels only, by these channels. Events elsewhere do not wake them.
+    /// The clients that follow some channels only, by these channels. Events in other channels do not wake them, except
+    /// for those of accounts.
     groups: HashMap<BTreeSet<ChannelName>, watch::Sender<Wakeup>>,
     is_followed: bool,
     streams: usize,
-    /// When the last client left.
+    /// When a client last left. It matters only while `streams` is 0.
     idle_since: Instant,
 }
 
@@ -106,7 +107,7 @@ impl Events {
     /// thread.
     ///
     /// # Errors
-    /// The caller may not read, there are too many clients, the cluster has no events, or no data node answers.
+    /// The caller may not read, there are too many clients, the cluster version has no events, or no primary answers.
     pub async fn follow(
         &self,
         caller: Caller<'static>,
@@ -142,7 +143,7 @@ impl Events {
         self.0.wake(None);
     }
 
-    /// Returns after `stop`. This serves clients without a subscription.
+    /// Returns after `stop`. Web sockets without a subscription learn of the stop in this way.
     pub async fn until_stopping(&self) {
         let _ = self.0.news.subscribe().wait_for(|news| news.is_stopping).await; // `self` keeps the sender alive.
     }
@@ -222,7 +223,7 @@ impl Shared {
         groups.retain(|channels, group| !channels.iter().chain([&*ACCOUNTS]).any(has_news) || group.send(news).is_ok());
     }
 
-    /// Follows the feed for as long as there are clients.
+    /// Follows the feed until there has been no client for `IDLE_MAX`.
     async fn run(self: Arc<Self>) {
         let (mut pause, mut woken_at) = (PAUSE_MIN, Instant::now());
         while self.is_wanted() {

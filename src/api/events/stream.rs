@@ -22,7 +22,7 @@ const X_ACCEL_BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering
 /// A browser sends its last position in this header when it reconnects.
 const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
 
-/// Answers with a stream that lasts for as long as the client reads it.
+/// Answers with a stream that lasts until the client leaves or is signed out, or until the gateway stops.
 pub async fn answer(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
     let last = request.headers().get(LAST_EVENT_ID).and_then(|id| id.to_str().ok()).filter(|id| !id.is_empty());
     let wanted = query::events(request.query_string(), last)?;

@@ -14,7 +14,7 @@ use tokio::time::{sleep, sleep_until};
 
 /// After about this time without an event, the client gets its position as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(4);
-/// How many events are passed on at once.
+/// The most events that one `take` passes on from the buffer. A page from a data node is passed on whole.
 const ITEMS_MAX: usize = 256;
 /// When a gateway stops, its clients leave at random moments within this time. So they do not all reconnect at once.
 const LEAVING_MAX_MS: u64 = 3_000;
@@ -25,7 +25,7 @@ const RETRY: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug)]
 pub enum StreamItem {
     Event(Frame),
-    /// Nothing has happened up to this position.
+    /// The client has all its events up to this position.
     Position(Position),
     /// The client missed events and must reload its pages. The stream continues from this position.
     Reset(Position),

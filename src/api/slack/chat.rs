@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 /// How often an edit is tried while the message is edited by others.
 const EDITS_MAX: u32 = 5;
 
-/// A post as Slack's clients describe it.
+/// The action for a post of a Slack client. `is_shown` says whether the channel shows a reply, too.
 pub fn posted(
     (channel, thread): (ChannelName, Option<&str>),
     is_shown: bool,
@@ -60,7 +60,7 @@ impl SlackRequest<'_> {
         self.shown(outcome.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?)
     }
 
-    /// Edits a message. Omitted fields keep their values, so the message is read first.
+    /// Edits a message. Omitted fields may keep their values, so the message is read first.
     pub async fn update(&self) -> Answer {
         may_edit(&self.api.service, self.caller.proof, self.api.rules).await?;
         for _ in 1..EDITS_MAX {

@@ -1,7 +1,7 @@
 //! Splits a program's post into a text for people and extras for programs.
 //!
 //! The extras hold the blocks and attachments unchanged. They also hold the original text if people see a different
-//! one. So programs get back what they sent.
+//! one. So programs get back what they sent. If the extras would exceed 32 KiB, these three fields are dropped.
 
 use super::parameters::Parameters;
 use super::plain::shown;

@@ -168,7 +168,7 @@ impl SlackRequest<'_> {
             _ => return Err(unexpected_answer()),
         };
         let next = last.map(|last| slack::user_id(last.as_str()));
-        // Nobody needs an account in an open cluster.
+        // An open cluster may have no accounts. The caller is then listed as the only member.
         let is_open = members.is_empty() && next.is_none() && self.parameters.text("cursor").is_none();
         Ok((if is_open { vec![self.me.clone()] } else { members }, next))
     }

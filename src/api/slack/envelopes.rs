@@ -1,4 +1,4 @@
-//! Socket Mode: each event is in an envelope. The client acknowledges it, or gets it again.
+//! Socket Mode: each event is in an envelope. The client acknowledges it, or gets it up to three more times.
 
 use super::TEAM;
 use crate::api::names::fresh_key;

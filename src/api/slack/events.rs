@@ -65,7 +65,7 @@ pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent) -> Vec<Value> {
         (Change::UserChanged { .. }, Subject::User(account)) => {
             vec![json!({ "type": "user_change", "user": user(&account.user, Some(account)) })]
         }
-        // Slack's clients have no use for the others.
+        // The other changes are not sent to Slack's clients.
         _ => Vec::new(),
     };
     let (channel, at) = (event.change.channel(), event.at.to_string());

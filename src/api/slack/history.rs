@@ -1,6 +1,6 @@
 //! Pages of messages: `conversations.history` and `conversations.replies`.
 //!
-//! A cursor is the id of the last message of a page. So pages neither repeat nor skip messages while others post.
+//! A cursor is the id of the last message that was scanned. So pages neither repeat nor skip while others post.
 
 use super::json::{reference, unwrap_found};
 use super::methods::Answer;
@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 const SECOND_US: u64 = 1_000_000;
 
-/// An instant as Slack's clients write it: seconds with up to six decimals.
+/// An instant as Slack's clients write it: seconds since 1970. Decimals after the sixth are cut off.
 fn instant(text: &str) -> Option<Timestamp> {
     if let Ok(id) = Timestamp::parse(text) {
         return Some(id);
@@ -67,8 +67,8 @@ impl SlackRequest<'_> {
         Timestamp::parse(cursor).map(Some).map_err(wrong)
     }
 
-    /// Reads on until the page is full. Deleted messages are left out, so one read may not be enough. Returns the
-    /// cursor of the next page, too.
+    /// Reads on until the page is full. Deleted messages without replies are left out, and a scan may stop early. So
+    /// one read may not be enough. Returns the cursor of the next page, too.
     async fn messages(
         &self,
         mut page: Page,

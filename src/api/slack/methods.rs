@@ -1,4 +1,4 @@
-//! The table of methods, and the few that are about the API itself.
+//! The table of methods, and the methods `api.test`, `auth.test`, `team.info` and those that open a socket.
 
 use super::parameters::Parameters;
 use super::refused::SlackError;
@@ -24,7 +24,7 @@ pub async fn call(api: &ClientApi, method: &str, request: &HttpRequest, payload:
     Ok(json)
 }
 
-/// `api.test` echoes the parameters, and the error that the caller asks for.
+/// `api.test` echoes the parameters except `token`, and the error that the caller asks for.
 fn test(parameters: &Parameters) -> Value {
     let plain = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let given = parameters.0.iter().filter(|(name, _)| *name != "token");

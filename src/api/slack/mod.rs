@@ -4,7 +4,7 @@
 //! Each method uses the operations and queries of our own API, so no rule is written twice. Only the format differs:
 //!
 //! - `parameters` come in the query, as a form, as JSON or as multipart/form-data.
-//! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`).
+//! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`). The rate limit gives 429.
 //! - Channels and users have ids (`lockstep_chat::slack`).
 //!
 //! Reading order: `request` (one request), `methods` (the table of methods), then a file for each group of methods.

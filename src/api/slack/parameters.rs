@@ -85,7 +85,7 @@ impl Parameters {
             .ok_or_else(|| SlackError::because("invalid_arguments", format!("missing required field: {name}")))
     }
 
-    /// Whether something is switched on: `true` or `1`.
+    /// Whether the parameter is `true`, `True` or `1`.
     pub fn is_true(&self, name: &str) -> bool {
         matches!(self.text(name), Some("1" | "true" | "True"))
     }

@@ -1,5 +1,5 @@
 //! Renders blocks and attachments as text, because the web page and terminals show only text. Elements without text,
-//! such as menus and colours, are left out.
+//! such as menus, are left out.
 //!
 //! Source: Slack's documentation of Block Kit, and of attachments.
 
@@ -55,7 +55,7 @@ fn image(object: &Value) -> String {
     link(string(object, "image_url"), &label)
 }
 
-/// An element of a row. A button is useful to a reader only if it has a URL.
+/// An element or an accessory of a block. A button is useful to a reader only if it has a URL.
 fn element(object: &Value) -> String {
     match string(object, "type") {
         "image" => image(object),
@@ -157,7 +157,7 @@ fn blocks<'v>(all: impl Iterator<Item = &'v Value>) -> String {
     lines(all.map(block))
 }
 
-/// The text that people see. Blocks replace `text`, unless they are only its rich text version.
+/// The text that people see. Blocks replace a non-empty `text` only if they have text and are not all `rich_text`.
 pub fn shown(text: &str, all: &[Value], attachments: &[Value]) -> String {
     let are_shown = text.trim().is_empty() || all.iter().any(|block| string(block, "type") != "rich_text");
     let of_blocks = if are_shown { blocks(all.iter()) } else { String::new() };

@@ -9,7 +9,7 @@ use serde_json::json;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SlackError {
-    /// Slack's code.
+    /// Slack's code, or else the code of Lockstep's own refusal.
     pub code: &'static str,
     /// The reason, for people.
     detail: Option<String>,

@@ -31,7 +31,7 @@ pub struct SlackRequest<'a> {
     pub me: UserName,
     /// The idempotency key of the header.
     pub key: Option<String>,
-    /// The address at which the client reached this gateway.
+    /// The header `Host`, for the URL of a web socket. None for a post over a socket.
     pub host: Option<String>,
 }
 
@@ -46,7 +46,7 @@ fn next(key: &str) -> String {
     blake3::hash(key.as_bytes()).to_hex().to_string()
 }
 
-/// The idempotency key for a `client_msg_id`. It differs for each channel.
+/// The idempotency key for a `client_msg_id`, or for the key of a webhook's request. It differs for each channel.
 pub fn key_of(channel: &ChannelName, client_id: &str) -> String {
     next(&format!("{channel}\0{client_id}"))
 }

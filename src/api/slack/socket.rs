@@ -43,7 +43,7 @@ struct Socket {
     me: UserName,
     session: Session,
     events: Subscription,
-    /// The envelopes of Socket Mode.
+    /// The envelopes of Socket Mode. None marks a socket of Real Time Messaging.
     envelopes: Option<Envelopes>,
     posts: mpsc::Sender<Value>,
 }
