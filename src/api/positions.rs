@@ -1,5 +1,5 @@
 //! Read positions: how far users have read their conversations. Web pages report them often, so the gateway writes a
-//! caller's positions at most every 10 s. Unwritten positions are lost if the gateway dies.
+//! caller's positions at most every 10 s. Unwritten positions are lost if the gateway dies or stops.
 
 use crate::api::names;
 use crate::api::service::{ClientService, Failure};

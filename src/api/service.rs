@@ -184,7 +184,8 @@ impl ClientService {
         self.tokens.lock().unwrap_or_else(PoisonError::into_inner).contains_key(hash)
     }
 
-    /// Reads a token from the cluster, and caches it. Needs an actix thread.
+    /// Reads a token from the cluster, and caches it. If the token was not cached, a background task records its use.
+    /// Needs an actix thread.
     pub async fn token(&self, hash: TokenHash) -> Result<Token, Failure> {
         let token = self.look_up(hash).await?;
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);

@@ -3,6 +3,8 @@
 //! The client numbers its requests. Many can be in flight, and each is answered under its number as soon as it is done.
 //! So one connection does the work of many HTTP connections, and one write to it carries many answers.
 //!
+//! A socket with `events=false` gets no keep-alives. The acceptor closes it if its client sends no requests or pings.
+//!
 //! Not here: what a call does (`calls.rs`) and which events come next (`events`).
 
 use crate::acceptor;

@@ -78,7 +78,8 @@ pub struct SlowReplicaSettings {
 pub struct BatchSettings {
     /// The most writes in one batch.
     pub max_ops: usize,
-    /// The limit on the sum of `Action::weight` in one batch. A single larger write forms a batch of its own.
+    /// The size limit of a batch. Each write counts its text, plus a fixed amount if its answer is a stored message
+    /// (`Action::weight`). A single larger write forms a batch of its own.
     pub max_bytes: usize,
 }
 
@@ -148,7 +149,7 @@ pub struct LogSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ChannelSettings {
-    /// Whether a post at this gateway creates an unknown channel.
+    /// Whether a post or upload at this gateway creates an unknown public channel. Slack's API and webhooks ignore it.
     pub create_on_post: bool,
     /// Whether this gateway allows edits and deletions in an open cluster, which requires no authentication.
     pub edit: bool,

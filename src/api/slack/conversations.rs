@@ -67,7 +67,8 @@ impl SlackRequest<'_> {
         Ok(titled.map(|one| one.channel.name.clone()).filter(ChannelName::is_private).collect())
     }
 
-    /// The channel for a post. Titles are not unique, and a guess could publish a private text.
+    /// The channel for a post. `to` is an id, a name, or the title of one of the caller's private channels.
+    /// An ambiguous title is refused, because a guess could publish a private text.
     pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
         let named_channel = super::request::channel(to)?;
         if slack::channel_of(to.trim()).is_some() {

@@ -1,7 +1,9 @@
 //! Slack's Web API at `/api/METHOD`, for programs that were written for Slack: bots, senders of alerts, build servers.
 //! They only need another address.
 //!
-//! Each method uses the operations and queries of our own API, so no rule is written twice. Only the format differs:
+//! Each method uses the operations and queries of our own API, so no rule is written twice.
+//! Unlike in `/v1`, a post never creates a public channel, and the gateway retries an aborted write with a new key.
+//! The format differs, too:
 //!
 //! - `parameters` come in the query, as a form, as JSON or as multipart/form-data.
 //! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`). The rate limit gives 429.
