@@ -352,12 +352,10 @@ fn section_9_a_failed_worker_is_told_although_nothing_is_asked() {
     for keyspace in fs::read_dir(directory.path().join("engine/keyspaces")).expect("reads") {
         fs::remove_dir_all(keyspace.expect("reads").path().join("tables")).expect("no table can be written");
     }
-    // More than a memtable holds. The memtable is sealed after the flush of the last request.
-    let large = post(1, Hash::default(), 120_000);
-    let last = post(2, large.hash, 1);
-    [write_log(&large), apply(&large), write_log(&last)].into_iter().for_each(|request| handle.ask(request));
+    // More than the log's memtable holds. The memtable is sealed after the flush.
+    handle.ask(write_log(&post(1, Hash::default(), 120_000)));
     assert!(matches!(failed.recv_timeout(PATIENCE), Ok(TableError::Engine(_))));
-    assert_eq!(heard.try_iter().count(), 3, "all that was asked was done before");
+    assert_eq!(heard.try_iter().count(), 1, "the request was done before the failure");
 }
 
 #[test]
