@@ -338,6 +338,7 @@ pub struct Limits {
     /// The most operations, and the most reads, that may wait at a primary; one more gets `overloaded`.
     pub queue_ops_max: usize,
     /// Voting attempts before the primary aborts a batch. An entry that it may not abort has no limit.
+    /// A batch gets one attempt in each view. A repeated `Prepare` is not a new attempt.
     pub attempts_max: u32,
     /// `replication.min_replicas` (section 3).
     pub replicas_min: u32,

@@ -98,7 +98,8 @@ pub enum PeerMessage {
     /// Section 6, voter to primary. `refusal` is `None` for yes, or else `StaleView` or `Accepted`.
     Confirmed { view: ViewNumber, round: u64, refusal: Option<Refusal> },
     /// R-11, replica or witness to primary, each `heartbeat_interval_ms`. `beat` counts the sender's heartbeats. `hash`
-    /// belongs to `commit_index`. A witness sends 0 for both indexes.
+    /// belongs to `commit_index`. A witness sends 0 for both indexes. The primary ignores `hash`: the replica detects
+    /// a diverged history itself, from the answer.
     ///
     /// `is_answered` says whether an answer came within `heartbeat_timeout_ms`. If not, the sender counts as silent.
     Heartbeat { view: ViewNumber, beat: u64, log_end: Index, commit_index: Index, hash: Hash, is_answered: bool },

@@ -119,6 +119,7 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
             if *to > version {
                 changes.put(keys::VERSION.to_vec(), encode(to));
             }
+            // Events begin with the upgrade that first reaches or passes `events::SINCE`.
             if (version..*to).contains(&(lockstep_chat::events::SINCE - 1)) {
                 let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);
                 events::begin(&mut changes, entry.index, view)?;

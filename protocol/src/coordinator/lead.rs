@@ -51,7 +51,8 @@ impl Coordinator {
     }
 
     /// Queues the entries to commit again, in order. This node's uncommitted batches keep their clients. The clients of
-    /// its committed batches wait for the view entry.
+    /// its committed batches wait for the view entry. A flight with clients matches an entry of `tail` by index alone.
+    /// Reason: the flight may already be an abort, while the log still holds the batch.
     ///
     /// The locks of all inherited entries are requested at once. Clients get locks only when this primary serves, or
     /// they could deadlock with these entries.

@@ -3,8 +3,9 @@
 //! - A removal is first a log entry, and then a view change. The entry is final. Every later primary finds it in its
 //!   store, and changes the view if that is still needed.
 //! - A leaving voter is left out like a failed one. A leaving primary hands over.
-//! - At least `replication.min_replicas` replicas remain, and at least one. If necessary, a leaving node stays an
-//!   ordinary replica until another node has joined.
+//! - A replica leaves only if `replication.min_replicas` replicas would remain, and at least one. Otherwise it stays an
+//!   ordinary replica until another node has joined. This is checked before the campaign, which also leaves out every
+//!   replica that does not promise. So the next view can still have fewer than `replication.min_replicas`.
 //! - A removal entry takes IX on the store like any write, so it cannot commit in the last round of a join.
 //!
 //! Not here: keeping removed nodes out (`sync/source.rs`, `heartbeat.rs`), and the behaviour of a removed or drained

@@ -252,7 +252,7 @@ impl Joiner {
         self.setup.timing.seek_interval_ms.saturating_mul(factor).min(BACKOFF_MAX_MS)
     }
 
-    //
+    // the drain.
 
     pub fn on_draining(&mut self, now: Now, on: bool, out: &mut Effects) {
         let is_listed = self.view.as_ref().is_none_or(|view| view.lists_replica(&self.setup.me));
