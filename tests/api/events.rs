@@ -221,6 +221,22 @@ async fn a_stopping_gateway_tells_each_socket_and_answers_its_pending_requests()
 }
 
 #[actix_rt::test]
+async fn requests_on_a_socket_do_not_restart_its_fetch_of_older_events() {
+    let server = server_with([]);
+    *server.fake.older_feed.lock().expect("feed") = Some(posted_after(9, "old"));
+    let gate = server.fake.gate.lock().await;
+    let mut socket = Socket::open(&server, "?after=3-9", &[]).await;
+    let mut has_begun = false;
+    while !has_begun {
+        has_begun = server.fake.older_feed.lock().expect("feed").is_none();
+        socket.say(&json!({"n": 1, "path": "/healthz"})).await;
+        while socket.hear().await["n"] != 1 {}
+    }
+    drop(gate);
+    assert_eq!(socket.hear().await["message"]["text"], "old");
+}
+
+#[actix_rt::test]
 async fn a_bad_request_on_a_socket_gets_its_error_and_the_socket_goes_on() {
     let server = server_with([]);
     let mut socket = Socket::open(&server, "?events=false", &[]).await;

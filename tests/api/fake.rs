@@ -34,6 +34,8 @@ pub struct Fake {
     pub ready: Mutex<bool>,
     pub changes: Mutex<Option<Vec<Change>>>,
     pub feeds: Mutex<VecDeque<Feed>>,
+    /// The answer to one fetch of a client that is behind the buffer.
+    pub older_feed: Mutex<Option<Feed>>,
     pub is_closed: Mutex<bool>,
     /// Prepared answers wait while a test holds this lock.
     pub gate: Arc<tokio::sync::Mutex<()>>,
@@ -70,6 +72,9 @@ impl GatewayHandle for Fake {
 
     /// Takes the next prepared feed; without one, nothing happens for a while.
     fn feed(&self, after: Option<Position>, wait: Duration) -> BoxFuture<'static, Option<Feed>> {
+        if let Some(feed) = self.older_feed.lock().expect("feed").take_if(|_| wait.is_zero()) {
+            return self.gate.clone().lock_owned().map(|_| Some(feed)).boxed();
+        }
         let feed = self.feeds.lock().expect("feeds").pop_front();
         let nothing = after.map(|through| Feed::Page(Page { events: Vec::new(), views: Vec::new(), through }));
         async move {

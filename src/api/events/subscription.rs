@@ -3,6 +3,7 @@
 use super::{StreamSlot, Wakeup};
 use crate::api::caller::Caller;
 use crate::api::events::Frame;
+use futures_util::future::{BoxFuture, FutureExt, Shared};
 use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Memberships, Position, Step};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::operation::{AccountChange, ChannelName};
@@ -45,6 +46,8 @@ pub struct Subscription {
     recheck_at: Option<Index>,
     /// The pending result of the check of rights.
     checked: Option<oneshot::Receiver<Option<Memberships>>>,
+    /// The fetch of `read`, until its events are passed on. A busy socket cancels `read` often, and must not restart it.
+    fetch: Option<Shared<BoxFuture<'static, Option<Feed>>>>,
     /// Empty for all channels.
     channels: BTreeSet<ChannelName>,
     news: watch::Receiver<Wakeup>,
@@ -74,6 +77,7 @@ impl Subscription {
             private,
             recheck_at: None,
             checked: None,
+            fetch: None,
             channels,
             news,
             last_sent_at: Instant::now(),
@@ -101,7 +105,8 @@ impl Subscription {
                 }
                 self.recheck_at = None;
             }
-            match self.take(items) {
+            let blocked = if self.fetch.is_some() { Blocked::BehindBuffer } else { self.take(items) };
+            match blocked {
                 Blocked::CaughtUp => {}
                 Blocked::BehindBuffer => self.read(items).await,
                 Blocked::NeedsAccessCheck if items.is_empty() => continue,
@@ -190,14 +195,18 @@ impl Subscription {
 
     /// Fetches from a data node the events that the buffer no longer has.
     async fn read(&mut self, items: &mut Vec<StreamItem>) {
-        let feed = self.slot.0.gateway.feed(Some(self.position()), Duration::ZERO).await;
+        let (gateway, after) = (&self.slot.0.gateway, self.position());
+        let feed = self.fetch.get_or_insert_with(|| gateway.feed(Some(after), Duration::ZERO).shared()).clone().await;
+        if let Some(Feed::Page(page)) = &feed {
+            let mut changes = page.events.iter().filter_map(|feed_event| feed_event.event.change.account());
+            let needs_recheck = changes.any(|change| self.is_about_caller(change));
+            if needs_recheck && !self.recheck_access(page.through.index, items).await {
+                return;
+            }
+        }
+        self.fetch = None;
         match feed {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
-                let mut changes = page.events.iter().filter_map(|feed_event| feed_event.event.change.account());
-                let needs_recheck = changes.any(|change| self.is_about_caller(change));
-                if needs_recheck && !self.recheck_access(page.through.index, items).await {
-                    return;
-                }
                 for feed_event in &page.events {
                     let change = &feed_event.event.change;
                     let is_shown = change.account().is_none() && self.private.admits(feed_event.id.index, change);
