@@ -107,7 +107,7 @@ fn session_json(api: &ClientApi, caller: Caller<'_>, access: Option<Access>) -> 
         "display_name": account.as_ref().and_then(|account| Some(account.display_name.as_ref()?.as_str())),
         "admin": account.is_some_and(|account| account.is_admin),
         // The page shows its buttons for edits only if this is true.
-        "edits": is_closed || api.rules.edits,
+        "edits": is_closed || has_account || api.rules.edits,
         "cluster": if is_closed { "closed" } else { "open" },
     })
 }

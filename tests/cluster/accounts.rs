@@ -102,3 +102,13 @@ fn rights_people_sign_in_with_a_password_and_keep_what_their_name_wrote_before()
     assert_eq!(out.expect("an answer").status, 200);
     assert_eq!(star(&cookie).status, 401, "a session that was ended is over at every gateway");
 }
+
+#[test]
+fn the_session_of_an_account_allows_edits_in_an_open_cluster() {
+    let cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
+    operator(&cluster, &["user", "add", "ada"]);
+    let made = operator(&cluster, &["token", "create", "ada", "laptop"]);
+    let bearer = format!("Bearer {}", made["token"].as_str().expect("a token"));
+    let session = cluster.insist(&Request::new("GET", "/v1/session").with("Authorization", &bearer)).json;
+    assert_eq!((&session["cluster"], &session["edits"]), (&json!("open"), &json!(true)));
+}
