@@ -34,7 +34,7 @@ pub const EXIT_REMOVED: u8 = 71;
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The time for the last answers to be sent before the peer port closes. It is unrelated to a drain.
-const DRAIN_DELAY: Duration = Duration::from_millis(20);
+const LAST_ANSWERS_DELAY: Duration = Duration::from_millis(20);
 
 /// The validated settings of a node.
 #[derive(Clone, Debug)]
@@ -198,8 +198,8 @@ impl Running {
     pub async fn stop(self) {
         self.node.hand_over(HAND_OVER_TIMEOUT).await;
         self.stop.send_replace(true);
-        // The last answers get `DRAIN_DELAY`. A graceful stop would wait in vain for connections that peers keep open.
-        sleep(DRAIN_DELAY).await;
+        // A graceful stop would wait in vain for connections that peers keep open.
+        sleep(LAST_ANSWERS_DELAY).await;
         self.server.stop_at_once().await;
         for arbiter in self.arbiters {
             arbiter.stop();

@@ -69,7 +69,7 @@ pub async fn write(
     (user, proof): (UserName, Proof),
     action: impl Into<Action>,
 ) -> Result<Timestamp, ApiError> {
-    let owner = names::owner(Some(user.as_str()), key)?;
+    let owner = names::scoped_key(Some(user.as_str()), key)?;
     let key = owner.key.clone();
     let written = api.service.write(Operation::new(owner, action).with_proof(proof)).await;
     match written.map_err(|failure| ApiError::of_write(failure, key))? {

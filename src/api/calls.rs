@@ -47,7 +47,7 @@ pub struct ChannelPolicy {
 impl Request<'_> {
     /// The caller's name with the idempotency key.
     fn scoped_key(&self) -> Result<ScopedKey, ApiError> {
-        names::owner(self.caller.user.as_deref(), self.key)
+        names::scoped_key(self.caller.user.as_deref(), self.key)
     }
 }
 

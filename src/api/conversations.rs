@@ -73,7 +73,7 @@ impl UserRequest<'_> {
         }
         let opening = Opening { title, members: [members, vec![self.me.clone()]].concat() };
         let open = open_operation(opening)?;
-        let owner = names::owner(Some(self.me.as_str()), single(self.request.headers(), KEY_HEADER)?)?;
+        let owner = names::scoped_key(Some(self.me.as_str()), single(self.request.headers(), KEY_HEADER)?)?;
         let key = owner.key.clone();
         let written = self.api.service.write(Operation::new(owner, open).with_proof(self.caller.proof)).await;
         let (outcome, _) = written.map_err(|failure| ApiError::of_write(failure, key))?;

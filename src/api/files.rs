@@ -64,7 +64,7 @@ impl UserRequest<'_> {
         let info = FileInfo { name, kind, bytes, pixels };
         let begun = BeginFile { channel, info: info.clone().into(), bytes_max: self.api.files_bytes_max };
         let sent_key = single(self.request.headers(), KEY_HEADER)?;
-        let key = names::owner(Some(self.me.as_str()), sent_key)?.key;
+        let key = names::scoped_key(Some(self.me.as_str()), sent_key)?.key;
         let file = File { id: self.begin(begun, key.as_str()).await?, info };
         let known = if sent_key.is_some() { self.find(file.id).await?.1 } else { 0 };
         self.add(file.id, known, (first, parts)).await.map_err(|error| with_upload_key(error, key))?;
@@ -78,7 +78,7 @@ impl UserRequest<'_> {
             Err(ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. })
                 if self.api.rules.creates && !channel.is_private() =>
             {
-                let (owner, create) = (names::owner(Some(self.me.as_str()), None)?, CreateChannel { channel });
+                let (owner, create) = (names::scoped_key(Some(self.me.as_str()), None)?, CreateChannel { channel });
                 self.api.service.write(Operation::new(owner, create).with_proof(self.caller.proof)).await?;
                 reserve().await
             }

@@ -77,7 +77,7 @@ impl ClientService {
 
     async fn store_position(&self, reader: &Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
         let (user, proof) = reader;
-        let owner = names::owner(Some(user.as_str()), None);
+        let owner = names::scoped_key(Some(user.as_str()), None);
         let owner = owner.map_err(|_| Failure::Operation(OperationError::Aborted))?;
         self.write(Operation::new(owner, MarkRead { channel, id }).with_proof(*proof)).await.map(|_| ())
     }

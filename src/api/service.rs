@@ -215,7 +215,7 @@ impl ClientService {
         if is_noted || known.kind == TokenKind::Link {
             return;
         }
-        if let Ok(owner) = names::owner(Some(known.user.as_str()), None) {
+        if let Ok(owner) = names::scoped_key(Some(known.user.as_str()), None) {
             let operation =
                 Operation::new(owner, RecordTokenUse { token: token.into() }).with_proof(Proof::Token(token));
             let _ = self.write(operation).await; // The gateway checks again soon.

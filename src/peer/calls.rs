@@ -94,7 +94,7 @@ struct Shared {
     client: awc::Client,
     /// A separate pool for status, view changes, events, backups and `verify`. Clients can trigger some of these
     /// queries without limit. They must not take connections from calls or from `leading`.
-    client_for_status: awc::Client,
+    background_client: awc::Client,
     refusals: Refusals,
     /// The highest cluster version that `ask_cluster_version` has learned. It begins at `FIRST`.
     cluster_version: Cell<u16>,
@@ -115,7 +115,7 @@ impl CallClient {
         let client = || peer_http::gateway_client(&key, own_name, own_url, CONNECTIONS_MAX);
         let shared = Shared {
             client: client(),
-            client_for_status: client(),
+            background_client: client(),
             refusals: Refusals::default(),
             cluster_version: Cell::new(FIRST),
         };
@@ -153,7 +153,7 @@ impl CallClient {
         what: &str,
         read: impl Fn(&[u8]) -> Option<T> + 'static,
     ) -> LocalBoxFuture<'static, Result<T, CallFailed>> {
-        self.send(self.shared.client_for_status.get(peer_http::url(of, what)), timeout, of, read)
+        self.send(self.shared.background_client.get(peer_http::url(of, what)), timeout, of, read)
     }
 
     fn send<T>(
@@ -251,7 +251,7 @@ impl NodePort for CallClient {
     }
 
     fn report(&self, of: &Address) -> LocalBoxFuture<'static, Result<NodeReport, CallFailed>> {
-        let (client, shared, of) = (self.shared.client_for_status.clone(), self.shared.clone(), of.clone());
+        let (client, shared, of) = (self.shared.background_client.clone(), self.shared.clone(), of.clone());
         let ask = async move {
             let answered = peer_http::get_with_versions(&client, &peer_http::url(&of, "status"), ASK_TIMEOUT).await;
             let (body, versions) = answered.map_err(|failed| shared.failed(&of, failed))?;
