@@ -108,7 +108,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Ends the file. Returns its last record, and its size in bytes.
+    /// Ends the file. Returns its last record, and its size in bytes. `index` and `hash` name the last log entry.
+    /// `content` is the digest of the users' data, which only a full backup has.
     pub fn finish(mut self, (index, hash): (Index, Hash), content: Option<Hash>) -> Result<(End, u64), BackupError> {
         let end = End { index, hash, content, records: digest(self.records.clone(), (index, hash), content) };
         self.put(&Record::End(end.clone()))?;

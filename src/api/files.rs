@@ -1,6 +1,7 @@
 //! Files: uploads, which the gateway stores part by part, and downloads.
 //!
-//! A retried upload resumes where the first one ended, at any gateway, because its idempotency key identifies the file.
+//! A client retries an upload at any gateway, by sending the whole file again with the same idempotency key. The
+//! gateway compares the parts that are stored already, and stores only the rest.
 //!
 //! Not here: how files are stored (`lockstep_chat::files`).
 

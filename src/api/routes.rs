@@ -51,6 +51,7 @@ pub enum Call {
     CreateToken,
     RevokeToken,
     Audit,
+    /// Lists the caller's conversations. `Session` describes the caller's account.
     Me,
     OpenConversation,
     Members,

@@ -112,7 +112,8 @@ impl ClientService {
             Answer::Failed(error) => {
                 let failure = Failure::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
-                // An open cluster can refuse these queries with the same error, so the error proves nothing.
+                // `Unauthenticated` for a query without a proof shows that the cluster is closed. The queries below are
+                // exceptions, because an open cluster can refuse them with this error, too.
                 let needs_proof = matches!(
                     query.split().1,
                     Query::Token(_) | Query::Tokens(_) | Query::Joined(_) | Query::Audit { .. } | Query::Expired(_)

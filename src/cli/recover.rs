@@ -139,7 +139,7 @@ impl Plan {
     }
 }
 
-/// This machine's time, for display only.
+/// This machine's time, for the `Cause` of a view. No rule of the protocol depends on this time.
 pub(super) fn now() -> Result<Timestamp, Failure> {
     let since = std::time::UNIX_EPOCH.elapsed().map_err(|e| Failure::new(format!("the clock is before 1970: {e}")))?;
     Ok(Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX)))

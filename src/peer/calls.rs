@@ -225,7 +225,8 @@ impl NodePort for CallClient {
         async move {
             let (version, leading) = queue.shared.ask_cluster_version(&queue.to).await?;
             if since > version {
-                // A new cluster raises its version before it serves.
+                // A new cluster raises its version before it serves. So a low version means an unfinished upgrade only
+                // if the node serves as primary.
                 let error = match leading.serving {
                     Some(_) => OperationError::UpgradeUnfinished,
                     None => OperationError::NotPrimary { view: known, primary: None },

@@ -26,7 +26,7 @@ use std::time::{Duration, Instant};
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The connect timeout after a connection broke. A live host accepts or refuses at once. A vanished host does neither,
-/// and the cluster waits until this timeout.
+/// so the outbox reports the broken connection to the node only after this timeout.
 const RECONNECT_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// How long an idle connection is kept. Shorter than the server keeps it.

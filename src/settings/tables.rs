@@ -131,7 +131,7 @@ pub struct SyncSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct IdempotencySettings {
-    /// How long keys are kept.
+    /// How long idempotency keys are kept. The records of events expire with them.
     pub retention_hours: u64,
 }
 

@@ -1,6 +1,7 @@
 //! `conversations.*`: channels, private conversations, and their members.
 //!
-//! Every user can read and post in public channels. So every user counts as a member, and joining changes nothing.
+//! Every user can read and post in public channels. So this API shows every user as a member.
+//! `conversations.join` writes nothing, unlike a join through `/v1`.
 
 use super::history::paged;
 use super::methods::Answer;
