@@ -4,6 +4,9 @@
 //! sent as soon as the local store was asked to apply the decided entry, without waiting for acknowledgements. So each
 //! replica has only one slot in doubt.
 //!
+//! An entry is *decided* when all replicas have voted yes. Each replica *commits* it on learning that decision.
+//! The primary's own machine `replica` does so too, so its commit index can lag behind `last_decided`.
+//!
 //! Votes and acknowledgements count only for the view and attempt of their request. A view change sets a silent replica
 //! offline, and the entry continues in the new view. A primary may abort only batches that it formed itself.
 //!

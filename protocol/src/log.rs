@@ -49,7 +49,7 @@ impl Batch {
     }
 }
 
-/// One slot of the log.
+/// The contents of one slot of the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     pub index: Index,

@@ -140,7 +140,8 @@ pub enum Note {
     AddFailed { view: ViewNumber, peer: Peer },
     /// Heartbeat to campaign: add this witness to the next view, if there is room.
     AddWitness { view: ViewNumber, peer: Peer },
-    /// A stopping process (SIGTERM) to coordinator: hand over. `None` means the highest other replica.
+    /// A stopping process (SIGTERM) to coordinator: hand over to the highest other replica, and leave.
+    /// Only the fuzzer sets `to`. This node then stays in the view. A primary that does not serve ignores the note.
     HandOver { to: Option<NodeId> },
     /// Coordinator to campaign, when nothing is in flight: make `to` the next primary. With `leaves`, the view
     /// omits this node, so that no vote of it is awaited. Writes are stopped from `since` on.

@@ -62,9 +62,11 @@ impl ScopedKey {
 /// One write, as a gateway hands it to the primary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation {
+    /// The calling user and the idempotency key. Unrelated to the owner of a lock.
     pub owner: ScopedKey,
     pub action: Action,
     /// Proves the caller's name. Only the primary checks it, so it is not logged.
+    /// A gateway sends the proof beside the operation, in `ClientCall::ProvenWrite` of the crate `actors`.
     #[serde(skip)]
     pub proof: Proof,
 }

@@ -38,6 +38,7 @@ pub(super) struct Flight {
     pub entry_lock: Option<LockOwner>,
     /// Whether `entry_lock` is granted.
     pub lock_held: bool,
+    /// Set only for a batch of operations, or its abort, whose clients still wait at this primary.
     pub clients: Option<Clients>,
     /// When the latest yes vote arrived, or this stage began.
     pub heard_at: Millis,

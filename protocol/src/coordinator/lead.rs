@@ -133,7 +133,7 @@ impl Coordinator {
         self.evict_leavers(now, out);
     }
 
-    /// answers the clients of decided batches once this primary's next view entry is committed.
+    /// answers the clients of the batches in `settled` once this primary's next view entry is committed.
     pub(super) fn answer_settled(&mut self, out: &mut Effects) {
         if !matches!(self.phase, Phase::Serving | Phase::HandingOver { .. }) {
             return;

@@ -1,9 +1,9 @@
 //! The source's side of a join: a serving primary lets one node at a time catch up.
 //!
 //! Safety:
-//! - The source takes a shared lock (S) on the store before the last round. During `Adding` it keeps it until the view
-//!   changes or the campaign gives the joiner up. This holds even if the joiner falls silent or this node stops
-//!   serving. Otherwise a replica of the next view could miss a write.
+//! - The source takes a shared lock (S) on the store before the last round. After `AddReplica`, it keeps the lock until
+//!   the view changes or the campaign gives the joiner up. This holds even if the joiner falls silent or this node
+//!   stops serving. Otherwise a replica of the next view could miss a write.
 //! - `EndSync` counts only under a lock of the view in force, and only if the storage says that no entry follows.
 //! - `SyncOk` makes the joiner drop data, so no possible next view may rely on that data. The joiner's earlier sessions
 //!   must have ended, no `AddReplica` may be open, and this node must have accepted no next view.
@@ -14,7 +14,8 @@
 //!   replica, it qualifies after more than `sync_rounds_max` slow rounds.
 //! - It waits at most `lock_timeout_ms` for the lock, and releases it if `EndSync` is late. In both cases it retries
 //!   later.
-//! - If rounds bring the joiner no nearer, the primary pauses between batches, unless the joiner is too slow.
+//! - If rounds bring the joiner no nearer, the primary pauses between batches. The pauses end after more than
+//!   `sync_rounds_max` slow rounds in a row, unless the view has only one replica.
 //!
 //! The storage answers in order. Only its answer to the latest request counts.
 

@@ -97,6 +97,7 @@ impl Source {
         let is_held = session.holds(self.serving);
         let has_single_copy = self.view.as_ref().is_some_and(|view| view.replicas.len() < COPIES_MIN);
         let rounds_max = self.setup.limits.sync_rounds_max;
+        // One slow round already delays the lock (`is_prompt`). `is_slow` needs more than `rounds_max` in a row.
         let is_slow = session.slow_rounds > rounds_max;
         let is_prompt = session.slow_rounds == 0 || is_slow && has_single_copy || read.entries.is_empty();
         if left == 0 && is_prompt && session.may_lock(now) {
