@@ -141,7 +141,7 @@ async fn a_reply_names_the_message_that_it_answers() {
     let server = Server::start();
     let reply = |is_shown| vec![PostPart::Reply { to: ID, is_shown }];
     let id = "1700000000.000123";
-    let (json, form) = ("application/json", "application/x-www-form-urlencoded");
+    let (json, form) = ("application/json", "Application/X-WWW-Form-Urlencoded");
     let send = async |kind: &str, body: &str| {
         server.send("POST", "/v1/channels/general/messages", &[("Content-Type", kind)], body.as_bytes()).await
     };

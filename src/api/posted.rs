@@ -63,10 +63,10 @@ pub async fn parse(body: Bytes, kind: MediaType<'_>, bytes_max: usize) -> Result
     if is_object(text.as_bytes()) || kind.is_json() {
         return object(&text);
     }
-    match kind.essence() {
+    match kind.essence().to_ascii_lowercase().as_str() {
         "" | FORM if text.is_empty() => Err(ApiError::Malformed(format!("the body is empty: {EXPECTED}"))),
         "" | FORM => form(&text),
-        plain if plain.eq_ignore_ascii_case("text/plain") => {
+        "text/plain" => {
             Ok(Posted { text: Text::new(&text)?, options: PostOptions::default(), ignored: BTreeSet::new() })
         }
         _ => Err(ApiError::UnsupportedMediaType(EXPECTED)),
