@@ -359,7 +359,7 @@ impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}; view {}, primary {}", self.cause, self.view, self.primary)?;
         if let Some(decision) = self.stats.as_ref().and_then(|stats| stats.decision.as_ref()) {
-            let took_ms = decision.trial_ms + decision.promise_ms + decision.accept_ms;
+            let took_ms = decision.trial_ms.saturating_add(decision.promise_ms).saturating_add(decision.accept_ms);
             write!(f, ", decided by {} of {} votes in {took_ms} ms", decision.accepted.len(), decision.votes)?;
         }
         match self.stall_ms() {

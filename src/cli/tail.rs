@@ -65,7 +65,7 @@ impl Paint {
 /// `20:46:42  #general  ada  hello`
 fn line(event: &Event, paint: Paint) -> String {
     let (at, user) = (terminal::field(&event.json, "at"), paint.name(&terminal::field(&event.json, "user")));
-    let at = paint.faint(&terminal::moment(&at).split_off(11));
+    let at = paint.faint(terminal::moment(&at).get(11..).unwrap_or_default());
     let message = &event.json["message"];
     let channel = match &event.message {
         Some(_) => terminal::field(message, "channel"),
@@ -113,5 +113,6 @@ mod tests {
         let shown = line(&event, Paint { is_on: false });
         assert_eq!(shown, "20:46:42  #general  ada  a\\u{1b}[2J\n    b");
         assert!(line(&event, Paint { is_on: true }).starts_with("\x1b[2m20:46:42\x1b[0m  "));
+        assert!(line(&Event { json: json!({}), ..event }, Paint { is_on: false }).contains('#'), "without a time");
     }
 }
