@@ -33,7 +33,7 @@ pub const EXIT_REMOVED: u8 = 71;
 /// handover failed, the other nodes hold an election.
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The time for the last answers to be sent before the peer port closes. It is unrelated to a drain.
+/// The time for the last answers to be sent before the peer port closes.
 const LAST_ANSWERS_DELAY: Duration = Duration::from_millis(20);
 
 /// The validated settings of a node.

@@ -47,7 +47,7 @@ enum Change {
 impl UserRequest<'_> {
     pub(super) async fn conversation(&self, call: Call, payload: web::Payload) -> Result<HttpResponse, ApiError> {
         match call {
-            Call::Me => self.list().await,
+            Call::OwnConversations => self.list().await,
             Call::OpenConversation => self.open(payload).await,
             Call::Members => self.members().await,
             Call::AddMember => self.add_member(payload).await,

@@ -52,7 +52,7 @@ pub enum Call {
     RevokeToken,
     Audit,
     /// Lists the caller's conversations. `Session` describes the caller's account.
-    Me,
+    OwnConversations,
     OpenConversation,
     Members,
     AddMember,
@@ -112,7 +112,7 @@ impl Call {
             | Self::CreateToken
             | Self::RevokeToken
             | Self::Audit
-            | Self::Me
+            | Self::OwnConversations
             | Self::OpenConversation
             | Self::Members
             | Self::AddMember
@@ -229,7 +229,7 @@ pub static ROUTES: &[Route] = &[
     strict(route(Method::POST, "/v1/tokens", (Call::CreateToken, "create_token"), &[])),
     strict(route(Method::DELETE, "/v1/tokens/{id}", (Call::RevokeToken, "revoke_token"), &[])),
     strict(route(Method::GET, "/v1/audit", (Call::Audit, "audit"), LIMIT_AND_CURSOR)),
-    strict(route(Method::GET, "/v1/me", (Call::Me, "me"), &[])),
+    strict(route(Method::GET, "/v1/me", (Call::OwnConversations, "me"), &[])),
     strict(route(Method::POST, "/v1/conversations", (Call::OpenConversation, "open_conversation"), &[])),
     strict(route(Method::GET, "/v1/channels/{channel}/members", (Call::Members, "members"), LIMIT_AND_CURSOR)),
     strict(route(Method::POST, "/v1/channels/{channel}/members", (Call::AddMember, "add_member"), &[])),
