@@ -77,7 +77,8 @@ fn imports_add_each_message_once_and_keep_the_threads() {
 fn an_import_keeps_the_retention_of_an_empty_channel() {
     let (mut cluster, general) = (Cluster::open(), channel("general"));
     let change = ChannelChange::Retention(Some(1_000_000)).into();
-    cluster.done("operator", Proof::Operator, CreateChannel { channel: general.clone() });
+    let created = cluster.try_it("operator", Proof::Operator, CreateChannel { channel: general.clone() });
+    assert!(matches!(created, Ok(Outcome::Channel { created: true, .. })), "{created:?}");
     cluster.done("operator", Proof::Operator, ChangeChannel { channel: general.clone(), change });
     cluster.begun("general", "slack:T1:C1");
     let found = cluster.bench.ask(Query::Channel { channel: general.clone() });
