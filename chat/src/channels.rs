@@ -63,8 +63,6 @@ pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> 
         }
         Ok(taken)
     })?;
-    let ends = channels.first().cloned().zip(channels.last().cloned());
-    let found = Found::Channels { channels, has_more: room.has_more };
-    let Some((first, last)) = ends else { return Ok(found) };
-    conversations::with_details(kv, found, &first.name, &last.name)
+    let names = Vec::from_iter(channels.iter().map(|channel| channel.name.clone()));
+    conversations::with_details(kv, Found::Channels { channels, has_more: room.has_more }, &names)
 }

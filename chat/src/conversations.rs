@@ -69,11 +69,13 @@ pub(crate) fn details(store: &Overlay<'_>, channel: &ChannelName) -> Result<Deta
     Ok(store.read(&keys::details(channel))?.unwrap_or_default())
 }
 
-/// Adds the [`Details`] of the channels from `first` to `last` to a result. Most channels have none.
-pub(crate) fn with_details(kv: &dyn ReadKv, found: Found, first: &ChannelName, last: &ChannelName) -> Result<Found> {
-    let known = scan::all(kv, &keys::details_between(first, last), |key, details| {
+/// Adds the [`Details`] of these channels to a result. The names must be sorted. Most channels have no details.
+pub(crate) fn with_details(kv: &dyn ReadKv, found: Found, names: &[ChannelName]) -> Result<Found> {
+    let (Some(first), Some(last)) = (names.first(), names.last()) else { return Ok(found) };
+    let mut known = scan::all(kv, &keys::details_between(first, last), |key, details| {
         Ok((keys::name_of(key, 1, ChannelName::new)?, decode(key, details)?))
     })?;
+    known.retain(|(name, _)| names.binary_search(name).is_ok()); // A removed channel can have details, too.
     Ok(if known.is_empty() { found } else { Found::WithDetails(Box::new(found), known.into_iter().collect()) })
 }
 

@@ -128,7 +128,8 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
         }
         Query::Channels { limit, after } => channels::list(kv, *limit, after.as_ref())?,
         Query::Channel { channel } => {
-            conversations::with_details(kv, Found::Channel(reader.require_visible(store, channel)?), channel, channel)?
+            let found = Found::Channel(reader.require_visible(store, channel)?);
+            conversations::with_details(kv, found, std::slice::from_ref(channel))?
         }
         Query::Joined(user) => conversations::list(store, user)?,
         Query::Members { channel, limit, after } => {

@@ -164,7 +164,10 @@ impl Operation for RemoveChannel {
         let is_used = context.messages.last(name).is_some() || messages::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         context.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
-        context.store.delete(keys::details(name)); // A restored channel has no title, and is not archived.
+        // A restored channel keeps only its retention period, because only an operator may end that.
+        let retention_us = conversations::details(context.store, name)?.retention_us;
+        let kept = retention_us.map(|_| encode(&Details { retention_us, ..Details::default() }));
+        context.store.set(keys::details(name), kept);
         context.hints.forget_channel(name);
         context.emit(Change::ChannelRemoved { channel: name.clone() });
         Ok(Outcome::Channel { channel, created: false })

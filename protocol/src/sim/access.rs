@@ -123,9 +123,11 @@ impl Access {
         self.details.entry(channel.clone()).or_default().push((at, Some(details)));
     }
 
-    /// A channel is removed: if it comes back, it begins without a title.
+    /// A channel is removed. If it comes back, it has only its retention period.
     pub fn forget(&mut self, channel: &ChannelName, at: Index) {
-        self.details.entry(channel.clone()).or_default().push((at, None));
+        let retention_us = self.details(channel, at).retention_us;
+        let kept = retention_us.map(|_| Details { retention_us, ..Details::default() });
+        self.details.entry(channel.clone()).or_default().push((at, kept));
     }
 
     /// The details of a channel after this entry. None if it never had any.

@@ -5,8 +5,8 @@ use super::page;
 use crate::feed::{self, Feed, Position};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::operation::{
-    Caller, ChangeChannel, ChannelChange, ChannelName, Expire, Found, Operation, Outcome, Post, PostPart, Proof, Query,
-    Refusal, RichPost, Star, Term, Text,
+    Action, Caller, ChangeChannel, ChannelChange, ChannelName, CreateChannel, Expire, Found, Operation, Outcome, Post,
+    PostPart, Proof, Query, Refusal, RemoveChannel, RichPost, Star, Term, Text,
 };
 use crate::storage::tests::{channel, owner};
 use crate::store::Verdict;
@@ -100,4 +100,20 @@ fn retention_drops_only_the_events_of_removed_messages() {
     assert_eq!(told.first(), Some(&young));
     assert_eq!(told.len(), 2, "the post, and the change of the channel: {told:?}");
     assert!(after.index > Index(0) && after.view >= ViewNumber(0));
+}
+
+/// Only an operator may end a retention period, but the creator of an empty channel may remove it.
+#[test]
+fn retention_outlasts_the_removal_of_an_empty_channel() {
+    let mut cluster = Cluster::open();
+    let by_ada = |cluster: &mut Cluster, action: Action| cluster.try_it("ada", Proof::Claimed, action).expect("done");
+    for name in ["early", "general", "late"] {
+        by_ada(&mut cluster, CreateChannel { channel: channel(name) }.into());
+    }
+    cluster.expires();
+    by_ada(&mut cluster, RemoveChannel { channel: channel("general") }.into());
+    let listed = cluster.bench.ask(Query::Channels { limit: 10, after: None });
+    assert!(matches!(listed, Ok(Found::Channels { .. })), "a removed channel shows no details: {listed:?}");
+    by_ada(&mut cluster, post("general", "old", Vec::new()).into());
+    assert_eq!(cluster.expired(cluster.at + 2 * KEPT_US), [channel("general")]);
 }
