@@ -22,6 +22,7 @@ pub struct Origin {
 }
 
 /// Creates the channel for an import. If the source has a channel already, returns that channel, whatever its name.
+/// A removed channel is restored.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct BeginImport {
     /// A new channel, or an existing one that has never had a message or an import.
@@ -40,24 +41,24 @@ impl Operation for BeginImport {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        for member in &self.origin.members {
+            accounts::require_known(store, member)?;
+        }
         if let Some(known) = store.read(&keys::import_of(&self.origin.source))? {
             return Ok(known);
         }
         let channel = self.channel.clone();
         require(!channel.is_private() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
-        for member in &self.origin.members {
-            accounts::require_known(store, member)?;
-        }
         let is_used = channels::find(store, &channel)?.is_some() && messages::ever_had_messages(store.kv(), &channel)?;
         let is_taken = is_used || store.has(&keys::origin(&channel))?;
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let Self { channel, origin } = self;
-        let found = self.validate(context.store, context.user)?;
-        if context.store.has(&keys::import_of(&origin.source))? {
-            let (channel, _) = channels::find_or_create(context.store, &found, context.user, context.at)?;
+        let (channel, origin) = (&self.validate(context.store, context.user)?, &self.origin);
+        if context.store.has(&keys::import_of(&origin.source))?
+            && let Some(channel) = channels::find(context.store, channel)?
+        {
             return Ok(Outcome::Channel { channel, created: false });
         }
         if context.messages.last(channel).is_some() {

@@ -5,10 +5,13 @@ use super::{page, user};
 use crate::ids::Timestamp;
 use crate::operation::{
     BeginImport, ChangeChannel, ChannelChange, ChannelName, CloseCluster, CreateChannel, Found, Import, ImportedDetail,
-    ImportedMessage, Note, Origin, Outcome, Proof, Query, Refusal, Text,
+    ImportedMessage, Note, Origin, Outcome, Proof, Query, Refusal, RemoveChannel, Text,
 };
 use crate::storage::tests::{channel, posting};
+use crate::store::events;
+use lockstep_chat::Change;
 use lockstep_chat::names::Label;
+use std::ops::ControlFlow;
 
 fn begin(to: &ChannelName, source: &str, members: &[&str]) -> BeginImport {
     let origin = Origin {
@@ -84,6 +87,20 @@ fn an_import_keeps_the_retention_of_an_empty_channel() {
     let found = cluster.bench.ask(Query::Channel { channel: general.clone() });
     let Ok(Found::WithDetails(_, details)) = found else { panic!("{found:?}") };
     assert_eq!(details[&general].retention_us, Some(1_000_000));
+}
+
+#[test]
+fn s6_a_repeated_import_that_restores_a_channel_emits_an_event() {
+    let (mut cluster, general) = (Cluster::open(), channel("general"));
+    cluster.begun("general", "slack:T1:C1");
+    cluster.try_it("operator", Proof::Operator, RemoveChannel { channel: general.clone() }).expect("removed");
+    assert_eq!(cluster.begun("renamed", "slack:T1:C1"), (general.clone(), true));
+    let (last, mut changes) = (cluster.bench.history.entries.last().expect("an entry").index, Vec::new());
+    let read = events::walk(&cluster.bench.disk, last, &mut |_, events| {
+        changes.extend(events.into_iter().map(|event| event.change));
+        ControlFlow::Continue(())
+    });
+    assert_eq!((read, changes), (Ok(()), vec![Change::ChannelCreated { channel: general }]));
 }
 
 #[test]
