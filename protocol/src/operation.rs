@@ -38,11 +38,11 @@ lockstep_chat::checked_text! {
 
 impl IdempotencyKey {
     /// The key without its quotation marks, if it has them. The IETF draft for `Idempotency-Key` writes the value in
-    /// quotes.
+    /// quotes. A key keeps them if the result would begin with another one, because that result could name another key.
     #[must_use]
     pub fn unquoted(&self) -> Option<Self> {
         let inner = self.0.strip_prefix('"')?.strip_suffix('"')?;
-        Self::new(inner).ok()
+        Self::new(inner).ok().filter(|_| !inner.starts_with('"'))
     }
 }
 
@@ -185,6 +185,13 @@ mod tests {
 
     fn channel() -> ChannelName {
         ChannelName::new("general").expect("a name")
+    }
+
+    /// The store also looks a key up as the client wrote it. So `""k""` must not be stored as `"k"`, which means `k`.
+    #[test]
+    fn r2_a_key_never_loses_only_some_of_its_quotes() {
+        let unquoted = |key| IdempotencyKey::new(key).expect("a key").unquoted().map(|key| key.as_str().to_owned());
+        assert_eq!([r#""k""#, r#"""k"""#, "k"].map(unquoted), [Some("k".to_owned()), None, None]);
     }
 
     #[test]
