@@ -115,6 +115,8 @@ pub(super) struct Joiner {
     asked: RoundRobin,
     joined_at: Option<Millis>,
     flaps: u32,
+    /// The end of the back-off. A further view that leaves this node out does not change it.
+    backoff_until: Millis,
     /// This node is drained, and stays out of the view.
     draining: bool,
     pub members: Members,
@@ -146,6 +148,7 @@ impl Joiner {
             writes: 0,
             asked: RoundRobin::default(),
             joined_at: None,
+            backoff_until: Millis(0),
             flaps: 0,
             draining: false,
             members: Members::default(),
@@ -222,9 +225,11 @@ impl Joiner {
             self.stay_out(out);
         } else if !self.session().is_some_and(|session| view.is_primary(&session.source)) {
             // a session survives only a view change that keeps its source as primary.
-            let delay_ms = self.backoff_ms(now);
+            if let Some(joined_at) = self.joined_at.take() {
+                self.backoff_until = now.elapsed.plus(self.backoff_ms(now.elapsed.since(joined_at)));
+            }
             let reason = format!("not listed in view {}", view.number);
-            self.restart_join(now, delay_ms, &reason, out);
+            self.restart_join(now, self.backoff_until.since(now.elapsed), &reason, out);
         }
     }
 
@@ -241,9 +246,8 @@ impl Joiner {
     }
 
     /// the back-off doubles each time that the node is set offline soon after it joined.
-    fn backoff_ms(&mut self, now: Now) -> u64 {
-        let Some(joined_at) = self.joined_at.take() else { return 0 };
-        if now.elapsed.since(joined_at) >= FLAP_MS {
+    fn backoff_ms(&mut self, listed_ms: u64) -> u64 {
+        if listed_ms >= FLAP_MS {
             self.flaps = 0;
             return 0;
         }

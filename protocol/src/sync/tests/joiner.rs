@@ -381,6 +381,17 @@ fn r17_a_node_that_flaps_waits_longer_each_time() {
 }
 
 #[test]
+fn r17_a_further_view_does_not_shorten_the_back_off() {
+    let mut joiner = node(40);
+    joiner.left_out(0, view(5, 3, &[2, 3]));
+    joiner.hears(0, Input::Note(Note::ViewChanged { view: view(6, 3, &[1, 2, 3]) }));
+    for (ms, number) in [(1_000, 7), (1_400, 8)] {
+        assert_eq!(joiner.left_out(ms, view(number, 3, &[2, 3])).1, NONE);
+        assert_eq!(joiner.0.deadline().map(|at| at.0), Some(2_000));
+    }
+}
+
+#[test]
 fn r18_the_reason_for_waiting_is_logged_once() {
     let mut joiner = node(40);
     assert_eq!(
