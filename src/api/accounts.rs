@@ -115,7 +115,8 @@ impl<'a> UserRequest<'a> {
         request: &'a HttpRequest,
     ) -> Result<Self, ApiError> {
         let caller = caller::of(api, request).await?;
-        if found.route.method != Method::GET && caller.needs_origin_check {
+        // Even without a cookie: an open cluster takes anonymous uploads, and a browser sends them without a preflight.
+        if found.route.method != Method::GET {
             api.origins.refuse_cross_site(request.headers())?;
         }
         let me = names::user(caller.user.as_deref())?;

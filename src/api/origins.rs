@@ -89,7 +89,8 @@ impl Origins {
         let mut answer = HttpResponse::NoContent();
         answer.insert_header((ALLOW, methods));
         if self.allowed(asked).is_some() {
-            let headers = format!("Content-Type, Content-Encoding, Authorization, {USER_HEADER}, {KEY_HEADER}");
+            let headers =
+                format!("Content-Type, Content-Encoding, Authorization, Last-Event-ID, {USER_HEADER}, {KEY_HEADER}");
             answer.insert_header((ACCESS_CONTROL_ALLOW_METHODS, methods));
             answer.insert_header((ACCESS_CONTROL_ALLOW_HEADERS, headers));
             answer.insert_header((ACCESS_CONTROL_MAX_AGE, MAX_AGE_S));

@@ -157,6 +157,14 @@ async fn only_cross_site_requests_without_a_preflight_are_refused() {
     }
 }
 
+/// A browser sends such a request without a preflight, and an open cluster takes files from anybody.
+#[actix_rt::test]
+async fn a_page_of_another_website_cannot_upload_a_file() {
+    let headers = [("Sec-Fetch-Site", "cross-site"), ("Content-Type", "text/plain")];
+    let server = Server::start();
+    server.send("POST", "/v1/channels/general/files?name=a", &headers, b"x").await.is_problem(403, "foreign_origin");
+}
+
 #[actix_rt::test]
 async fn pages_of_allowed_origins_may_call_the_api_without_cookies() {
     let server =
@@ -172,7 +180,9 @@ async fn pages_of_allowed_origins_may_call_the_api_without_cookies() {
     assert_eq!(allowed.status, 204, "{allowed:?}");
     assert_eq!(allowed.header("access-control-allow-origin"), "https://friend.example");
     assert_eq!(allowed.header("access-control-allow-methods"), "GET, HEAD, POST");
-    assert!(allowed.header("access-control-allow-headers").contains("Lockstep-User"), "{allowed:?}");
+    for header in ["Lockstep-User", "Last-Event-ID"] {
+        assert!(allowed.header("access-control-allow-headers").contains(header), "{allowed:?}");
+    }
     let read = server.send("GET", "/healthz", &[("Origin", "http://localhost:3000")], b"").await;
     assert_eq!((read.status, read.header("access-control-allow-origin")), (200, "http://localhost:3000"));
     assert!(read.header("access-control-expose-headers").contains("Lockstep-Index"), "{read:?}");
