@@ -86,7 +86,14 @@ impl ClientService {
         match self.gateway.call(ClientCall::write(operation)).await {
             Answer::Written(Outcome::Aborted, _) => Err(Failure::Operation(OperationError::Aborted)),
             Answer::Written(outcome, receipt) => Ok((outcome, receipt)),
-            Answer::Failed(error) => Err(Failure::Operation(error)),
+            Answer::Failed(error) => {
+                let failure = Failure::Operation(error);
+                if failure.is_unauthenticated() {
+                    // The cluster may just have been closed. Boxed to keep the usual future small.
+                    Box::pin(self.refresh_is_closed()).await;
+                }
+                Err(failure)
+            }
             Answer::Read(..) | Answer::Operator(_) => Err(Failure::Internal("a write was answered like a query")),
         }
     }

@@ -2,7 +2,7 @@
 
 use super::fake::{READ_RECEIPT, Server, page, written};
 use lockstep_actors::gateway::ClientCall;
-use lockstep_protocol::operation::{Answer, Caller, Found, Proof, Query, UserName};
+use lockstep_protocol::operation::{Answer, Caller, Found, Proof, Query, Refusal, UserName};
 
 /// A gateway of a closed cluster, which has heard that it is closed.
 async fn closed(trusted: &str) -> Server {
@@ -30,6 +30,19 @@ async fn rights_a_closed_cluster_believes_a_name_that_a_trusted_proxy_gives() {
         let is_proven = matches!(write, ClientCall::ProvenWrite(Proof::Gateway, _));
         assert_eq!((by_ada, is_proven), (is_believed, is_believed), "{trusted}: {calls:?}");
     }
+}
+
+#[actix_rt::test]
+async fn rights_a_refused_write_tells_the_gateway_that_the_cluster_was_closed() {
+    let server = Server::with(&[("LOCKSTEP__GATEWAY__TRUSTED_PROXIES", "127.0.0.1")]);
+    assert_eq!(server.get("/v1/session").await.body["cluster"], "open");
+    *server.fake.is_closed.lock().expect("access") = true;
+    for answer in [Answer::Failed(Refusal::Unauthenticated.into()), written()] {
+        let named = [("Lockstep-User", "ada")];
+        server.will_answer(answer).send("POST", "/v1/channels/general/messages", &named, b"text=hi").await;
+    }
+    let calls = server.calls();
+    assert!(matches!(calls.last(), Some(ClientCall::ProvenWrite(Proof::Gateway, _))), "{calls:?}");
 }
 
 /// The proxy adds the name to every request of a browser that is signed in, whatever page sent it.
