@@ -198,6 +198,21 @@ fn members_continue_after_a_disabled_account_and_a_token_for_posts_can_test_itse
     assert_eq!(members, ["UADAZ9Z9Z9", "UEVEZ9Z9Z9"]);
 }
 
+#[test]
+fn a_post_finds_a_private_channel_whose_title_has_capitals_or_spaces() {
+    let (cluster, tokens) = closed(SMALL);
+    let ada = &tokens["admin"];
+    call(&cluster, ada, "conversations.create", json!({ "name": "ops" }));
+    let [_, team] = ["Ops", "Ops team"].map(|title| {
+        let open = Request::with_body("POST", "/v1/conversations", &json!({ "title": title, "members": [] }));
+        cluster.insist(&open.with("Authorization", ada)).json["channel"]["name"].clone()
+    });
+    let post = |to: &str| send(&cluster, ada, "chat.postMessage", &json!({ "channel": to, "text": "secret" })).json;
+    assert_eq!(post("Ops")["error"], "invalid_arguments", "the public channel `ops` must not get it");
+    assert_eq!(post("#ops TEAM")["ok"], true);
+    assert_eq!(history(&cluster, ada, team.as_str().expect("a name")).len(), 1);
+}
+
 #[actix_rt::test]
 async fn a_private_channel_shows_to_its_members_alone() {
     let (cluster, tokens) = closed(SMALL);

@@ -55,8 +55,8 @@ impl SlackRequest<'_> {
         Ok((channel.clone(), details.unwrap_or_default()))
     }
 
-    /// The caller's private channels with this title. The read uses `Proof::Gateway`, because the caller's token may
-    /// lack the right to read.
+    /// The caller's private channels with this title, in upper or lower case. The read uses `Proof::Gateway`, because
+    /// the caller's token may lack the right to read.
     async fn titled(&self, title: &str) -> Result<Vec<ChannelName>, SlackError> {
         if self.caller.proof == Proof::Claimed {
             return Ok(Vec::new());
@@ -64,22 +64,24 @@ impl SlackRequest<'_> {
         let caller = Caller { user: self.me.clone(), proof: Proof::Gateway };
         let reading = self.api.service.read(Query::By(caller, Query::Joined(self.me.clone()).into())).await?;
         let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
-        let titled = all.iter().filter(|one| one.details.title.as_ref().is_some_and(|own| own.as_str() == title));
+        let is_title = |own: &Label| own.as_str().to_lowercase() == title.to_lowercase();
+        let titled = all.iter().filter(|one| one.details.title.as_ref().is_some_and(is_title));
         Ok(titled.map(|one| one.channel.name.clone()).filter(ChannelName::is_private).collect())
     }
 
     /// The channel for a post. `to` is an id, a name, or the title of one of the caller's private channels.
     /// An ambiguous title is refused, because a guess could publish a private text.
     pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
-        let named_channel = super::request::channel(to)?;
-        if slack::channel_of(to.trim()).is_some() {
-            return Ok(named_channel);
+        let (named, to) = (super::request::channel(to), to.trim());
+        if slack::channel_of(to).is_some() {
+            return named;
         }
         let ambiguous =
             || SlackError::because("invalid_arguments", "a private channel has this title; send the id of the channel");
-        match &self.titled(named_channel.as_str()).await?[..] {
-            [] => Ok(named_channel),
-            [private] => match self.described(named_channel).await {
+        match (&self.titled(to.strip_prefix('#').unwrap_or(to)).await?[..], named) {
+            ([], named) => named,
+            ([private], Err(_)) => Ok(private.clone()),
+            ([private], Ok(named)) => match self.described(named).await {
                 Err(refused) if refused.code == "channel_not_found" => Ok(private.clone()),
                 // A token that may not read cannot rule out a public channel, so it must send the id.
                 Err(refused) if refused.code != "missing_scope" => Err(refused),
