@@ -1,5 +1,7 @@
 //! The command line against a fake gateway: requests, output, errors and exit codes.
 
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -7,6 +9,7 @@ use std::net::{TcpListener, TcpStream};
 use std::process::{Command, Output, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
+use std::time::Duration;
 
 mod cli {
     mod channels;
@@ -220,6 +223,24 @@ fn a_status_without_a_gateway_says_what_to_do() {
     let said = said(&output);
     assert_eq!((output.status.code(), said.lines().count()), (Some(2), 1), "{said}");
     assert!(said.contains("`lockstep demo`") && said.contains("--gateway"), "{said}");
+}
+
+#[test]
+fn ctrl_c_ends_a_watched_status_while_the_gateway_hangs() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = listener.local_addr().expect("its address").to_string();
+    let mut command = lockstep(&["status", "--watch", "1", "--patience", "3600", "--gateway", &address]);
+    let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the binary starts");
+    let mut requests = listener.incoming().flatten().filter_map(request).map(|(_, stream)| stream);
+    reply(requests.next().expect("the first request"), "no JSON");
+    let _unanswered = requests.next().expect("the second request");
+    kill(Pid::from_raw(child.id().cast_signed()), Signal::SIGINT).expect("it runs");
+    let ended = (0..2_000).find_map(|_| {
+        thread::sleep(Duration::from_millis(10));
+        child.try_wait().expect("its status")
+    });
+    let _ = (child.kill(), child.wait());
+    assert_eq!(ended.and_then(|status| status.code()), Some(2), "the exit code is that of the last screen");
 }
 
 #[test]

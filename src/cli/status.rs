@@ -9,6 +9,7 @@ use clap::Args;
 use lockstep_client::{Client, call};
 use lockstep_lab::output::{self, complain};
 use serde_json::Value;
+use std::cell::Cell;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -16,6 +17,9 @@ use terminal_size::{Width, terminal_size_of};
 
 /// Clears a terminal, and moves the cursor to the top left.
 const CLEAR: &str = "\u{1b}[2J\u{1b}[H";
+
+/// The exit code after Ctrl-C, if no screen was shown yet. Shells report the same code for SIGINT.
+const INTERRUPTED: u8 = 130;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -82,17 +86,21 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     };
     let Some(seconds) = watch else { return once(&client, target.json, "").await };
     let clear = if std::io::stdout().is_terminal() { CLEAR } else { "" };
-    while !output::is_gone() {
-        let code = once(&client, target.json, clear).await?;
-        tokio::select! {
-            ended = tokio::signal::ctrl_c() => {
-                ended.map_err(|error| Failure::new(format!("cannot install a signal handler: {error}")))?;
-                return Ok(code);
-            }
-            () = tokio::time::sleep(Duration::from_secs(seconds)) => {}
+    let code = Cell::new(ExitCode::from(INTERRUPTED));
+    let screens = async {
+        while !output::is_gone() {
+            code.set(once(&client, target.json, clear).await?);
+            tokio::time::sleep(Duration::from_secs(seconds)).await;
+        }
+        Ok(ExitCode::SUCCESS)
+    };
+    tokio::select! {
+        ended = screens => ended,
+        interrupted = tokio::signal::ctrl_c() => {
+            interrupted.map_err(|error| Failure::new(format!("cannot install a signal handler: {error}")))?;
+            Ok(code.get())
         }
     }
-    Ok(ExitCode::SUCCESS)
 }
 
 fn not_serving(failure: &Failure) -> ExitCode {
