@@ -18,6 +18,9 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio::sync::Notify;
 
+/// The lower bound of `silence_max` for a connection with a stream. A stream sends a keep-alive at least every 10 s.
+const STREAM_SILENCE_MIN: Duration = Duration::from_secs(15);
+
 /// The open connections of a port.
 #[derive(Default)]
 pub(super) struct Open {
@@ -41,6 +44,7 @@ pub(super) struct Connection {
     /// Counts activity: each start and end of a request, and each part of a stream.
     activity: Cell<u64>,
     has_request_in_progress: Cell<bool>,
+    has_streamed: Cell<bool>,
     is_trusted: Cell<bool>,
 }
 
@@ -53,8 +57,8 @@ impl Connection {
     pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
         open.count.set(open.count.get() + 1);
         *open.addresses.borrow_mut().entry(address).or_default() += 1;
-        let (activity, has_request_in_progress, is_trusted) = Default::default();
-        Rc::new(Self { open: open.clone(), address, activity, has_request_in_progress, is_trusted })
+        let (activity, has_request_in_progress, has_streamed, is_trusted) = Default::default();
+        Rc::new(Self { open: open.clone(), address, activity, has_request_in_progress, has_streamed, is_trusted })
     }
 
     /// Runs `serve_connection` in a new task until it ends or the connection falls silent. Its result concerns only
@@ -84,6 +88,9 @@ impl Connection {
         loop {
             let activity = self.activity.get();
             tokio::time::sleep(silence_max).await;
+            if self.has_streamed.get() {
+                tokio::time::sleep(STREAM_SILENCE_MIN.saturating_sub(silence_max)).await;
+            }
             if self.is_trusted.get() {
                 return pending().await;
             }
@@ -128,6 +135,7 @@ impl Drop for Serving {
 
 /// Wraps the body of a stream, so that each part that is sent counts as activity. This sends no pings.
 pub fn keep_alive<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
+    let _ = CONNECTION.try_with(|connection| connection.has_streamed.set(true)); // Tests have no connection.
     KeepAlive(Box::pin(body))
 }
 

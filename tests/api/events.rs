@@ -68,6 +68,18 @@ impl Stream {
 }
 
 #[actix_rt::test]
+async fn a_quiet_stream_outlasts_short_timeouts_for_requests() {
+    let server =
+        Server::with(&[("LOCKSTEP__GATEWAY__HEADER_TIMEOUT_MS", "700"), ("LOCKSTEP__GATEWAY__BODY_TIMEOUT_MS", "100")]);
+    let begin = Feed::Page(Page { events: Vec::new(), views: vec![(Index(1), ViewNumber(3))], through: end(10) });
+    server.fake.feeds.lock().expect("feeds").push_back(begin);
+    let mut stream = Stream::open(&server, "/v1/events", "").await;
+    for _ in ["the first position", "a keep-alive"] {
+        stream.until("id: 3-10\n").await;
+    }
+}
+
+#[actix_rt::test]
 async fn events_come_as_they_happen_and_go_on_after_the_last_one() {
     let server = server_with([]);
     let mut stream = Stream::open(&server, "/v1/events?channel=%23General", "").await;
