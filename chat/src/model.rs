@@ -248,8 +248,9 @@ pub enum Query {
     File(Timestamp),
     /// The part of a file that begins at this byte.
     FilePart(Timestamp, u32),
-    /// The channels that need the cleanup operation `Expire` at this time. Each begins with a whole block of expired
-    /// messages, or has an upload that is still unattached after a day. At most one channel is listed for such uploads.
+    /// The channels that need the cleanup operation `Expire` at this time. Messages are stored in groups, called blocks
+    /// (`keys.rs`). A channel is listed if all messages in its oldest block have expired. If uploads are still
+    /// unattached after a day, the channel of one such upload is listed, too.
     Expired(Timestamp),
 }
 

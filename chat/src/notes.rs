@@ -55,7 +55,7 @@ impl Note {
         }
     }
 
-    /// Whether the note is deleted together with the text.
+    /// Whether the note stands for content of the message. `DeleteMessage` removes these notes, and also `EditedAt`.
     pub(crate) fn is_content(&self) -> bool {
         matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_))
     }

@@ -1,8 +1,8 @@
 //! The lock table, which protects data while a batch is in doubt.
 //!
 //! Strict two-phase locking (section 6): on every replica, an operation takes its locks before it is prepared. It keeps
-//! them until its commit or abort. After a commit, the primary first asks the store to apply the entry. So no reader
-//! sees a write that could still be aborted (S2).
+//! them until its commit or abort. After a commit, the primary asks the store to apply the entry, and then releases
+//! the locks. The store serves requests in order, so the next owner of the locks sees the change (S2).
 //!
 //! - An owner asks once, and takes its locks one by one, in canonical order. So owners cannot deadlock. `Granted`
 //!   follows when the owner holds all its locks.

@@ -193,7 +193,8 @@ pub enum Note {
 }
 
 impl Note {
-    /// Whether this is a state update. Only the latest one counts, and it may wait for its receiver's next input.
+    /// Whether this note only reports the current state. An actor may delay such a note until the receiver gets
+    /// another input. A newer note replaces a delayed one.
     pub fn is_state(&self) -> bool {
         matches!(self, Self::LogPosition { .. })
     }
@@ -345,9 +346,9 @@ pub struct Limits {
     pub replicas_min: u32,
     /// How long idempotency keys are kept (section 4).
     pub idempotency_retention_us: u64,
-    /// The most applied entries that the log keeps, unless a running join needs more (section 4).
+    /// The most applied entries that the log keeps. It also keeps all entries after a join's snapshot (section 4).
     pub log_retain_entries: u64,
-    /// The size above which the log drops applied entries, except the newest and those that a join needs (section 4).
+    /// The size above which the log drops applied entries. The newest one stays, as do those after a join's snapshot.
     pub log_retain_bytes: u64,
     /// The size of a snapshot chunk and of a round of entries, unless a single pair or entry is larger.
     pub chunk_bytes: usize,

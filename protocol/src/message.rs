@@ -191,7 +191,7 @@ pub enum Lane {
 }
 
 impl PeerMessage {
-    /// Messages of one lane to one address stay in order, unless one is lost.
+    /// The lane that carries this message. A lane normally keeps its order, but no machine may rely on that.
     pub fn lane(&self) -> Lane {
         match self {
             Self::Prepare { .. } | Self::Vote { .. } | Self::Commit { .. } | Self::Committed { .. } => Lane::Work,

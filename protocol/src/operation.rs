@@ -152,7 +152,7 @@ impl OperationError {
 pub struct Receipt {
     /// The view that answered.
     pub view: ViewNumber,
-    /// For a write, its entry or a later applied one. For a read, the last entry that it includes.
+    /// For a write, its entry, also if the request was repeated. For a read, the last entry that it includes.
     pub index: Index,
     /// The number of replicas on which a write was durable at its answer; 0 for a read.
     pub copies: u32,

@@ -80,7 +80,7 @@ impl From<lockstep_lab::Failure> for Failure {
     name = "lockstep",
     version,
     max_term_width = 100,
-    about = "A team-messaging store: strongly consistent and replicated. One data node can serve with a quorum"
+    about = "Replicated team messaging that does not lose, double or reorder a message"
 )]
 struct CommandLine {
     #[command(subcommand)]

@@ -54,7 +54,8 @@ pub struct HeartbeatSettings {
 pub struct ReplicationSettings {
     /// How long the primary waits for a vote or an acknowledgement. Timeouts of campaigns and joins derive from it.
     pub vote_timeout_ms: u64,
-    /// The first wait before an unanswered message of a write, read or join is resent. It also delays `ViewStats`.
+    /// The first wait before an unanswered message of a write, read or join is resent.
+    /// A new primary also waits at least this long before it logs the statistics of its view change.
     pub resend_ms: u64,
     /// Voting attempts for one batch.
     pub attempts_max: u32,
