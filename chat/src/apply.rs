@@ -4,7 +4,7 @@
 use crate::messages::NewMessages;
 use crate::{
     AccountChange, Action, Change, ChannelName, Event, Failure, Hints, Outcome, Overlay, Result, Segment, Timestamp,
-    UserName, audit, events, messages,
+    UserName, audit, events, messages, rights,
 };
 
 /// Applies the operations of one log entry in order.
@@ -77,7 +77,8 @@ impl<'e> Applier<'e> {
         let (version, is_newest) = (self.version, first > self.last);
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
-        let applied = action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest });
+        let applied = rights::check_role(store, user, action.right())
+            .and_then(|()| action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest }));
         Ok(Failure::separate_fatal(applied)?.unwrap_or(Outcome::Aborted))
     }
 

@@ -256,6 +256,11 @@ impl UserName {
         Self("anonymous".into())
     }
 
+    /// The caller of an operator's commands.
+    pub fn operator() -> Self {
+        Self("operator".into())
+    }
+
     /// Validates the user name (handle) of a new account. Names without an account follow the looser rule of `new`.
     pub fn handle(text: &str) -> Result<Self, Invalid> {
         let fits = is_slug(text, HANDLE_BYTES_MAX, b"._-");

@@ -93,3 +93,10 @@ impl<'s> Authorizer<'s> {
         require(allowed, Refusal::TokenTooWeak)
     }
 }
+
+/// Checks the admin role again when an operation is applied, because an earlier operation may have ended that role.
+/// The log has no proofs, so only the name can identify an operator.
+pub(crate) fn check_role(store: &Overlay<'_>, user: &UserName, right: Right<'_>) -> Result<(), Failure> {
+    let needs_admin = right == Right::Admin || matches!(right, Right::OwnerOrAdmin(owner) if owner != user);
+    require(!needs_admin || *user == UserName::operator() || accounts::is_admin(store, user)?, Refusal::AdminNeeded)
+}

@@ -33,7 +33,7 @@ pub async fn run(service: ClientService) {
 }
 
 async fn remove_old(service: &ClientService) -> Result<(), Failure> {
-    let operator = UserName::new("operator").map_err(|_| Failure::Internal("the operator's user name is invalid"))?;
+    let operator = UserName::operator();
     for _ in 0..ROUNDS_MAX {
         let caller = Caller { user: operator.clone(), proof: Proof::Operator };
         let reading = service.read(Query::By(caller, Query::Expired(now()).into())).await?;

@@ -68,7 +68,7 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
         is_archived: channel["is_archived"] == true,
         retention_us: None,
     };
-    let created_by = walk.ids.users.get(text(channel, "creator")).cloned().or(UserName::new("operator").ok())?;
+    let created_by = walk.ids.users.get(text(channel, "creator")).cloned().unwrap_or_else(UserName::operator);
     walk.report.lose_many("pin of a channel", place, channel["pins"].as_array().map_or(0, Vec::len) as u64);
     let handles: Vec<_> = members.iter().map(UserName::as_str).collect();
     Some(Source {

@@ -25,9 +25,6 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// The name of operators in the audit trail.
-const OPERATOR: &str = "operator";
-
 /// The arguments that the commands of this file and `webhook` share.
 #[derive(Debug, Args)]
 pub(super) struct Target {
@@ -392,7 +389,7 @@ pub async fn is_closed(operator: &Operator) -> Result<bool, Failure> {
 }
 
 pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Result<Timestamp, Failure> {
-    let owner = ScopedKey::new(OPERATOR, &fresh_key())?;
+    let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key())?;
     let operation = Operation::new(owner, action).with_proof(Proof::Operator);
     match operator.gateway.call(ClientCall::write(operation)).await {
         Answer::Written(Outcome::Done(at), _) => Ok(at),
@@ -401,7 +398,7 @@ pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Res
 }
 
 async fn read(operator: &Operator, query: Query) -> Result<Found, Failure> {
-    let caller = Caller { user: UserName::new(OPERATOR)?, proof: Proof::Operator };
+    let caller = Caller { user: UserName::operator(), proof: Proof::Operator };
     match operator.gateway.call(ClientCall::Read(Query::By(caller, Box::new(query)))).await {
         Answer::Read(found, _) => Ok(found),
         answer => Err(refusal(answer)),

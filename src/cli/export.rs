@@ -90,7 +90,7 @@ fn write(what: &ExportCommand, wanted: &ExportArguments, file: File) -> Result<(
     }
     let channels = chosen(channels, &wanted.channel)?;
     let messages = match what {
-        ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::new("operator")?).write(&channels)?,
+        ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::operator()).write(&channels)?,
         ExportCommand::Jsonl(_) => lines(&kv, file, &channels)?,
     };
     Ok((channels.len(), messages))

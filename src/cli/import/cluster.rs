@@ -13,7 +13,7 @@ use crate::cli::operator::Operator;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_protocol::operation::{
     Action, AddUser, Answer, ChangeUser, ChannelName, DisableUser, FileInfo, ImportFile, ImportedPart, Operation,
-    OperationError, Outcome, PART_BYTES_MAX, Proof, Query, Refusal, ScopedKey, TokenHash, UserChange,
+    OperationError, Outcome, PART_BYTES_MAX, Proof, Query, Refusal, ScopedKey, TokenHash, UserChange, UserName,
 };
 use lockstep_protocol::packed::Packed;
 use std::fmt::Display;
@@ -49,7 +49,10 @@ impl Cluster {
         let Some(operator) = &self.operator else { return Ok(Ok(None)) };
         for attempt in 0..TRIES_MAX {
             // The same key would get the stored outcome `Aborted` again.
-            let operation = Operation::new(ScopedKey::new("operator", &format!("{key}-{attempt}"))?, action.clone());
+            let operation = Operation::new(
+                ScopedKey::new(UserName::operator().as_str(), &format!("{key}-{attempt}"))?,
+                action.clone(),
+            );
             match operator.gateway.call(ClientCall::write(operation.with_proof(Proof::Operator))).await {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),

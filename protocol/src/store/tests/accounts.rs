@@ -213,6 +213,24 @@ fn rights_the_last_admin_stays() {
     assert_eq!(cluster.try_it("bob", Proof::Token(token(2)), taken), refused(Refusal::UserExists(user("bob"))));
 }
 
+/// Both operations are valid alone. Otherwise an admin who repeats the second one could never be removed.
+#[test]
+fn rights_an_admin_cannot_undo_a_removal_that_is_in_flight() {
+    let role = |is_admin| ChangeUser { user: user("bob"), change: UserChange::Admin(is_admin).into() }.into();
+    let link = CreatePasswordLink { user: user("bob"), link: token(9).into() }.into();
+    let cases: [(Action, Action); 2] = [(role(false), role(true)), (DisableUser { user: user("bob") }.into(), link)];
+    for (removal, undo) in cases {
+        let mut cluster = Cluster::open();
+        cluster.signed_in("ada", true, 1);
+        cluster.signed_in("bob", true, 2);
+        let both = [("ada", 1, removal), ("bob", 2, undo)];
+        let both = both.map(|(by, number, action)| cluster.operation(by, Proof::Token(token(number)), action));
+        assert!(cluster.bench.validate(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
+        let outcomes = cluster.bench.run(cluster.at, both.to_vec());
+        assert!(matches!(outcomes[..], [Outcome::Done(_), Outcome::Aborted]), "{outcomes:?}");
+    }
+}
+
 #[test]
 fn rights_users_choose_their_display_names_and_admins_choose_admins() {
     let mut cluster = Cluster::open();
