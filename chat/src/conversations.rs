@@ -83,6 +83,13 @@ pub(crate) fn put_details(store: &mut Overlay<'_>, channel: &ChannelName, detail
     store.put(keys::details(channel), encode(details));
 }
 
+/// Replaces the details of a new or removed channel. The retention period stays, because only an operator may end it.
+pub(crate) fn reset_details(store: &mut Overlay<'_>, channel: &ChannelName, new: Details) -> Result<()> {
+    let new = Details { retention_us: details(store, channel)?.retention_us, ..new };
+    store.set(keys::details(channel), (new != Details::default()).then(|| encode(&new)));
+    Ok(())
+}
+
 pub(crate) fn is_member(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
     store.has(&keys::member(channel, user))
 }

@@ -81,7 +81,7 @@ impl Operation for OpenConversation {
             let Opening { title, members } = &*self.opening;
             members.iter().for_each(|member| conversations::add_member(context.store, &self.channel, member));
             let details = Details { title: title.clone(), ..Details::default() };
-            conversations::put_details(context.store, &self.channel, &details);
+            conversations::reset_details(context.store, &self.channel, details)?;
             context.emit(Change::ConversationOpened { channel: self.channel.clone(), members: members.clone() });
         }
         Ok(Outcome::Channel { channel, created })
@@ -163,11 +163,8 @@ impl Operation for RemoveChannel {
         let channel = conversations::require_visible(context.store, name, context.user)?;
         let is_used = context.messages.last(name).is_some() || messages::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
-        context.store.put(keys::removed(name), Vec::new()); // The channel's record stays.
-        // A restored channel keeps only its retention period, because only an operator may end that.
-        let retention_us = conversations::details(context.store, name)?.retention_us;
-        let kept = retention_us.map(|_| encode(&Details { retention_us, ..Details::default() }));
-        context.store.set(keys::details(name), kept);
+        context.store.put(keys::removed(name), Vec::new()); // The record, members and read positions stay.
+        conversations::reset_details(context.store, name, Details::default())?;
         context.hints.forget_channel(name);
         context.emit(Change::ChannelRemoved { channel: name.clone() });
         Ok(Outcome::Channel { channel, created: false })

@@ -67,8 +67,7 @@ impl Operation for BeginImport {
         let (made, _) = channels::find_or_create(context.store, channel, &origin.created_by, context.at)?;
         context.store.put(keys::import_of(&origin.source), encode(channel));
         context.store.put(keys::origin(channel), encode(&origin.source));
-        let retention_us = conversations::details(context.store, channel)?.retention_us;
-        conversations::put_details(context.store, channel, &Details { retention_us, ..origin.details.clone() });
+        conversations::reset_details(context.store, channel, origin.details.clone())?;
         origin.members.iter().for_each(|member| conversations::add_member(context.store, channel, member));
         let channel = channel.clone();
         context.emit(match channel.is_private() {

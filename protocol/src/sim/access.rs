@@ -123,11 +123,10 @@ impl Access {
         self.details.entry(channel.clone()).or_default().push((at, Some(details)));
     }
 
-    /// A channel is removed. If it comes back, it has only its retention period.
-    pub fn forget(&mut self, channel: &ChannelName, at: Index) {
-        let retention_us = self.details(channel, at).retention_us;
-        let kept = retention_us.map(|_| Details { retention_us, ..Details::default() });
-        self.details.entry(channel.clone()).or_default().push((at, kept));
+    /// A channel is opened or removed. Of its earlier details, only the retention period stays.
+    pub fn reset(&mut self, channel: &ChannelName, at: Index, title: Option<Label>) {
+        let details = Details { title, retention_us: self.details(channel, at).retention_us, ..Details::default() };
+        self.details.entry(channel.clone()).or_default().push((at, (details != Details::default()).then_some(details)));
     }
 
     /// The details of a channel after this entry. None if it never had any.
@@ -206,7 +205,7 @@ pub fn draw_channel(rng: &mut Rng) -> ChannelName {
 
 /// Draws a caller, a proof and an action. While a setup step is missing, half of the draws pick that step.
 pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access) -> Option<(UserName, Proof, Action)> {
-    let operator = UserName::new("operator").ok()?;
+    let operator = UserName::operator();
     let (caller, other) = (users[rng.usize(0..users.len())].clone(), users[rng.usize(0..users.len())].clone());
     let channel = draw_channel(rng);
     Some(match access.next_setup_step(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..28)) {

@@ -13,7 +13,7 @@ use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
-    ChannelChange, ChannelName, CreateChannel, DeleteMessage, Details, EditMessage, Emoji, Expire, Extras, File,
+    ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, Extras, File,
     LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart, React, Reaction,
     Refusal, RemoveChannel, RemoveMember, RichPost, Star, Text, Unstar, UserName,
 };
@@ -250,7 +250,7 @@ impl Oracle {
         let known = self.channels.get_mut(channel).filter(|known| may && known.is_there(index));
         let Some(known) = known else { return Outcome::Aborted };
         known.changes.push((index, false));
-        self.access.forget(channel, index);
+        self.access.reset(channel, index, None);
         self.change = Some(Change::ChannelRemoved { channel: channel.clone() });
         Outcome::Channel { channel: known.channel.clone(), created: false }
     }
@@ -309,7 +309,7 @@ impl Oracle {
             for member in members {
                 self.access.set_member(channel, member, index, true);
             }
-            self.access.describe(channel, index, Details { title: opening.title.clone(), ..Details::default() });
+            self.access.reset(channel, index, opening.title.clone());
             self.change = Some(Change::ConversationOpened { channel: channel.clone(), members: members.clone() });
         }
         Some(Outcome::Channel { channel: self.channels.get(channel)?.channel.clone(), created })

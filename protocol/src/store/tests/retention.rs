@@ -1,12 +1,13 @@
 //! Retention: old messages are removed, and no reference to them remains.
 
 use super::accounts::Cluster;
-use super::page;
+use super::{page, user};
 use crate::feed::{self, Feed, Position};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::operation::{
-    Action, Caller, ChangeChannel, ChannelChange, ChannelName, CreateChannel, Expire, Found, Operation, Outcome, Post,
-    PostPart, Proof, Query, Refusal, RemoveChannel, RichPost, Star, Term, Text,
+    Action, Caller, ChangeChannel, ChannelChange, ChannelName, CloseCluster, CreateChannel, Expire, Found,
+    OpenConversation, Opening, Operation, Outcome, Post, PostPart, Proof, Query, Refusal, RemoveChannel, RichPost,
+    Star, Term, Text,
 };
 use crate::storage::tests::{channel, owner};
 use crate::store::Verdict;
@@ -116,4 +117,23 @@ fn retention_outlasts_the_removal_of_an_empty_channel() {
     assert!(matches!(listed, Ok(Found::Channels { .. })), "a removed channel shows no details: {listed:?}");
     by_ada(&mut cluster, post("general", "old", Vec::new()).into());
     assert_eq!(cluster.expired(cluster.at + 2 * KEPT_US), [channel("general")]);
+}
+
+#[test]
+fn retention_outlasts_the_removal_of_an_empty_direct_conversation() {
+    let (mut cluster, direct) = (Cluster::open(), channel("DAAAAAAAAAAAAAAAAAAAA"));
+    cluster.signed_in("ada", true, 1);
+    cluster.done("operator", Proof::Operator, CloseCluster {});
+    let by_ada = |cluster: &mut Cluster, action: Action| cluster.try_it("ada", Proof::Gateway, action).expect("done");
+    let opening = Opening { title: None, members: vec![user("ada")] }.into();
+    let open = Action::from(OpenConversation { channel: direct.clone(), opening });
+    by_ada(&mut cluster, open.clone());
+    let change = ChannelChange::Retention(Some(KEPT_US)).into();
+    cluster.done("operator", Proof::Operator, ChangeChannel { channel: direct.clone(), change });
+    for action in
+        [RemoveChannel { channel: direct.clone() }.into(), open, post(direct.as_str(), "old", Vec::new()).into()]
+    {
+        by_ada(&mut cluster, action);
+    }
+    assert_eq!(cluster.expired(cluster.at + 2 * KEPT_US), [direct]);
 }
