@@ -198,6 +198,30 @@ fn members_continue_after_a_disabled_account_and_a_token_for_posts_can_test_itse
     assert_eq!(members, ["UADAZ9Z9Z9", "UEVEZ9Z9Z9"]);
 }
 
+#[actix_rt::test]
+async fn a_group_of_three_is_no_im_and_members_are_counted_beyond_one_page() {
+    let (cluster, tokens) = closed(SMALL);
+    let ada = &tokens["admin"];
+    call(&cluster, ada, "conversations.create", json!({ "name": "all" }));
+    let count = || {
+        let asked = json!({ "channel": "all", "include_num_members": true });
+        call(&cluster, ada, "conversations.info", asked)["channel"]["num_members"].as_u64().expect("a number")
+    };
+    let before = count();
+    for handle in (1..1_000).map(|number| format!("user-{number}")).chain(["eve".to_owned()]) {
+        let add = Request::with_body("POST", "/v1/users", &json!({ "handle": handle }));
+        assert_eq!(cluster.insist(&add.with("Authorization", ada)).status, 201);
+    }
+    assert_eq!(count(), before + 1_000);
+
+    let mut socket = Socket::open(&cluster, ada, "rtm.connect").await;
+    for (users, kind) in [("UBOBZ9Z9Z9", "im"), ("UBOBZ9Z9Z9,UEVEZ9Z9Z9", "mpim")] {
+        let opened = call(&cluster, ada, "conversations.open", json!({ "users": users }));
+        call(&cluster, ada, "chat.postMessage", json!({ "channel": opened["channel"]["id"], "text": kind }));
+        assert_eq!(socket.until("/text", kind).await["channel_type"], kind);
+    }
+}
+
 #[test]
 fn a_post_finds_a_private_channel_whose_title_has_capitals_or_spaces() {
     let (cluster, tokens) = closed(SMALL);

@@ -109,7 +109,7 @@ impl SlackRequest<'_> {
         let (channel, details) = self.described(self.channel()?).await?;
         let mut json = self.channel_json(&channel, &details).await?;
         if self.parameters.is_true("include_num_members") {
-            json["num_members"] = json!(self.page_of_members(&channel.name, PAGE_MAX).await?.0.len());
+            json["num_members"] = json!(self.count_members(&channel.name).await?);
         }
         Ok(json!({ "channel": json }))
     }
@@ -154,9 +154,9 @@ impl SlackRequest<'_> {
     async fn page_of_members(
         &self,
         channel: &ChannelName,
-        limit: u32,
-    ) -> Result<(Vec<UserName>, Option<String>), SlackError> {
-        let after = self.user_before()?;
+        (limit, after): (u32, Option<UserName>),
+    ) -> Result<(Vec<UserName>, Option<UserName>), SlackError> {
+        let is_first = after.is_none();
         let query = match channel.is_private() {
             true => Query::Members { channel: channel.clone(), limit, after },
             false => Query::Accounts { limit, after },
@@ -171,17 +171,29 @@ impl SlackRequest<'_> {
             }
             _ => return Err(unexpected_answer()),
         };
-        let next = last.map(|last| slack::user_id(last.as_str()));
         // An open cluster may have no accounts. The caller is then listed as the only member.
-        let is_open = members.is_empty() && next.is_none() && self.parameters.text("cursor").is_none();
-        Ok((if is_open { vec![self.me.clone()] } else { members }, next))
+        let is_open = members.is_empty() && last.is_none() && is_first;
+        Ok((if is_open { vec![self.me.clone()] } else { members }, last.cloned()))
+    }
+
+    async fn count_members(&self, channel: &ChannelName) -> Result<usize, SlackError> {
+        let (mut count, mut after) = (0, None);
+        loop {
+            let (members, last) = self.page_of_members(channel, (PAGE_MAX, after)).await?;
+            count += members.len();
+            if last.is_none() {
+                return Ok(count);
+            }
+            after = last;
+        }
     }
 
     pub async fn members(&self) -> Answer {
         let (channel, _) = self.described(self.channel()?).await?;
-        let (members, next) = self.page_of_members(&channel.name, self.parameters.limit()?).await?;
+        let page = (self.parameters.limit()?, self.user_before()?);
+        let (members, last) = self.page_of_members(&channel.name, page).await?;
         let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
-        Ok(paged(json!({ "members": ids }), next))
+        Ok(paged(json!({ "members": ids }), last.map(|last| slack::user_id(last.as_str()))))
     }
 
     /// The direct conversation of the caller and these users.

@@ -18,16 +18,18 @@ fn channel_of(subject: &Subject) -> Option<(&Channel, Option<&Details>)> {
 }
 
 /// Slack's `channel_type`.
-fn kind(channel: &ChannelName) -> &'static str {
+fn kind(channel: &ChannelName, is_group: bool) -> &'static str {
     match (channel.is_direct(), channel.is_private()) {
+        (true, _) if is_group => "mpim",
         (true, _) => "im",
         (false, true) => "group",
         (false, false) => "channel",
     }
 }
 
-/// The Slack events for one change. Most changes give one event.
-pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent) -> Vec<Value> {
+/// The Slack events for one change. Most changes give one event. `is_group` marks a direct conversation with more than
+/// two members.
+pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent, is_group: bool) -> Vec<Value> {
     let (event, by) = (&feed_event.event, slack::user_id(feed_event.event.user.as_str()));
     let mut all = match (&event.change, &feed_event.subject) {
         (Change::MessagePosted { is_first, .. }, Subject::Message(message, notes)) => {
@@ -74,7 +76,7 @@ pub fn of(renderer: Renderer<'_>, feed_event: &FeedEvent) -> Vec<Value> {
         // The test of `team` selects the events of `member_changed`, which also name their channel.
         if json["type"] == "message" || json["type"] == "app_mention" || json["team"] == TEAM {
             json["channel"] = json!(slack::channel_id(channel));
-            json["channel_type"] = json!(kind(channel));
+            json["channel_type"] = json!(kind(channel, is_group));
         }
         if json["type"] == "message" && json["ts"].is_null() {
             json["ts"] = json!(at);

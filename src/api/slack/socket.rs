@@ -21,10 +21,12 @@ use crate::api::v1::ClientApi;
 use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, CloseReason, Closed, Session};
 use futures_util::StreamExt;
-use lockstep_protocol::operation::{Caller as QueryCaller, OperationError, Proof, Refusal, UserName, slack};
+use lockstep_protocol::operation::{
+    Caller as QueryCaller, ChannelName, Found, OperationError, Proof, Query, Refusal, UserName, slack,
+};
 use serde_json::{Value, json};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::time::{interval, interval_at};
@@ -46,6 +48,8 @@ struct Socket {
     /// The envelopes of Socket Mode. None marks a socket of Real Time Messaging.
     envelopes: Option<Envelopes>,
     posts: mpsc::Sender<Value>,
+    /// Caches `is_group`. The members of a direct conversation never change.
+    groups: HashMap<ChannelName, bool>,
 }
 
 pub async fn open(
@@ -62,7 +66,7 @@ pub async fn open(
     let (posts, queue) = mpsc::channel(POSTS_MAX);
     actix_rt::spawn(post_all(api.clone(), (caller, me.clone(), sender), queue, session.clone()));
     let envelopes = (kind == Kind::App).then(Envelopes::default);
-    let socket = Socket { api: api.clone(), me, session, events, envelopes, posts };
+    let socket = Socket { api: api.clone(), me, session, events, envelopes, posts, groups: HashMap::new() };
     let bytes_max = api.limits.body_bytes_max;
     let frames = frames.max_frame_size(bytes_max).aggregate_continuations().max_continuation_size(bytes_max);
     actix_rt::spawn(socket.serve(frames));
@@ -160,6 +164,18 @@ impl Socket {
         Ok(())
     }
 
+    /// Whether a channel is a direct conversation with more than two members. False if the cluster does not answer.
+    async fn is_group(&mut self, channel: &ChannelName) -> bool {
+        if channel.is_direct() && !self.groups.contains_key(channel) {
+            let caller = QueryCaller { user: self.me.clone(), proof: Proof::Gateway };
+            let query = Query::Members { channel: channel.clone(), limit: 2, after: None };
+            if let Ok(reading) = self.api.service.read(Query::By(caller, query.into())).await {
+                self.groups.insert(channel.clone(), matches!(reading.found, Found::Members { has_more: true, .. }));
+            }
+        }
+        self.groups.get(channel) == Some(&true)
+    }
+
     /// Sends one item of the event stream. Returns a close reason if the stream ends. The client then reconnects at any
     /// gateway.
     async fn tell(&mut self, item: StreamItem) -> Result<Option<CloseReason>, Closed> {
@@ -174,8 +190,9 @@ impl Socket {
                 return Ok(Some(CloseCode::Away.into()));
             }
             StreamItem::Event(frame) => {
+                let is_group = self.is_group(frame.feed_event().event.change.channel()).await;
                 let renderer = Renderer { me: &self.me, url: &self.api.url };
-                for event in events::of(renderer, frame.feed_event()) {
+                for event in events::of(renderer, frame.feed_event(), is_group) {
                     let text = match &mut self.envelopes {
                         Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
                         None => event.to_string(),
