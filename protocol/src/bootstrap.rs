@@ -4,8 +4,8 @@
 //! only replica of view 1, if all of these hold:
 //!
 //! - Its own address is among the seeds.
-//! - Every other seed has answered recently, knows no view, and has the same list of seeds. An old answer does not
-//!   count, because the seed may have learnt a view since.
+//! - Every other seed knows no view, and has the same list of seeds. Its answer must name a `Hello` of this process.
+//!   An answer expires `ANSWER_ROUNDS_MAX` rounds after its arrival, because the seed may have learnt a view since.
 //! - The seeds are data nodes with different ids, and its own id is the highest. So two seeds never both found a
 //!   cluster.
 //!

@@ -151,7 +151,7 @@ impl Reads {
         if self.serving_view().is_none() {
             return out.answer(request, self.not_primary());
         }
-        // `queue_ops_max` does not apply: `overloaded` would say that a repeated write never took effect.
+        // `queue_ops_max` does not apply. The answer is already known, and `overloaded` would hide it from the caller.
         self.confirm(now, request, Stage::Answer(answer), out);
     }
 

@@ -23,10 +23,10 @@ pub struct Page {
     /// How many messages: 1 to 1000
     #[arg(long, default_value_t = 50)]
     limit: u32,
-    /// Only messages before this one's id, or before a time as messages show it
+    /// Only messages before this id or UTC time. For an imported message, the time of the import counts
     #[arg(long, value_name = "ID")]
     before: Option<String>,
-    /// Only messages after this one's id, or after such a time
+    /// Only messages after this id or UTC time
     #[arg(long, value_name = "ID")]
     after: Option<String>,
     /// The first messages instead of the last

@@ -71,6 +71,9 @@ fn check(files: &[PathBuf]) -> Result<Summary, Failure> {
                 (Some((index, _)), None) => {
                     format!("{shown} has only the changes after entry {index}: name the whole backup before it first")
                 }
+                (Some((index, _)), Some((end, _))) if index == end => {
+                    format!("{shown} continues another history than the backup before it: name backups of one cluster")
+                }
                 (Some((index, _)), Some((end, _))) => {
                     format!("{shown} goes on after entry {index}, and the backup before it ends with entry {end}")
                 }
