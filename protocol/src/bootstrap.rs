@@ -189,6 +189,8 @@ impl Bootstrap {
         };
         assert_eq!(self.answers.len() + 1, self.seeds.len(), "all other seeds have answered (section 9)");
         assert!(self.answers.values().all(|answer| !answer.knows_view), "no seed knows a cluster (section 9)");
+        assert!(self.answers.values().all(|answer| answer.seeds == self.seeds), "all seeds have one list (section 9)");
+        assert!(self.answers.values().all(|answer| answer.voter < self.setup.me.voter), "the founder ranks highest");
         out.log(format!("founded cluster {}: all seeds answered, and none knew of one", view.cluster));
         out.tell(Note::Learnt { view });
     }

@@ -396,6 +396,11 @@ impl Machine for Campaign {
 
     fn check(&self) {
         assert!(self.outbid_tries <= OUTBID_TRIES_MAX, "retries after a higher ballot are bounded");
+        let Goals { as_primary, offline, replica, .. } = &self.goals;
+        assert!(*as_primary || self.retry_at.is_none(), "only a primary retries without an election (R-14)");
+        assert!(*as_primary || offline.is_empty(), "an election leaves out no voter that promises (R-14)");
+        let is_new = |peer: &Peer| self.view.as_ref().is_some_and(|view| view.seat(&peer.voter).is_none());
+        assert!(replica.as_ref().is_none_or(is_new), "a joiner never takes the seat of a replica (R-18)");
         let (Some(view), Some(run)) = (&self.view, &self.run) else { return };
         assert!(view.lists_replica(&self.me), "only a replica of the view campaigns (R-13)");
         assert!(self.retry_at.is_none() && self.decided.is_none(), "one campaign runs at a time");

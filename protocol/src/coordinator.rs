@@ -266,6 +266,8 @@ impl Coordinator {
         assert!(clients.operations.len() <= self.limits.batch_ops_max.max(1), "a batch is within its limit (R-1)");
         assert!(!clients.tickets.is_empty(), "a batch holds the locks of its channels (section 6)");
         assert!(self.is_view_entry_sent, "the view entry comes before the first batch (R-16)");
+        let copies = self.view.as_ref().map_or(0, |view| view.replicas.len());
+        assert!(copies >= self.copies_min(), "a batch is formed only in a view with enough replicas (section 3)");
         let mut logged = Vec::with_capacity(clients.operations.len());
         for (channel, pending) in &clients.operations {
             let at = self.next_timestamp(now, pending.operation.action.id_count());
@@ -341,6 +343,7 @@ impl Coordinator {
     /// Answers the clients of a batch that all replicas committed. Its locks are already released, unless the batch
     /// comes from `settled`.
     fn answer_batch(&mut self, index: Index, clients: Clients, out: &mut Effects) {
+        assert!(self.is_leading(), "only the primary of the view in force confirms a write (R-7)");
         self.tally.finished(clients.aborted, clients.operations.len(), clients.bytes());
         out.release(clients.tickets);
         let outcomes = clients.outcomes.expect("clients are answered after the batch is applied (R-7)");
@@ -412,6 +415,7 @@ impl Machine for Coordinator {
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(view, out),
             Input::Note(Note::Lead { view, tail, committed, last_timestamp }) => {
                 if self.view == Some(view) {
+                    assert!(!self.is_leading(), "a view begins once, so no attempt is used twice (section 4)");
                     self.last_timestamp = self.last_timestamp.max(last_timestamp);
                     self.on_lead(now, tail, committed, out);
                 }
@@ -473,6 +477,16 @@ impl Machine for Coordinator {
         assert!(self.recently_decided.len() <= RECENTLY_DECIDED_MAX, "the entries kept for gaps are bounded");
         assert!(self.committing.iter().all(|flight| flight.decided), "only a decided entry is committed (R-6)");
         assert!(self.committing.iter().is_sorted_by_key(|flight| flight.entry.index), "entries commit in order");
+        let is_paused = |flight: &Flight| flight.stage == Stage::Unsent;
+        assert!(self.is_leading() || self.committing.iter().all(is_paused), "commits end with their view (R-16)");
+        let kept = self.recently_decided.back().map(|(_, entry)| (entry.index, entry.hash));
+        assert!(kept.is_none_or(|kept| kept == self.last_decided), "a gap is filled up to the last decision (R-8)");
+        if !self.is_leading() && self.led.is_none() {
+            let has_entries = self.flight.is_some() || !self.committing.is_empty() || !self.inherited.is_empty();
+            assert!(!has_entries, "a former primary keeps no entry to send or abort (R-9)");
+            assert!(self.queue.len() == 0 && self.settled.is_empty(), "a former primary has answered all (R-10)");
+            assert!(!self.leaving.is_waiting() && !self.upgrade.wanted, "only a primary removes or upgrades (R-10)");
+        }
         if let Some(flight) = self.flight.as_ref().filter(|flight| flight.stage != Stage::Unsent) {
             assert!(self.is_leading(), "a primary that stepped down asks for no votes (R-10)");
             assert_eq!((flight.stage, flight.attempt), (Stage::Voting, self.attempt), "one attempt runs at a time");

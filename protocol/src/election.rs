@@ -235,6 +235,7 @@ impl Election {
 
     fn on_view_changed(&mut self, now: Now, view: Arc<View>) {
         self.suspected = None;
+        assert!(self.view.as_ref().is_none_or(|last| last.number <= view.number), "views never go back (section 2)");
         self.leading = view.is_primary(&self.me);
         self.phase = Phase::Idle;
         self.failures = 0;
@@ -329,6 +330,7 @@ impl Machine for Election {
 
     fn check(&self) {
         let Some((view, own)) = self.view_if_replica() else {
+            assert!(self.take_over.is_none(), "only a replica of the view plans a takeover (R-12.5)");
             return assert_eq!(self.phase, Phase::Idle, "only a replica of the view holds an election (R-12)");
         };
         assert!(!self.leading || view.primary == own, "only the view's primary leads");
@@ -336,6 +338,7 @@ impl Machine for Election {
         assert!(self.take_over.is_none() || view.primary < own, "only a higher id takes over (R-12.5)");
         if let Phase::Asking { waiting, .. } = &self.phase {
             assert!(waiting.first() > Some(&own), "a candidate waits only for higher ids (R-12.1)");
+            assert!(waiting.iter().all(|id| view.replicas.contains_key(id)), "only replicas are asked (R-12.1)");
         }
     }
 

@@ -88,6 +88,7 @@ impl Heartbeats {
     }
 
     fn on_view_changed(&mut self, now: Now, view: Arc<View>, out: &mut Effects) {
+        assert!(self.view.as_ref().is_none_or(|last| last.number <= view.number), "views never go back (section 2)");
         self.leading = view.is_primary(&self.me);
         self.suspected = false;
         self.answered_at = now.elapsed;
@@ -375,6 +376,8 @@ impl Machine for Heartbeats {
         assert!(!self.leading || !self.suspected, "a leading primary does not suspect itself");
         assert!(!self.suspected || view.lists(&self.me), "only a voter suspects the primary (R-11)");
         assert!(self.heard.keys().all(|voter| view.seat(voter).is_some()), "the primary watches only voters");
+        let voters = view.replicas.len() + view.witnesses.len();
+        assert!(!self.leading || self.heard.len() + 1 >= voters, "the primary watches all other voters (R-11)");
         assert!(self.committed.0 <= self.log_end, "the log holds all committed entries");
         assert!(self.unanswered.back().is_none_or(|(beat, _)| *beat == self.beats), "heartbeats expire in order");
     }

@@ -238,6 +238,7 @@ impl Reads {
     fn finish_round(&mut self, now: Now, out: &mut Effects) {
         let Some(round) = self.round.take() else { return };
         assert!(round.yes.contains(&self.setup.me.voter), "the primary has confirmed its own view too (S2)");
+        assert!(self.serving_view().is_some_and(|view| view.is_quorum(&round.yes)), "a quorum confirms a read (S2)");
         if round.asked.is_none() {
             self.quickest = Some((round.yes, now.elapsed.plus(self.setup.timing.heartbeat_interval_ms)));
         }
@@ -402,6 +403,7 @@ impl Machine for Reads {
 
     fn check(&self) {
         assert_eq!(self.serving.is_some(), self.serving_view().is_some(), "a primary serves only the view in force");
+        assert!(self.serving_view().is_none_or(|view| view.is_primary(&self.setup.me)), "only the primary reads (S2)");
         assert!(self.serving.is_some() || self.reads.is_empty(), "no read outlives its view (S2)");
         assert!(self.serving.is_some() || self.quickest.is_none(), "a quorum counts only in its view");
         assert!(self.serving.is_some() || self.round.is_none(), "no confirmation outlives its view (S2)");
@@ -410,6 +412,8 @@ impl Machine for Reads {
         if let Some(round) = &self.round {
             assert_eq!(round.number, self.round_count, "only the latest confirmation counts (S2)");
             assert!(!round.reads.is_empty(), "a confirmation serves a read");
+            let asks_me = round.asked.as_ref().is_none_or(|asked| asked.contains(&self.setup.me.voter));
+            assert!(asks_me, "each confirmation asks the primary's own replica (section 6)");
             assert!(round.yes.len() <= round.answered.len(), "only a voter that answered has confirmed");
         }
     }

@@ -108,6 +108,7 @@ impl Replica {
 
     fn write_paxos_state(&mut self, vote: PaxosState, after: AfterWrite, out: &mut Effects) {
         assert!(vote.view.number >= self.view_number(), "the view on disk never goes back (section 2)");
+        assert!(self.view.as_ref().is_none_or(|view| view.cluster == vote.view.cluster), "a node keeps its cluster");
         let write = self.remember_write(after);
         out.storage(StorageRequest::WritePaxosState { write, vote })
     }

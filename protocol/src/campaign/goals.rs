@@ -147,6 +147,7 @@ impl Goals {
             witnesses.remove(&spare);
         }
         assert!(replicas.len() <= view.replicas.len() + 1, "one replica joins at a time (R-22)");
+        assert!(view.replicas.contains_key(&primary), "the next primary is a replica of this view (S1)");
         let number = view.number.next();
         Some(View { cluster: view.cluster, number, primary, replicas, witnesses, cause: cause.into() })
     }

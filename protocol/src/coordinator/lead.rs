@@ -21,6 +21,7 @@ impl Coordinator {
         } else if self.is_leading() {
             self.led = Some(was);
         }
+        assert!(number >= was, "the view in force never goes back (section 2)");
         self.upgrade.founding &= number == ViewNumber(1);
         let interrupted = self.committing.iter().chain(&self.flight).find_map(|flight| flight.sent_at);
         self.unlogged.view_changed(interrupted);

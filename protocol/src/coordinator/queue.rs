@@ -176,7 +176,9 @@ impl Queue {
     /// Adds the operation to its channel's ticket. A new ticket requests its locks.
     fn join(&mut self, arrival: Arrival, channel: ChannelName, until: Millis, out: &mut Effects) {
         assert!(self.is_serving, "clients get locks only while the primary serves (R-16)");
+        assert!(self.waiting.contains_key(&arrival), "only a waiting operation requests locks (R-1)");
         if let Some(ticket) = self.open.get(&channel).and_then(|number| self.tickets.get_mut(number)) {
+            assert!(ticket.arrivals.last() < Some(&arrival), "a ticket has each operation once, in order (R-1)");
             return ticket.arrivals.push(arrival);
         }
         let number = self.new_ticket();
@@ -231,7 +233,8 @@ impl Queue {
 
     /// Closes a ticket of a batch. Its remaining operations queue again under a new ticket.
     fn close(&mut self, number: u64, until: Millis, out: &mut Effects) {
-        let Some(Ticket { channel, mut arrivals, .. }) = self.tickets.remove(&number) else { return };
+        let Some(Ticket { channel, mut arrivals, granted, .. }) = self.tickets.remove(&number) else { return };
+        assert!(granted, "an operation enters a batch only under its locks (R-1)");
         self.open.remove(&channel);
         arrivals.retain(|arrival| self.waiting.contains_key(arrival));
         arrivals.into_iter().for_each(|arrival| self.join(arrival, channel.clone(), until, out));

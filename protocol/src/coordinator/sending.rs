@@ -4,6 +4,7 @@ use super::{Coordinator, Flight, RECENTLY_DECIDED_MAX, Stage};
 use crate::change::{Fault, Reason};
 use crate::ids::{Address, Attempt, Index, Millis, NodeId, Now, Peer, ViewNumber, Voter};
 use crate::lock::LockOwner;
+use crate::log::Batch;
 use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, Refusal};
 use crate::operation::Outcome;
@@ -22,6 +23,7 @@ impl Coordinator {
         assert!(self.is_leading(), "only the primary of the view in force asks for votes (R-4)");
         assert!(self.flight.is_none(), "one entry is out for votes at a time (R-1)");
         assert!(flight.entry_lock.is_none() || flight.lock_held, "an entry is sent under its locks (section 6)");
+        assert!(self.is_apply_requested(), "the store gets the decided entries before the next is sent (section 12)");
         let attempts = flight.clients.as_ref().map_or(0, |clients| clients.attempts);
         if flight.may_abort() && attempts >= self.limits.attempts_max {
             flight.abort();
@@ -108,6 +110,7 @@ impl Coordinator {
         assert_eq!(flight.stage, Stage::Voting, "only votes decide an entry (R-6)");
         assert!(self.me.voter.node().is_some_and(|id| flight.heard.contains(&id)), "the primary has voted too (R-6)");
         assert_eq!(flight.attempt, self.attempt, "only votes on the latest attempt decide (R-9)");
+        assert!(self.view.as_ref().is_some_and(|view| flight.is_complete(view)), "all replicas have voted yes (R-6)");
         flight.decided = true;
         self.last_decided = (flight.entry.index, flight.entry.hash);
         self.recently_decided.push_back((flight.attempt, flight.entry.clone()));
@@ -199,6 +202,8 @@ impl Coordinator {
             out.release(flight.locks_to_release());
             self.answer_operator(&flight.entry.batch, out);
             if let Some(clients) = flight.clients {
+                let is_abort = matches!(flight.entry.batch, Batch::Abort { .. });
+                assert_eq!(clients.aborted, is_abort, "clients learn of an abort exactly if it was committed (S4)");
                 self.answer_batch(flight.entry.index, clients, out);
             }
         }

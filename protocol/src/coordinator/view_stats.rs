@@ -124,6 +124,7 @@ impl Coordinator {
     /// Requests the lock for an entry without client operations. The entry is sent once the lock is held.
     pub(super) fn lock_then_log(&mut self, now: Now, batch: Batch, out: &mut Effects) {
         assert!(self.inherited.is_empty(), "new entries follow the inherited ones (R-16)");
+        assert!(self.is_view_entry_sent, "the view entry is the first new entry of a view (R-16)");
         assert!(self.flight.is_none(), "a new entry never replaces the one in flight (R-1)");
         let mut flight = Flight::new(Entry::new(self.last_decided.0.next(), self.last_decided.1, batch).into(), None);
         let owner = LockOwner::Ticket(self.queue.new_ticket());
@@ -156,6 +157,7 @@ impl Coordinator {
                 && matches!(flight.entry.batch, Batch::ViewStats(_) | Batch::Remove(_) | Batch::Upgrade(_))
         };
         let unsent = self.flight.take_if(unsent);
+        assert!(unsent.as_ref().is_none_or(|flight| flight.sent_at.is_none()), "a sent entry is never dropped (R-9)");
         out.release(unsent.and_then(|flight| flight.entry_lock))
     }
 }

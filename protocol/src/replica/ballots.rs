@@ -54,12 +54,14 @@ impl Replica {
             return self.reply_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
         }
         self.promised = Some(ballot);
+        assert!(self.accepted.as_ref().is_none_or(|(last, _)| *last <= ballot), "accepted ballots only grow (R-14)");
         self.accepted = Some((ballot, next));
         self.reply_when_durable(&known, from, answer(BallotAnswer::Yes(None)), out)
     }
 
     /// A refusal waits for the flush too. A promise that a hung disk never stores must not block healthy nodes.
     fn reply_when_durable(&mut self, view: &View, to: &Peer, message: PeerMessage, out: &mut Effects) {
+        assert!(view.lists(&self.me), "only a voter of the view answers a ballot (R-13)");
         assert!(self.promised.is_some(), "each answer to a ballot rests on a promise (R-13)");
         assert!(self.adopting.is_none(), "a ballot never overwrites a later view on disk (section 2)");
         let after = AfterWrite::Reply { to: to.address.clone(), view: view.number, message };

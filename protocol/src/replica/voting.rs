@@ -88,6 +88,7 @@ impl Replica {
     fn restamp(&mut self, prepare: &Prepare, out: &mut Effects) {
         if let Some(slot) = self.slots.slot_mut(prepare.entry.index) {
             assert_eq!(slot.entry.hash, prepare.entry.hash, "a new attempt is recorded only for the same entry (R-5)");
+            assert!(slot.stamp.0 != prepare.view || slot.stamp.1 < prepare.attempt, "a slot's attempt grows (R-5)");
             slot.stamp = (prepare.view, prepare.attempt);
             slot.durable = false;
         }
@@ -288,6 +289,7 @@ impl Replica {
         }
         self.apply_committed(out);
         self.unlock_from(Index(0), out);
+        assert!(self.waiting.is_none(), "no vote request waits while a join moves the log (R-21)");
         self.slots.reset(committed, last_timestamp);
         self.log_position(out);
     }

@@ -71,8 +71,12 @@ impl<K: Kv> Storage<K> {
         let mut events = Vec::new();
         for request in requests {
             let may_flush = self.is_dirty || request.needs_flush();
+            let applied = self.state.index;
             let event = self.serve(request)?;
             assert!(may_flush || !self.is_dirty, "only a request that needs a flush causes one");
+            let says_durable = matches!(event, Some(StorageEvent::Durable { .. }));
+            assert!(!says_durable || self.is_dirty, "a write is reported as durable only after a flush (section 1)");
+            assert!(self.installing || self.state.index >= applied, "only a snapshot takes the store back (S5)");
             self.assert_invariants();
             if !self.installing {
                 watch(&self.kv, self.state.index);

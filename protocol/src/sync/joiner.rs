@@ -168,6 +168,7 @@ impl Joiner {
         assert!(self.view.as_ref().is_some_and(|view| view.is_primary(&session.source)), "the source is the primary");
         let installs = matches!(session.phase, Phase::Snapshot { .. } | Phase::Installing { .. });
         assert_eq!(installs, self.needs_snapshot, "entries are applied only to a whole store (R-19)");
+        assert!(!installs || self.position.0 == Index(0), "a partial snapshot counts as an empty log (R-19)");
         if let Phase::Snapshot { in_flight, .. } = &session.phase {
             assert!(in_flight.len() <= CHUNKS_IN_FLIGHT_MAX, "unwritten chunks are bounded");
         }

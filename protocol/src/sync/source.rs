@@ -288,6 +288,13 @@ impl Source {
         assert!(self.adding.is_none() || session.holds(Some(view.number)), "a joiner is added under the lock (R-22)");
         assert!(session.peer.voter.node().is_some(), "a witness gets no data (R-24)");
         assert_eq!(session.fetch.is_some(), session.unanswered > 0, "the storage answers each request");
+        assert!(session.is_open() || self.serving.is_some(), "a session opens in the view where it began (R-18)");
+        let is_free = matches!(session.lock, Lock::Free { .. });
+        assert!(is_free || self.serving.is_some(), "only a serving primary locks the store for a session (R-21)");
+        if let Some(adding) = &self.adding {
+            assert!(adding.peer == session.peer, "no other session begins while a joiner is added (R-18)");
+            assert_eq!(adding.owner, session.owner(), "a joiner is added under the lock of its last round (R-22)");
+        }
         if let Lock::Held { view: locked, .. } = session.lock {
             assert_eq!(locked, view.number, "the store's lock counts only in its view (R-22)");
             assert!(session.is_open(), "the store is locked only for the last round (R-21)");
