@@ -230,8 +230,9 @@ mod tests {
         let (script, heard) = script(&[0, 20, 40], vec![]);
         let shell = Unstarted::new(&actix_rt::Arbiter::current(), script);
         assert!((shell.start)(executor(&Probe::default())));
-        actix_rt::time::sleep(Duration::from_millis(150)).await;
-        assert_eq!(heard.try_iter().count(), 3);
+        let ticks = move || [(); 3].map(|()| heard.recv_timeout(Duration::from_secs(60)));
+        let ticks = tokio::task::spawn_blocking(ticks).await.expect("no panic");
+        assert_eq!(ticks, [const { Ok(Asked::Tick) }; 3]);
         let status = shell.status.send(Observe(NodeStatus::default())).await.expect("alive");
         assert_eq!(status.locks_held, 7);
     }
