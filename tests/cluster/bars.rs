@@ -140,8 +140,8 @@ fn bar_join_with_one_gibibyte() {
 }
 
 /// Prints the longest waits of writers, readers and the bare disk during `act`. The disk's wait is a lower bound for
-/// any store that flushes.
-pub fn under_load(what: &str, cluster: &mut Cluster, readers: usize, act: impl FnOnce(&mut Cluster)) {
+/// any store that flushes. Returns the duration of `act`, and the longest wait of the writers.
+pub fn under_load(what: &str, cluster: &mut Cluster, readers: usize, act: impl FnOnce(&mut Cluster)) -> [Duration; 2] {
     let load = Load::start(&cluster.client_ports, "bars", 8);
     load.wait_for_more(400);
     let (stop, ports, file) = (AtomicBool::new(false), cluster.client_ports.clone(), cluster.path("bare"));
@@ -159,6 +159,7 @@ pub fn under_load(what: &str, cluster: &mut Cluster, readers: usize, act: impl F
     let (took, writes) = (begin.elapsed(), load.finish().longest_stall());
     println!("{what}, {took:.2?}; the longest wait of 8 writers {writes:.2?}, of {readers} readers {reads:.2?},");
     println!("    and of one thread that writes and flushes 2 kB to the same disk {flushes:.2?}");
+    [took, writes]
 }
 
 /// The longest time to write and flush 2 kB in a preallocated file.

@@ -89,9 +89,8 @@ fn bar_posts_through_slacks_api() {
     let slack = Request::with_body("POST", "/api/chat.postMessage", &json!({ "channel": "CGENERALZ9", "text": text }));
     let slack = slack.with("Authorization", "Bearer open");
     posts(&cluster, &ours);
-    let mut ratios = [(); 7].map(|()| posts(&cluster, &slack) / posts(&cluster, &ours));
-    ratios.sort_by(f64::total_cmp);
-    println!("chat.postMessage against our own post: {:.2} ({:.2} to {:.2})", ratios[3], ratios[0], ratios[6]);
+    let ratios = [(); 7].map(|()| posts(&cluster, &slack) / posts(&cluster, &ours));
+    print_median("chat.postMessage against our own post", ratios);
 }
 
 #[test]
@@ -105,15 +104,23 @@ fn bar_backup_of_one_gibibyte() {
     std::fs::write(&plain, long(0).repeat(MESSAGES as usize)).expect("written");
     let flush = |path: &Path| File::open(path).and_then(|file| file.sync_all()).expect("flushed");
     flush(&plain);
-    for round in 0..3 {
+    let rounds = [0, 1, 2, 3, 4, 5, 6].map(|round| {
         let file = cluster.path(&format!("{round}.backup")).to_string_lossy().into_owned();
-        under_load("backup of 1 GiB", &mut cluster, 0, |cluster| {
+        let [backup, wait] = under_load("backup of 1 GiB", &mut cluster, 0, |cluster| {
             assert_eq!(lockstep(cluster, &["backup", &file]).0, Some(0))
         });
-        under_load("cp of 1 GiB, flushed like the backup", &mut cluster, 0, |_| {
+        let [copied, _] = under_load("cp of 1 GiB, flushed like the backup", &mut cluster, 0, |_| {
             let copy = copy.with_extension(round.to_string());
             assert!(Command::new("cp").args([&plain, &copy]).status().expect("cp").success());
             flush(&copy);
         });
-    }
+        (backup.div_duration_f64(copied), wait.as_secs_f64() * 1_000.0)
+    });
+    print_median("time of a backup against cp", rounds.map(|(ratio, _)| ratio));
+    print_median("longest wait of the writers during a backup, in ms", rounds.map(|(_, wait_ms)| wait_ms));
+}
+
+fn print_median(what: &str, mut figures: [f64; 7]) {
+    figures.sort_by(f64::total_cmp);
+    println!("{what}: {:.2} ({:.2} to {:.2})", figures[3], figures[0], figures[6]);
 }
