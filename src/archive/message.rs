@@ -64,6 +64,8 @@ pub struct Reader<'a> {
     pub uploads: Vec<Upload>,
     /// The `ts` of all messages so far.
     seen: HashSet<u64>,
+    /// The `ts` of the placeholders from `missing_start`.
+    placeholders: HashSet<u64>,
 }
 
 /// Parses a record. The result is null if that fails.
@@ -112,7 +114,7 @@ fn own_content(record: &Value) -> Option<(Text, Option<Extras>)> {
 
 impl<'a> Reader<'a> {
     pub fn new(walk: &'a mut Walk) -> Self {
-        Self { walk, uploads: Vec::new(), seen: HashSet::new() }
+        Self { walk, uploads: Vec::new(), seen: HashSet::new(), placeholders: HashSet::new() }
     }
 
     /// The messages of a day file, oldest first. A placeholder from `missing_start` comes right before its first reply.
@@ -124,6 +126,10 @@ impl<'a> Reader<'a> {
         messages.sort_by_key(|message| message.posted_at);
         let mut complete = Vec::with_capacity(messages.len());
         for message in messages {
+            if self.placeholders.contains(&message.posted_at.0) {
+                self.walk.report.leave_out("first message of a thread, in a later day file than its reply", path);
+                continue;
+            }
             self.seen.insert(message.posted_at.0);
             complete.extend(self.missing_start(&message, path));
             self.walk.report.count(&message);
@@ -143,6 +149,7 @@ impl<'a> Reader<'a> {
         }
         self.walk.report.lose("thread without its first message: the replies follow a deleted one", path);
         let start = self.deleted(first)?;
+        self.placeholders.insert(first.0);
         self.walk.report.made += 1;
         Some(start)
     }
@@ -200,9 +207,11 @@ impl<'a> Reader<'a> {
         fields.insert("text".to_owned(), self.cut(said, place).into());
         fields.insert("blocks".to_owned(), list("blocks").into());
         fields.insert("attachments".to_owned(), list("attachments").iter().cloned().chain(files).collect());
-        // In the message of a person, `username` only repeats the author.
+        // In the message of a person, `username` only repeats the author. Otherwise it marks the message of a bot.
         if record["user"].is_null() {
-            fields.extend(record["username"].as_str().map(|name| ("username".to_owned(), name.into())));
+            let names = [text(record, "username"), text(&record["bot_profile"], "name"), text(record, "bot_id")];
+            let name = names.into_iter().find(|name| !name.trim().is_empty());
+            fields.extend(name.map(|name| ("username".to_owned(), name.into())));
         }
         let mut parameters = Parameters(fields);
         let mut content = Content::of(&parameters);

@@ -60,6 +60,8 @@ fn a_team_that_moved_in_reads_its_messages_after_a_restore() {
     ann.until("the messages", &format!("return JSON.stringify({TEXTS}) === {texts:?}"));
     let names = r#"return [...document.querySelectorAll("[data-testid=alias]")].map((one) => one.innerText).join()"#;
     assert_eq!(ann.run(names), "Deploy,Ship");
+    let bots = r#"return document.querySelectorAll("[data-testid=message] [data-testid=bot]").length"#;
+    assert_eq!(ann.run(bots), 2, "the messages of the two programs are marked, and those of ann are not");
     let link = r#"return document.querySelector("[data-testid=text] a[target]").href"#;
     assert_eq!(ann.run(link), "https://x.example/?a=1&b=2");
     ann.picture(&pictures().join("moved-in.png"));

@@ -36,7 +36,7 @@ fn link(address: &str, label: &str) -> String {
     match (address, label) {
         ("", label) => label.to_owned(),
         (address, "") => format!("<{address}>"),
-        (address, label) => format!("<{address}|{}>", label.replace(['\n', '|'], " ")),
+        (address, label) => format!("<{address}|{}>", label.trim().replace(['\n', '|'], " ")),
     }
 }
 
@@ -80,9 +80,16 @@ fn block(block: &Value) -> String {
         "video" => link(string(block, "video_url"), &text(&block["title"])),
         "markdown" => string(block, "text").to_owned(),
         "rich_text" => lines(list(block, "elements").map(rich)),
+        "table" => lines(list(block, "rows").map(row)),
+        "raw_text" => escaped(string(block, "text")),
         "divider" => "———".to_owned(),
         _ => String::new(),
     }
+}
+
+/// A row of a table. Each cell has the form of a block.
+fn row(cells: &Value) -> String {
+    cells.as_array().into_iter().flatten().map(block).collect::<Vec<_>>().join(" | ")
 }
 
 /// A part of a rich text: lines, a list, a quotation or code.
@@ -204,6 +211,15 @@ mod tests {
         let expected = "*a &lt; b *<@UADAZ9Z9Z9>:tada:<https://x.example|x>\n1. one\n2. two\n```\nls\n```";
         assert_eq!(read("", &blocks, &json!([])), expected);
         assert_eq!(read("as typed", &blocks, &json!([])), "as typed");
+    }
+
+    #[test]
+    fn a_table_is_read_row_by_row_and_a_label_without_its_margins() {
+        let cell = |text: &str| json!({ "type": "raw_text", "text": text });
+        let table = json!([{ "type": "table", "rows": [[cell("job"), cell("a < b")], [cell("ci"), cell("ok")]] }]);
+        assert_eq!(read("summary", &table, &json!([])), "job | a &lt; b\nci | ok");
+        let preview = json!([{ "title": "\n  News\n ", "title_link": "https://x.example" }]);
+        assert_eq!(read("", &json!([]), &preview), "*<https://x.example|News>*");
     }
 
     #[test]

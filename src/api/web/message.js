@@ -28,6 +28,7 @@ function header(app, message, at) {
     h("span", { class: "avatar", "aria-hidden": "true" }, icon || [...(name || app.people.name(message.user))][0]),
     name && h("strong", { "data-testid": "alias" }, name),
     app.people.show(message.user, { class: name ? "author muted" : "author", "data-testid": "author" }),
+    typeof message.extras?.username === "string" && h("span", { class: "bot", "data-testid": "bot" }, "bot"),
     h("time", { datetime: at.toISOString(), title: showWhole(at) }, showClock(at)),
   );
 }

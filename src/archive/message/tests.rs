@@ -114,3 +114,23 @@ fn attachments_that_are_too_long_are_reported() {
         read(&json!([{ "ts": "T1", "username": "ci", "attachments": [{ "text": long }] }]).to_string());
     assert!(messages[0].text.as_str() == long && losses(&report)[0].0.contains("as text only"));
 }
+
+#[test]
+fn a_bot_without_a_username_is_still_marked() {
+    let (messages, _) = read(r#"[{"ts":"T1","bot_id":"B0007","bot_profile":{"name":"Deploy"},"text":"a"}]"#);
+    let extras = Extras::new(r#"{"username":"Deploy"}"#).expect("extras");
+    assert_eq!(messages[0].with, [ImportedDetail::Extras(extras)]);
+}
+
+#[test]
+fn a_first_message_in_a_later_file_than_its_reply_is_reported() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let reply = json!([{ "ts": T[1], "thread_ts": T[0], "username": "ci", "text": "reply" }]).to_string();
+    let start = json!([{ "ts": T[0], "username": "ci", "text": "start" }]).to_string();
+    let days = [("general/2024-01-02.json", reply.as_bytes()), ("general/2024-01-05.json", start.as_bytes())];
+    let path = packed(folder.path(), &[&[("users.json", &b"[]"[..]), ("channels.json", b"[]")], &days[..]].concat());
+    let mut walk = Walk::new(Files::open(&path).expect("an archive"));
+    let mut reader = Reader::new(&mut walk);
+    assert_eq!(days.map(|(day, _)| reader.read(day).len()), [2, 0]);
+    assert_eq!(walk.report.left_out, 1);
+}
