@@ -1,6 +1,7 @@
 //! Converts one record of an archive into one message. A malformed record does not affect the others.
 
 use super::markup::without_tokens;
+use super::people::bot_name;
 use super::walk::Walk;
 use super::{OURS, UPLOADS, strings, text};
 use crate::api::post_options;
@@ -209,8 +210,7 @@ impl<'a> Reader<'a> {
         fields.insert("attachments".to_owned(), list("attachments").iter().cloned().chain(files).collect());
         // In the message of a person, `username` only repeats the author. Otherwise it marks the message of a bot.
         if record["user"].is_null() {
-            let names = [text(record, "username"), text(&record["bot_profile"], "name"), text(record, "bot_id")];
-            let name = names.into_iter().find(|name| !name.trim().is_empty());
+            let name = Some(bot_name(record)).filter(|name| !name.is_empty());
             fields.extend(name.map(|name| ("username".to_owned(), name.into())));
         }
         let mut parameters = Parameters(fields);

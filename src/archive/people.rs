@@ -44,6 +44,11 @@ fn workspace(users: &[Value]) -> &str {
     teams.into_iter().max_by_key(|(_, users)| *users).map_or("slack", |(team, _)| team)
 }
 
+/// The name of the bot that wrote a message. Empty if the message names none.
+pub(super) fn bot_name(message: &Value) -> &str {
+    first(&[text(message, "username"), text(&message["bot_profile"], "name"), text(message, "bot_id")])
+}
+
 impl Walk {
     fn add_user(&mut self, id: &str, (handle, name): (&str, &str), has_left: bool) -> Option<UserName> {
         // The workspace `TEAM` marks an export of Lockstep, whose user names are kept unchanged.
@@ -90,7 +95,7 @@ impl Walk {
             return self.user(id, &message["user_profile"], place);
         }
         let bot = first(&[text(message, "bot_id"), "unknown"]);
-        let name = first(&[text(message, "username"), text(&message["bot_profile"], "name"), bot]);
+        let name = first(&[bot_name(message), bot]);
         if let Some(known) = self.people.bots.get(name) {
             return Some(known.clone());
         }
