@@ -64,7 +64,8 @@ impl SlackRequest<'_> {
         let caller = Caller { user: self.me.clone(), proof: Proof::Gateway };
         let reading = self.api.service.read(Query::By(caller, Query::Joined(self.me.clone()).into())).await?;
         let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
-        let is_title = |own: &Label| own.as_str().to_lowercase() == title.to_lowercase();
+        let title = title.to_lowercase();
+        let is_title = |own: &Label| own.as_str().to_lowercase() == title;
         let titled = all.iter().filter(|one| one.details.title.as_ref().is_some_and(is_title));
         Ok(titled.map(|one| one.channel.name.clone()).filter(ChannelName::is_private).collect())
     }
