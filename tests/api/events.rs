@@ -33,7 +33,10 @@ fn posted_after(index: u64, text: &str) -> Feed {
 
 /// The log ends at entry 10.
 fn server_with(feeds: impl IntoIterator<Item = Feed>) -> Server {
-    let server = Server::start();
+    with_feeds(Server::start(), feeds)
+}
+
+fn with_feeds(server: Server, feeds: impl IntoIterator<Item = Feed>) -> Server {
     let begin = Feed::Page(Page { events: Vec::new(), views: vec![(Index(1), ViewNumber(3))], through: end(10) });
     server.fake.feeds.lock().expect("feeds").extend([begin].into_iter().chain(feeds));
     server
@@ -69,10 +72,8 @@ impl Stream {
 
 #[actix_rt::test]
 async fn a_quiet_stream_outlasts_short_timeouts_for_requests() {
-    let server =
-        Server::with(&[("LOCKSTEP__GATEWAY__HEADER_TIMEOUT_MS", "700"), ("LOCKSTEP__GATEWAY__BODY_TIMEOUT_MS", "100")]);
-    let begin = Feed::Page(Page { events: Vec::new(), views: vec![(Index(1), ViewNumber(3))], through: end(10) });
-    server.fake.feeds.lock().expect("feeds").push_back(begin);
+    let timeouts = [("LOCKSTEP__GATEWAY__HEADER_TIMEOUT_MS", "700"), ("LOCKSTEP__GATEWAY__BODY_TIMEOUT_MS", "100")];
+    let server = with_feeds(Server::with(&timeouts), []);
     let mut stream = Stream::open(&server, "/v1/events", "").await;
     for _ in ["the first position", "a keep-alive"] {
         stream.until("id: 3-10\n").await;
