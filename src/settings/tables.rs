@@ -152,7 +152,7 @@ pub struct LogSettings {
 pub struct ChannelSettings {
     /// Whether a post or upload at this gateway creates an unknown public channel. Slack's API and webhooks ignore it.
     pub create_on_post: bool,
-    /// Whether this gateway allows edits and deletions by callers without a token. Only an open cluster has such callers.
+    /// Whether this gateway allows edits and deletions by callers without a token, in an open cluster.
     pub edit: bool,
 }
 
