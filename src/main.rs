@@ -2,10 +2,10 @@
 
 use std::process::ExitCode;
 
-/// A post allocates in every process that it passes through. With mimalloc, these processes need 10 % less time than
+/// A post allocates in every process that it passes through. With jemalloc, these processes need 10 % less time than
 /// with the system allocator.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> ExitCode {
     lockstep::cli::main()

@@ -4,6 +4,7 @@
 
 use serde::de::Visitor;
 use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
 use std::fmt;
 
 pub const CHANNEL_BYTES_MAX: usize = 80;
@@ -29,6 +30,7 @@ impl Invalid {
 /// Defines a string type that its function `new` validates. With `valid` and `error`, also defines `new`.
 ///
 /// The type is serialized as a plain string. Deserializing validates it again, with `new` or with the given function.
+/// The text is kept in an `Arc<str>`, or in the given type.
 #[macro_export]
 macro_rules! checked_text {
     ($(#[$doc:meta])* $name:ident, valid: $is_valid:expr, error: ($field:literal, $reason:literal),) => {
@@ -43,9 +45,12 @@ macro_rules! checked_text {
     };
     ($(#[$doc:meta])* $name:ident) => { $crate::checked_text! { $(#[$doc])* $name, new } };
     ($(#[$doc:meta])* $name:ident, $check:ident) => {
+        $crate::checked_text! { $(#[$doc])* $name(std::sync::Arc<str>), $check }
+    };
+    ($(#[$doc:meta])* $name:ident($text:ty), $check:ident) => {
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub struct $name(std::sync::Arc<str>);
+        pub struct $name($text);
 
         impl $name {
             pub fn as_str(&self) -> &str {
@@ -55,7 +60,7 @@ macro_rules! checked_text {
 
         impl std::fmt::Display for $name {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                self.0.fmt(f)
+                self.as_str().fmt(f)
             }
         }
 
@@ -89,17 +94,18 @@ impl<T> Visitor<'_> for Checked<T> {
     }
 }
 
+// Each write carries these two names through every process. `SmolStr` keeps up to 23 bytes without an allocation.
 checked_text! {
     /// The name of a conversation.
     ///
     /// - Public channel: `[a-z0-9_-]{1,80}`, beginning with a letter or digit.
     /// - Private channel: `G[A-Z2-7]{20}`.
     /// - Direct conversation: `D[A-Z2-7]{20}`.
-    ChannelName, parse_stored
+    ChannelName(SmolStr), parse_stored
 }
 checked_text! {
     /// The name of a user: 1 to 80 bytes of visible ASCII.
-    UserName
+    UserName(SmolStr), new
 }
 checked_text! {
     /// A message text: 1 to 40,000 Unicode scalar values, stored unchanged. A deleted message has an empty text.
