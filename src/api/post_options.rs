@@ -67,15 +67,15 @@ impl PostOptions {
 
     fn files(&self) -> Result<Option<PostPart>, ApiError> {
         let ids: Vec<&str> = match self.0.get(FILES) {
-            None | Some(Value::Null) => Vec::new(),
+            None | Some(Value::Null) => return Ok(None),
             Some(Value::String(ids)) => ids.split(',').map(str::trim).collect(),
             Some(Value::Array(ids)) => ids.iter().map(|id| id.as_str().unwrap_or_default()).collect(),
             Some(_) => vec![""],
         };
         let ids = ids.into_iter().map(Timestamp::parse).collect::<Result<BTreeSet<_>, _>>();
         let ids = ids.ok().filter(|ids| ids.len() <= FILES_MAX);
-        let reason = format!("must be a list of at most {FILES_MAX} ids of uploaded files");
-        let ids = ids.ok_or_else(|| Invalid::new(FILES, reason))?;
+        let reason = || format!("must be a list of at most {FILES_MAX} ids of uploaded files");
+        let ids = ids.ok_or_else(|| Invalid::new(FILES, reason()))?;
         Ok((!ids.is_empty()).then(|| PostPart::Files(ids.into_iter().collect())))
     }
 

@@ -218,7 +218,9 @@ impl<'de> Visitor<'de> for ObjectVisitor {
         while let Some(key) = map.next_key::<Key<'de>>()? {
             if key.0 == TEXT && text.is_none() {
                 text = Some(map.next_value()?);
-            } else if let Some(known) = PostOptions::field(&key.0) {
+                continue; // The usual body has no other key, and `keys` then allocates nothing.
+            }
+            if let Some(known) = PostOptions::field(&key.0) {
                 let value = match known {
                     EXTRAS => Value::String(map.next_value::<Box<RawValue>>()?.get().to_owned()),
                     _ => map.next_value()?,
@@ -227,11 +229,11 @@ impl<'de> Visitor<'de> for ObjectVisitor {
             } else {
                 map.next_value::<IgnoredAny>()?;
             }
-            if !keys.insert(key) {
+            if key.0 == TEXT || !keys.insert(key) {
                 return Err(A::Error::custom("a key is given twice"));
             }
         }
-        let ignored = keys.into_iter().filter(|key| key.0 != TEXT && PostOptions::field(&key.0).is_none());
+        let ignored = keys.into_iter().filter(|key| PostOptions::field(&key.0).is_none());
         Ok(Object { text, options, ignored: ignored.map(|key| key.0.into_owned()).collect() })
     }
 }
