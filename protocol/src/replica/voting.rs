@@ -40,7 +40,7 @@ pub(super) struct LockWait {
 }
 
 impl Replica {
-    /// the reasons to vote no that do not depend on the log.
+    /// the reasons to vote no that depend on neither the log nor the entry.
     fn refusal(&self, prepare: &Prepare) -> Option<Refusal> {
         if prepare.view < self.view_number() || self.adopting.is_some() {
             return Some(Refusal::StaleView);
@@ -48,16 +48,14 @@ impl Replica {
         if let Some((ballot, _)) = &self.accepted {
             return Some(Refusal::Accepted(*ballot));
         }
-        if self.diverged {
-            return Some(Refusal::Storage);
-        }
-        (prepare.from != self.me && !prepare.entry.is_intact()).then_some(Refusal::Malformed)
+        self.diverged.then_some(Refusal::Storage)
     }
 
     pub(super) fn on_prepare(&mut self, now: Now, prepare: Prepare, out: &mut Effects) {
         assert!(prepare.view <= self.view_number(), "a request of a later view waits for that view (R-5)");
         let Some(known) = &self.view else { return };
-        let refusal = self.refusal(&prepare);
+        let is_malformed = || prepare.from != self.me && !prepare.entry.is_intact();
+        let refusal = self.refusal(&prepare).or_else(|| is_malformed().then_some(Refusal::Malformed));
         // Only the view's primary gets a vote, but an earlier primary learns that it is behind.
         if refusal != Some(Refusal::StaleView) && !(known.is_primary(&prepare.from) && known.lists_replica(&self.me)) {
             return;
