@@ -6,6 +6,7 @@
 //! - A flush is one `fdatasync` of the journal. Unflushed data may be lost when the process ends.
 //! - Journals are checked before the engine reads them (`journal.rs`), and flushes are counted (`mark.rs`). A torn,
 //!   unflushed end is dropped. A directory that lost flushed data is refused.
+//! - The lists of tables are checked before the engine reads them, too (`manifests.rs`).
 //! - `fault.rs` distinguishes damage from disk failures. [`Engine::watch`] notices a failure even if the engine hangs.
 //! - A directory of an unknown engine version is refused before anything in it is changed (`version.rs`).
 //! - A directory is locked while it is open. A half-created directory is created again.
@@ -17,6 +18,7 @@
 
 mod fault;
 mod journal;
+mod manifests;
 mod mark;
 mod tables;
 pub(crate) mod threads;
@@ -80,6 +82,8 @@ pub struct Engine {
     is_dirty: bool,
     /// Log records before this key may be dropped. The number is their size in bytes.
     retired: Option<(Vec<u8>, u64)>,
+    /// The newest segment of messages that was written since the start.
+    segment: Option<u64>,
     mark: Mark,
     directory: PathBuf,
     _lock: File,
@@ -147,6 +151,7 @@ impl Engine {
             create(directory, &place)?;
         }
         version::check(&place)?;
+        manifests::check(&place)?;
         let torn = journal::renew(&place)?;
         let database = open_database(&place)?;
         let tables = Tables::open(&database)?;
@@ -167,6 +172,7 @@ impl Engine {
             flushes,
             is_dirty: false,
             retired: None,
+            segment: None,
             mark,
             directory: directory.to_owned(),
             _lock: lock,
@@ -212,9 +218,23 @@ impl Engine {
         if let Some((before, _)) = self.retired.take_if(|(_, bytes)| *bytes >= LOG_DROPPED_BYTES_MIN) {
             self.tables.drop_log_before(&before)?;
         }
-        self.tables.write_out_full()?;
-        if self.database.journal_count() > JOURNALS_USUAL {
+        // `journal_count` blocks while the worker deletes a journal. The count grows only after a write-out.
+        if self.tables.write_out_full()? && self.database.journal_count() > JOURNALS_USUAL {
             self.tables.mark_idle()?;
+        }
+        Ok(())
+    }
+
+    /// Writes out the messages before a batch begins a new segment. A channel's keys descend within a segment, but
+    /// segments ascend. So a table with both segments would overlap all tables of the older one, and the engine would
+    /// rewrite them.
+    fn split_at_new_segment(&mut self, batch: &WriteBatch) -> Result<(), TableError> {
+        let newest = batch.writes.iter().filter_map(|(table, key, _)| tables::segment_of(*table, key)).max();
+        let is_new = self.segment.is_some() && newest > self.segment;
+        self.segment = self.segment.max(newest);
+        if is_new && self.tables.has_many_messages() {
+            self.flush()?;
+            self.tables.write_out_messages()?;
         }
         Ok(())
     }
@@ -353,6 +373,7 @@ impl ReadKv for Engine {
 
 impl Kv for Engine {
     fn write(&mut self, batch: WriteBatch) -> Result<(), TableError> {
+        self.split_at_new_segment(&batch)?;
         self.is_dirty = true;
         for (table, key, value) in &batch.writes {
             if *table == Table::Store && value.is_some() && self.tables.create_for(&self.database, key)? {

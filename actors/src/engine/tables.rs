@@ -47,6 +47,11 @@ const KINDS: [(u8, &str, u64); 7] = [
 /// the first release can still open the directory.
 const LATER: &[u8] = b"Pe";
 
+/// The kind of the blocks of messages.
+const MESSAGES: &[u8] = b"m";
+/// Fewer bytes of messages are cheaper to merge than to write out early.
+const MANY_MESSAGES_BYTES: u64 = 1 << 20;
+
 /// An unused key. A journal is deleted only when every keyspace has a table as recent as its data in that journal. A
 /// tombstone for this key gives an empty keyspace such a table.
 const NO_KEY: &[u8] = b"\0";
@@ -60,6 +65,12 @@ fn open(database: &Database, name: &str, options: KeyspaceCreateOptions) -> Resu
 /// Drops the tables that are entirely inside the range. Only the underlying tree has a call for this.
 fn drop_tables<'a>(keyspace: &Keyspace, range: impl RangeBounds<&'a [u8]>) -> Result<(), TableError> {
     keyspace.tree.drop_range(range).map_err(|error| engine_error(error.into()))
+}
+
+/// The segment, if this is the key of a block of messages.
+pub(super) fn segment_of(table: Table, key: &[u8]) -> Option<u64> {
+    let rest = key.strip_prefix(MESSAGES).filter(|_| table == Table::Store)?;
+    rest.first_chunk().copied().map(u64::from_be_bytes)
 }
 
 /// The engine's keyspaces. Clones share them.
@@ -110,16 +121,27 @@ impl Tables {
     }
 
     /// Starts to write out the full memtables. Their data must be durable in the journal, and no write may run
-    /// meanwhile. Otherwise a table could hold part of a batch that the journal may lose.
-    pub fn write_out_full(&self) -> Result<(), TableError> {
+    /// meanwhile. Otherwise a table could hold part of a batch that the journal may lose. Returns whether any was full.
+    pub fn write_out_full(&self) -> Result<bool, TableError> {
+        let mut was_full = false;
         let kinds = self.kinds().map(|(_, keyspace, bytes)| (keyspace, bytes));
         let others = [(&self.meta, META_BUFFER_BYTES), (&self.log, LOG_BUFFER_BYTES), (&self.rest, REST_BUFFER_BYTES)];
         for (keyspace, buffer_bytes) in others.into_iter().chain(kinds) {
             if keyspace.tree.active_memtable().size() > buffer_bytes {
-                keyspace.rotate_memtable().map_err(engine_error)?;
+                was_full |= keyspace.rotate_memtable().map_err(engine_error)?;
             }
         }
-        Ok(())
+        Ok(was_full)
+    }
+
+    pub fn has_many_messages(&self) -> bool {
+        let messages = self.of(Table::Store, MESSAGES);
+        messages.disk_space() + messages.tree.active_memtable().size() >= MANY_MESSAGES_BYTES
+    }
+
+    /// Starts to write out the memtable of the messages. The conditions of `write_out_full` apply.
+    pub fn write_out_messages(&self) -> Result<(), TableError> {
+        self.of(Table::Store, MESSAGES).rotate_memtable().map(drop).map_err(engine_error)
     }
 
     pub fn clear(keyspace: &Keyspace) -> Result<(), TableError> {

@@ -4,10 +4,11 @@ mod faults;
 
 use super::{Engine, FaultPlan};
 use crate::testing::{apply, copy_directory, post, write_log};
+use fjall::AbstractTree;
 use lockstep_protocol::ids::{Hash, Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::StorageError;
-use lockstep_protocol::storage::kv::{Kv, ReadKv, Table, WriteBatch};
+use lockstep_protocol::storage::kv::{Kv, ReadKv, Table, TableError, WriteBatch};
 use lockstep_protocol::storage::scan::scan;
 use lockstep_protocol::storage::{Recovered, Storage};
 use lockstep_protocol::verify::Scan;
@@ -120,6 +121,27 @@ fn r11_a_flipped_bit_in_any_file_is_refused_or_changes_nothing() {
     assert!(refused > 10, "{refused} refused, {unchanged} unchanged");
 }
 
+#[test]
+fn r11_a_flipped_bit_in_a_list_of_tables_is_refused() {
+    let directory = TempDir::new().expect("a directory");
+    filled(directory.path(), 3, 1);
+    let open = || Engine::open(directory.path(), FaultPlan::default());
+    let engine = open().expect("opens");
+    engine.write_out().expect("writes out");
+    let keyspace = engine.tables.of(Table::Store, b"m").path().to_owned();
+    drop(engine);
+    let sound = contents(directory.path()).expect("it is sound");
+    let current = std::fs::read(keyspace.join("current")).expect("reads");
+    let manifest = keyspace.join(format!("v{}", current[0]));
+    for offset in 0..manifest.metadata().expect("it is there").len() {
+        flip(&manifest, offset, offset % 8);
+        let refused = open().expect_err("the manifest is damaged");
+        assert!(matches!(&refused, TableError::Damaged { place, .. } if Path::new(place) == manifest), "{refused}");
+        flip(&manifest, offset, offset % 8);
+    }
+    assert_eq!(contents(directory.path()).expect("opens"), sound, "a refusal changes nothing");
+}
+
 /// Thousands of small batches arrive while several memtables are full. They must not fill the worker's queue, or the
 /// worker deadlocks.
 #[test]
@@ -137,6 +159,33 @@ fn small_batches_do_not_deadlock_the_worker() {
         }
     }
     engine.write_out().expect("all is written out");
+}
+
+/// The engine merges only tables whose keys overlap. This test writes too few tables to start a merge.
+#[test]
+fn the_messages_of_one_channel_are_never_merged() {
+    let directory = TempDir::new().expect("a directory");
+    let engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
+    let voter = Voter::Replica(NodeId(1));
+    let (mut storage, _) = Storage::open(engine, voter, Incarnation(7), &Limits::default()).expect("opens");
+    let mut prev_hash = Hash::default();
+    // New segments begin with the entries 26 and 43. The tables end in the middle of segments, as full memtables do.
+    for index in 1..=48 {
+        let entry = post(index, prev_hash, 1_000);
+        prev_hash = entry.hash;
+        storage.perform(vec![write_log(&entry), apply(&entry)]).expect("performs");
+        if index > 20 && index % 6 == 0 {
+            flush(storage.kv_mut());
+            storage.kv_mut().write_out().expect("writes out");
+        }
+    }
+    let messages = storage.kv_mut().tables.of(Table::Store, b"m");
+    let version = messages.tree.current_version();
+    let ranges = version.iter_tables().map(|table| &table.metadata.key_range);
+    let mut ranges: Vec<_> = ranges.map(|range| (range.min().clone(), range.max().clone())).collect();
+    ranges.sort();
+    assert!(ranges.len() >= 5, "{ranges:?}");
+    assert!(ranges.windows(2).all(|pair| pair[0].1 < pair[1].0), "{ranges:?}");
 }
 
 /// Data from before a snapshot must leave the disk, even if the snapshot lacks some kinds of keys.
