@@ -13,7 +13,7 @@
 //!
 //! Each of the five actors is a [`shell::Shell`] around different machines. [`executor`] carries out their effects,
 //! [`mailboxes`] delivers their inputs, and [`metrics`] counts their work. A witness is the same node without a log.
-//! [`gateway`] connects a gateway to the cluster.
+//! [`relay`] passes requests to the storage. [`gateway`] connects a gateway to the cluster.
 //!
 //! This crate has no sockets, settings or HTTP. The binary provides plain values and an [`executor::Outbox`]. The rules
 //! are in `lockstep_protocol`.
@@ -28,6 +28,7 @@ pub mod mailboxes;
 pub mod metrics;
 pub mod node;
 pub mod observe;
+pub mod relay;
 pub mod shell;
 pub mod storage;
 #[cfg(test)]

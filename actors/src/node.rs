@@ -12,6 +12,7 @@ use crate::hosted::{ElectionActor, HeartbeatActor, LockManager, SyncActor, Trans
 use crate::lock;
 use crate::mailboxes::Mailboxes;
 use crate::metrics::StorageMetrics;
+use crate::relay;
 use crate::shell::{Observe, Unstarted};
 use crate::storage::{self, Freeze, StorageHandle};
 use actix::Recipient;
@@ -170,7 +171,7 @@ impl Opened {
         let [coordinator, locks, election, heartbeat, sync] = actors.each_ref().map(|actor| actor.status.clone());
         let view = recovered.vote.map(|vote| Arc::new(vote.view));
         let handle = storage.clone();
-        let ask_storage = Box::new(move |request| handle.ask(request));
+        let ask_storage = relay::start(&arbiters.work, move |request| handle.ask(request));
         let executor = Arc::new(Executor::new(setup.me, &setup.seeds, view, mailboxes, ask_storage, outbox, on_end));
         let _ = executor_slot.set(executor.clone()); // Cannot fail: `start` consumes `self`.
         if !actors.into_iter().all(|actor| (actor.start)(executor.clone())) {
@@ -242,20 +243,26 @@ struct PendingCalls<'a> {
 }
 
 impl PendingCalls<'_> {
-    /// Registers a call, and returns its input for the machines.
-    fn open(&mut self, call: ClientCall) -> Delivery {
-        let is_write = !matches!(call, ClientCall::Read(_));
-        let (request, receiver) = self.executor.pending.open();
-        self.waiting.push_back((request, is_write, receiver));
-        match call {
-            ClientCall::Write(operation) => route::submit(request, operation),
-            ClientCall::ProvenWrite(proof, operation) => route::submit(request, operation.with_proof(proof)),
-            ClientCall::Read(query) => route::query(request, query),
-            ClientCall::Operator(OperatorCall::Upgrade) => {
-                route::upgrade(Some(request), self.executor.heard.versions())
+    /// Registers the calls, and returns their inputs for the machines. The writes come last, as one input.
+    fn open(&mut self, calls: Vec<ClientCall>) -> Vec<Delivery> {
+        let mut deliveries = Vec::new();
+        let mut writes = Vec::with_capacity(calls.iter().filter_map(ClientCall::operation).count());
+        for call in calls {
+            let is_write = !matches!(call, ClientCall::Read(_));
+            let (request, receiver) = self.executor.pending.open();
+            self.waiting.push_back((request, is_write, receiver));
+            match call {
+                ClientCall::Write(operation) => writes.push((request, operation)),
+                ClientCall::ProvenWrite(proof, operation) => writes.push((request, operation.with_proof(proof))),
+                ClientCall::Read(query) => deliveries.push(route::query(request, query)),
+                ClientCall::Operator(OperatorCall::Upgrade) => {
+                    deliveries.push(route::upgrade(Some(request), self.executor.heard.versions()))
+                }
+                ClientCall::Operator(call) => deliveries.push(route::operator(request, call)),
             }
-            ClientCall::Operator(call) => route::operator(request, call),
         }
+        deliveries.extend((!writes.is_empty()).then(|| route::submit_all(writes)));
+        deliveries
     }
 
     /// For each call: whether it is a write, and its answer if that came in time.
@@ -334,7 +341,7 @@ impl Node {
     pub async fn calls(&self, known: ViewNumber, calls: Vec<ClientCall>) -> CallReplies {
         let count = calls.len();
         let mut pending = PendingCalls { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
-        let deliveries = calls.into_iter().map(|call| pending.open(call)).collect();
+        let deliveries = pending.open(calls);
         let answers = if self.executor.mailboxes.try_deliver(deliveries) {
             let answered = pending.answers(CALL_TIMEOUT).await.into_iter();
             answered.map(|(is_write, answer)| answer.unwrap_or_else(|| self.unanswered(is_write))).collect()
@@ -513,7 +520,7 @@ impl Node {
         }
     }
 
-    /// Flushes and closes the storage. Later storage requests are lost, as in a crash.
+    /// Flushes and closes the storage. Requests that have not passed the relay are lost, as in a crash.
     pub fn stop(self) {
         self.storage.stop();
     }
@@ -530,8 +537,7 @@ mod tests {
     async fn a_call_that_is_late_keeps_no_other_answer_back() {
         let executor = executor(&Probe::default());
         let mut pending = PendingCalls { executor: &executor, waiting: VecDeque::new() };
-        let _heard: Vec<_> =
-            (1..=3).map(|id| pending.open(ClientCall::Read(Query::Message { id: Timestamp(id) }))).collect();
+        pending.open((1..=3).map(|id| ClientCall::Read(Query::Message { id: Timestamp(id) })).collect());
         let requests: Vec<_> = pending.waiting.iter().map(|(request, ..)| *request).collect();
         let answer = Answer::Failed(OperationError::Aborted);
         executor.pending.answer(requests[0], answer.clone());

@@ -40,7 +40,7 @@ impl Hints {
     }
 
     /// False means unknown.
-    pub(crate) fn has_channel(&self, name: &ChannelName) -> bool {
+    pub fn has_channel(&self, name: &ChannelName) -> bool {
         self.channels.contains(name)
     }
 }

@@ -136,7 +136,7 @@ const RECORD_BYTES: usize = 16;
 pub(crate) fn pack<'a>(records: impl Iterator<Item = Record<'a>> + Clone) -> Vec<u8> {
     let bytes = records.clone().map(|(_, user, text)| RECORD_BYTES + user.len() + text.len()).sum();
     records.fold(Vec::with_capacity(bytes), |packed, record| {
-        postcard::to_extend(&record, packed).unwrap_or_default() // Writing to memory cannot fail.
+        postcard::to_io(&record, packed).unwrap_or_default() // Writing to memory cannot fail.
     })
 }
 

@@ -110,8 +110,7 @@ impl Cluster {
     }
 
     /// Sends all requests to the primary at once, and measures the machines of all nodes until the last answer.
-    fn cost_of(&mut self, asked: Vec<route::Delivery>) -> Cost {
-        let count = asked.len();
+    fn cost_of(&mut self, count: usize, asked: Vec<route::Delivery>) -> Cost {
         (self.cost, self.answered) = (Cost::default(), 0);
         asked.into_iter().for_each(|delivery| self.nodes[NODES - 1].1.queue(delivery));
         self.settle();
@@ -120,15 +119,15 @@ impl Cluster {
     }
 
     fn writes(&mut self, count: usize) -> Cost {
-        let asked = (0..count).map(|_| route::submit(self.next(), post(self.requests as usize))).collect();
-        self.cost_of(asked)
+        let writes = (0..count).map(|_| (self.next(), post(self.requests as usize))).collect();
+        self.cost_of(count, vec![route::submit_all(writes)])
     }
 
     fn reads(&mut self, count: usize) -> Cost {
         let page = Page { limit: 1, before: None, after: None, ascending: false };
         let query = Query::History { channel: channel(), page };
         let asked = (0..count).map(|_| route::query(self.next(), query.clone())).collect();
-        self.cost_of(asked)
+        self.cost_of(count, asked)
     }
 
     fn next(&mut self) -> RequestId {

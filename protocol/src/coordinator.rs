@@ -179,6 +179,14 @@ impl Coordinator {
         (self.queue.len() >= self.limits.queue_ops_max).then_some(OperationError::Overloaded)
     }
 
+    /// The writes share one validation. Otherwise the first would form a batch alone, and the others would wait for it.
+    fn on_writes(&mut self, writes: Vec<(RequestId, Operation)>, out: &mut Effects) {
+        for (request, operation) in writes {
+            self.on_write(request, operation, out);
+        }
+        self.validate(out);
+    }
+
     fn on_write(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
         let unquoted = operation.owner.key.unquoted().filter(|_| self.upgrade.version >= UNQUOTED_SINCE);
         // S3: a write from before the upgrade is pending with its quotes, and its retry must find it.
@@ -209,7 +217,6 @@ impl Coordinator {
             }
         } else {
             self.queue.push(request, operation, quoted);
-            self.validate(out);
         }
     }
 
@@ -393,7 +400,7 @@ impl Coordinator {
 impl Machine for Coordinator {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Write { request, operation } => self.on_write(request, operation, out),
+            Input::Writes(writes) => self.on_writes(writes, out),
             Input::Note(Note::Granted { owner }) => self.on_granted(now, owner, out),
             Input::Storage(StorageEvent::Validated { round, verdicts, keys_at }) => {
                 self.on_validated(now, round, verdicts, keys_at, out)

@@ -87,8 +87,8 @@ impl Entry {
             }
             Batch::Abort { .. } | Batch::View(_) => return Vec::new(),
         };
-        let channels: BTreeSet<_> = operations.iter().map(|operation| operation.channel.clone()).collect();
-        let exclusive = channels.into_iter().map(|channel| (Resource::Channel(channel), Mode::Exclusive));
+        let channels: BTreeSet<_> = operations.iter().map(|operation| &operation.channel).collect();
+        let exclusive = channels.into_iter().map(|channel| (Resource::Channel(channel.clone()), Mode::Exclusive));
         std::iter::once((Resource::Store, Mode::IntentExclusive)).chain(exclusive).collect()
     }
 
@@ -115,7 +115,7 @@ fn chain_hash(index: Index, prev_hash: Hash, batch: &Batch) -> Hash {
     hasher.update(&prev_hash.0);
     hasher.update(&index.0.to_be_bytes());
     // Postcard's encoding is deterministic and stable, so any later release computes the same hash.
-    hasher.update(&postcard::to_extend(batch, Vec::with_capacity(batch.size_hint())).expect("a batch always encodes"));
+    hasher.update(&postcard::to_io(batch, Vec::with_capacity(batch.size_hint())).expect("a batch always encodes"));
     Hash(*hasher.finalize().as_bytes())
 }
 
@@ -165,7 +165,7 @@ pub(crate) fn seal_record(record: &LogRecord) -> Vec<u8> {
 
 fn seal_in<T: Serialize>(mut bytes: Vec<u8>, value: &T) -> Vec<u8> {
     bytes.extend_from_slice(&[0; CHECKSUM_BYTES]);
-    let mut bytes = postcard::to_extend(value, bytes).expect("a stored value always encodes");
+    let mut bytes = postcard::to_io(value, bytes).expect("a stored value always encodes");
     let (sum, body) = bytes.split_at_mut(CHECKSUM_BYTES);
     sum.copy_from_slice(&checksum(body));
     bytes

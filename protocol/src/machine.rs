@@ -61,8 +61,8 @@ pub enum Input {
     Note(Note),
     /// An answer of the storage.
     Storage(StorageEvent),
-    /// A client's write.
-    Write { request: RequestId, operation: Operation },
+    /// Clients' writes that arrived together, in order.
+    Writes(Vec<(RequestId, Operation)>),
     /// A client's query.
     Read { request: RequestId, query: Query },
     /// a removal or a drain.

@@ -252,7 +252,11 @@ pub fn storage(event: StorageEvent) -> Vec<Delivery> {
 }
 
 pub fn submit(request: RequestId, operation: Operation) -> Delivery {
-    Coordinator.gets(Input::Write { request, operation })
+    submit_all(vec![(request, operation)])
+}
+
+pub fn submit_all(writes: Vec<(RequestId, Operation)>) -> Delivery {
+    Coordinator.gets(Input::Writes(writes))
 }
 
 pub fn query(request: RequestId, query: Query) -> Delivery {

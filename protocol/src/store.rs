@@ -32,7 +32,7 @@ use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
 use lockstep_chat::overlay::{decode, encode};
-use lockstep_chat::{Applier, Authorizer, Failure, Overlay, ReadKv, Result, StoredOutcome};
+use lockstep_chat::{Action, Applier, Authorizer, Failure, Overlay, ReadKv, Result, StoredOutcome};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -138,13 +138,18 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
 
 /// Validates operations before they are logged. Only committed data counts, because other waiting operations may
 /// still be aborted.
-pub fn validate<K: Kv>(kv: &K, operations: &[Operation]) -> Result<Vec<Verdict>> {
+pub fn validate<K: Kv>(kv: &K, operations: &[Operation], hints: &Hints) -> Result<Vec<Verdict>> {
     let store = Overlay::new(kv);
     let mut authorizer = Authorizer::of(&store);
-    operations.iter().map(|operation| validate_one(&store, &mut authorizer, operation)).collect()
+    operations.iter().map(|operation| validate_one(&store, &mut authorizer, hints, operation)).collect()
 }
 
-fn validate_one(store: &Overlay<'_>, authorizer: &mut Authorizer<'_>, operation: &Operation) -> Result<Verdict> {
+fn validate_one(
+    store: &Overlay<'_>,
+    authorizer: &mut Authorizer<'_>,
+    hints: &Hints,
+    operation: &Operation,
+) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
     // The permission is checked first, also for a repeated request.
     if let Err(refusal) = Failure::separate_fatal(authorizer.check((&owner.user, *proof), action.right()))? {
@@ -156,6 +161,11 @@ fn validate_one(store: &Overlay<'_>, authorizer: &mut Authorizer<'_>, operation:
     }
     if let Some(verdict) = answers::known(store, operation)? {
         return Ok(verdict);
+    }
+    if let Action::Post(post) = action
+        && hints.has_channel(&post.channel)
+    {
+        return Ok(Verdict::Valid(post.channel.clone()));
     }
     Ok(match Failure::separate_fatal(action.validate(store, &owner.user))? {
         Ok(channel) => Verdict::Valid(channel),

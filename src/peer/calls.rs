@@ -61,6 +61,9 @@ const _: () = assert!(
         < crate::peer::server::BODY_BYTES_MAX
 );
 
+/// The typical encoded size of a call, without its text.
+const CALL_BYTES: usize = 128;
+
 /// The timeout for calls. It is longer than a node holds a call, so that the node itself reports the outcome.
 const CALL_TIMEOUT: Duration = Duration::from_secs(90);
 
@@ -324,7 +327,8 @@ impl CallQueue {
 
     /// Sends one batch, and gives each caller its reply.
     async fn send_batch(&self, request: CallRequest, mut replies: Vec<oneshot::Sender<Reply>>) {
-        let Ok(body) = postcard::to_stdvec(&request) else { return };
+        let size_hint = request.calls.iter().map(|call| CALL_BYTES + text_bytes(call)).sum();
+        let Ok(body) = postcard::to_io(&request, Vec::with_capacity(size_hint)) else { return };
         let url = peer_http::url(&self.to, "calls");
         let answered = {
             let post = peer_http::post(&self.shared.client, &url, Bytes::from(body), CALL_TIMEOUT);

@@ -25,14 +25,13 @@ use awc::ws::{self, Codec};
 use bytes::Bytes;
 use futures_util::{SinkExt, StreamExt};
 use lockstep_actors::executor::Outbox;
+use lockstep_actors::relay::queue_again;
 use lockstep_actors::{Arbiters, Node};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::{Envelope, Lane};
 use std::collections::BTreeMap;
-use std::future::poll_fn;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
-use std::task::Poll;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, watch};
 use tokio::time::MissedTickBehavior;
@@ -167,10 +166,22 @@ impl Outbox for PeerClient {
 }
 
 /// The encoded messages for one request or frame.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct Bundle {
     count: usize,
+    /// Begins with `COUNT_BYTES_MAX` unused bytes, so that `body` need not copy the messages.
     encoded: Vec<u8>,
+}
+
+/// Postcard needs this many bytes for the largest `usize`.
+const COUNT_BYTES_MAX: usize = 10;
+
+impl Default for Bundle {
+    fn default() -> Self {
+        let mut encoded = Vec::with_capacity(256); // Enough for a vote and an acknowledgement.
+        encoded.resize(COUNT_BYTES_MAX, 0);
+        Self { count: 0, encoded }
+    }
 }
 
 impl Bundle {
@@ -178,27 +189,21 @@ impl Bundle {
     fn push(&mut self, envelope: &Envelope) {
         let start = self.encoded.len();
         self.encoded.reserve(envelope.size_hint());
-        let encoded = postcard::to_extend(envelope, std::mem::take(&mut self.encoded));
-        match encoded {
-            Ok(encoded) if encoded.len() - start < crate::peer::server::BODY_BYTES_MAX => {
-                self.encoded = encoded;
-                self.count += 1;
-            }
-            Ok(mut encoded) => {
-                log::error!("dropped a peer message of {} bytes: too large", encoded.len() - start);
-                encoded.truncate(start);
-                self.encoded = encoded;
-            }
+        match postcard::to_io(envelope, &mut self.encoded).map(|encoded| encoded.len() - start) {
+            Ok(bytes) if bytes < crate::peer::server::BODY_BYTES_MAX => return self.count += 1,
+            Ok(bytes) => log::error!("dropped a peer message of {bytes} bytes: too large"),
             Err(error) => log::error!("cannot encode a peer message: {error}"),
         }
+        self.encoded.truncate(start);
     }
 
-    fn body(self) -> Bytes {
+    fn body(mut self) -> Bytes {
         // Postcard writes a list as its length and then its elements.
-        let length = Vec::with_capacity(self.encoded.len() + size_of::<u64>() + 2);
-        let mut body = postcard::to_extend(&self.count, length).unwrap_or_default();
-        body.extend_from_slice(&self.encoded);
-        body.into()
+        let mut count = [0; COUNT_BYTES_MAX];
+        let count = postcard::to_slice(&self.count, &mut count).unwrap_or_default();
+        let start = COUNT_BYTES_MAX - count.len();
+        self.encoded[start..COUNT_BYTES_MAX].copy_from_slice(count);
+        Bytes::from(self.encoded).split_off(start)
     }
 }
 
@@ -393,18 +398,6 @@ async fn falls_silent(context: &LaneContext, client: &awc::Client, address: &Add
         Err(error) => log::debug!("no watch at {address}: {error}"),
     }
     false
-}
-
-/// Yields to the tasks that are ready. Unlike tokio's `yield_now`, it does not poll the kernel for new events first.
-fn queue_again() -> impl Future<Output = ()> {
-    let mut is_queued = false;
-    poll_fn(move |context| {
-        if std::mem::replace(&mut is_queued, true) {
-            return Poll::Ready(());
-        }
-        context.waker().wake_by_ref();
-        Poll::Pending
-    })
 }
 
 #[cfg(test)]

@@ -201,7 +201,7 @@ fn encoded<T: Serialize>(value: &T) -> Result<HttpResponse, PeerRefused> {
 
 /// Like `encoded`, with a preallocated buffer.
 fn encoded_in<T: Serialize>(buffer: Vec<u8>, value: &T) -> Result<HttpResponse, PeerRefused> {
-    let body = postcard::to_extend(value, buffer).map_err(PeerRefused::Malformed)?;
+    let body = postcard::to_io(value, buffer).map_err(PeerRefused::Malformed)?;
     Ok(HttpResponse::Ok().content_type("application/octet-stream").body(body))
 }
 

@@ -16,7 +16,7 @@ use crate::machine::{Effects, Limits, Note};
 use crate::operation::{ChannelName, IdempotencyKey, Operation, Outcome, ScopedKey};
 use crate::storage::Verdict;
 use std::collections::{BTreeMap, BTreeSet};
-use xxhash_rust::xxh3::xxh3_64;
+use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// The sequence number of a waiting operation.
 type Arrival = u64;
@@ -67,7 +67,7 @@ pub(super) struct Clients {
 }
 
 fn key_hash(key: &ScopedKey) -> u64 {
-    xxh3_64(key.key.as_str().as_bytes())
+    xxh3_64_with_seed(key.key.as_str().as_bytes(), xxh3_64(key.user.as_str().as_bytes()))
 }
 
 impl Clients {
@@ -94,7 +94,8 @@ pub(super) struct Queue {
     tickets: BTreeMap<u64, Ticket>,
     /// The ticket of a channel that new operations may join.
     open: BTreeMap<ChannelName, u64>,
-    keys: BTreeMap<ScopedKey, Arrival>,
+    /// The waiting operations by the hashes of their keys, which are cheaper to compare. Hashes may collide.
+    keys: BTreeSet<(u64, Arrival)>,
     /// Whether validation and locks may be requested. True from the start of service until the next view.
     is_serving: bool,
 }
@@ -105,7 +106,7 @@ impl Queue {
     }
 
     pub fn check(&self) {
-        assert_eq!(self.keys.len(), self.waiting.len(), "an idempotency key waits at most once (S3)");
+        assert_eq!(self.keys.len(), self.waiting.len(), "each waiting operation can be found by its key (S3)");
         assert_eq!(self.open.len(), self.tickets.len(), "a channel has at most one waiting ticket");
         let validated = self.waiting.len().checked_sub(self.unvalidated.len() + self.validating.len());
         assert!(validated >= Some(self.tickets.len()), "each ticket has a validated operation");
@@ -120,13 +121,17 @@ impl Queue {
 
     /// The operation that waits under this key.
     pub fn with_key(&mut self, key: &ScopedKey) -> Option<&mut Pending> {
-        let arrival = self.keys.get(key)?;
+        let hash = key_hash(key);
+        let mut arrivals = self.keys.range((hash, 0)..=(hash, Arrival::MAX)).map(|(_, arrival)| arrival);
+        let has_key = |arrival: &&Arrival| self.waiting.get(arrival).is_some_and(|known| known.operation.owner == *key);
+        let arrival = arrivals.find(has_key)?;
         self.waiting.get_mut(arrival)
     }
 
     pub fn push(&mut self, request: RequestId, operation: Operation, quoted: Option<IdempotencyKey>) {
+        assert!(self.with_key(&operation.owner).is_none(), "an idempotency key waits at most once (S3)");
         self.arrivals += 1;
-        self.keys.insert(operation.owner.clone(), self.arrivals);
+        self.keys.insert((key_hash(&operation.owner), self.arrivals));
         self.waiting.insert(self.arrivals, Pending { requests: vec![request], operation, quoted });
         self.unvalidated.push(self.arrivals);
     }
@@ -191,7 +196,7 @@ impl Queue {
 
     fn take(&mut self, arrival: Arrival) -> Option<Pending> {
         let pending = self.waiting.remove(&arrival)?;
-        self.keys.remove(&pending.operation.owner);
+        self.keys.remove(&(key_hash(&pending.operation.owner), arrival));
         Some(pending)
     }
 
@@ -211,8 +216,10 @@ impl Queue {
         let granted = granted.flat_map(|(number, ticket)| {
             ticket.arrivals.iter().map(|arrival| (*arrival, (*number, ticket.channel.clone())))
         });
-        let granted: BTreeMap<Arrival, (u64, ChannelName)> = granted.collect();
+        let mut granted: Vec<(Arrival, (u64, ChannelName))> = granted.collect();
+        granted.sort_unstable_by_key(|(arrival, _)| *arrival);
         let mut clients = Clients::default();
+        clients.operations.reserve(granted.len().min(limits.batch_ops_max));
         let mut used = BTreeSet::new();
         let mut bytes = 0;
         for (arrival, (number, channel)) in granted {

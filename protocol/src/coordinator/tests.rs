@@ -22,6 +22,10 @@ struct Primary {
     view: View,
 }
 
+fn write_input(request: u64, operation: Operation) -> Input {
+    Input::Writes(vec![(RequestId(request), operation)])
+}
+
 fn answers(effects: &Effects) -> Vec<(RequestId, Answer)> {
     let answer = |effect: &Effect| match effect {
         Effect::Answer { request, answer } => Some((*request, answer.clone())),
@@ -152,20 +156,20 @@ impl Primary {
 
     /// Submits a write, validates it and grants its locks.
     fn submit(&mut self, request: u64, operation: Operation) -> Effects {
-        let effects = self.machine.step(at(10), Input::Write { request: RequestId(request), operation });
+        let effects = self.machine.step(at(10), write_input(request, operation));
         self.settle(effects)
     }
 
     /// Submits a write, and returns the round of its validation.
     fn look(&mut self, operation: Operation) -> u64 {
-        let asked = self.machine.step(at(10), Input::Write { request: RequestId(1), operation });
+        let asked = self.machine.step(at(10), write_input(1, operation));
         let [StorageRequest::Validate { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         round
     }
 
     /// Submits and validates a write, and returns the owner that requests its locks.
     fn wait_for_locks(&mut self, ms: u64, request: u64, operation: Operation) -> LockOwner {
-        let asked = self.machine.step(at(ms), Input::Write { request: RequestId(request), operation });
+        let asked = self.machine.step(at(ms), write_input(request, operation));
         let [StorageRequest::Validate { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         let seen = self.machine.step(at(ms), examined(round, asked_about(&asked).iter().map(valid).collect()));
         let [Note::Acquire { owner, .. }] = notes(&seen)[..] else { panic!("{seen:?}") };
@@ -339,11 +343,22 @@ fn r2_the_store_is_asked_about_the_next_batch_while_the_last_one_is_out_for_vote
 }
 
 #[test]
+fn r2_writes_that_arrive_together_are_validated_together_and_each_key_once() {
+    let mut primary = Primary::new(&[1, 3]);
+    let mut other_user = post("a");
+    other_user.owner = ScopedKey::new("somebody-else", "a").expect("a key");
+    let writes = [post("a"), post("b"), post("a"), other_user.clone()];
+    let asked = primary.machine.step(at(10), Input::Writes((1..).map(RequestId).zip(writes).collect()));
+    assert_eq!(asked_about(&asked), [post("a"), post("b"), other_user]);
+    assert_eq!((requests(&asked).len(), answers(&asked)), (1, Vec::new()));
+}
+
+#[test]
 fn r2_writes_that_arrive_during_a_validation_are_validated_together() {
     let mut primary = Primary::new(&[1, 3]);
     let round = primary.look(post("a"));
     for (request, text) in [(2, "b"), (3, "c")] {
-        let submitted = Input::Write { request: RequestId(request), operation: post(text) };
+        let submitted = write_input(request, post(text));
         assert!(primary.machine.step(at(10), submitted).as_slice().is_empty());
     }
     let seen = primary.machine.step(at(10), examined(round, vec![valid(&post("a"))]));
@@ -357,7 +372,7 @@ fn r3_timestamps_rise_through_clock_jumps() {
     let first = primary.flight().1.last_timestamp();
     let _ = primary.complete();
     let back = Now { elapsed: Millis(11), wall: Timestamp(5) };
-    let asked = primary.machine.step(back, Input::Write { request: RequestId(2), operation: post("b") });
+    let asked = primary.machine.step(back, write_input(2, post("b")));
     let _ = primary.settle(asked);
     assert!(primary.flight().1.last_timestamp() > first);
 }
@@ -734,7 +749,7 @@ fn r16_no_client_holds_locks_before_the_primary_serves() {
     let e = entry(1, Hash::default(), "found");
     let machine = Coordinator::new(&setup(&node(3)));
     let mut primary = Primary::leading(machine, view(4, 3, &[3], 0), vec![e], (Index(0), Hash::default()));
-    let asked = primary.machine.step(at(10), Input::Write { request: RequestId(1), operation: post("a") });
+    let asked = primary.machine.step(at(10), write_input(1, post("a")));
     assert!(asked.as_slice().is_empty(), "{asked:?}");
     let asks = |note: &Note| matches!(note, Note::Acquire { .. });
     let found = primary.complete();
@@ -784,7 +799,7 @@ fn section_4_keys_grow_old_by_the_time_that_primaries_lead_and_by_no_wall_clock(
     let mut write = |request: u64, elapsed: u64, days_ahead: u64, applied: u64| {
         let wall = Timestamp(at(elapsed).wall.0 + days_ahead * DAY_MS * 1_000);
         let now = Now { elapsed: Millis(elapsed), wall };
-        let submitted = Input::Write { request: RequestId(request), operation: post(&request.to_string()) };
+        let submitted = write_input(request, post(&request.to_string()));
         let asked = primary.machine.step(now, submitted);
         let [StorageRequest::Validate { round, .. }] = requests(&asked)[..] else { panic!("{asked:?}") };
         let verdicts = asked_about(&asked).iter().map(valid).collect();
@@ -914,7 +929,7 @@ fn r2_another_request_under_a_key_that_still_waits_is_not_judged() {
     let _ = primary.submit(1, post("a"));
     let _ = primary.submit(2, post("b"));
     let other = Operation::new(post("b").owner, post("c").action);
-    let effects = primary.machine.step(at(10), Input::Write { request: RequestId(3), operation: other });
+    let effects = primary.machine.step(at(10), write_input(3, other));
     assert_eq!(answers(&effects), [(RequestId(3), Answer::Failed(OperationError::OutcomeUnknown))]);
     assert!(notes(&effects).is_empty(), "the store was not asked which of the two it knows");
 }
@@ -963,7 +978,7 @@ fn r16_a_batch_that_was_in_no_log_yet_goes_on_in_the_next_view() {
 fn r16_the_next_time_too_no_client_holds_locks_before_the_primary_serves() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.next_view(view(2, 3, &[1, 3], 0), Vec::new(), primary.machine.last_decided);
-    let effects = primary.machine.step(at(21), Input::Write { request: RequestId(1), operation: post("a") });
+    let effects = primary.machine.step(at(21), write_input(1, post("a")));
     assert!(effects.as_slice().is_empty(), "{effects:?}");
     assert_eq!(asked_about(&primary.complete()), [post("a")], "it serves");
 }

@@ -32,7 +32,7 @@ pub struct Storage<K> {
     pub(super) slots: LogTable,
     pub(super) pinned: Option<Pinned>,
     pub(super) installing: bool,
-    /// A cache that saves work in `store::apply`. It never changes the result.
+    /// A cache that saves work in `store::apply` and `store::validate`. It never changes the result.
     pub(super) hints: Hints,
     /// A flush is needed before the answers are returned.
     pub(super) is_dirty: bool,
@@ -167,7 +167,8 @@ impl<K: Kv> Storage<K> {
                 Ok(Some(StorageEvent::Located { request, channel }))
             }
             StorageRequest::Validate { round, operations } => {
-                let verdicts = if self.installing { Vec::new() } else { store::validate(&self.kv, &operations)? };
+                let verdicts =
+                    if self.installing { Vec::new() } else { store::validate(&self.kv, &operations, &self.hints)? };
                 Ok(Some(StorageEvent::Validated { round, verdicts, keys_at: self.state.keys_at }))
             }
             StorageRequest::Query { request, query } => {

@@ -73,7 +73,7 @@ impl Bench {
     }
 
     fn validate(&self, operations: &[Operation]) -> Vec<Verdict> {
-        validate(&self.disk, operations).expect("reads")
+        validate(&self.disk, operations, &self.hint).expect("reads")
     }
 
     fn message(&self, id: u64) -> Message {
@@ -799,7 +799,7 @@ fn s3_a_key_in_quotes_is_known_from_before_and_after_the_upgrade() {
     let mut bench = Bench::new();
     bench.run(10, vec![posting("ada", "\"old\"", "general", "hi")]);
     let verdict = |bench: &Bench, key: &str| {
-        validate(&bench.disk, &[posting("ada", key, "general", "hi")]).expect("examines").remove(0)
+        validate(&bench.disk, &[posting("ada", key, "general", "hi")], &bench.hint).expect("examines").remove(0)
     };
     assert!(matches!(verdict(&bench, "\"old\""), Verdict::Known(..)));
     bench.history.add(Batch::Upgrade(9));
@@ -824,7 +824,8 @@ fn api_an_empty_channel_is_removed_and_comes_back_with_a_post() {
     let create = |key: &str| of_channel(key, CreateChannel { channel: typo.clone() });
     let remove = |key: &str, channel: &ChannelName| of_channel(key, RemoveChannel { channel: channel.clone() });
     bench.run(10, vec![create("c"), posting("ada", "p", "general", "hi")]);
-    let refused = |bench: &Bench, operation: &Operation| validate(&bench.disk, std::slice::from_ref(operation));
+    let refused =
+        |bench: &Bench, operation: &Operation| validate(&bench.disk, std::slice::from_ref(operation), &bench.hint);
     let told = refused(&bench, &remove("r", &general)).expect("examines").remove(0);
     assert_eq!(told, Verdict::Failed(OperationError::Refused(Refusal::ChannelNotEmpty(general.clone()))));
 
@@ -864,7 +865,7 @@ fn api_a_post_says_from_version_9_on_that_it_created_its_channel() {
     bench.apply_last();
     assert!(first(bench.run(20, vec![posting("ada", "b", "new", "hi")])));
     assert!(!first(bench.run(30, vec![posting("ada", "c", "new", "hi")])));
-    let again = validate(&bench.disk, &[posting("ada", "b", "new", "hi")]).expect("examines").remove(0);
+    let again = validate(&bench.disk, &[posting("ada", "b", "new", "hi")], &bench.hint).expect("examines").remove(0);
     assert!(matches!(again, Verdict::Known(Outcome::FirstMessage(_), _)), "{again:?}");
 }
 
@@ -888,7 +889,7 @@ fn api_a_note_about_a_message_comes_with_every_answer_that_shows_it() {
             other => panic!("{other:?}"),
         }),
     );
-    let known = validate(&bench.disk, &[again]).expect("examines").remove(0);
+    let known = validate(&bench.disk, &[again], &bench.hint).expect("examines").remove(0);
     assert!(matches!(&known, Verdict::Known(outcome, _) if has_it(outcome)), "the client sent a plain post: {known:?}");
     assert!(has_it(&bench.run(30, vec![starring("bob", "s", 20, true)])[0]));
     assert!(!has_it(&bench.run(40, vec![starring("bob", "t", 10, true)])[0]), "it is about one message");

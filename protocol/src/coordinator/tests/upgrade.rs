@@ -106,7 +106,7 @@ fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
     for (version, expected) in [(FIRST, "\"k\""), (NEWEST, "k")] {
         let mut primary = primary();
         let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
-        let effects = primary.machine.step(at(10), Input::Write { request: RequestId(1), operation: quoted() });
+        let effects = primary.machine.step(at(10), write_input(1, quoted()));
         let asked = effects.as_slice().iter().find_map(|effect| match effect {
             Effect::Storage(StorageRequest::Validate { operations, .. }) => operations.first().cloned(),
             _ => None,
@@ -155,7 +155,7 @@ fn s3_a_retry_after_the_upgrade_joins_the_pending_write_with_its_quoted_key() {
     for is_sent in [false, true] {
         let mut primary = primary();
         let _ = primary.machine.step(at(10), Input::Note(Note::Version { version: FIRST }));
-        let mut held = primary.machine.step(at(10), Input::Write { request: RequestId(1), operation: quoted.clone() });
+        let mut held = primary.machine.step(at(10), write_input(1, quoted.clone()));
         if is_sent {
             let _ = primary.settle(std::mem::take(&mut held));
         }

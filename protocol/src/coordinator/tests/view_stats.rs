@@ -72,7 +72,7 @@ fn section_12_the_stats_entry_is_logged_even_under_constant_load() {
     let timing = setup(&node(3)).timing;
     let late = at(10 + 10 * timing.resend_ms);
     let _ = primary.submit(1, post("a"));
-    let asked = primary.machine.step(at(11), Input::Write { request: RequestId(2), operation: post("b") });
+    let asked = primary.machine.step(at(11), write_input(2, post("b")));
     let _ = primary.settle(asked);
     let effects = primary.vote_all();
     assert!(answers(&effects).is_empty());
