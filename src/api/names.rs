@@ -58,7 +58,7 @@ pub fn scoped_key(user: Option<&str>, key: Option<&str>) -> Result<ScopedKey, Ap
     let user = self::user(user)?;
     let key = match key {
         Some(text) => IdempotencyKey::new(text)?,
-        None => IdempotencyKey::new(Uuid::now_v7().hyphenated().encode_lower(&mut Uuid::encode_buffer()))?,
+        None => IdempotencyKey::new(&fresh_key())?,
     };
     Ok(ScopedKey { user, key })
 }
