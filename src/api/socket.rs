@@ -150,9 +150,9 @@ async fn next(events: &mut Option<Subscription>, stopping: impl Future<Output = 
     }
 }
 
-async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, frame: &ByteString) -> ByteString {
+async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str) -> ByteString {
     let begun = Instant::now();
-    let asked: SocketRequest<'_> = match serde_json::from_str(frame) {
+    let asked: SocketRequest<'_> = match serde_json::from_str(text) {
         Ok(asked) => asked,
         Err(error) => {
             let reason = format!(
@@ -164,7 +164,7 @@ async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, frame: &By
     let mut ignored = BTreeSet::new();
     let counted = if api.rates.is_on(api.service.is_closed()) { api.rates.count(sender, begun) } else { Ok(()) };
     let (route, answered) = match counted {
-        Ok(()) => execute(api, caller, (frame, &asked), &mut ignored).await,
+        Ok(()) => execute(api, caller, &asked, &mut ignored).await,
         Err(error) => (None, Err(error)),
     };
     let status = answered.as_ref().map_or_else(ApiError::status, |reply| reply.status);
@@ -176,7 +176,7 @@ async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, frame: &By
 async fn execute(
     api: &ClientApi,
     caller: &Caller<'_>,
-    (frame, asked): (&ByteString, &SocketRequest<'_>),
+    asked: &SocketRequest<'_>,
     ignored: &mut BTreeSet<String>,
 ) -> (Option<usize>, CallResult) {
     let (path, query) = asked.path.split_once('?').unwrap_or((&asked.path, ""));
@@ -196,7 +196,7 @@ async fn execute(
         Ok(mut names) => ignored.append(&mut names),
         Err(invalid) => return (index, Err(invalid.into())),
     }
-    let body = asked.body.map_or(Bytes::new(), |body| frame.as_bytes().slice_ref(body.get().as_bytes()));
+    let body = asked.body.map_or(Bytes::new(), |body| Bytes::copy_from_slice(body.get().as_bytes()));
     let text = async {
         let posted = posted::parse(body, MediaType("application/json"), api.limits.body_bytes_max).await?;
         Ok(posted.read_by(found.route.call, ignored))
