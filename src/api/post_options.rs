@@ -67,7 +67,7 @@ impl PostOptions {
 
     fn files(&self) -> Result<Option<PostPart>, ApiError> {
         let ids: Vec<&str> = match self.0.get(FILES) {
-            None | Some(Value::Null) => return Ok(None),
+            None | Some(Value::Null) => Vec::new(),
             Some(Value::String(ids)) => ids.split(',').map(str::trim).collect(),
             Some(Value::Array(ids)) => ids.iter().map(|id| id.as_str().unwrap_or_default()).collect(),
             Some(_) => vec![""],
