@@ -2,7 +2,7 @@
 //!
 //! Replicas may have different hints. So hints must affect only speed, never the contents of the store.
 
-use crate::{ChannelName, Timestamp};
+use crate::{Action, ChannelName, Timestamp};
 use std::collections::BTreeSet;
 
 /// A set of channels is cleared when it would exceed this size.
@@ -39,8 +39,14 @@ impl Hints {
         self.channels.remove(name);
     }
 
+    /// The channel of an action that is known to be valid. `None` means unknown.
+    pub fn known_valid<'a>(&self, action: &'a Action) -> Option<&'a ChannelName> {
+        let Action::Post(post) = action else { return None };
+        self.has_channel(&post.channel).then_some(&post.channel)
+    }
+
     /// False means unknown.
-    pub fn has_channel(&self, name: &ChannelName) -> bool {
+    pub(crate) fn has_channel(&self, name: &ChannelName) -> bool {
         self.channels.contains(name)
     }
 }

@@ -32,7 +32,7 @@ use crate::version::FIRST;
 use answers::NewKeys;
 use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
 use lockstep_chat::overlay::{decode, encode};
-use lockstep_chat::{Action, Applier, Authorizer, Failure, Overlay, ReadKv, Result, StoredOutcome};
+use lockstep_chat::{Applier, Authorizer, Failure, Overlay, ReadKv, Result, StoredOutcome};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -162,10 +162,8 @@ fn validate_one(
     if let Some(verdict) = answers::known(store, operation)? {
         return Ok(verdict);
     }
-    if let Action::Post(post) = action
-        && hints.has_channel(&post.channel)
-    {
-        return Ok(Verdict::Valid(post.channel.clone()));
+    if let Some(channel) = hints.known_valid(action) {
+        return Ok(Verdict::Valid(channel.clone()));
     }
     Ok(match Failure::separate_fatal(action.validate(store, &owner.user))? {
         Ok(channel) => Verdict::Valid(channel),
