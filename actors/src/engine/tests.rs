@@ -169,7 +169,7 @@ fn the_messages_of_one_channel_are_never_merged() {
     let voter = Voter::Replica(NodeId(1));
     let (mut storage, _) = Storage::open(engine, voter, Incarnation(7), &Limits::default()).expect("opens");
     let mut prev_hash = Hash::default();
-    // New segments begin with the entries 26 and 43. The tables end in the middle of segments, as full memtables do.
+    // The last segments begin with the entries 24 and 41. The tables end inside segments, as full memtables do.
     for index in 1..=48 {
         let entry = post(index, prev_hash, 1_000);
         prev_hash = entry.hash;
