@@ -100,6 +100,10 @@ fn at(path: &Path) -> impl Fn(io::Error) -> TableError {
     move |error| TableError::Engine(format!("{}: {error}", path.display()))
 }
 
+fn damaged_file(path: &Path, reason: impl Into<String>) -> TableError {
+    TableError::Damaged { place: path.display().to_string(), reason: reason.into() }
+}
+
 /// A snapshot of all tables. Data that the engine deletes or rewrites stays on disk until the snapshot is dropped.
 #[derive(Clone)]
 pub struct Frozen {

@@ -18,7 +18,7 @@
 //! clear: 4, keyspace (8)
 //! ```
 
-use super::{at, sync_directory};
+use super::{at, damaged_file, sync_directory};
 use lockstep_protocol::storage::kv::TableError;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Read, Seek, Take, Write};
@@ -53,10 +53,7 @@ pub(super) fn renew(place: &Path) -> Result<Option<PathBuf>, TableError> {
     for journal in &journals {
         let intact = intact_part(journal, last).map_err(at(journal))?;
         if intact.has_rest {
-            return Err(TableError::Damaged {
-                place: journal.display().to_string(),
-                reason: format!("flushed data is corrupt after byte {}", intact.end),
-            });
+            return Err(damaged_file(journal, format!("flushed data is corrupt after byte {}", intact.end)));
         }
         last = intact.last.or(last);
     }

@@ -9,7 +9,7 @@
 //! number N of the manifest `vN` (8), XXH3 of the manifest (16), 0
 //! ```
 
-use super::at;
+use super::{at, damaged_file};
 use lockstep_protocol::storage::kv::TableError;
 use std::fs;
 use std::io::ErrorKind;
@@ -27,16 +27,14 @@ pub(super) fn check(place: &Path) -> Result<(), TableError> {
 }
 
 fn check_keyspace(keyspace: &Path) -> Result<(), TableError> {
-    let damaged =
-        |path: &Path, reason: &str| TableError::Damaged { place: path.display().to_string(), reason: reason.into() };
     let path = keyspace.join("current");
     let Some(current) = read(&path)? else { return Ok(()) };
     let fields = current.split_first_chunk().and_then(|(number, rest)| Some((*number, *rest.first_chunk()?)));
-    let (number, checksum) = fields.ok_or_else(|| damaged(&path, "the file is too short"))?;
+    let (number, checksum) = fields.ok_or_else(|| damaged_file(&path, "the file is too short"))?;
     let path = keyspace.join(format!("v{}", u64::from_le_bytes(number)));
     match read(&path)? {
         Some(manifest) if xxh3_128(&manifest) != u128::from_le_bytes(checksum) => {
-            Err(damaged(&path, "the list of tables does not match its checksum"))
+            Err(damaged_file(&path, "the list of tables does not match its checksum"))
         }
         Some(_) | None => Ok(()),
     }

@@ -7,7 +7,7 @@
 //! The mark is written after each flush, so it is never too high. It is flushed only at the start, so a power loss may
 //! set it back to that value. Writes alternate between two offsets, so a torn write leaves one valid count.
 
-use super::{at, sync_directory};
+use super::{at, damaged_file, sync_directory};
 use lockstep_protocol::log::{seal, unseal};
 use lockstep_protocol::storage::kv::TableError;
 use std::fs::File;
@@ -40,7 +40,7 @@ impl Mark {
     /// count durably.
     pub(super) fn check(&self, flushes: u64) -> Result<(), TableError> {
         let is_new = self.file.metadata().map_err(at(&self.path))?.len() == 0;
-        let damaged = |reason| Err(TableError::Damaged { place: self.path.display().to_string(), reason });
+        let damaged = |reason: String| Err(damaged_file(&self.path, reason));
         match OFFSETS.into_iter().filter_map(|place| self.read(place)).max() {
             Some(known) if known > flushes => {
                 return damaged(format!("the engine has only {flushes} of {known} flushes: flushed data is lost"));

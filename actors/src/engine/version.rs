@@ -2,7 +2,7 @@
 //!
 //! Another version may have another journal format. `journal.rs` would treat such journals as torn, and truncate them.
 
-use super::at;
+use super::{at, damaged_file};
 use lockstep_protocol::storage::kv::TableError;
 use std::fs;
 use std::path::Path;
@@ -15,9 +15,8 @@ const KNOWN: u8 = 3;
 /// Refuses an unknown version, and a damaged or missing version file.
 pub(super) fn check(place: &Path) -> Result<(), TableError> {
     let path = place.join("version");
-    let damaged = |reason: &str| TableError::Damaged { place: path.display().to_string(), reason: reason.into() };
     if !path.try_exists().map_err(at(&path))? {
-        return Err(damaged("the file is missing"));
+        return Err(damaged_file(&path, "the file is missing"));
     }
     match fs::read(&path).map_err(at(&path))?.strip_prefix(MAGIC) {
         Some([KNOWN]) => Ok(()),
@@ -26,7 +25,7 @@ pub(super) fn check(place: &Path) -> Result<(), TableError> {
              Start the program that wrote this directory",
             path.display()
         ))),
-        Some(_) | None => Err(damaged("the file holds no version")),
+        Some(_) | None => Err(damaged_file(&path, "the file holds no version")),
     }
 }
 
