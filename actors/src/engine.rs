@@ -16,6 +16,7 @@
 //!
 //! Source: Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
 
+mod errors;
 mod fault;
 mod journal;
 mod manifests;
@@ -24,6 +25,7 @@ mod tables;
 pub(crate) mod threads;
 mod version;
 
+use errors::{at, damaged_file};
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
@@ -93,15 +95,6 @@ impl fmt::Debug for Engine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Engine").field("path", &self.tables.meta.path()).finish_non_exhaustive()
     }
-}
-
-/// Adds the path to an I/O error.
-fn at(path: &Path) -> impl Fn(io::Error) -> TableError {
-    move |error| TableError::Engine(format!("{}: {error}", path.display()))
-}
-
-fn damaged_file(path: &Path, reason: impl Into<String>) -> TableError {
-    TableError::Damaged { place: path.display().to_string(), reason: reason.into() }
 }
 
 /// A snapshot of all tables. Data that the engine deletes or rewrites stays on disk until the snapshot is dropped.

@@ -7,26 +7,23 @@
 
 #![no_main]
 
+#[path = "../../actors/src/engine/errors.rs"]
+mod errors;
 #[path = "../../actors/src/engine/journal.rs"]
 mod journal;
 
 use arbitrary::Unstructured;
+use errors::{at, damaged_file};
 use libfuzzer_sys::fuzz_target;
 use lockstep_protocol::storage::kv::TableError;
 use std::cell::OnceCell;
 use std::fs;
-use std::io;
 use std::path::Path;
 use tempfile::TempDir;
 use xxhash_rust::xxh3::xxh3_64;
 
 thread_local! {
     static FOLDER: OnceCell<TempDir> = const { OnceCell::new() };
-}
-
-/// Formats errors as the engine does.
-fn at(path: &Path) -> impl Fn(io::Error) -> TableError {
-    move |error| TableError::Engine(format!("{}: {error}", path.display()))
 }
 
 /// Does nothing, because this target has no power loss.
