@@ -23,10 +23,10 @@ pub enum Right<'a> {
     /// This user, or an admin.
     OwnerOrAdmin(&'a UserName),
     Admin,
-    /// Setting a password. The caller needs a password link or `Proof::Gateway`.
-    SetPassword,
-    /// Creating a browser session. The caller needs `Proof::Gateway`.
-    SignIn,
+    /// The caller holds this password link.
+    Link(&'a TokenHash),
+    /// Creating a browser session, or changing a password. The caller needs `Proof::Gateway`.
+    Gateway,
     /// The caller knows the cluster's secret.
     Operator,
     /// The caller holds this token.
@@ -72,13 +72,13 @@ impl<'s> Authorizer<'s> {
                 && !self.is_closed()?;
             return require(is_enough, Refusal::Unauthenticated);
         };
-        let is_gateway = proof == Proof::Gateway;
         let allowed = match (right, &kind) {
-            (Right::SetPassword, TokenKind::Link) => true,
+            (Right::Link(link), TokenKind::Link) => proof == Proof::Token(*link),
             (_, TokenKind::Link) => return Err(Refusal::Unauthenticated.into()),
             (Right::Operator, _) => return Err(Refusal::AdminNeeded.into()),
             (Right::Token(token), _) => proof == Proof::Token(*token),
-            (Right::SetPassword | Right::SignIn, _) => is_gateway,
+            (Right::Link(_), _) => false,
+            (Right::Gateway, _) => proof == Proof::Gateway,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
             (Right::Post(channel), TokenKind::Webhook { channel: own }) => channel == own || !channel.is_private(),
             (Right::Post(_) | Right::ContinueUpload, TokenKind::Program { scope, .. }) => *scope != Scope::Read,

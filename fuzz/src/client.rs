@@ -113,6 +113,7 @@ fn done(call: &ClientCall) -> Answer {
             | Action::CreatePasswordLink(_)
             | Action::DisableUser(_)
             | Action::SetPassword(_)
+            | Action::UsePasswordLink(_)
             | Action::CreateToken(_)
             | Action::RevokeToken(_)
             | Action::AddMember(_)

@@ -15,7 +15,8 @@ use crate::api::v1::ClientApi;
 use actix_web::http::header::SET_COOKIE;
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, web};
 use lockstep_protocol::operation::{
-    Account, CreateToken, Found, Invalid, Password, Proof, Query, RevokeToken, SetPassword, TokenKind, UserName,
+    Account, Action, CreateToken, Found, Invalid, Password, Proof, Query, RevokeToken, SetPassword, TokenKind,
+    UsePasswordLink, UserName,
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
@@ -202,7 +203,12 @@ async fn set_password(api: &ClientApi, request: &HttpRequest, asked: NewPassword
         (None, None) => return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into()),
     };
     let password = api.passwords.hash(asked.password).await?;
-    accounts::write(api, None, (user.clone(), proof), SetPassword { password: password.clone() }).await?;
+    let set = SetPassword { password: password.clone() };
+    let action: Action = match proof {
+        Proof::Token(link) => UsePasswordLink { link: link.into(), set }.into(),
+        _ => set.into(),
+    };
+    accounts::write(api, None, (user.clone(), proof), action).await?;
     begin(api, user, Some(password)).await
 }
 

@@ -29,7 +29,7 @@ pub use rich_post::{PostPart, RichPost};
 pub use star::{ChangeStar, Star, Unstar};
 pub use token::{CreateToken, RecordTokenUse, RevokeToken};
 pub use upload::{AddPart, BeginFile};
-pub use user::{AddUser, ChangeUser, CloseCluster, CreatePasswordLink, DisableUser, SetPassword};
+pub use user::{AddUser, ChangeUser, CloseCluster, CreatePasswordLink, DisableUser, SetPassword, UsePasswordLink};
 
 use crate::{ChannelName, Context, Failure, Outcome, Overlay, Result, Right, UserName};
 use serde::{Deserialize, Serialize};
@@ -172,12 +172,13 @@ operations! {
     BeginImport since 9,
     Import since 9,
     ImportFile since 9,
+    UsePasswordLink since 9,
 }
 
 impl Action {
     /// Whether the operation may revoke the caller's own token. A retry must then still learn that it succeeded.
     pub fn may_revoke_own_token(&self) -> bool {
-        matches!(self, Self::SetPassword(_) | Self::RevokeToken(_) | Self::DisableUser(_))
+        matches!(self, Self::SetPassword(_) | Self::UsePasswordLink(_) | Self::RevokeToken(_) | Self::DisableUser(_))
     }
 
     /// Compares the clients' requests, and ignores data that a gateway or the primary added.
@@ -240,6 +241,7 @@ mod tests {
             (28, "BeginImport"),
             (29, "Import"),
             (30, "ImportFile"),
+            (31, "UsePasswordLink"),
         ];
         assert_eq!(Vec::from_iter(NAMES.iter().copied().enumerate()), pinned);
         let first_release = [post("hi", true), Star { id: Timestamp(1) }.into(), Unstar { id: Timestamp(1) }.into()];

@@ -28,7 +28,7 @@ impl Operation for CreateToken {
     }
 
     fn right(&self) -> Right<'_> {
-        if *self.kind == TokenKind::Browser { Right::SignIn } else { Right::OwnerOrAdmin(&self.user) }
+        if *self.kind == TokenKind::Browser { Right::Gateway } else { Right::OwnerOrAdmin(&self.user) }
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {

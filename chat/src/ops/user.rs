@@ -89,7 +89,7 @@ impl Operation for SetPassword {
     }
 
     fn right(&self) -> Right<'_> {
-        Right::SetPassword
+        Right::Gateway
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
@@ -103,6 +103,35 @@ impl Operation for SetPassword {
         accounts::put(context.store, context.user, &account);
         accounts::revoke_all(context.store, context.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;
         context.audit_and_emit(AccountChange::PasswordSet { user: context.user.clone() })
+    }
+}
+
+/// Like [`SetPassword`], but only while the link is valid. The log has no proofs, so the operation names its link.
+/// Otherwise two uses of a link that were validated together would both take effect.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct UsePasswordLink {
+    /// Boxed to keep `Action` small.
+    pub link: Box<TokenHash>,
+    pub set: SetPassword,
+}
+
+impl Operation for UsePasswordLink {
+    fn request_identity(&self) -> Vec<u8> {
+        self.set.request_identity()
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Link(&self.link)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        require(accounts::token(store, &self.link)?.is_some(), Refusal::Unauthenticated)?;
+        self.set.validate(store, user)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        self.validate(context.store, context.user)?;
+        self.set.apply(context)
     }
 }
 

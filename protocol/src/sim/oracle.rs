@@ -228,6 +228,7 @@ impl Oracle {
             Action::CreatePasswordLink(_)
             | Action::DisableUser(_)
             | Action::SetPassword(_)
+            | Action::UsePasswordLink(_)
             | Action::CreateToken(_)
             | Action::RevokeToken(_)
             | Action::BeginImport(_)

@@ -6,7 +6,7 @@ use crate::log::Batch;
 use crate::operation::{
     Account, Action, AddUser, Caller, ChangeUser, CloseCluster, CreateChannel, CreatePasswordLink, CreateToken,
     DisableUser, Found, Label, OpenConversation, Opening, Operation, OperationError, Outcome, Password, Proof, Query,
-    RecordTokenUse, Refusal, RevokeToken, Scope, SetPassword, TokenHash, TokenKind, UserChange,
+    RecordTokenUse, Refusal, RevokeToken, Scope, SetPassword, TokenHash, TokenKind, UsePasswordLink, UserChange,
 };
 use crate::storage::Verdict;
 use crate::storage::tests::{channel, owner, posting};
@@ -23,6 +23,11 @@ pub(super) fn token(number: u8) -> TokenHash {
 
 fn program(scope: Scope) -> TokenKind {
     TokenKind::Program { name: Label::new("a bot").expect("a name"), scope }
+}
+
+fn use_link(number: u8) -> UsePasswordLink {
+    let password = Password::new("$argon2id$x").expect("a hash");
+    UsePasswordLink { link: token(number).into(), set: SetPassword { password } }
 }
 
 impl Cluster {
@@ -67,8 +72,7 @@ impl Cluster {
     /// A user with a browser that has this token.
     pub(super) fn signed_in(&mut self, name: &str, is_admin: bool, number: u8) {
         self.add(name, is_admin, 100 + number);
-        let password = Password::new("$argon2id$x").expect("a hash");
-        self.done(name, Proof::Token(token(100 + number)), SetPassword { password });
+        self.done(name, Proof::Token(token(100 + number)), use_link(100 + number));
         let create = CreateToken { user: user(name), token: token(number).into(), kind: TokenKind::Browser.into() };
         self.done(name, Proof::Gateway, create);
     }
@@ -182,13 +186,28 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
     }
     assert!(!cluster.reads("bob", Proof::Gateway) || !cluster.bench.ask(Query::Access).is_ok_and(is_closed));
     cluster.done("ada", Proof::Token(token(1)), CreatePasswordLink { user: user("bob"), link: token(5).into() });
-    let password = Password::new("$argon2id$y").expect("a hash");
-    let set = cluster.operation("bob", Proof::Token(token(5)), SetPassword { password: password.clone() });
+    let set = cluster.operation("bob", Proof::Token(token(5)), use_link(5));
     cluster.bench.run(cluster.at, vec![set.clone()]);
     let again = cluster.bench.validate(&[set]).remove(0);
     assert!(matches!(again, Verdict::Known(Outcome::Done(_), _)), "its answer was lost: {again:?}");
-    let again = cluster.try_it("bob", Proof::Token(token(5)), SetPassword { password });
+    let again = cluster.try_it("bob", Proof::Token(token(5)), use_link(5));
     assert_eq!(again, refused(Refusal::Unauthenticated), "a link works once");
+}
+
+#[test]
+fn rights_a_link_has_no_effect_behind_an_operation_that_uses_or_replaces_it() {
+    let link = Proof::Token(token(1));
+    let replace = CreatePasswordLink { user: user("bob"), link: token(2).into() };
+    let earlier: [(_, _, Action); 2] =
+        [("bob", link, use_link(1).into()), ("operator", Proof::Operator, replace.into())];
+    for (by, proof, action) in earlier {
+        let mut cluster = Cluster::open();
+        cluster.add("bob", false, 1);
+        let both = [cluster.operation(by, proof, action), cluster.operation("bob", link, use_link(1))];
+        assert!(cluster.bench.validate(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
+        let outcomes = cluster.bench.run(cluster.at, both.to_vec());
+        assert!(matches!(outcomes[..], [Outcome::Done(_), Outcome::Aborted]), "{outcomes:?}");
+    }
 }
 
 fn is_closed(found: Found) -> bool {
