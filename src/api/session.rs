@@ -15,8 +15,8 @@ use crate::api::v1::ClientApi;
 use actix_web::http::header::SET_COOKIE;
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, web};
 use lockstep_protocol::operation::{
-    Account, Action, CreateToken, Found, Invalid, Password, Proof, Query, RevokeToken, SetPassword, TokenKind,
-    UsePasswordLink, UserName,
+    Account, CreateToken, Found, Invalid, OperationError, Password, Proof, Query, RevokeToken, SetPassword, TokenHash,
+    TokenKind, UsePasswordLink, UserName,
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
@@ -192,35 +192,39 @@ async fn begin(api: &ClientApi, user: UserName, checked: Option<Password>) -> Re
 }
 
 async fn set_password(api: &ClientApi, request: &HttpRequest, asked: NewPassword) -> Result<HttpResponse, ApiError> {
-    let (user, proof) = match (asked.secret, asked.old) {
-        (Some(secret), _) => by_link(api, &secret).await?,
-        (None, Some(old)) => {
-            let caller = caller::of(api, request).await?;
-            let user = names::user(caller.user.as_deref())?;
-            check(api, request, &user, old).await?;
-            (user, Proof::Gateway)
-        }
+    let old = match (asked.secret, asked.old) {
+        (Some(secret), _) => return use_link(api, caller::hash(&secret), asked.password).await,
+        (None, Some(old)) => old,
         (None, None) => return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into()),
     };
+    let user = names::user(caller::of(api, request).await?.user.as_deref())?;
+    check(api, request, &user, old).await?;
     let password = api.passwords.hash(asked.password).await?;
-    let set = SetPassword { password: password.clone() };
-    let action: Action = match proof {
-        Proof::Token(link) => UsePasswordLink { link: link.into(), set }.into(),
-        _ => set.into(),
-    };
-    accounts::write(api, None, (user.clone(), proof), action).await?;
+    accounts::write(api, None, (user.clone(), Proof::Gateway), SetPassword { password: password.clone() }).await?;
     begin(api, user, Some(password)).await
 }
 
-/// The user that a link is for.
-async fn by_link(api: &ClientApi, secret: &str) -> Result<(UserName, Proof), ApiError> {
-    let hash = caller::hash(secret);
-    let token = api.service.token(hash).await.map_err(|failure| match ApiError::from(failure) {
+async fn use_link(api: &ClientApi, link: TokenHash, password: String) -> Result<HttpResponse, ApiError> {
+    let user = user_of_link(api, link).await?;
+    let password = api.passwords.hash(password).await?;
+    let action = UsePasswordLink { link: link.into(), set: SetPassword { password: password.clone() } };
+    if let Err(error) = accounts::write(api, None, (user.clone(), Proof::Token(link)), action).await {
+        // Another request may have used the link meanwhile. But a failed vote aborts too, and leaves the link valid.
+        if error.is_unauthenticated() || matches!(error, ApiError::Operation { error: OperationError::Aborted, .. }) {
+            user_of_link(api, link).await?;
+        }
+        return Err(error);
+    }
+    begin(api, user, Some(password)).await
+}
+
+async fn user_of_link(api: &ClientApi, link: TokenHash) -> Result<UserName, ApiError> {
+    let token = api.service.token(link).await.map_err(|failure| match ApiError::from(failure) {
         error if error.is_unauthenticated() => ApiError::DeadLink,
         error => error,
     })?;
     let is_usable = token.kind == TokenKind::Link && !token.is_expired(now());
-    if is_usable { Ok((token.user, Proof::Token(hash))) } else { Err(ApiError::DeadLink) }
+    if is_usable { Ok(token.user) } else { Err(ApiError::DeadLink) }
 }
 
 fn with_cookie(api: &ClientApi, response: &mut HttpResponseBuilder, name: &str, value: &str, max_age_s: u64) {

@@ -1,4 +1,4 @@
-//! Errors that name a file. The fuzz target of the journals includes this file, so it must not use the rest of the engine.
+//! Errors that name a file. The journals' fuzz target includes this file, so it must not use the rest of the engine.
 
 use lockstep_protocol::storage::kv::TableError;
 use std::io;

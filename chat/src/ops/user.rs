@@ -117,7 +117,7 @@ pub struct UsePasswordLink {
 
 impl Operation for UsePasswordLink {
     fn request_identity(&self) -> Vec<u8> {
-        self.set.request_identity()
+        b"W".to_vec()
     }
 
     fn right(&self) -> Right<'_> {

@@ -195,6 +195,20 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
 }
 
 #[test]
+fn rights_a_link_sets_a_password_only_in_the_operation_that_names_it() {
+    let mut cluster = Cluster::open();
+    cluster.add("ada", false, 1);
+    cluster.signed_in("bob", false, 2);
+    let (link, browser) = (Proof::Token(token(1)), Proof::Token(token(2)));
+    assert_eq!(cluster.try_it("ada", link, use_link(1).set), refused(Refusal::Unauthenticated));
+    assert_eq!(cluster.try_it("ada", link, use_link(2)), refused(Refusal::TokenTooWeak));
+    assert_eq!(cluster.try_it("bob", browser, use_link(2)), refused(Refusal::TokenTooWeak));
+    assert_eq!(cluster.try_it("bob", browser, use_link(2).set), refused(Refusal::TokenTooWeak));
+    assert_eq!(cluster.try_it("ada", Proof::Gateway, use_link(1)), refused(Refusal::TokenTooWeak));
+    cluster.done("bob", Proof::Gateway, use_link(2).set);
+}
+
+#[test]
 fn rights_a_link_has_no_effect_behind_an_operation_that_uses_or_replaces_it() {
     let link = Proof::Token(token(1));
     let replace = CreatePasswordLink { user: user("bob"), link: token(2).into() };
