@@ -77,6 +77,14 @@ impl Cluster {
         self.done(name, Proof::Gateway, create);
     }
 
+    /// Both operations must pass validation. In one batch, only the first may take effect.
+    #[track_caller]
+    fn assert_first_invalidates_second(&mut self, both: [Operation; 2]) {
+        assert!(self.bench.validate(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
+        let outcomes = self.bench.run(self.at, both.to_vec());
+        assert!(matches!(outcomes[..], [Outcome::Done(_), Outcome::Aborted]), "{outcomes:?}");
+    }
+
     fn reads(&self, by: &str, proof: Proof) -> bool {
         let query = Query::Channels { limit: 10, after: None };
         self.bench.ask(Query::By(Caller { user: user(by), proof }, Box::new(query))).is_ok()
@@ -218,9 +226,7 @@ fn rights_a_link_has_no_effect_behind_an_operation_that_uses_or_replaces_it() {
         let mut cluster = Cluster::open();
         cluster.add("bob", false, 1);
         let both = [cluster.operation(by, proof, action), cluster.operation("bob", link, use_link(1))];
-        assert!(cluster.bench.validate(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
-        let outcomes = cluster.bench.run(cluster.at, both.to_vec());
-        assert!(matches!(outcomes[..], [Outcome::Done(_), Outcome::Aborted]), "{outcomes:?}");
+        cluster.assert_first_invalidates_second(both);
     }
 }
 
@@ -239,9 +245,7 @@ fn rights_the_last_admin_stays() {
     cluster.signed_in("bob", true, 2);
     // Both are valid alone. Together, the second one has no effect.
     let both = ["ada", "bob"].map(|name| cluster.operation("ada", proof, disable(name)));
-    assert!(cluster.bench.validate(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
-    let outcomes = cluster.bench.run(cluster.at, both.to_vec());
-    assert!(matches!(outcomes[..], [Outcome::Done(_), Outcome::Aborted]), "{outcomes:?}");
+    cluster.assert_first_invalidates_second(both);
     let taken = AddUser { user: user("bob"), is_admin: false, link: token(9).into() };
     assert_eq!(cluster.try_it("bob", Proof::Token(token(2)), taken), refused(Refusal::UserExists(user("bob"))));
 }
@@ -258,9 +262,7 @@ fn rights_an_admin_cannot_undo_a_removal_that_is_in_flight() {
         cluster.signed_in("bob", true, 2);
         let both = [("ada", 1, removal), ("bob", 2, undo)];
         let both = both.map(|(by, number, action)| cluster.operation(by, Proof::Token(token(number)), action));
-        assert!(cluster.bench.validate(&both).iter().all(|verdict| matches!(verdict, Verdict::Valid(_))));
-        let outcomes = cluster.bench.run(cluster.at, both.to_vec());
-        assert!(matches!(outcomes[..], [Outcome::Done(_), Outcome::Aborted]), "{outcomes:?}");
+        cluster.assert_first_invalidates_second(both);
     }
 }
 
