@@ -148,8 +148,8 @@ async fn sign_in(api: &ClientApi, request: &HttpRequest, asked: SignIn) -> Resul
         with_cookie(api, &mut response, USER_COOKIE, &value, MAX_AGE_S);
         return Ok(response.json(json!({ "user": user.as_str() })));
     };
-    let stored = check(api, request, &user, password).await?;
-    begin(api, user, stored).await
+    let checked = check(api, request, &user, password).await?;
+    begin(api, user, checked).await
 }
 
 async fn stored(api: &ClientApi, user: &UserName) -> Result<Option<Password>, ApiError> {
@@ -166,21 +166,21 @@ async fn check(
     request: &HttpRequest,
     user: &UserName,
     password: String,
-) -> Result<Option<Password>, ApiError> {
+) -> Result<Password, ApiError> {
     let stored = stored(api, user).await?;
     let address = request.peer_addr().map(|address| address.ip().to_string()).unwrap_or_default();
     api.passwords.check((user.as_str(), &address), password, stored.clone()).await?;
-    Ok(stored)
+    stored.ok_or(ApiError::WrongPassword)
 }
 
 /// Begins the session of a user whose password was checked. The password is read again after the token is created, so a
 /// concurrent password change also ends this session.
-async fn begin(api: &ClientApi, user: UserName, checked: Option<Password>) -> Result<HttpResponse, ApiError> {
+async fn begin(api: &ClientApi, user: UserName, checked: Password) -> Result<HttpResponse, ApiError> {
     let token = caller::generate_token()?;
     let create =
         CreateToken { user: user.clone(), token: caller::hash(&token).into(), kind: TokenKind::Browser.into() };
     let id = accounts::write(api, None, (user.clone(), Proof::Gateway), create).await?;
-    if stored(api, &user).await? != checked {
+    if stored(api, &user).await? != Some(checked) {
         let revoke = RevokeToken { user: user.clone(), id };
         accounts::write(api, None, (user, Proof::Gateway), revoke).await?;
         return Err(ApiError::WrongPassword);
@@ -198,24 +198,33 @@ async fn set_password(api: &ClientApi, request: &HttpRequest, asked: NewPassword
         (None, None) => return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into()),
     };
     let user = names::user(caller::of(api, request).await?.user.as_deref())?;
-    check(api, request, &user, old).await?;
+    let old = check(api, request, &user, old).await?;
     let password = api.passwords.hash(asked.password).await?;
-    accounts::write(api, None, (user.clone(), Proof::Gateway), SetPassword { password: password.clone() }).await?;
-    begin(api, user, Some(password)).await
+    let action = SetPassword { old: old.clone(), password: password.clone() };
+    if let Err(error) = accounts::write(api, None, (user.clone(), Proof::Gateway), action).await {
+        let is_replaced = may_have_lost_race(&error) && stored(api, &user).await? != Some(old);
+        return Err(if is_replaced { ApiError::WrongPassword } else { error });
+    }
+    begin(api, user, password).await
 }
 
 async fn use_link(api: &ClientApi, link: TokenHash, password: String) -> Result<HttpResponse, ApiError> {
     let user = user_of_link(api, link).await?;
     let password = api.passwords.hash(password).await?;
-    let action = UsePasswordLink { link: link.into(), set: SetPassword { password: password.clone() } };
+    let action = UsePasswordLink { link: link.into(), password: password.clone() };
     if let Err(error) = accounts::write(api, None, (user.clone(), Proof::Token(link)), action).await {
-        // Another request may have used the link meanwhile. But a failed vote aborts too, and leaves the link valid.
-        if error.is_unauthenticated() || matches!(error, ApiError::Operation { error: OperationError::Aborted, .. }) {
+        if may_have_lost_race(&error) {
             user_of_link(api, link).await?;
         }
         return Err(error);
     }
-    begin(api, user, Some(password)).await
+    begin(api, user, password).await
+}
+
+/// Whether another request may have used the link, or replaced the old password. A failed vote aborts a write too, so
+/// the caller must check.
+fn may_have_lost_race(error: &ApiError) -> bool {
+    error.is_unauthenticated() || matches!(error, ApiError::Operation { error: OperationError::Aborted, .. })
 }
 
 async fn user_of_link(api: &ClientApi, link: TokenHash) -> Result<UserName, ApiError> {

@@ -68,21 +68,28 @@ fn rights_a_revoked_token_is_refused_at_every_gateway_and_its_stream_ends() {
     assert!(rest.len() == 1 && rest[0].contains("signed_out"), "{rest:?}");
 }
 
+/// Adds an account, and returns the secret of its password link.
+fn add_user(cluster: &Cluster, arguments: &[&str]) -> String {
+    let link = operator(cluster, &[&["user", "add"], arguments].concat());
+    link["link"].as_str().and_then(|link| link.rsplit_once('/')).expect("a link").1.to_owned()
+}
+
 #[test]
-fn rights_of_simultaneous_uses_of_a_link_one_succeeds_and_the_others_learn_why_not() {
+fn rights_of_simultaneous_password_changes_one_succeeds_and_the_others_learn_why_not() {
     let cluster = Cluster::ready(Plan { nodes: 1, witnesses: 0, ..DEMO });
-    let link = operator(&cluster, &["user", "add", "ada"]);
-    let secret = link["link"].as_str().and_then(|link| link.rsplit_once('/')).expect("a link").1;
-    let body = json!({ "secret": secret, "password": "correct horse battery" });
-    let request = &Request::with_body("POST", "/v1/password", &body);
-    let mut answers = std::thread::scope(|scope| {
-        let clients = [0, 1, 0, 1].map(|gateway| cluster.client(gateway));
-        let sent = clients.map(|mut client| scope.spawn(move || client.send(request).expect("an answer")));
-        sent.map(|thread| thread.join().expect("no panic"))
-    });
-    answers.sort_by_key(|answer| answer.status);
-    assert_eq!(answers[0].status, 200);
-    assert_eq!(answers[1..].iter().map(|answer| answer.code()).collect::<Vec<_>>(), ["dead_link"; 3]);
+    let by_link = json!({ "secret": add_user(&cluster, &["ada"]), "password": "correct horse battery" });
+    let by_password = json!({ "old": "correct horse battery", "password": "another horse battery" });
+    for (body, code) in [(by_link, "dead_link"), (by_password, "wrong_password")] {
+        let request = &Request::with_body("POST", "/v1/password", &body).with("Lockstep-User", "ada");
+        let mut answers = std::thread::scope(|scope| {
+            let clients = [0, 1, 0, 1].map(|gateway| cluster.client(gateway));
+            let sent = clients.map(|mut client| scope.spawn(move || client.send(request).expect("an answer")));
+            sent.map(|thread| thread.join().expect("no panic"))
+        });
+        answers.sort_by_key(|answer| answer.status);
+        assert_eq!(answers[0].status, 200);
+        assert_eq!(answers[1..].iter().map(|answer| answer.code()).collect::<Vec<_>>(), [code; 3]);
+    }
 }
 
 #[test]
@@ -90,8 +97,7 @@ fn rights_people_sign_in_with_a_password_and_keep_what_their_name_wrote_before()
     let cluster = Cluster::ready(Plan { nodes: 1, witnesses: 0, ..DEMO });
     let early = Request::post("/v1/channels/general/messages", "from the open cluster").with("Lockstep-User", "ada");
     assert_eq!(cluster.client(0).send(&early).expect("an answer").status, 201);
-    let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
-    let secret = link["link"].as_str().and_then(|link| link.rsplit_once('/')).expect("a link").1.to_owned();
+    let secret = add_user(&cluster, &["ada", "--admin"]);
     operator(&cluster, &["auth", "on"]);
     let ask = |path: &str, body: Value, cookie: &str| {
         let request = Request::with_body("POST", path, &body).with("Cookie", cookie);

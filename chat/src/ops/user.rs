@@ -76,14 +76,25 @@ impl Operation for CreatePasswordLink {
 }
 
 /// Sets the caller's password, and revokes the password links and browser sessions. Tokens of programs stay valid.
+fn set_password(context: &mut Context<'_, '_, '_>, password: &Password) -> Result<Outcome, Failure> {
+    let mut account = accounts::require_active(context.store, context.user)?;
+    account.password = Some(password.clone());
+    accounts::put(context.store, context.user, &account);
+    accounts::revoke_all(context.store, context.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;
+    context.audit_and_emit(AccountChange::PasswordSet { user: context.user.clone() })
+}
+
+/// Replaces a password that the caller knows.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SetPassword {
+    /// The hash that the gateway checked. It must still be current, or this change could undo a simultaneous reset.
+    pub old: Password,
     /// Hashed by the gateway.
     pub password: Password,
 }
 
 impl Operation for SetPassword {
-    /// Omits the hash, because its random salt differs even for the same password.
+    /// Omits the hashes, because their random salts differ even for the same password.
     fn request_identity(&self) -> Vec<u8> {
         b"w".to_vec()
     }
@@ -93,26 +104,25 @@ impl Operation for SetPassword {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        accounts::require_active(store, user)?;
+        let current = accounts::require_active(store, user)?.password;
+        require(current.as_ref() == Some(&self.old), Refusal::Unauthenticated)?;
         Ok(ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let mut account = accounts::require_active(context.store, context.user)?;
-        account.password = Some(self.password.clone());
-        accounts::put(context.store, context.user, &account);
-        accounts::revoke_all(context.store, context.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;
-        context.audit_and_emit(AccountChange::PasswordSet { user: context.user.clone() })
+        self.validate(context.store, context.user)?;
+        set_password(context, &self.password)
     }
 }
 
-/// Like [`SetPassword`], but only while the link is valid. The log has no proofs, so the operation names its link.
+/// Sets a password while the link is valid. The log has no proofs, so the operation names its link.
 /// Otherwise two uses of a link that were validated together would both take effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct UsePasswordLink {
     /// Boxed to keep `Action` small.
     pub link: Box<TokenHash>,
-    pub set: SetPassword,
+    /// Hashed by the gateway.
+    pub password: Password,
 }
 
 impl Operation for UsePasswordLink {
@@ -126,12 +136,13 @@ impl Operation for UsePasswordLink {
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         require(accounts::token(store, &self.link)?.is_some(), Refusal::Unauthenticated)?;
-        self.set.validate(store, user)
+        accounts::require_active(store, user)?;
+        Ok(ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         self.validate(context.store, context.user)?;
-        self.set.apply(context)
+        set_password(context, &self.password)
     }
 }
 

@@ -25,9 +25,17 @@ fn program(scope: Scope) -> TokenKind {
     TokenKind::Program { name: Label::new("a bot").expect("a name"), scope }
 }
 
+fn password(number: u8) -> Password {
+    Password::new(&format!("$argon2id${number}")).expect("a hash")
+}
+
+/// Sets the password that has the number of the link.
 fn use_link(number: u8) -> UsePasswordLink {
-    let password = Password::new("$argon2id$x").expect("a hash");
-    UsePasswordLink { link: token(number).into(), set: SetPassword { password } }
+    UsePasswordLink { link: token(number).into(), password: password(number) }
+}
+
+fn replace_password(number: u8) -> SetPassword {
+    SetPassword { old: password(number), password: password(0) }
 }
 
 impl Cluster {
@@ -208,12 +216,12 @@ fn rights_a_link_sets_a_password_only_in_the_operation_that_names_it() {
     cluster.add("ada", false, 1);
     cluster.signed_in("bob", false, 2);
     let (link, browser) = (Proof::Token(token(1)), Proof::Token(token(2)));
-    assert_eq!(cluster.try_it("ada", link, use_link(1).set), refused(Refusal::Unauthenticated));
+    assert_eq!(cluster.try_it("ada", link, replace_password(1)), refused(Refusal::Unauthenticated));
     assert_eq!(cluster.try_it("ada", link, use_link(2)), refused(Refusal::TokenTooWeak));
     assert_eq!(cluster.try_it("bob", browser, use_link(2)), refused(Refusal::TokenTooWeak));
-    assert_eq!(cluster.try_it("bob", browser, use_link(2).set), refused(Refusal::TokenTooWeak));
+    assert_eq!(cluster.try_it("bob", browser, replace_password(102)), refused(Refusal::TokenTooWeak));
     assert_eq!(cluster.try_it("ada", Proof::Gateway, use_link(1)), refused(Refusal::TokenTooWeak));
-    cluster.done("bob", Proof::Gateway, use_link(2).set);
+    cluster.done("bob", Proof::Gateway, replace_password(102));
 }
 
 #[test]
@@ -228,6 +236,18 @@ fn rights_a_link_has_no_effect_behind_an_operation_that_uses_or_replaces_it() {
         let both = [cluster.operation(by, proof, action), cluster.operation("bob", link, use_link(1))];
         cluster.assert_first_invalidates_second(both);
     }
+}
+
+#[test]
+fn rights_an_old_password_cannot_undo_a_reset() {
+    let mut cluster = Cluster::open();
+    cluster.signed_in("bob", false, 1);
+    cluster.done("operator", Proof::Operator, CreatePasswordLink { user: user("bob"), link: token(2).into() });
+    let reset = cluster.operation("bob", Proof::Token(token(2)), use_link(2));
+    let change = cluster.operation("bob", Proof::Gateway, replace_password(101));
+    cluster.assert_first_invalidates_second([reset, change]);
+    assert_eq!(cluster.try_it("bob", Proof::Gateway, replace_password(101)), refused(Refusal::Unauthenticated));
+    cluster.done("bob", Proof::Gateway, replace_password(2));
 }
 
 fn is_closed(found: Found) -> bool {
