@@ -4,14 +4,16 @@
 //! the start of each text.
 
 use super::callers::Callers;
-use super::tally::{Done, micros};
+use super::tally::{Done, Tally};
 use super::text::PostName;
+use super::work::Kind;
 use crate::Failure;
 use bytes::{Buf, BytesMut};
 use lockstep_client::Gateway;
 use lockstep_client::stream::Stream;
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
+use std::ops::Range;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
@@ -27,7 +29,8 @@ struct Seen {
     followers: Cell<usize>,
     /// Posts that some followers still lack: when each was due, and how many followers have it.
     posts: RefCell<HashMap<(u32, u32), (Instant, usize)>>,
-    done: RefCell<Option<Done>>,
+    /// None until the measurement begins.
+    tally: RefCell<Option<Tally>>,
 }
 
 impl Followers {
@@ -54,6 +57,11 @@ impl Followers {
         Ok(())
     }
 
+    /// Only the posts of this window count, as in the other lines of the report.
+    pub fn measure(&self, window: Range<Instant>) {
+        self.0.tally.replace(Some(Tally::new(window)));
+    }
+
     /// Call this before the post is sent.
     pub fn sent(&self, post: PostName, due: Instant) {
         if self.0.followers.get() > 0 {
@@ -63,7 +71,7 @@ impl Followers {
 
     /// How long posts took until the last follower had them.
     pub fn finish(self) -> Done {
-        self.0.done.borrow_mut().take().unwrap_or_else(Done::new)
+        self.0.tally.take().map_or_else(Done::new, |tally| tally.all())
     }
 }
 
@@ -84,7 +92,7 @@ async fn follow(mut stream: Stream, mark: String, seen: Rc<Seen>) {
         let mut rest = 0;
         while let Some(post) = next_name(&kept[rest..], mark.as_bytes()) {
             let Some((post, end)) = post else { break };
-            seen.hear(post);
+            seen.hear(post, Instant::now());
             rest += end;
         }
         // A name may be cut in the middle.
@@ -102,17 +110,15 @@ fn next_name(bytes: &[u8], mark: &[u8]) -> Option<Option<((u32, u32), usize)>> {
 }
 
 impl Seen {
-    fn hear(&self, post: (u32, u32)) {
+    fn hear(&self, post: (u32, u32), now: Instant) {
         let mut posts = self.posts.borrow_mut();
         let Some((due, count)) = posts.get_mut(&post) else { return };
         *count += 1;
         if *count == self.followers.get() {
-            let took = due.elapsed();
+            if let Some(tally) = self.tally.borrow_mut().as_mut() {
+                tally.done(Kind::Post, *due, now);
+            }
             posts.remove(&post);
-            let mut done = self.done.borrow_mut();
-            let done = done.get_or_insert_with(Done::new);
-            done.latencies.saturating_record(micros(took));
-            done.in_window += 1;
         }
     }
 }
@@ -120,6 +126,20 @@ impl Seen {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn posts_of_the_warm_up_do_not_count() {
+        let (followers, begin) = (Followers::default(), Instant::now());
+        let at = |seconds: u32| begin + Duration::from_secs(seconds.into());
+        followers.0.followers.set(1);
+        followers.measure(at(10)..at(20));
+        for (number, heard) in [(5, 6), (15, 16)] {
+            followers.sent(PostName { writer: 0, number }, at(number));
+            followers.0.hear((0, number), at(heard));
+        }
+        let done = followers.finish();
+        assert_eq!((done.latencies.len(), done.in_window), (1, 1));
+    }
 
     #[test]
     fn names_are_found_in_events_and_not_before_they_are_whole() {

@@ -53,6 +53,7 @@ pub async fn measure(shared: &Rc<Shared>, plan: &Plan) -> Result<Measured, Failu
     let violations = std::mem::take(&mut shared.tally.borrow_mut().violations);
     *shared.tally.borrow_mut() = Tally::new(window.clone());
     shared.tally.borrow_mut().violations = violations;
+    shared.followers.measure(window.clone());
     let pace = Rc::new(match plan.rate {
         None => Pace::Closed { until: window.end },
         Some(rate) => Pace::Open(turns(Schedule::new(begin, rate, plan.warm_up + plan.lasts))?),

@@ -116,7 +116,7 @@ impl Tally {
     }
 }
 
-pub fn micros(duration: Duration) -> u64 {
+fn micros(duration: Duration) -> u64 {
     u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
 }
 
