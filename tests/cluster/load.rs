@@ -58,6 +58,11 @@ struct Writer {
 impl Load {
     /// Starts the writers on one channel, spread over the gateways.
     pub fn start(gateways: &[SocketAddr], channel: &str, writers: usize) -> Self {
+        Self::with_pause(gateways, channel, writers, Duration::from_millis(5))
+    }
+
+    /// Like `start`, but each writer waits this long after a post.
+    pub fn with_pause(gateways: &[SocketAddr], channel: &str, writers: usize, pause: Duration) -> Self {
         let (stop, done) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
         let begin = |number: usize| {
             let mut gateways = gateways.to_vec();
@@ -65,7 +70,7 @@ impl Load {
             gateways.rotate_left(first);
             let name = format!("{channel}-w{number}");
             let path = format!("/v1/channels/{channel}/messages");
-            let writer = Writer { name, path, gateways, pause: Duration::from_millis(5) };
+            let writer = Writer { name, path, gateways, pause };
             let (stop, done) = (stop.clone(), done.clone());
             spawn(move || writer.run(&stop, &done))
         };
