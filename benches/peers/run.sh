@@ -10,6 +10,7 @@
 #
 # The table goes to standard output, progress to standard error. Missing packages are installed, as root. PEERS_DIR holds the
 # temporary data (/var/tmp by default), and must be on a disk. The script times out after 30 minutes.
+# LOCKSTEP names a built program, such as that of benches/build-pgo.sh. Without it, a release build is made.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -175,7 +176,11 @@ build() {
   say "builds"
   interruptible env --chdir="$here/load" cargo build --quiet --release --locked # There, for .cargo/config.toml.
   load="$root/target/peers/release/load"
-  if wants lockstep || wants failover || wants fanout; then
+  if [[ -v LOCKSTEP ]]; then
+    [[ -f "$LOCKSTEP" && -x "$LOCKSTEP" ]] || fail "LOCKSTEP is \"$LOCKSTEP\", which is no program. Name a built one, or unset it."
+    lockstep=$(realpath "$LOCKSTEP")
+    say "measures $lockstep"
+  elif wants lockstep || wants failover || wants fanout; then
     interruptible env --chdir="$root" cargo build --quiet --release --locked --bin lockstep
     lockstep="$root/target/release/lockstep"
   fi
