@@ -89,10 +89,10 @@ async fn follow(mut stream: Stream, mark: String, seen: Rc<Seen>) {
     loop {
         kept.reserve(READ_BYTES);
         let Ok(1..) = stream.read_buf(&mut kept).await else { return };
-        let mut rest = 0;
+        let (now, mut rest) = (Instant::now(), 0);
         while let Some(post) = next_name(&kept[rest..], mark.as_bytes()) {
             let Some((post, end)) = post else { break };
-            seen.hear(post, Instant::now());
+            seen.hear(post, now);
             rest += end;
         }
         // A name may be cut in the middle.
