@@ -13,7 +13,9 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+const TAB: char = '\u{e004}';
 const ENTER: char = '\u{e007}';
+const ESCAPE: char = '\u{e00c}';
 
 /// Id, state, copies and shown text of each message.
 const MESSAGES: &str = r#"return [...document.querySelectorAll("[data-testid=message]")].map((one) =>
@@ -167,6 +169,33 @@ fn what_happens_while_the_page_opens_is_shown() {
     assert_eq!(cluster.post("general", "meanwhile").status, 201);
     relay.let_sockets_pass();
     wait_for(&mut ada, &["before", "meanwhile"]);
+}
+
+/// With a toolbar in each row, a busy channel takes over 50 ms a frame.
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn only_the_focused_message_has_a_toolbar() {
+    const WITH_TOOLBAR: &str = r#"return [...document.querySelectorAll("[data-testid=message]")]
+        .map((one) => one.querySelector(".toolbar").checkVisibility())"#;
+    const IS_AT_REACT: &str = r#"return document.activeElement.textContent === "React""#;
+    let cluster = Cluster::ready(DEMO);
+    for text in ["one", "two"] {
+        assert_eq!(cluster.post("general", text).status, 201);
+    }
+    let mut ada = Browser::start(LAPTOP);
+    enter(&mut ada, cluster.client_ports[0], "ada", "general");
+    wait_for(&mut ada, &["one", "two"]);
+    ada.run(r#"document.querySelector("[data-testid=message]").focus()"#);
+    assert_eq!(ada.run(WITH_TOOLBAR), json!([true, false]));
+    ada.picture(&pictures().join("toolbar.png"));
+
+    ada.type_keys(&TAB.to_string());
+    ada.until("the focus in the toolbar", IS_AT_REACT);
+    ada.type_keys(&ENTER.to_string());
+    ada.until("the picker", r#"return document.querySelector("[data-testid=picker]") !== null"#);
+    ada.type_keys(&ESCAPE.to_string());
+    ada.until("no picker", r#"return document.querySelector("[data-testid=picker]") === null"#);
+    assert_eq!(ada.run(IS_AT_REACT), true, "the dialog gives the focus back");
 }
 
 /// As another tab would.

@@ -47,7 +47,9 @@ export function dialog(testid, label, ...children) {
   element.addEventListener("click", ({ target }) => target === element && isOutside && element.close());
   element.addEventListener("close", () => {
     element.remove();
-    if (before?.isConnected) before.focus();
+    if (!before?.isConnected) return;
+    before.closest(".message")?.focus(); // A toolbar takes the focus only while it is shown.
+    before.focus();
   });
   document.body.append(element);
   element.showModal();
