@@ -78,7 +78,7 @@ pub struct Engine {
     /// Held while a batch is written. See [`Freezer::freeze`].
     writing: Arc<Mutex<()>>,
     faults: FaultPlan,
-    flush_took: Option<Duration>,
+    flush_times: Vec<Duration>,
     flushes: u64,
     /// Something was written since the last flush.
     is_dirty: bool,
@@ -165,7 +165,7 @@ impl Engine {
             database,
             writing: Arc::default(),
             faults,
-            flush_took: None,
+            flush_times: Vec::new(),
             flushes,
             is_dirty: false,
             retired: None,
@@ -198,9 +198,9 @@ impl Engine {
         fault::cause(error, &self.tables)
     }
 
-    /// The duration of the last flush, if there was one since the previous call.
-    pub fn take_flush_time(&mut self) -> Option<Duration> {
-        self.flush_took.take()
+    /// The duration of each flush since the previous call. A write that begins a new segment adds a flush.
+    pub fn take_flush_times(&mut self) -> impl Iterator<Item = Duration> {
+        self.flush_times.drain(..)
     }
 
     /// Writes out full memtables and drops obsolete data. This work can wait until a flush has been reported. Does
@@ -417,7 +417,7 @@ impl Kv for Engine {
         self.flushes = flushes;
         self.mark.set(flushes)?;
         self.is_dirty = false;
-        self.flush_took = Some(begun.elapsed());
+        self.flush_times.push(begun.elapsed());
         Ok(())
     }
 

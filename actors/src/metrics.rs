@@ -116,13 +116,12 @@ impl Default for StorageMetrics {
 }
 
 impl StorageMetrics {
-    /// Records a served group, and the duration of its flush if it had one.
-    pub fn served(&self, requests: usize, flush: Option<Duration>) {
+    /// Records a served group, and the durations of its flushes.
+    pub fn served(&self, requests: usize, flushes: impl IntoIterator<Item = Duration>) {
         let requests = requests as u64;
         self.group_requests.add(requests);
-        let group = self.flush_us.get(Histogram::bucket(GROUP_BOUNDS, requests));
-        if let (Some(took), Some(group)) = (flush, group) {
-            group.add_duration(took);
+        if let Some(group) = self.flush_us.get(Histogram::bucket(GROUP_BOUNDS, requests)) {
+            flushes.into_iter().for_each(|took| group.add_duration(took));
         }
     }
 }
@@ -134,11 +133,11 @@ mod tests {
     #[test]
     fn a_flush_is_told_apart_by_its_group() {
         let metrics = StorageMetrics::default();
-        metrics.served(1, None);
-        metrics.served(16, Some(Duration::from_micros(700)));
-        metrics.served(999, Some(Duration::from_secs(60)));
+        metrics.served(1, []);
+        metrics.served(16, [Duration::from_micros(700)]);
+        metrics.served(999, [Duration::from_secs(60); 2]);
         let flushes: Vec<_> = metrics.flush_us.iter().map(|group| group.read().count()).collect();
-        assert_eq!(flushes, [0, 0, 1, 0, 0, 1]);
+        assert_eq!(flushes, [0, 0, 1, 0, 0, 2]);
         assert_eq!(metrics.flush_us[2].read().cumulative().find(|(_, count)| *count > 0), Some((1_000, 1)));
         let groups = metrics.group_requests.read();
         assert_eq!((groups.count(), groups.sum()), (3, 1_016));

@@ -288,7 +288,7 @@ impl Server {
     fn serve(&mut self, requests: Vec<StorageRequest>) -> Result<(), TableError> {
         let count = requests.len();
         let events = self.storage.perform_watched(requests, &mut |engine, at| self.freezes.reached(engine, at))?;
-        self.metrics.served(count, self.storage.kv_mut().take_flush_time());
+        self.metrics.served(count, self.storage.kv_mut().take_flush_times());
         if !events.is_empty() {
             (self.on_events)(events);
         }

@@ -188,6 +188,23 @@ fn the_messages_of_one_channel_are_never_merged() {
     assert!(ranges.windows(2).all(|pair| pair[0].1 < pair[1].0), "{ranges:?}");
 }
 
+#[test]
+fn the_flush_at_a_new_segment_is_timed() {
+    let directory = TempDir::new().expect("a directory");
+    let engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
+    let voter = Voter::Replica(NodeId(1));
+    let (mut storage, _) = Storage::open(engine, voter, Incarnation(7), &Limits::default()).expect("opens");
+    let (mut prev_hash, mut timed) = (Hash::default(), Vec::new());
+    // A segment begins with entry 24.
+    for index in 1..=24 {
+        let entry = post(index, prev_hash, 1_000);
+        prev_hash = entry.hash;
+        storage.perform(vec![write_log(&entry), apply(&entry)]).expect("performs");
+        timed.push(storage.kv_mut().take_flush_times().count());
+    }
+    assert_eq!(timed[22..], [1, 2]);
+}
+
 /// Data from before a snapshot must leave the disk, even if the snapshot lacks some kinds of keys.
 #[test]
 fn r18_a_clear_frees_disk_space() {
