@@ -10,8 +10,9 @@ use crate::args::{Target, Work};
 use crate::work::Client as _;
 use crate::{http, nats, redis_stream};
 
-/// The timeout for the whole cluster to serve.
-const LIMIT: Duration = Duration::from_secs(60);
+/// The timeout for the whole cluster to serve. Lockstep's highest node asks to take over only every 30 s, and one
+/// request may fail.
+const LIMIT: Duration = Duration::from_secs(100);
 /// The pause between two probes.
 const PAUSE: Duration = Duration::from_millis(100);
 /// The timeout of one probe.
@@ -59,7 +60,7 @@ async fn find_lockstep(at: &[String]) -> Result<u64> {
         ensure!(replicas.len() == 3, "{} replicas", replicas.len());
         primary = cluster["view"]["primary"].as_u64().context("no primary")?;
         let highest = replicas.iter().filter_map(Value::as_u64).max();
-        ensure!(highest == Some(primary), "the highest node has not taken over yet");
+        ensure!(highest == Some(primary), "the highest node has not taken over yet: {}", cluster["view"]);
     }
     Ok(primary)
 }
