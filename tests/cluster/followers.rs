@@ -126,11 +126,11 @@ fn s6_followers_outlast_five_minutes_of_kills() {
     const KILLS: u32 = 60;
     const INTERVAL: Duration = Duration::from_secs(5);
     const FOLLOWERS: usize = 50;
-    /// Ten writers with this pause post about 200 messages a second.
-    const PAUSE: Duration = Duration::from_millis(40);
+    /// Ten writers post 200 messages a second.
+    const POST_INTERVAL: Duration = Duration::from_millis(50);
     let mut cluster = Cluster::ready(DEMO);
     let followers = Followers::start(&cluster, &CHANNELS, FOLLOWERS);
-    let loads = CHANNELS.map(|channel| Load::with_pause(&cluster.client_ports, channel, 1, PAUSE));
+    let loads = CHANNELS.map(|channel| Load::with_interval(&cluster.client_ports, channel, 1, POST_INTERVAL));
     let begun = Instant::now();
     for kill in 1..=KILLS {
         sleep((begun + kill * INTERVAL).saturating_duration_since(Instant::now()));

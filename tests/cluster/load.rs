@@ -11,6 +11,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
 
+/// The shortest pause of a writer between two posts.
+const PAUSE_MIN: Duration = Duration::from_millis(5);
+
 /// The outcomes of the writers' posts.
 #[derive(Debug, Default)]
 pub struct Told {
@@ -52,17 +55,17 @@ struct Writer {
     name: String,
     path: String,
     gateways: Vec<SocketAddr>,
-    pause: Duration,
+    interval: Duration,
 }
 
 impl Load {
     /// Starts the writers on one channel, spread over the gateways.
     pub fn start(gateways: &[SocketAddr], channel: &str, writers: usize) -> Self {
-        Self::with_pause(gateways, channel, writers, Duration::from_millis(5))
+        Self::with_interval(gateways, channel, writers, Duration::ZERO)
     }
 
-    /// Like `start`, but each writer waits this long after a post.
-    pub fn with_pause(gateways: &[SocketAddr], channel: &str, writers: usize, pause: Duration) -> Self {
+    /// Like `start`, but each writer posts once per `interval`. A writer that has fallen behind catches up.
+    pub fn with_interval(gateways: &[SocketAddr], channel: &str, writers: usize, interval: Duration) -> Self {
         let (stop, done) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
         let begin = |number: usize| {
             let mut gateways = gateways.to_vec();
@@ -70,7 +73,7 @@ impl Load {
             gateways.rotate_left(first);
             let name = format!("{channel}-w{number}");
             let path = format!("/v1/channels/{channel}/messages");
-            let writer = Writer { name, path, gateways, pause };
+            let writer = Writer { name, path, gateways, interval };
             let (stop, done) = (stop.clone(), done.clone());
             spawn(move || writer.run(&stop, &done))
         };
@@ -115,7 +118,7 @@ impl Writer {
     fn run(&self, stop: &AtomicBool, done: &AtomicU64) -> Told {
         let mut told = Told::default();
         let mut clients: Vec<_> = self.gateways.iter().map(|address| Client::new(*address)).collect();
-        let mut number = 0;
+        let (mut number, begun) = (0, Instant::now());
         while !stop.load(Ordering::Relaxed) {
             number += 1;
             let text = format!("{}-{number:06}", self.name);
@@ -129,7 +132,7 @@ impl Writer {
                 Verdict::Aborted => told.aborted.push(text),
                 Verdict::Again => told.unknown.push(text),
             }
-            sleep(self.pause);
+            sleep((self.interval * number).saturating_sub(begun.elapsed()).max(PAUSE_MIN));
         }
         told
     }

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 const MESSAGES: u32 = 100_000;
 const WRITERS: usize = 64;
+const HEAP_MIB_MAX: f64 = 60.0;
 
 /// Posts `count` messages, with all writers at once. `message` gives the body of each.
 pub fn fill(cluster: &Cluster, channel: &str, count: u32, message: impl Fn(u32) -> Value + Sync) {
@@ -83,7 +84,9 @@ fn bar_the_page_stays_small_and_quick() {
     }
     let kept = browser.run(r#"return document.querySelectorAll("[data-testid=message]").length"#);
     println!("{MESSAGES} messages scrolled past in {:.0} s; {kept} in the document", begun.elapsed().as_secs_f64());
-    println!("heap after that: {:.1} MiB", heap_mib(&mut browser));
+    let heap = heap_mib(&mut browser);
+    println!("heap after that: {heap:.1} MiB");
+    assert!(heap < HEAP_MIB_MAX, "the page drops messages that are far from the visible ones");
 
     browser.open(&url);
     browser.run(r#"window.tasks = []; new PerformanceObserver((list) => list.getEntries().forEach(({ duration }) => tasks.push(duration))).observe({ type: "longtask" });"#);
