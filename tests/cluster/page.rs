@@ -196,6 +196,11 @@ fn only_the_focused_message_has_a_toolbar() {
     ada.type_keys(&ESCAPE.to_string());
     ada.until("no picker", r#"return document.querySelector("[data-testid=picker]") === null"#);
     assert_eq!(ada.run(IS_AT_REACT), true, "the dialog gives the focus back");
+
+    say(&mut ada, "three");
+    wait_for(&mut ada, &["one", "two", "three"]);
+    let stops = r#"return [...document.querySelectorAll("[data-testid=message]")].map((one) => one.tabIndex)"#;
+    assert_eq!(ada.run(stops), json!([-1, -1, 0]), "Shift+Tab in the composer leads to the newest message");
 }
 
 /// As another tab would.

@@ -257,8 +257,12 @@ export class Conversation {
     arrange(this.list, rows);
     const kept = new Set(rows);
     for (const [key, row] of this.rows) if (!kept.has(row.element)) this.rows.delete(key);
+    // While the focus is elsewhere, the tab stop of the list is its last message.
     const tabbed = this.list.querySelector("article[tabindex='0']");
-    if (!tabbed) this.list.querySelector("article:last-of-type")?.setAttribute("tabindex", "0");
+    const last = rows.findLast((row) => row.tagName === "ARTICLE");
+    if (tabbed && (tabbed === last || this.list.contains(document.activeElement))) return;
+    tabbed?.setAttribute("tabindex", "-1");
+    last?.setAttribute("tabindex", "0");
   }
 
   // An event, or a write's answer.

@@ -36,6 +36,9 @@ export function arrange(parent, children) {
 // A dialog that gives the focus back when it closes. The key that closes it has no other effect.
 export function dialog(testid, label, ...children) {
   const before = document.activeElement;
+  // The message keeps its toolbar, because a hidden button could not take the focus back.
+  const opener = before?.closest(".message");
+  opener?.classList.add("opener");
   const element = h("dialog", { "data-testid": testid, "aria-label": label }, ...children);
   element.addEventListener("keydown", (event) => event.stopPropagation());
   // A click beside the dialog closes it. Clicks on its edge, and selections that end outside, do not.
@@ -47,9 +50,8 @@ export function dialog(testid, label, ...children) {
   element.addEventListener("click", ({ target }) => target === element && isOutside && element.close());
   element.addEventListener("close", () => {
     element.remove();
-    if (!before?.isConnected) return;
-    before.closest(".message")?.focus(); // A toolbar takes the focus only while it is shown.
-    before.focus();
+    if (before?.isConnected) before.focus();
+    opener?.classList.remove("opener");
   });
   document.body.append(element);
   element.showModal();
