@@ -89,6 +89,10 @@ fn bar_the_page_stays_small_and_quick() {
     assert!(heap < HEAP_MIB_MAX, "the page drops messages that are far from the visible ones");
 
     browser.open(&url);
+    // The oldest messages may count as read by now, and the channel then opens there.
+    browser.until("messages", r#"return document.querySelector("[data-testid=message]") !== null"#);
+    browser.run(r#"document.querySelector("[data-testid=jump-newest]").click()"#);
+    browser.until("the end", r#"return document.querySelector("[data-testid=jump-newest]").hidden"#);
     browser.run(r#"window.tasks = []; new PerformanceObserver((list) => list.getEntries().forEach(({ duration }) => tasks.push(duration))).observe({ type: "longtask" });"#);
     let is_over = AtomicBool::new(false);
     scope(|scope| {
