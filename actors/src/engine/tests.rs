@@ -18,19 +18,20 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-fn contents(directory: &Path) -> Result<(Recovered, Scan), StorageError> {
+fn open(directory: &Path) -> Result<(Storage<Engine>, Recovered), StorageError> {
     let engine = Engine::open(directory, FaultPlan::default())?;
-    let voter = Voter::Replica(NodeId(1));
-    let (mut storage, recovered) = Storage::open(engine, voter, Incarnation(7), &Limits::default())?;
+    Storage::open(engine, Voter::Replica(NodeId(1)), Incarnation(7), &Limits::default())
+}
+
+fn contents(directory: &Path) -> Result<(Recovered, Scan), StorageError> {
+    let (mut storage, recovered) = open(directory)?;
     let scan = scan(&storage.kv_mut().freeze())?;
     Ok((recovered, scan))
 }
 
 /// Writes `entries` entries of `texts` posts each.
 fn filled(directory: &Path, entries: u64, texts: u64) {
-    let engine = Engine::open(directory, FaultPlan::default()).expect("opens");
-    let voter = Voter::Replica(NodeId(1));
-    let (mut storage, _) = Storage::open(engine, voter, Incarnation(7), &Limits::default()).expect("opens");
+    let (mut storage, _) = open(directory).expect("opens");
     let mut prev_hash = Hash::default();
     for index in 1..=entries {
         let entry = post(index, prev_hash, texts);
@@ -165,9 +166,7 @@ fn small_batches_do_not_deadlock_the_worker() {
 #[test]
 fn the_messages_of_one_channel_are_never_merged() {
     let directory = TempDir::new().expect("a directory");
-    let engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
-    let voter = Voter::Replica(NodeId(1));
-    let (mut storage, _) = Storage::open(engine, voter, Incarnation(7), &Limits::default()).expect("opens");
+    let (mut storage, _) = open(directory.path()).expect("opens");
     let mut prev_hash = Hash::default();
     // The last segments begin with the entries 24 and 41. The tables end inside segments, as full memtables do.
     for index in 1..=48 {
@@ -191,9 +190,7 @@ fn the_messages_of_one_channel_are_never_merged() {
 #[test]
 fn the_flush_at_a_new_segment_is_timed() {
     let directory = TempDir::new().expect("a directory");
-    let engine = Engine::open(directory.path(), FaultPlan::default()).expect("opens");
-    let voter = Voter::Replica(NodeId(1));
-    let (mut storage, _) = Storage::open(engine, voter, Incarnation(7), &Limits::default()).expect("opens");
+    let (mut storage, _) = open(directory.path()).expect("opens");
     let (mut prev_hash, mut timed) = (Hash::default(), Vec::new());
     // A segment begins with entry 24.
     for index in 1..=24 {
