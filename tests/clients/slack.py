@@ -197,6 +197,8 @@ def live(plans):
     bob.chat_postMessage(channel=plans, text="still there")
     eventually("an event after a pause", lambda: heard[-1] == "still there")
     assert rtm.session_id() == session, "the connection was dropped"
+    # After `close`, this thread would connect again. If it uses OpenSSL while Python exits, Python crashes.
+    rtm.current_app_monitor.shutdown()
     rtm.close()
 
 

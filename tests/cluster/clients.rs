@@ -17,7 +17,7 @@ fn python(arguments: &[&str]) {
     let python = std::env::var("LOCKSTEP_TEST_PYTHON").unwrap_or_else(|_| "python3".to_owned());
     let output = Command::new(python).args(arguments).output().expect(NEEDS);
     let said = [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned());
-    assert!(output.status.success() && said[0].ends_with("done\n"), "{}\n{}", said[0], said[1]);
+    assert!(output.status.success() && said[0].ends_with("done\n"), "{}\n{}\n{}", output.status, said[0], said[1]);
 }
 
 fn script(name: &str) -> String {
