@@ -11,9 +11,10 @@ profile="${1:-release}"
 shift || true
 base=debian:bookworm-slim
 image_mebibytes_max=60
+# The symbols of a debug build are so large that they would use up the limit of the image.
 case "$profile" in
-  release) flags=(--release) folder=target/release ;;
-  dev) flags=() folder=target/debug ;;
+  release) flags=(--release) folder=target/release strip=--strip-debug ;;
+  dev) flags=() folder=target/debug strip=--strip-all ;;
   *) echo "usage: docker/test.sh [release|dev] [arguments of the tests]" >&2 && exit 2 ;;
 esac
 
@@ -39,7 +40,7 @@ trap 'rm -rf "$context"; docker rmi --force "$LOCKSTEP_IMAGE" >/dev/null 2>&1 ||
 
 # The same packages as a run of all tests, so that nothing is built a second time after one.
 cargo test --workspace "${flags[@]}" --test docker --no-run
-strip --strip-debug -o "$context/lockstep" "$folder/lockstep"
+strip "$strip" -o "$context/lockstep" "$folder/lockstep"
 docker build --quiet --file docker/Dockerfile --tag "$LOCKSTEP_IMAGE" --build-arg BASE="$base" --build-arg BUILDER="$base" \
   --build-arg READY=lockstep "$context"
 

@@ -14,6 +14,7 @@ pub mod cli;
 pub mod gateway;
 pub mod metrics;
 pub mod node;
+mod panics;
 pub mod peer;
 pub mod settings;
 pub mod system;

@@ -175,17 +175,6 @@ fn on_end(remove: watch::Sender<bool>) -> OnEnd {
     })
 }
 
-/// Makes a panic on any thread end the process like a halt.
-pub fn halt_on_panic() {
-    let report = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |info| {
-        report(info);
-        // Not through the logger, which may be off, or may be the code that failed.
-        eprintln!("invariant violated: {}; shutting down", info.payload_as_str().unwrap_or("see above"));
-        std::process::exit(EXIT_HALTED);
-    }));
-}
-
 impl Running {
     /// Waits until the node learns that it was removed from its cluster.
     pub async fn wait_until_removed(&mut self) {
@@ -226,27 +215,6 @@ mod tests {
     use std::path::Path;
 
     const SECRET: &str = "a secret of the cluster";
-
-    #[test]
-    fn a_violated_invariant_is_named_and_ends_the_process() {
-        use lockstep_protocol::lock::{LockOwner, LockTable};
-        use lockstep_protocol::machine::{Input, Machine, Note};
-        const IS_CHILD: &str = "LOCKSTEP_TEST_VIOLATE";
-        if std::env::var_os(IS_CHILD).is_some() {
-            halt_on_panic();
-            let acquire = Input::Note(Note::Acquire { owner: LockOwner::Join(1), locks: Vec::new() });
-            let mut table = LockTable::default();
-            return [acquire.clone(), acquire]
-                .into_iter()
-                .for_each(|input| drop(table.step(Default::default(), input)));
-        }
-        let mut child = std::process::Command::new(std::env::current_exe().expect("the test program"));
-        let ended =
-            child.args(["a_violated_invariant_is", "--nocapture"]).env(IS_CHILD, "1").output().expect("it runs");
-        let log = String::from_utf8_lossy(&ended.stderr);
-        assert!(log.contains("invariant violated: an owner asks for its locks once; shutting down"), "{log}");
-        assert_eq!(ended.status.code(), Some(EXIT_HALTED));
-    }
 
     /// A free port.
     fn port() -> SocketAddr {

@@ -168,7 +168,11 @@ enum Command {
 /// Parses the command line and runs what it names.
 pub fn main() -> ExitCode {
     let typed: Vec<_> = std::env::args_os().collect();
-    let done = match parse(&typed).unwrap_or_else(|error| end(&typed, &error)) {
+    let command = parse(&typed).unwrap_or_else(|error| end(&typed, &error));
+    if !matches!(command, Command::Node(_) | Command::Gateway(_)) {
+        crate::panics::abort_on_panic();
+    }
+    let done = match command {
         Command::Demo(arguments) => demo::run(&arguments),
         Command::Drill(arguments) => Ok(drill::run(&arguments)),
         Command::Init(arguments) => init::run(&arguments),

@@ -118,7 +118,7 @@ fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &
 fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>), Failure> {
     let settings = Settings::load(Some(&arguments.config), role)?;
     begin_logger(&settings.logger.level);
-    crate::node::halt_on_panic();
+    crate::panics::halt_on_panic();
     let (files, clients) = (raise_open_files_max(), settings.gateway.connections_max as u64);
     if role == Role::Gateway
         && let Some(files) = files.filter(|files| *files < clients + OTHER_FILES)
