@@ -23,6 +23,12 @@ const ARGUMENTS: &[&str] = &[
     "--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1",
 ];
 
+// WebDriver's codes of keys that type no character.
+pub const TAB: char = '\u{e004}';
+pub const ENTER: char = '\u{e007}';
+pub const ESCAPE: char = '\u{e00c}';
+pub const ARROW_UP: char = '\u{e013}';
+
 /// The size of a window in pixels, and its colour scheme.
 #[derive(Clone, Copy, Debug)]
 pub struct Look {
@@ -128,7 +134,7 @@ impl Browser {
         self.ask("POST", "/refresh", &json!({}));
     }
 
-    /// Types into the element that has the focus. Enter is `\u{e007}`.
+    /// Types into the element that has the focus.
     pub fn type_keys(&mut self, text: &str) {
         let keys = text.chars().flat_map(|key| ["keyDown", "keyUp"].map(|kind| json!({ "type": kind, "value": key })));
         let actions = json!({ "actions": [{ "type": "key", "id": "keys", "actions": keys.collect::<Vec<_>>() }] });

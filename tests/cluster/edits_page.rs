@@ -3,12 +3,10 @@
 //! These tests need Chromium: `cargo test --test cluster page:: -- --ignored`.
 
 use super::accounts::operator;
-use super::browser::{Browser, LAPTOP};
+use super::browser::{ARROW_UP, Browser, ENTER, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, pictures, say, wait_for};
 use super::people_page::{accept, click};
-
-const ENTER: char = '\u{e007}';
 
 /// A button of the message at a place, counted from the newest.
 fn button_of(place: usize, label: &str) -> String {
@@ -51,7 +49,7 @@ fn react(ada: &mut Browser, bob: &mut Browser) {
 /// An edit from another window is not overwritten without a warning.
 fn edit_what_was_changed(ada: &mut Browser, bob: &mut Browser) {
     bob.run(r#"document.querySelector("[data-testid=composer]").focus()"#);
-    bob.type_keys("\u{e013}");
+    bob.type_keys(&ARROW_UP.to_string());
     bob.until("the editor", r#"return document.querySelector("[data-testid=editor]")?.value === "a secret""#);
     bob.picture(&pictures().join("editor.png"));
     bob.run(

@@ -2,7 +2,7 @@
 //!
 //! These tests need Chromium: `cargo test --test cluster page:: -- --ignored`.
 
-use super::browser::{Browser, LAPTOP, Look};
+use super::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look, TAB};
 use super::gate::{WIDE, eventually};
 use super::harness::{Cluster, DEMO};
 use super::http::{Client, Request};
@@ -12,10 +12,6 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
-
-const TAB: char = '\u{e004}';
-const ENTER: char = '\u{e007}';
-const ESCAPE: char = '\u{e00c}';
 
 /// Id, state, copies and shown text of each message.
 const MESSAGES: &str = r#"return [...document.querySelectorAll("[data-testid=message]")].map((one) =>

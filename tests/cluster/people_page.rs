@@ -3,12 +3,11 @@
 //! These tests need Chromium: `cargo test --test cluster page:: -- --ignored`.
 
 use super::accounts::operator;
-use super::browser::{Browser, LAPTOP};
+use super::browser::{Browser, ENTER, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, enter, pictures, say, wait_for};
 use serde_json::{Value, json};
 
-const ENTER: char = '\u{e007}';
 const PASSWORD: &str = "correct horse battery";
 
 /// Types into a field of a form, and sends the form.

@@ -1,13 +1,11 @@
 //! Search on the web page.
 
-use super::browser::{Browser, LAPTOP, Look};
+use super::browser::{Browser, ENTER, LAPTOP, Look};
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Request;
 use super::page::{enter, pictures};
 use super::people_page::{button, click};
 use serde_json::json;
-
-const ENTER: char = '\u{e007}';
 
 /// Types a search, and waits until the page shows these texts, with these pieces marked.
 fn finds(browser: &mut Browser, words: &str, texts: &[&str], marks: &[&str]) {

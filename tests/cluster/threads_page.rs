@@ -1,14 +1,11 @@
 //! Threads on the web page, in two browsers at two gateways.
 
-use super::browser::{Browser, LAPTOP, Look};
+use super::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look};
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Client;
 use super::page::{LIVE, enter, pictures, wait_for};
 use super::people_page::click;
 use serde_json::json;
-
-const ENTER: char = '\u{e007}';
-const ESCAPE: char = '\u{e00c}';
 
 /// A button of the first message in the conversation.
 fn button_of_first(label: &str) -> String {

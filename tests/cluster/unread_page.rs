@@ -1,13 +1,11 @@
 //! Unread messages, mentions and notifications on the web page.
 
 use super::accounts::operator;
-use super::browser::{Browser, LAPTOP};
+use super::browser::{Browser, ENTER, LAPTOP};
 use super::harness::{Cluster, DEMO, Plan};
 use super::page::{LIVE, pictures, say, wait_for};
 use super::people_page::{accept, click, sign_in_again};
 use serde_json::json;
-
-const ENTER: char = '\u{e007}';
 
 /// Records notifications instead of showing them.
 const RECORD: &str = r#"window.notices = [];
