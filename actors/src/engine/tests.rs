@@ -29,16 +29,26 @@ fn contents(directory: &Path) -> Result<(Recovered, Scan), StorageError> {
     Ok((recovered, scan))
 }
 
-/// Writes `entries` entries of `texts` posts each.
-fn filled(directory: &Path, entries: u64, texts: u64) {
+/// Writes `entries` entries of `texts` posts each into a new storage. Calls `after` with the index of each entry.
+fn write_entries(
+    directory: &Path,
+    entries: u64,
+    texts: u64,
+    mut after: impl FnMut(&mut Engine, u64),
+) -> Storage<Engine> {
     let (mut storage, _) = open(directory).expect("opens");
     let mut prev_hash = Hash::default();
     for index in 1..=entries {
         let entry = post(index, prev_hash, texts);
         prev_hash = entry.hash;
         storage.perform(vec![write_log(&entry), apply(&entry)]).expect("performs");
-        storage.kv_mut().tidy().expect("tidies");
+        after(storage.kv_mut(), index);
     }
+    storage
+}
+
+fn filled(directory: &Path, entries: u64, texts: u64) {
+    let mut storage = write_entries(directory, entries, texts, |engine, _| engine.tidy().expect("tidies"));
     flush(storage.kv_mut());
 }
 
@@ -166,18 +176,13 @@ fn small_batches_do_not_deadlock_the_worker() {
 #[test]
 fn the_messages_of_one_channel_are_never_merged() {
     let directory = TempDir::new().expect("a directory");
-    let (mut storage, _) = open(directory.path()).expect("opens");
-    let mut prev_hash = Hash::default();
     // The last segments begin with the entries 24 and 41. The tables end inside segments, as full memtables do.
-    for index in 1..=48 {
-        let entry = post(index, prev_hash, 1_000);
-        prev_hash = entry.hash;
-        storage.perform(vec![write_log(&entry), apply(&entry)]).expect("performs");
+    let mut storage = write_entries(directory.path(), 48, 1_000, |engine, index| {
         if index > 20 && index % 6 == 0 {
-            flush(storage.kv_mut());
-            storage.kv_mut().write_out().expect("writes out");
+            flush(engine);
+            engine.write_out().expect("writes out");
         }
-    }
+    });
     let messages = storage.kv_mut().tables.of(Table::Store, b"m");
     let version = messages.tree.current_version();
     let ranges = version.iter_tables().map(|table| &table.metadata.key_range);
@@ -190,15 +195,9 @@ fn the_messages_of_one_channel_are_never_merged() {
 #[test]
 fn the_flush_at_a_new_segment_is_timed() {
     let directory = TempDir::new().expect("a directory");
-    let (mut storage, _) = open(directory.path()).expect("opens");
-    let (mut prev_hash, mut timed) = (Hash::default(), Vec::new());
+    let mut timed = Vec::new();
     // A segment begins with entry 24.
-    for index in 1..=24 {
-        let entry = post(index, prev_hash, 1_000);
-        prev_hash = entry.hash;
-        storage.perform(vec![write_log(&entry), apply(&entry)]).expect("performs");
-        timed.push(storage.kv_mut().take_flush_times().count());
-    }
+    write_entries(directory.path(), 24, 1_000, |engine, _| timed.push(engine.take_flush_times().count()));
     assert_eq!(timed[22..], [1, 2]);
 }
 
