@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the cluster in containers: builds the binary, the image and the tests, and runs tests/docker.rs. It needs an engine, and
+# Tests the cluster in containers: builds the binary, the image and the tests, and runs tests/cluster/docker.rs. It needs an engine, and
 # compose as a plugin or as docker-compose. Without a registry it needs debootstrap, too. It removes what it creates, except the
 # base image and the engine's build cache.
 #
@@ -39,7 +39,7 @@ context="$(mktemp -d)"
 trap 'rm -rf "$context"; docker rmi --force "$LOCKSTEP_IMAGE" >/dev/null 2>&1 || true' EXIT
 
 # The same packages as a run of all tests, so that nothing is built a second time after one.
-cargo test --workspace "${flags[@]}" --test docker --no-run
+cargo test --workspace "${flags[@]}" --test cluster --no-run
 strip "$strip" -o "$context/lockstep" "$folder/lockstep"
 docker build --quiet --file docker/Dockerfile --tag "$LOCKSTEP_IMAGE" --build-arg BASE="$base" --build-arg BUILDER="$base" \
   --build-arg READY=lockstep "$context"
@@ -54,4 +54,4 @@ if ((mebibytes >= image_mebibytes_max)); then
   exit 1
 fi
 
-cargo test --workspace "${flags[@]}" --test docker -- --ignored --nocapture --test-threads=1 "$@"
+cargo test --workspace "${flags[@]}" --test cluster docker:: -- --ignored --nocapture --test-threads=1 "$@"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The audit of the tests: makes each wrong change of this folder in a copy of the sources, one at a time, and says which check
 # is the first to fail. A change that no check notices fails the audit, and so does one that does not apply or not compile.
-# (`tests/tidy.rs` also checks that each patch still applies.)
+# (`tests/quick/tidy.rs` also checks that each patch still applies.)
 #
 #   tests/audit/run.sh [--only NAME[,NAME...]] [--part K/N]    # some: by the beginnings of their names; every N-th, from the K-th
 #   tests/audit/run.sh --simulator                             # the simulator alone, on the changes that say it finds them (in its runs

@@ -22,7 +22,6 @@ impl Reply {
         self.headers.iter().find(|(n, _)| n == name).map(|(_, value)| value.as_str())
     }
 
-    #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and does not need it")]
     pub fn text(&self) -> Option<String> {
         String::from_utf8(self.body.clone()).ok()
     }
@@ -48,7 +47,6 @@ impl<'a> Request<'a> {
     }
 
     /// With a body of JSON, unless it is null.
-    #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and does not need it")]
     pub fn with_body(method: &'a str, path: &'a str, body: &Value) -> Self {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         Self { method, path, headers: vec![("Content-Type", "application/json")], body }
@@ -61,7 +59,6 @@ impl<'a> Request<'a> {
     }
 
     /// With a plain text as its body, of no type.
-    #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and does not need it")]
     pub fn text(path: &'a str, body: &str) -> Self {
         Self { method: "POST", path, headers: Vec::new(), body: body.to_owned() }
     }
@@ -92,7 +89,6 @@ impl Client {
         Self { address, timeout: Duration::from_secs(60), open: None }
     }
 
-    #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and does not need it")]
     pub fn address(&self) -> SocketAddr {
         self.address
     }
@@ -105,7 +101,6 @@ impl Client {
 
     /// Makes sure that a connection is open, and reconnects if the gateway has closed it. After an error, nothing was
     /// sent.
-    #[allow(dead_code, reason = "tests/docker.rs compiles this file too, and is the one that needs it")]
     pub fn reach(&mut self, patience: Duration) -> Result<()> {
         let is_kept = self.open.as_ref().is_some_and(|stream| is_open(stream.get_ref()));
         if !is_kept {

@@ -2,18 +2,61 @@
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use std::cell::Cell;
 use std::fs::OpenOptions;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 /// The binary under test.
 pub const BINARY: &str = env!("CARGO_BIN_EXE_lockstep");
 
+/// Which program a process runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Release {
+    /// Commit b1b8031.
+    First,
+    /// This repository as it is.
+    Today,
+}
+
+thread_local! {
+    /// The release for the processes that this test creates from now on.
+    static NEXT: Cell<Release> = const { Cell::new(Release::Today) };
+}
+
+impl Release {
+    /// Processes that this test makes from now on run this release.
+    pub fn is_next(self) {
+        NEXT.set(self);
+    }
+
+    /// Builds the binary of release 1 if it is missing, which takes minutes.
+    pub fn binary(self) -> &'static Path {
+        static FIRST: OnceLock<PathBuf> = OnceLock::new();
+        match self {
+            Self::First => FIRST.get_or_init(first_binary),
+            Self::Today => Path::new(BINARY),
+        }
+    }
+}
+
+fn first_binary() -> PathBuf {
+    if let Some(binary) = std::env::var_os("LOCKSTEP_RELEASE_1") {
+        return binary.into();
+    }
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/upgrade/build.sh");
+    let built = Command::new(script).stderr(Stdio::inherit()).output().expect("the script runs");
+    assert!(built.status.success(), "release 1 could not be built; the reason stands above");
+    String::from_utf8(built.stdout).expect("a path").trim_end().into()
+}
+
 /// A node or a gateway. It is killed on drop.
 pub struct Process {
     /// `node-1`, `gateway-2`.
     pub name: String,
+    release: Release,
     args: Vec<String>,
     variables: Vec<(String, String)>,
     log: PathBuf,
@@ -25,7 +68,7 @@ impl Process {
     pub fn new(name: &str, folder: &Path, args: &[&str]) -> Self {
         let args = args.iter().map(|arg| (*arg).to_owned()).collect();
         let log = folder.join(format!("{name}.log"));
-        Self { name: name.to_owned(), args, variables: Vec::new(), log, child: None }
+        Self { name: name.to_owned(), release: NEXT.get(), args, variables: Vec::new(), log, child: None }
     }
 
     /// Takes effect at the next start.
@@ -34,9 +77,14 @@ impl Process {
     }
 
     pub fn start(&mut self) {
+        self.start_as(self.release);
+    }
+
+    pub fn start_as(&mut self, release: Release) {
         assert!(!self.is_running(), "{} runs already", self.name);
+        self.release = release;
         let lines = || OpenOptions::new().create(true).append(true).open(&self.log).expect("a file for its lines");
-        let mut command = Command::new(BINARY);
+        let mut command = Command::new(release.binary());
         command.args(&self.args).envs(self.variables.iter().cloned()).env_remove("RUST_LOG");
         command.stdin(Stdio::null()).stdout(lines()).stderr(lines());
         self.child = Some(command.spawn().expect("the binary starts"));
@@ -53,6 +101,13 @@ impl Process {
     pub fn signal(&self, signal: Signal) {
         let id = i32::try_from(self.id()).expect("a process id fits");
         kill(Pid::from_raw(id), signal).unwrap_or_else(|error| panic!("{signal} to {}: {error}", self.name));
+    }
+
+    /// Sends SIGTERM, and waits for a successful exit.
+    pub fn stop(&mut self) {
+        self.signal(Signal::SIGTERM);
+        let status = self.child.take().expect("it was started").wait().expect("it ends");
+        assert!(status.success(), "{} was asked to end, and ended with {status}", self.name);
     }
 
     /// Sends SIGKILL and reaps the process.

@@ -10,9 +10,9 @@
 //! ```
 
 use super::{SOME, SmallDisk, busy_cluster_on, check};
-use crate::cluster::gate::WIDE;
-use crate::cluster::harness::Cluster;
-use crate::cluster::load::Load;
+use crate::gate::WIDE;
+use crate::harness::Cluster;
+use crate::load::Load;
 use lockstep::node::EXIT_HALTED;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_protocol::storage::kv::{Kv, Table, TableError, WriteBatch};

@@ -1,0 +1,1 @@
+//! Guards of the client port: sockets, sign-in, sessions, origins and proxies.

@@ -1,0 +1,63 @@
+//! Real data nodes, gateways and witnesses, under every fault that the README promises to survive.
+//!
+//! Each test ends with the same check (`check.rs`). Every replica must hold every acknowledged message once, in the
+//! same order, and no aborted one. Timeouts are generous, and measurements are printed, not asserted. Only one cluster
+//! runs at a time, because two cores cannot carry more.
+//!
+//! `cargo test --release --test cluster bars -- --ignored --nocapture` measures failover, hand-over, joins and size.
+
+pub mod browser;
+pub mod check;
+pub mod four;
+pub mod gate;
+pub mod harness;
+pub mod http;
+pub mod load;
+pub mod process;
+pub mod view;
+
+mod accounts;
+mod bars;
+mod bench;
+mod calls;
+mod clients;
+mod crashes;
+mod demo;
+mod disks;
+mod drill;
+mod edits_page;
+mod files;
+mod files_page;
+mod followers;
+mod init;
+mod joins;
+mod leaving;
+mod message_bars;
+mod metrics;
+mod move_bars;
+mod moves;
+mod moves_page;
+mod page;
+mod page_bars;
+mod partitions;
+mod people_page;
+mod relay;
+mod rights;
+mod search_page;
+mod slack;
+mod threads_page;
+mod tls;
+mod unread_page;
+mod verify;
+mod why;
+
+mod docker;
+mod gateway_guards;
+mod operation;
+mod page_guards;
+mod reimport;
+mod release1;
+mod release2;
+mod slack_guards;
+mod store_guards;
+mod upgrade;

@@ -1,0 +1,1 @@
+//! The work of an operator: installation, diagnosis and backups.

@@ -1,0 +1,1 @@
+//! The web page shows every message, whatever other messages hold.

@@ -1,0 +1,1 @@
+//! A second import of a Slack export, and its undo.

@@ -1,0 +1,1 @@
+//! Checks the current program against the files that release 2 wrote.

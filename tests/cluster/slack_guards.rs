@@ -1,0 +1,1 @@
+//! Guards of Slack's API and of webhooks.

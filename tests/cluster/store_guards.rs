@@ -1,0 +1,1 @@
+//! Guards of the store: rights, retention, files and the audit trail.

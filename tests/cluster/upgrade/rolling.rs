@@ -1,0 +1,136 @@
+//! Replaces one process after another with a different release, while clients post.
+
+use super::clients::{CHANNEL, Clients};
+use crate::check::all_is_there_once_on_every_replica;
+use crate::gate::eventually;
+use crate::harness::{Cluster, DEMO};
+use crate::http::Request;
+use crate::process::{Process, Release};
+
+/// Texts that are posted between two steps.
+const SOME: u64 = 20;
+
+/// How the old process ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    /// SIGTERM.
+    Stopped,
+    /// `kill -9`.
+    Killed,
+    /// `kill -9`, and the new one likewise as soon as it has opened its data directory.
+    KilledTwice,
+}
+
+/// Three data nodes, two gateways with witnesses, and the clients.
+pub struct Rolling {
+    pub cluster: Cluster,
+    clients: Clients,
+}
+
+impl Rolling {
+    /// All processes run this release, and serve.
+    pub fn start(release: Release) -> Self {
+        release.is_next();
+        let cluster = Cluster::ready(DEMO);
+        cluster.wait_for_witnesses(DEMO.witnesses);
+        let clients = Clients::start(&cluster.client_ports);
+        clients.wait_for_more(SOME);
+        Self { cluster, clients }
+    }
+
+    /// Replaces each process, and waits after each until the cluster serves again. An upgrade begins with the data
+    /// nodes, and a downgrade with the gateways.
+    pub fn replace_all(&mut self, release: Release, end: End) {
+        match release {
+            Release::Today => {
+                self.replace_nodes(release, end);
+                self.replace_gateways(release, end);
+            }
+            Release::First => {
+                self.replace_gateways(release, end);
+                self.replace_nodes(release, end);
+            }
+        }
+    }
+
+    fn replace_nodes(&mut self, release: Release, end: End) {
+        for id in 1..=DEMO.nodes {
+            replace(self.cluster.node(id), release, end);
+            self.serves_again(&format!("node {id}, {end:?}, is {release:?} now"));
+        }
+    }
+
+    fn replace_gateways(&mut self, release: Release, end: End) {
+        for place in 0..DEMO.gateways {
+            let mut client = self.cluster.client(place);
+            let gateway = &mut self.cluster.gateways[place];
+            self.clients.while_replaced(place, || {
+                replace(gateway, release, end);
+                let ready = || client.get("/readyz").ok().filter(|reply| reply.status == 200);
+                eventually("the gateway is ready", ready);
+            });
+            self.serves_again(&format!("gateway {}, {end:?}, is {release:?} now", place + 1));
+        }
+    }
+
+    fn serves_again(&mut self, what: &str) {
+        self.cluster.wait_for_members();
+        self.cluster.wait_for_witnesses(DEMO.witnesses);
+        self.clients.wait_for_more(SOME);
+        println!("{what}");
+    }
+
+    /// A current gateway must not forward a call that release 1 cannot read. The other calls in the same request would
+    /// fail too.
+    pub fn a_gateway_refuses_later_calls(&mut self) {
+        let mut client = self.cluster.client(0);
+        self.clients.while_replaced(0, || {
+            replace(&mut self.cluster.gateways[0], Release::Today, End::Stopped);
+            eventually("the gateway is ready", || client.get("/readyz").ok().filter(|reply| reply.status == 200));
+        });
+        self.clients.wait_for_more(SOME);
+        for request in [Request::new("GET", "/v1/stars"), Request::new("DELETE", "/v1/channels/none")] {
+            for _ in 0..20 {
+                let reply = client.send(&request).expect("an answer");
+                assert_eq!((reply.status, reply.code()), (503, "upgrade_unfinished"), "{}", reply.json);
+            }
+        }
+        self.clients.wait_for_more(SOME);
+    }
+
+    /// Upgrades only one data node, and then kills the current primary three times.
+    pub fn kill_the_primary_of_a_mixed_cluster(&mut self) {
+        replace(self.cluster.node(3), Release::Today, End::Stopped);
+        self.serves_again("node 3 is Today alone");
+        for _ in 0..3 {
+            let ids = self.cluster.running();
+            let (_, primary) = self.cluster.primary_among(&ids);
+            self.cluster.node(primary).kill();
+            self.clients.wait_for_more(SOME);
+            self.cluster.node(primary).start();
+            self.serves_again(&format!("node {primary} was killed as the primary"));
+        }
+    }
+
+    /// Fails if any request failed, or if an acknowledged message is not there once and in order, in any history or on any disk.
+    pub fn finish(self) {
+        let told = self.clients.finish();
+        all_is_there_once_on_every_replica(self.cluster, CHANNEL, &told);
+    }
+}
+
+/// Ends a process and starts this release in its place, with its settings and its data.
+fn replace(process: &mut Process, release: Release, end: End) {
+    if end == End::Stopped {
+        process.stop();
+    } else {
+        process.kill();
+    }
+    let said = process.lines().len();
+    process.start_as(release);
+    if end == End::KilledTwice {
+        eventually("the new process says something", || (process.lines().len() > said).then_some(()));
+        process.kill();
+        process.start();
+    }
+}

@@ -1,0 +1,9 @@
+//! The tests that need no cluster. They are one program, because each program links the whole product.
+
+mod api;
+mod bench;
+mod cli;
+mod metrics;
+mod packages;
+mod settings;
+mod tidy;
