@@ -5,8 +5,7 @@
 //! that a disk has not marked as committed count too: without load, and with all nodes at one index, they are
 //! committed.
 
-use super::harness::Cluster;
-use super::http::Client;
+use super::http::{Client, Request};
 use super::load::Told;
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, Timestamp, Voter};
 use lockstep_protocol::log::{Batch, LogRecord};
@@ -15,7 +14,7 @@ use lockstep_protocol::operation::{Action, ChannelName, Found, Page, Post, Query
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::mpsc::channel;
 
 /// Id and text, oldest first.
@@ -23,11 +22,18 @@ pub type History = Vec<(String, String)>;
 
 /// One channel through one gateway, page by page.
 pub fn history(client: &mut Client, channel: &str) -> History {
+    history_as(client, channel, None)
+}
+
+fn history_as(client: &mut Client, channel: &str, authorization: Option<&str>) -> History {
     let mut found = History::new();
     let mut cursor = String::new();
     loop {
         let path = format!("/v1/channels/{channel}/messages?order=asc&limit=1000{cursor}");
-        let reply = client.get(&path).expect("a history");
+        let request = authorization
+            .into_iter()
+            .fold(Request::new("GET", &path), |request, value| request.with("Authorization", value));
+        let reply = client.send(&request).expect("a history");
         assert_eq!(reply.status, 200, "{path}: {}", reply.json);
         let text = |message: &Value, field: &str| message[field].as_str().expect("text").to_owned();
         let messages = reply.json["messages"].as_array().expect("messages");
@@ -39,18 +45,34 @@ pub fn history(client: &mut Client, channel: &str) -> History {
     }
 }
 
+/// A cluster of processes or of containers.
+pub trait Checked {
+    /// One client for each gateway.
+    fn clients(&self) -> Vec<Client>;
+
+    /// The header `Authorization`, if the cluster is closed.
+    fn authorization(&self) -> Option<&str> {
+        None
+    }
+
+    /// Waits until all running data nodes are at one index.
+    fn come_to_rest(&mut self);
+
+    /// Kills everything. Returns the directories of the data nodes that ran, by id.
+    fn end(&mut self) -> BTreeMap<u32, PathBuf>;
+}
+
 /// Waits until all running data nodes are at one index, and then checks the gateways and the disks. Ends the cluster.
-pub fn all_is_there_once_on_every_replica(mut cluster: Cluster, channel: &str, told: &Told) {
-    cluster.wait_for_all();
-    let mut histories: Vec<_> =
-        cluster.client_ports.iter().map(|address| history(&mut Client::new(*address), channel)).collect();
+pub fn all_is_there_once_on_every_replica(mut cluster: impl Checked, channel: &str, told: &Told) {
+    cluster.come_to_rest();
+    let through = |mut client: Client| history_as(&mut client, channel, cluster.authorization());
+    let mut histories: Vec<_> = cluster.clients().into_iter().map(through).collect();
     let seen = histories.pop().expect("there is a gateway");
     assert!(histories.iter().all(|other| *other == seen), "two gateways show different histories");
     agrees_with_what_was_told(&seen, told);
-    let ids = cluster.running();
-    cluster.kill_all();
     let disks: BTreeMap<u32, Disk> =
-        ids.iter().map(|id| (*id, Disk::read(&cluster.data_dir(*id), *id, channel))).collect();
+        cluster.end().into_iter().map(|(id, path)| (id, Disk::read(&path, id, channel))).collect();
+    let ids: Vec<_> = disks.keys().collect();
     // A node may have seen another die, and logged a view. Only such entries may follow the shortest log.
     let shortest = disks.values().map(Disk::end).min().expect("there is a replica");
     for (id, disk) in &disks {

@@ -1,26 +1,26 @@
 //! The four basic calls: post, history, star and stars.
 
-use super::harness::Cluster;
+use super::check::Checked;
 use super::http::{Reply, Request};
 use super::load::Told;
 use serde_json::{Value, json};
 
 /// Posts and takes the message from the answer.
-fn post(cluster: &Cluster, gateway: usize, text: &str) -> Value {
+fn post(cluster: &impl Checked, gateway: usize, text: &str) -> Value {
     let request = Request::post("/v1/channels/general/messages", text).with("Lockstep-User", "ada");
-    let reply = cluster.client(gateway).send(&request).expect("an answer");
+    let reply = cluster.clients()[gateway].send(&request).expect("an answer");
     assert_eq!(reply.status, 201, "{}", reply.json);
     let copies: usize = reply.header("lockstep-copies").and_then(|text| text.parse().ok()).expect("a write's receipt");
     assert!(copies >= 1 && reply.header("lockstep-view").is_some() && reply.header("lockstep-index").is_some());
     reply.json["message"].clone()
 }
 
-fn call(cluster: &Cluster, gateway: usize, method: &str, path: &str) -> Reply {
-    let reply = cluster.client(gateway).send(&Request::new(method, path).with("Lockstep-User", "bob"));
+fn call(cluster: &impl Checked, gateway: usize, method: &str, path: &str) -> Reply {
+    let reply = cluster.clients()[gateway].send(&Request::new(method, path).with("Lockstep-User", "bob"));
     reply.expect("an answer")
 }
 
-fn starred(cluster: &Cluster, gateway: usize) -> Vec<String> {
+fn starred(cluster: &impl Checked, gateway: usize) -> Vec<String> {
     let reply = call(cluster, gateway, "GET", "/v1/channels/general/stars?limit=1000");
     assert_eq!(reply.status, 200, "{}", reply.json);
     let messages = reply.json["messages"].as_array().expect("messages");
@@ -28,7 +28,7 @@ fn starred(cluster: &Cluster, gateway: usize) -> Vec<String> {
 }
 
 /// Writes through one gateway, and reads through the other at once. Returns the acknowledged post.
-pub fn the_four_calls_work(cluster: &Cluster, write: usize, read: usize, text: &str) -> Told {
+pub fn the_four_calls_work(cluster: &impl Checked, write: usize, read: usize, text: &str) -> Told {
     let message = post(cluster, write, text);
     let id = message["id"].as_str().expect("an id");
     assert_eq!((&message["text"], &message["user"], &message["starred_by"]), (&json!(text), &json!("ada"), &json!([])));

@@ -2,6 +2,7 @@
 //!
 //! The load is in `load.rs`, and the final check in `check.rs`.
 
+use super::check::Checked;
 use super::gate::{self, eventually};
 use super::http::{Client, Reply, Request};
 use super::load::Load;
@@ -298,6 +299,22 @@ pub fn node_name(id: u32) -> String {
 
 pub fn gateway_name(index: usize) -> String {
     format!("gateway-{}", index + 1)
+}
+
+impl Checked for Cluster {
+    fn clients(&self) -> Vec<Client> {
+        self.client_ports.iter().copied().map(Client::new).collect()
+    }
+
+    fn come_to_rest(&mut self) {
+        self.wait_for_all();
+    }
+
+    fn end(&mut self) -> BTreeMap<u32, PathBuf> {
+        let ids = self.running();
+        self.kill_all();
+        ids.into_iter().map(|id| (id, self.data_dir(id))).collect()
+    }
 }
 
 impl Drop for Cluster {

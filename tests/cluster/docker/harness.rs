@@ -7,11 +7,12 @@
 //! The load is in `load.rs` and `strict.rs`, and the final check in `check.rs`.
 
 use super::engine::{self, address_in, compose, create_network, docker, try_docker};
+use crate::check::Checked;
 use crate::gate::{self, eventually};
 use crate::http::Client;
 use crate::view::{is_at_rest, is_view_of};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -293,6 +294,22 @@ impl Cluster {
 /// A data node's service, and its name on the network.
 pub fn node(id: u32) -> String {
     format!("node-{id}")
+}
+
+impl Checked for Cluster {
+    fn clients(&self) -> Vec<Client> {
+        self.client_ports.iter().copied().map(Client::new).collect()
+    }
+
+    fn come_to_rest(&mut self) {
+        self.wait_for_all();
+    }
+
+    fn end(&mut self) -> BTreeMap<u32, PathBuf> {
+        let ids = self.running();
+        self.kill_all();
+        ids.into_iter().map(|id| (id, self.data_dir(id))).collect()
+    }
 }
 
 impl Drop for Cluster {
