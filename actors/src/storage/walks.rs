@@ -1,4 +1,4 @@
-//! Answers queries over all channels on a separate thread, one at a time.
+//! Answers long queries on a separate thread, one at a time. Callers take turns, so that none can hold the others up.
 //!
 //! With thousands of channels, these queries would delay votes on the storage thread. Each query reads a snapshot that
 //! was taken at its turn in the storage's queue.
@@ -7,12 +7,14 @@ use super::{FailureReporter, OnEvents};
 use crate::engine::threads::Background;
 use crate::engine::{Engine, Frozen};
 use lockstep_protocol::ids::{Index, RequestId};
-use lockstep_protocol::operation::Query;
+use lockstep_protocol::operation::{Query, UserName};
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::Receiver;
 
 struct Walk {
     request: RequestId,
@@ -20,6 +22,37 @@ struct Walk {
     frozen: Frozen,
     /// The last entry in the snapshot.
     index: Index,
+}
+
+/// One queue for each caller, in the order of their turns. Callers without a name share a queue.
+struct Turns<T>(VecDeque<(Option<UserName>, VecDeque<T>)>);
+
+impl<T> Default for Turns<T> {
+    fn default() -> Self {
+        Self(VecDeque::new())
+    }
+}
+
+impl<T> Turns<T> {
+    fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    fn push(&mut self, caller: Option<UserName>, job: T) {
+        match self.0.iter_mut().find(|(known, _)| *known == caller) {
+            Some((_, jobs)) => jobs.push_back(job),
+            None => self.0.push_back((caller, [job].into())),
+        }
+    }
+
+    fn pop(&mut self) -> Option<T> {
+        let (caller, mut jobs) = self.0.pop_front()?;
+        let job = jobs.pop_front();
+        if !jobs.is_empty() {
+            self.0.push_back((caller, jobs));
+        }
+        job
+    }
 }
 
 /// Dropping this stops the thread.
@@ -32,8 +65,14 @@ impl Walks {
     pub fn start(on_events: Arc<OnEvents>, failure: FailureReporter) -> Result<Self, TableError> {
         let is_stopped = Arc::new(AtomicBool::new(false));
         let stop = is_stopped.clone();
-        let thread = Background::start("walks", move |waiting| {
-            for Walk { request, query, frozen, index } in waiting.iter().take_while(|_| !stop.load(Ordering::Relaxed)) {
+        let thread = Background::start("walks", move |waiting: Receiver<Walk>| {
+            let mut turns = Turns::default();
+            while !stop.load(Ordering::Relaxed) {
+                let first = if turns.is_empty() { waiting.recv().ok() } else { None };
+                for walk in first.into_iter().chain(waiting.try_iter()) {
+                    turns.push(walk.query.split().0.map(|caller| caller.user.clone()), walk);
+                }
+                let Some(Walk { request, query, frozen, index }) = turns.pop() else { return };
                 match store::query(&frozen, &query) {
                     Ok(found) => on_events(vec![StorageEvent::Queried { request, found, index }]),
                     Err(error) => return failure.report(error),
@@ -57,5 +96,19 @@ impl Walks {
 impl Drop for Walks {
     fn drop(&mut self) {
         self.is_stopped.store(true, Ordering::Relaxed);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn many_queries_of_one_caller_delay_another_caller_by_one() {
+        let mut turns = Turns::default();
+        for (caller, job) in [("ada", 1), ("ada", 2), ("ada", 3), ("bob", 4), ("bob", 5)] {
+            turns.push(UserName::new(caller).ok(), job);
+        }
+        assert_eq!(Vec::from_iter(std::iter::from_fn(|| turns.pop())), [1, 4, 2, 5, 3]);
     }
 }
