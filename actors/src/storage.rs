@@ -262,9 +262,8 @@ impl Server {
         loop {
             let (mut requests, inspections, is_last) = next_group(waiting);
             assert!(requests.len() + inspections.len() <= GROUP_REQUESTS_MAX, "a group is within its size limit");
-            let scans_all_channels =
-                |request: &mut _| matches!(request, StorageRequest::Query { query, .. } if query.scans_all_channels());
-            let walked: Vec<_> = requests.extract_if(.., scans_all_channels).collect();
+            let is_long = |request: &mut _| matches!(request, StorageRequest::Query { query, .. } if query.is_long());
+            let walked: Vec<_> = requests.extract_if(.., is_long).collect();
             let behind = requests.iter().rposition(StorageRequest::needs_flush).map_or(0, |last| last + 1);
             let rest = requests.split_off(behind);
             let first = requests.iter().position(StorageRequest::needs_flush).unwrap_or_default();

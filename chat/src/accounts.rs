@@ -35,7 +35,7 @@ pub enum TokenKind {
         name: Label,
         scope: Scope,
     },
-    /// A program that may post to `channel` or to any public channel.
+    /// A program that may post to `channel`. If that one is public, it may post to any public channel.
     Webhook {
         channel: ChannelName,
     },
@@ -177,6 +177,17 @@ pub(crate) fn revoke_all(
 ) -> Result<()> {
     for token in tokens(store, user)?.iter().filter(|token| is_chosen(&token.kind)) {
         revoke(store, user, token.id)?;
+    }
+    Ok(())
+}
+
+/// Ends the browser sessions and password links of all users. Reads every token, so only a restore does this.
+pub(crate) fn sign_out_everybody(store: &mut Overlay<'_>) -> Result<()> {
+    for (key, token) in store.pairs(&keys::all_tokens())? {
+        let token: Token = decode(&key, &token)?;
+        if matches!(token.kind, TokenKind::Link | TokenKind::Browser) {
+            revoke(store, &token.user, token.id)?;
+        }
     }
     Ok(())
 }

@@ -3,8 +3,8 @@
 
 use crate::messages::NewMessages;
 use crate::{
-    AccountChange, Action, Change, ChannelName, Event, Failure, Hints, Outcome, Overlay, Result, Segment, Timestamp,
-    UserName, audit, events, messages, rights,
+    AccountChange, Action, Change, ChannelName, Event, Failure, GUARDS_SINCE, Hints, Outcome, Overlay, Result, Segment,
+    Timestamp, UserName, audit, events, messages, rights,
 };
 
 /// Applies the operations of one log entry in order.
@@ -36,6 +36,11 @@ pub struct Context<'t, 'k, 'e> {
 }
 
 impl Context<'_, '_, '_> {
+    /// Whether the cluster version has reached [`GUARDS_SINCE`].
+    pub(crate) fn has_guards(&self) -> bool {
+        self.version >= GUARDS_SINCE
+    }
+
     /// Emits an event for clients.
     pub(crate) fn emit(&mut self, change: Change) {
         if self.version >= events::SINCE {
@@ -78,6 +83,7 @@ impl<'e> Applier<'e> {
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
         let applied = rights::check_role(store, user, action.right())
+            .and_then(|()| if version >= GUARDS_SINCE { action.check_limits(store, user) } else { Ok(()) })
             .and_then(|()| action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest }));
         Ok(Failure::separate_fatal(applied)?.unwrap_or(Outcome::Aborted))
     }

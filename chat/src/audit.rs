@@ -1,12 +1,17 @@
-//! The audit trail: account changes, and messages that admins deleted. Gateways also get the account changes as events.
+//! The audit trail: account changes, messages that admins deleted, and the acts of operators. Gateways also get the
+//! account changes as events.
 
 use crate::kv::Direction;
 use crate::overlay::{decode, encode};
-use crate::{Context, Found, ReadKv, Result, Timestamp, TokenKind, UserName, keys, scan};
+use crate::{ChannelName, Context, Found, Label, Overlay, ReadKv, Result, Timestamp, TokenKind, UserName, keys, scan};
 use serde::{Deserialize, Serialize};
 
-/// How many entries the trail keeps.
-const ENTRIES_MAX: u64 = 100_000;
+/// How many entries the trail keeps, however old they are.
+const ENTRIES_KEPT: u64 = 100_000;
+/// How long the trail keeps every entry. So no user can push entries out by causing new ones.
+const KEPT_US: u64 = 365 * 24 * 3_600 * 1_000_000;
+/// How many old entries a new one drops at most. More than one, so that the trail shrinks again.
+const DROPPED_MAX: u64 = 2;
 
 /// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +53,39 @@ pub enum AccountChange {
         user: UserName,
         id: Timestamp,
     },
+    /// An operator let `user` into a conversation.
+    Admitted {
+        user: UserName,
+        channel: ChannelName,
+    },
+    /// `None` keeps messages forever.
+    RetentionSet {
+        channel: ChannelName,
+        retention_us: Option<u64>,
+    },
+    Reported(Act),
+}
+
+/// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Act {
+    Backup,
+    Export {
+        with_private: bool,
+    },
+    Import,
+    /// Also ends all browser sessions and password links, because some may have ended after the backup.
+    Restore,
+    /// A browser signed in from this network address.
+    SignIn {
+        user: UserName,
+        address: Label,
+    },
+    /// Wrong passwords from this network address began a pause. `user` is the handle that was tried, if it exists.
+    SignInPause {
+        user: Option<UserName>,
+        address: Label,
+    },
 }
 
 impl AccountChange {
@@ -65,13 +103,25 @@ impl AccountChange {
             Self::MessageDeleted { .. } => "message_deleted",
             Self::RoleChanged { is_admin: true, .. } => "admin_made",
             Self::RoleChanged { is_admin: false, .. } => "admin_ended",
+            Self::Admitted { .. } => "member_admitted",
+            Self::RetentionSet { .. } => "retention_set",
+            Self::Reported(Act::Backup) => "backup_started",
+            Self::Reported(Act::Export { with_private: false }) => "export_started",
+            Self::Reported(Act::Export { with_private: true }) => "private_export_started",
+            Self::Reported(Act::Import) => "import_started",
+            Self::Reported(Act::Restore) => "backup_restored",
+            Self::Reported(Act::SignIn { .. }) => "sign_in_address",
+            Self::Reported(Act::SignInPause { .. }) => "sign_in_paused",
         }
     }
 
     /// The affected user. `None` if the change affects all users.
     pub fn user(&self) -> Option<&UserName> {
         match self {
-            Self::Closed => None,
+            Self::Closed
+            | Self::RetentionSet { .. }
+            | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::Restore) => None,
+            Self::Reported(Act::SignInPause { user, .. }) => user.as_ref(),
             Self::Added { user, .. }
             | Self::Linked { user }
             | Self::Disabled { user }
@@ -79,6 +129,8 @@ impl AccountChange {
             | Self::TokenCreated { user, .. }
             | Self::TokenRevoked { user, .. }
             | Self::RoleChanged { user, .. }
+            | Self::Admitted { user, .. }
+            | Self::Reported(Act::SignIn { user, .. })
             | Self::MessageDeleted { user, .. } => Some(user),
         }
     }
@@ -94,16 +146,34 @@ pub struct AuditEntry {
     pub change: AccountChange,
 }
 
-/// Adds an entry, and drops the oldest one if the trail is full. `context` (`apply.rs`) gives the caller and the
-/// timestamp of the current operation.
+/// Adds an entry, and drops old ones. `context` (`apply.rs`) gives the caller and the timestamp of the current
+/// operation.
 pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> Result<()> {
+    let has_guards = context.has_guards();
     let Context { ref mut store, user: by, at, .. } = *context;
     let number = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default() + 1;
     store.put(keys::LAST_AUDIT_NUMBER.to_vec(), encode(&number));
     store.put(keys::audit(number), encode(&AuditEntry { number, at, by: by.clone(), change }));
-    if let Some(oldest) = number.checked_sub(ENTRIES_MAX) {
-        store.delete(keys::audit(oldest));
+    match number.checked_sub(ENTRIES_KEPT) {
+        Some(last) if has_guards => drop_old(store, last, at)?,
+        Some(last) => store.delete(keys::audit(last)),
+        None => {}
     }
+    Ok(())
+}
+
+/// Drops the oldest entries up to the number `last`, if they are older than `KEPT_US`.
+fn drop_old(store: &mut Overlay<'_>, last: u64, now: Timestamp) -> Result<()> {
+    let mut first = store.read(keys::FIRST_AUDIT_NUMBER)?.unwrap_or(last);
+    for number in first..=last.min(first + DROPPED_MAX - 1) {
+        let entry: Option<AuditEntry> = store.read(&keys::audit(number))?;
+        if entry.is_some_and(|entry| now.0.saturating_sub(entry.at.0) < KEPT_US) {
+            break;
+        }
+        store.delete(keys::audit(number));
+        first = number + 1;
+    }
+    store.put(keys::FIRST_AUDIT_NUMBER.to_vec(), encode(&first));
     Ok(())
 }
 

@@ -5,7 +5,7 @@ use crate::overlay::{decode, encode};
 use crate::scan::Capacity;
 use crate::{
     Channel, ChannelName, Failure, Found, Overlay, ReadKv, Refusal, Result, Timestamp, UserName, conversations, keys,
-    scan,
+    memberships, scan,
 };
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -41,6 +41,7 @@ pub(crate) fn find_or_create(
         let is_removed = store.has(&keys::removed(name))?;
         if is_removed {
             store.delete(keys::removed(name));
+            memberships::set_listed_for_all(store, name, true)?;
         }
         return Ok((channel, is_removed));
     }

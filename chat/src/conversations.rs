@@ -2,23 +2,25 @@
 //!
 //! - Only members see a private channel or a direct conversation. For other users, it does not exist.
 //! - All users see a public channel. Membership only puts the channel into the user's list.
-//! - Each membership has two records: one by channel, one by user. No record grows with the number of members.
+//!
+//! `memberships.rs` changes the members.
 
 use crate::kv::Direction;
+use crate::memberships::JOINED_MAX;
 use crate::model::PAGE_MAX;
 use crate::names::Topic;
 use crate::overlay::{decode, encode};
 use crate::query::Reader;
 use crate::{
-    Channel, ChannelName, Failure, Found, Label, Overlay, ReadKv, Refusal, Result, Timestamp, UserName, channels, keys,
-    mentions, scan, threads,
+    Channel, ChannelName, Failure, Found, Label, Overlay, ReadKv, Refusal, Result, Timestamp, UserName, accounts,
+    channels, keys, mentions, scan, threads,
 };
 use serde::{Deserialize, Serialize};
 
 /// How many members a direct conversation has at most.
 pub const DIRECT_MEMBERS_MAX: usize = 9;
-/// How many conversations of a user are listed.
-pub const JOINED_MAX: usize = 10_000;
+/// How many private channels a page for operators has, and how many members of each it names.
+const OVERVIEW_MAX: (usize, usize) = (100, 20);
 
 /// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -114,16 +116,6 @@ pub(crate) fn require_writable(store: &Overlay<'_>, channel: &ChannelName, user:
     require_unarchived(store, channel)
 }
 
-pub(crate) fn add_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName) {
-    store.put(keys::member(channel, user), Vec::new());
-    store.put(keys::joined(user, channel), Vec::new());
-}
-
-pub(crate) fn remove_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName) {
-    store.delete(keys::member(channel, user));
-    store.delete(keys::joined(user, channel));
-}
-
 /// A page of members, by name.
 pub(crate) fn members(
     kv: &dyn ReadKv,
@@ -147,4 +139,26 @@ pub(crate) fn list(store: &Overlay<'_>, user: &UserName) -> Result<Found> {
         conversations.push(Conversation { channel, details, members, newest, read, mentions });
     }
     Ok(Found::Conversations(conversations))
+}
+
+/// The next private channels after this one, each with its first members who are not disabled. An empty list is the
+/// end.
+pub(crate) fn private_channels(store: &Overlay<'_>, after: Option<&ChannelName>) -> Result<Found> {
+    let (channels_max, members_max) = OVERVIEW_MAX;
+    let (mut listed, mut after) = (Vec::new(), after.cloned());
+    while listed.len() < channels_max {
+        let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
+        after = scan::first(store.kv(), &keys::titled_channels(after.as_ref()), Direction::Forward, name_of)?;
+        let Some(name) = &after else { break };
+        let Some(channel) = channels::find(store, name)? else { continue };
+        let mut active = Vec::new();
+        for member in scan::all(store.kv(), &keys::members(name, None), |key, _| keys::member_of(key))? {
+            if active.len() < members_max && accounts::find_active(store, &member)?.is_some() {
+                active.push(member);
+            }
+        }
+        let details = details(store, name)?;
+        listed.push(Conversation { channel, details, members: active, newest: None, read: None, mentions: 0 });
+    }
+    Ok(Found::Conversations(listed))
 }

@@ -3,13 +3,15 @@
 //! - A file is uploaded in parts, one operation each. So an upload can continue after an election, or at another
 //!   gateway.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
-//! - A file that is still unattached after one day is removed by an `Expire` operation (`ops/channel.rs`).
+//! - Until a message has it, only its uploader sees a file. `uploads.rs` limits such files.
 
 use crate::names::{FileName, MimeType};
 use crate::overlay::{damaged, encode};
 use crate::packed::Packed;
 use crate::query::Reader;
-use crate::{ChannelName, Failure, Found, Overlay, Refusal, Result, Timestamp, UserName, keys, require};
+use crate::{
+    ChannelName, Failure, Found, Overlay, Refusal, Result, Timestamp, UserName, accounts, keys, require, uploads,
+};
 use serde::{Deserialize, Serialize};
 
 pub const FILE_BYTES_MAX: u32 = 10 << 20;
@@ -18,10 +20,6 @@ pub const PART_BYTES_MAX: u32 = 512 << 10;
 const PARTS_MAX: u32 = 100;
 /// How many files a message has at most.
 pub const FILES_MAX: usize = 10;
-/// How long an unattached file is kept.
-const UNATTACHED_US: u64 = 24 * 3_600 * 1_000_000;
-/// How many abandoned files one `Expire` removes.
-const REMOVED_MAX: usize = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FileInfo {
@@ -81,20 +79,27 @@ fn used(store: &Overlay<'_>) -> Result<u64> {
     Ok(store.read(keys::FILES)?.unwrap_or_default())
 }
 
-/// `bytes_max` limits the total size of all files.
-pub(crate) fn has_room(store: &Overlay<'_>, info: &FileInfo, bytes_max: u64) -> Result<bool> {
-    Ok(used(store)?.saturating_add(info.bytes.into()) <= bytes_max)
+fn set_used(store: &mut Overlay<'_>, change: impl FnOnce(u64) -> u64) -> Result<()> {
+    let used = change(used(store)?);
+    store.put(keys::FILES.to_vec(), encode(&used));
+    Ok(())
 }
 
-/// Reserves space for a file. Its parts follow later.
+/// `bytes_max` limits the total size of all files.
+pub(crate) fn has_room(store: &Overlay<'_>, bytes: u32, bytes_max: u64) -> Result<bool> {
+    Ok(used(store)?.saturating_add(bytes.into()) <= bytes_max)
+}
+
+/// Stores the record of a file. Its parts follow later. Reserves its room, unless `uploads::begin` has marked it.
 pub(crate) fn begin(
     store: &mut Overlay<'_>,
     id: Timestamp,
     (channel, user): (&ChannelName, &UserName),
     info: &FileInfo,
 ) -> Result<()> {
-    let used = used(store)? + u64::from(info.bytes);
-    store.put(keys::FILES.to_vec(), encode(&used));
+    if uploads::bytes_max(store, id)?.is_none() {
+        set_used(store, |used| used + u64::from(info.bytes))?;
+    }
     let (info, channel, user) = (info.clone(), channel.clone(), user.clone());
     let record = Record { info, channel, user, parts: Vec::new(), received: 0, message: None };
     store.put(keys::file(id), encode(&record));
@@ -102,32 +107,19 @@ pub(crate) fn begin(
     Ok(())
 }
 
-/// Up to `REMOVED_MAX` files that are still unattached after one day.
-fn abandoned(store: &Overlay<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
-    let late = store.pairs(&keys::unattached_files(Timestamp(now.0.saturating_sub(UNATTACHED_US))))?.into_keys();
-    late.take(REMOVED_MAX).map(|key| keys::id_of(&key)).collect()
-}
-
-/// The channel of an abandoned upload, if there is one.
-pub(crate) fn abandoned_in(store: &Overlay<'_>, now: Timestamp) -> Result<Option<ChannelName>> {
-    let Some(id) = abandoned(store, now)?.pop() else { return Ok(None) };
-    Ok(find(store, id)?.map(|file| file.channel))
-}
-
-pub(crate) fn remove_abandoned(store: &mut Overlay<'_>, now: Timestamp) -> Result<()> {
-    abandoned(store, now)?.into_iter().try_for_each(|id| remove(store, id))
-}
-
 pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     let Some(record) = find(store, id)? else { return Ok(()) };
-    let used = used(store)?.saturating_sub(record.info.bytes.into());
-    store.put(keys::FILES.to_vec(), encode(&used));
+    let mut taken = record.info.bytes;
+    if uploads::bytes_max(store, id)?.is_some() {
+        taken = record.received;
+        store.delete(keys::incomplete_file(id));
+    }
+    set_used(store, |used| used.saturating_sub(taken.into()))?;
     for offset in record.parts {
         store.delete(keys::file_part(id, offset));
     }
     store.delete(keys::file(id));
-    store.delete(keys::unattached_file(id));
-    Ok(())
+    uploads::end(store, id, &record.user)
 }
 
 /// Stores the next part, which `FileInfo::accepts_part` has accepted.
@@ -136,6 +128,12 @@ pub(crate) fn append_part(store: &mut Overlay<'_>, id: Timestamp, mut record: Re
     record.parts.push(record.received);
     record.received +=
         u32::try_from(part.0.len()).map_err(|_| damaged(&keys::file(id), "a part of the file exceeds 4 GiB"))?;
+    if uploads::bytes_max(store, id)?.is_some() {
+        set_used(store, |used| used + part.0.len() as u64)?;
+        if record.received == record.info.bytes {
+            store.delete(keys::incomplete_file(id));
+        }
+    }
     store.put(keys::file(id), encode(&record));
     Ok(())
 }
@@ -160,17 +158,20 @@ pub(crate) fn attachable(
 pub(crate) fn attach(store: &mut Overlay<'_>, message: Timestamp, files: &[File]) -> Result<()> {
     for file in files {
         if let Some(record) = find(store, file.id)? {
+            uploads::end(store, file.id, &record.user)?;
             store.put(keys::file(file.id), encode(&Record { message: Some(message), ..record }));
-            store.delete(keys::unattached_file(file.id));
         }
     }
     Ok(())
 }
 
-/// A file and its upload progress, if the reader may see its channel.
+/// A file and its upload progress, if the reader may see it.
 pub(crate) fn state(store: &Overlay<'_>, reader: Reader<'_>, id: Timestamp) -> Result<Found, Failure> {
-    let Record { info, channel, received, .. } = find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
-    require(reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
+    let Record { info, channel, user, received, message, .. } = find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
+    // An open cluster does not know its readers.
+    let is_foreign = matches!(reader, Reader::User(Some(reader)) if *reader != user);
+    let is_hidden = message.is_none() && is_foreign && accounts::is_closed(store)?;
+    require(!is_hidden && reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
     Ok(Found::File { file: File { id, info }, received })
 }
 

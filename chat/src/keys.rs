@@ -42,6 +42,12 @@
 //! | `F` id | a file, without its parts; the total size of all files is under `F` alone |
 //! | `P` id, offset | the part of a file that begins there |
 //! | `U` id | nothing: no message has this file yet |
+//! | `O` | the number of the oldest entry of the audit trail, once cluster version 10 has kept one for its age |
+//! | `Q` channel, id | the users whom the message mentions, so that retention finds their records |
+//! | `V` admin, user | the id of the last password link that this admin made for this user |
+//! | `X` user | the ids and sizes of the user's unattached files (`uploads.rs`) |
+//! | `Y` id | the file is incomplete; the value is the limit for all files together |
+//! | `Z` user | how many conversations of each kind the user has (`memberships.rs`) |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
 //!
@@ -136,6 +142,10 @@ pub(crate) fn all_joined(user: &UserName) -> KeyRange {
     under(&compose(b'r', &["j", user.as_str()], None), None)
 }
 
+pub(crate) fn membership_counts(user: &UserName) -> Vec<u8> {
+    compose(b'Z', &[user.as_str()], None)
+}
+
 /// Parses the last name of a key, which has `skipped` names before it.
 pub(crate) fn name_of<T>(key: &[u8], skipped: usize, parse: fn(&str) -> Result<T, Invalid>) -> Result<T> {
     let names = key.get(1..).and_then(|names| str::from_utf8(names).ok()?.strip_suffix('\0'));
@@ -151,6 +161,11 @@ pub(crate) fn channels(after: Option<&ChannelName>) -> KeyRange {
 pub(crate) fn private_channels() -> KeyRange {
     // Private names begin with `D` or `G`.
     KeyRange { from: b"dD".to_vec(), to: Some(b"dH".to_vec()) }
+}
+
+/// The private channels after this one, by name. Direct conversations are not included.
+pub(crate) fn titled_channels(after: Option<&ChannelName>) -> KeyRange {
+    under(b"dG", after.map(channel))
 }
 
 pub(crate) fn removed(name: &ChannelName) -> Vec<u8> {
@@ -213,6 +228,10 @@ pub(crate) fn notes_between(channel: &ChannelName, oldest: Timestamp, newest: Ti
     inclusive(notes(channel, newest), &notes(channel, oldest))
 }
 
+pub(crate) fn all_notes(channel: &ChannelName, page: &Page) -> KeyRange {
+    ids(compose(b'o', &[channel.as_str()], None), page)
+}
+
 pub(crate) fn extras(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     message_key(b'E', channel, id)
 }
@@ -253,6 +272,19 @@ pub(crate) fn unattached_file(id: Timestamp) -> Vec<u8> {
 /// The marks of unattached files with ids up to `newest`.
 pub(crate) fn unattached_files(newest: Timestamp) -> KeyRange {
     KeyRange { from: unattached_file(newest), to: Some(vec![b'U' + 1]) }
+}
+
+pub(crate) fn uploads_of(user: &UserName) -> Vec<u8> {
+    compose(b'X', &[user.as_str()], None)
+}
+
+pub(crate) fn incomplete_file(id: Timestamp) -> Vec<u8> {
+    compose(b'Y', &[], Some(newest_first(id)))
+}
+
+/// The marks of incomplete files with ids up to `newest`.
+pub(crate) fn incomplete_files(newest: Timestamp) -> KeyRange {
+    KeyRange { from: incomplete_file(newest), to: Some(vec![b'Y' + 1]) }
 }
 
 pub(crate) fn text(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
@@ -335,6 +367,12 @@ pub(crate) fn channel_of_user_star(key: &[u8]) -> Result<ChannelName> {
 pub(crate) const CLOSED: &[u8] = b"y";
 /// The number of the newest entry of the audit trail.
 pub(crate) const LAST_AUDIT_NUMBER: &[u8] = b"j";
+/// The number of its oldest entry.
+pub(crate) const FIRST_AUDIT_NUMBER: &[u8] = b"O";
+
+pub(crate) fn mentioned_by(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    message_key(b'Q', channel, id)
+}
 
 pub(crate) fn mention(user: &UserName, channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'M', &[user.as_str(), channel.as_str()], Some(newest_first(id)))
@@ -369,6 +407,19 @@ pub(crate) fn token_of(user: &UserName, id: Timestamp) -> Vec<u8> {
 
 pub(crate) fn tokens_of(user: &UserName) -> KeyRange {
     under(&compose(b'q', &[user.as_str()], None), None)
+}
+
+pub(crate) fn link_by(admin: &UserName, user: &UserName) -> Vec<u8> {
+    compose(b'V', &[admin.as_str(), user.as_str()], None)
+}
+
+pub(crate) fn links_by(admin: &UserName) -> KeyRange {
+    under(&compose(b'V', &[admin.as_str()], None), None)
+}
+
+/// The tokens of all users, by hash. A hash can begin with any bytes.
+pub(crate) fn all_tokens() -> KeyRange {
+    KeyRange { from: vec![b'z'], to: Some(vec![b'z' + 1]) }
 }
 
 pub(crate) fn audit(number: u64) -> Vec<u8> {

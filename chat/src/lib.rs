@@ -14,11 +14,11 @@
 //!
 //! 1. Types: [`names`], [`time`], [`model`], [`page`], [`packed`], `failure`.
 //! 2. The table: [`kv`], [`overlay`], [`keys`], [`scan`].
-//! 3. Permissions: [`caller`], [`accounts`], [`rights`], [`audit`].
-//! 4. Records: `channels`, [`conversations`], `messages`, [`notes`], `user_list`, `stars`, [`reactions`], `threads`,
-//!    [`files`], [`mentions`], `imports`, `retention`.
+//! 3. Permissions: [`caller`], [`accounts`], `links`, [`rights`], [`audit`].
+//! 4. Records: `channels`, [`conversations`], [`memberships`], `messages`, [`notes`], `extras`, `user_list`, `stars`,
+//!    [`reactions`], `threads`, [`files`], `uploads`, [`mentions`], `imports`, `retention`.
 //! 5. Writes: [`apply`], `hints`, [`ops`], [`events`], `recall`.
-//! 6. Reads: `query`, `history`, `user_stars`, [`search`], [`export`], [`slack`].
+//! 6. Reads: `query`, `history`, `user_stars`, [`search`], [`period`], [`export`], [`slack`].
 //!
 //! A *conversation* is a public channel, a private channel or a direct conversation. In names such as `ChannelName`,
 //! "channel" covers all three.
@@ -34,6 +34,7 @@ mod channels;
 pub mod conversations;
 pub mod events;
 pub mod export;
+mod extras;
 mod failure;
 pub mod files;
 mod hints;
@@ -41,6 +42,8 @@ mod history;
 mod imports;
 pub mod keys;
 pub mod kv;
+mod links;
+pub mod memberships;
 pub mod mentions;
 mod messages;
 pub mod model;
@@ -50,6 +53,7 @@ pub mod ops;
 pub mod overlay;
 pub mod packed;
 pub mod page;
+pub mod period;
 mod query;
 pub mod reactions;
 pub mod recall;
@@ -61,8 +65,13 @@ pub mod slack;
 mod stars;
 mod threads;
 pub mod time;
+mod uploads;
 mod user_list;
 mod user_stars;
+
+/// From this cluster version on, operations obey [`Action::check_limits`]. Some also keep further records, or do more.
+/// Entries of earlier versions apply as they always did.
+pub const GUARDS_SINCE: u16 = 10;
 
 use apply::Context;
 use failure::require;
@@ -84,6 +93,7 @@ pub use names::{ChannelName, Emoji, Extras, Invalid, Label, Password, Text, User
 pub use notes::{Note, Notes};
 pub use ops::Action;
 pub use overlay::Overlay;
+pub use period::Period;
 pub use query::{query, query_empty};
 pub use recall::{StoredOutcome, recall};
 pub use rights::Authorizer;

@@ -1,8 +1,9 @@
 //! Finds the users whom a text mentions, stores these mentions, and counts the unread ones.
 
+use crate::overlay::encode;
 use crate::{
-    ChannelName, MessageKey, Overlay, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations, keys,
-    messages, notes, scan, slack,
+    ChannelName, Context, MessageKey, Overlay, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations,
+    keys, messages, notes, scan, slack,
 };
 
 /// Mentions per message. Further names are plain text.
@@ -38,19 +39,28 @@ fn named(before: &str, after: &str) -> Option<UserName> {
     UserName::new(&name.to_ascii_lowercase()).ok().filter(|_| !is_within_word)
 }
 
-/// Stores a mention for each of the users who can read the message.
-pub(crate) fn put(
-    store: &mut Overlay<'_>,
-    (channel, id): MessageKey<'_>,
-    author: &UserName,
-    users: &[UserName],
-) -> Result<()> {
-    let is_open = !accounts::is_closed(store)?;
-    for user in users.iter().filter(|user| *user != author) {
-        let is_there = is_open || accounts::find_active(store, user)?.is_some();
-        if is_there && conversations::may_see(store, channel, user)? {
-            store.put(keys::mention(user, channel, id), Vec::new());
+/// Stores a mention for each of the users who can read the new message.
+pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<()> {
+    let (is_open, mut stored) = (!accounts::is_closed(context.store)?, Vec::new());
+    for user in users.iter().filter(|user| *user != context.user) {
+        let is_there = is_open || accounts::find_active(context.store, user)?.is_some();
+        if is_there && conversations::may_see(context.store, channel, user)? {
+            context.store.put(keys::mention(user, channel, context.at), Vec::new());
+            stored.push(user);
         }
+    }
+    if context.has_guards() && !stored.is_empty() {
+        context.store.put(keys::mentioned_by(channel, context.at), encode(&stored));
+    }
+    Ok(())
+}
+
+/// Removes the mentions of a message. Those from before [`crate::GUARDS_SINCE`] cannot be found, and stay.
+pub(crate) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
+    let key = keys::mentioned_by(channel, id);
+    if let Some(users) = store.read::<Vec<UserName>>(&key)? {
+        users.iter().for_each(|user| store.delete(keys::mention(user, channel, id)));
+        store.delete(key);
     }
     Ok(())
 }
@@ -62,7 +72,7 @@ pub(crate) fn count_unread(
     channel: &ChannelName,
     after: Option<Timestamp>,
 ) -> Result<u32> {
-    // The record of a mention stays when its message expires or is deleted.
+    // The record of a mention stays when its message is deleted, and an old one also when it expires.
     let Some(oldest) = messages::oldest(kv, channel)? else { return Ok(0) };
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
     // The limit of this page is not used.

@@ -15,6 +15,7 @@ use crate::kv::{Direction, KeyRange, Table};
 use crate::overlay::{damaged, decode, encode};
 use crate::page::{MessageRef, Record};
 use crate::query::Reader;
+use crate::retention::Age;
 use crate::scan::stop_if;
 use crate::{
     ChannelName, Failure, Hints, Message, Overlay, Page, ReadKv, Result, TableError, Text, Timestamp, UserName, keys,
@@ -159,7 +160,7 @@ pub(crate) fn require_visible(store: &Overlay<'_>, id: Timestamp, user: &UserNam
 pub(crate) fn old_blocks(
     kv: &dyn ReadKv,
     channel: &ChannelName,
-    cutoff: Timestamp,
+    (cutoff, age): (Timestamp, Age),
     messages_max: usize,
 ) -> Result<Vec<BlockRef>> {
     let (mut blocks, mut scanned) = (Vec::new(), 0);
@@ -178,8 +179,7 @@ pub(crate) fn old_blocks(
     let mut found = Vec::new();
     for (block_ref, ids) in blocks {
         for id in ids.into_iter().filter(|id| *id > cutoff) {
-            // An imported message has a new id, but its retention period counts from its original time.
-            if crate::imports::retained_since(kv, channel, id)? > cutoff {
+            if age.begins(kv, channel, id)? > cutoff {
                 return Ok(found);
             }
         }
@@ -210,7 +210,12 @@ pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Res
 }
 
 /// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
-pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages: usize) -> Result<Vec<BlockRef>> {
+/// Each block comes with its newest id.
+pub(crate) fn blocks_before(
+    kv: &dyn ReadKv,
+    before: Option<Timestamp>,
+    messages: usize,
+) -> Result<Vec<(BlockRef, Timestamp)>> {
     let (mut found, mut scanned) = (Vec::new(), 0);
     let mut range = keys::entry_indexes_from(Timestamp(0));
     if let Some(before) = before {
@@ -223,10 +228,11 @@ pub(crate) fn blocks_before(kv: &dyn ReadKv, before: Option<Timestamp>, messages
         for (name, blocks) in index {
             let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
             for ages in blocks {
-                let oldest = Timestamp(newest.0.saturating_sub(ages.first().copied().unwrap_or_default()));
+                let id = |age: Option<&u64>| Timestamp(newest.0.saturating_sub(age.copied().unwrap_or_default()));
+                let oldest = id(ages.first());
                 if before.is_none_or(|before| oldest < before) {
                     scanned += ages.len();
-                    found.push(BlockRef { channel: channel.clone(), segment, oldest });
+                    found.push((BlockRef { channel: channel.clone(), segment, oldest }, id(ages.last())));
                 }
             }
         }

@@ -7,8 +7,8 @@ use crate::files::File;
 use crate::packed::Packed;
 use crate::page::Messages;
 use crate::{
-    Account, AuditEntry, Caller, ChannelName, Conversation, Details, Note, Notes, Password, Term, Text, Timestamp,
-    Token, TokenHash, UserName,
+    Account, AuditEntry, Caller, ChannelName, Conversation, Details, Note, Notes, Password, Period, Term, Text,
+    Timestamp, Token, TokenHash, UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -147,6 +147,13 @@ pub enum Refusal {
     /// The write would have no effect. Only file imports, and Slack-style stars and reactions, are refused for this.
     #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
+    #[error(
+        "{0} has too many conversations: at most 10,000, and others can add a user to 1,000 private channels and 1,000 \
+         group conversations; this user must leave some first"
+    )]
+    TooManyConversations(UserName),
+    #[error("the handle {0} stands for the command line in the audit trail; choose another handle")]
+    HandleReserved(UserName),
 }
 
 impl Refusal {
@@ -180,6 +187,8 @@ impl Refusal {
             Self::FilesFull => "files_full",
             Self::ChannelTaken(_) => "channel_taken",
             Self::NothingToChange(_) => "nothing_to_change",
+            Self::TooManyConversations(_) => "too_many_conversations",
+            Self::HandleReserved(_) => "handle_reserved",
         }
     }
 }
@@ -248,10 +257,16 @@ pub enum Query {
     File(Timestamp),
     /// The part of a file that begins at this byte.
     FilePart(Timestamp, u32),
-    /// The channels that need the cleanup operation `Expire` at this time. Messages are stored in groups, called blocks
-    /// (`keys.rs`). A channel is listed if all messages in its oldest block have expired. If uploads are still
-    /// unattached after a day, the channel of one such upload is listed, too.
+    /// Like `Due`, for the operation `Expire` of cluster version 9.
     Expired(Timestamp),
+    /// The channels that need the cleanup operation `ExpireAt` at this time. Messages are stored in groups, called
+    /// blocks (`keys.rs`). A channel is listed if all messages in its oldest block have expired. If uploads are
+    /// abandoned, the channel of one such upload is listed, too.
+    Due(Timestamp),
+    /// Wraps a query for a page of messages, and keeps only those that were posted in this period.
+    During(Period, Box<Self>),
+    /// The private channels after this one, by name. For operators.
+    PrivateChannels { after: Option<ChannelName> },
 }
 
 impl Query {
@@ -271,7 +286,7 @@ impl Query {
             | Self::Stars { channel, .. }
             | Self::Members { channel, .. }
             | Self::Channel { channel } => Some(channel),
-            Self::By(_, query) => query.channel(),
+            Self::By(_, query) | Self::During(_, query) => query.channel(),
             Self::Message { .. }
             | Self::Replies { .. }
             | Self::StarsOf { .. }
@@ -286,6 +301,8 @@ impl Query {
             | Self::File(_)
             | Self::FilePart(..)
             | Self::Expired(_)
+            | Self::Due(_)
+            | Self::PrivateChannels { .. }
             | Self::Audit { .. } => None,
         }
     }
@@ -296,7 +313,6 @@ impl Query {
             Self::History { channel, .. } | Self::Stars { channel, .. } | Self::Channel { channel } => channel.since(),
             Self::Message { .. } | Self::Channels { .. } => 8,
             Self::StarsOf { .. }
-            | Self::By(..)
             | Self::Access
             | Self::Token(_)
             | Self::Password(_)
@@ -311,12 +327,30 @@ impl Query {
             | Self::File(_)
             | Self::FilePart(..)
             | Self::Expired(_) => 9,
+            Self::By(_, query) => query.since().max(9),
+            Self::Due(_) | Self::During(..) | Self::PrivateChannels { .. } => 10,
         }
     }
 
-    /// Whether the query scans all channels, so that its cost grows with their number.
-    pub fn scans_all_channels(&self) -> bool {
-        matches!(self.split().1, Self::StarsOf { .. } | Self::Search { .. })
+    /// Whether the query may read far more than it returns, such as all channels. It must not delay writes.
+    pub fn is_long(&self) -> bool {
+        matches!(
+            self.split().1,
+            Self::StarsOf { .. } | Self::Search { .. } | Self::During(..) | Self::PrivateChannels { .. }
+        )
+    }
+
+    /// The bounds of a query for a page of messages.
+    pub fn page_mut(&mut self) -> Option<&mut Page> {
+        match self {
+            Self::History { page, .. }
+            | Self::WithoutHiddenReplies { page, .. }
+            | Self::Replies { page, .. }
+            | Self::Stars { page, .. }
+            | Self::StarsOf { page, .. }
+            | Self::Search { page, .. } => Some(page),
+            _ => None,
+        }
     }
 
     /// Whether the answer is a list or a part of a file. Its size can then be several times [`PAGE_BYTES_MAX`], because
@@ -336,6 +370,9 @@ impl Query {
             | Self::Replies { .. }
             | Self::Search { .. }
             | Self::FilePart(..)
+            | Self::Due(_)
+            | Self::During(..)
+            | Self::PrivateChannels { .. }
             | Self::Expired(_) => true,
             Self::Message { .. }
             | Self::Channel { .. }

@@ -146,11 +146,11 @@ checked_text! {
     error: ("extras", "must be one JSON object, at most 32 KiB long"),
 }
 checked_text! {
-    /// The name of a file, without a folder: 1 to 255 bytes, and no control character.
+    /// The name of a file, without a folder: 1 to 255 characters, none of them a control character.
     FileName,
-    valid: |text| is_line_in_bytes(text, FILE_NAME_BYTES_MAX)
+    valid: |text| is_line_in_chars(text, FILE_NAME_CHARS_MAX)
         && !matches!(text, "." | "..") && !text.contains(['/', '\\']),
-    error: ("name", "must be the name of a file, such as plan.pdf: 1 to 255 bytes, without a folder"),
+    error: ("name", "must be the name of a file, such as plan.pdf: 1 to 255 characters, without a folder"),
 }
 checked_text! {
     /// The type of a file, such as `image/png`: 1 to 100 bytes of visible ASCII.
@@ -160,7 +160,7 @@ checked_text! {
 }
 
 pub const EXTRAS_BYTES_MAX: usize = 32 << 10;
-pub const FILE_NAME_BYTES_MAX: usize = 255;
+pub const FILE_NAME_CHARS_MAX: usize = 255;
 pub const MIME_TYPE_BYTES_MAX: usize = 100;
 pub const EMOJI_BYTES_MAX: usize = 80;
 pub const LABEL_CHARS_MAX: usize = 80;
@@ -249,6 +249,20 @@ impl ChannelName {
         let fits = is_slug(text, CHANNEL_BYTES_MAX, b"_-") || is_private_id(text);
         let reason = "a channel's name is 1 to 80 of a-z, 0-9, _ and -, and begins with a letter or digit";
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("channel", reason))
+    }
+}
+
+impl FileName {
+    /// Like `new`, but drops the marks that change the direction of text. They can make `a.exe` look like `a.pdf`.
+    pub fn without_direction_marks(text: &str) -> Result<Self, Invalid> {
+        let is_mark =
+            |c| matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        Self::new(text.replace(is_mark, "").trim())
+    }
+
+    /// The cluster version that knows this name. Version 9 counts bytes, not characters.
+    pub fn since(&self) -> u16 {
+        if self.0.len() > FILE_NAME_CHARS_MAX { 10 } else { 9 }
     }
 }
 

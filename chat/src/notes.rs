@@ -82,6 +82,11 @@ pub(crate) fn is_deleted(notes: &[Note]) -> bool {
     notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))
 }
 
+/// The time of posting of the message with this id and these notes.
+pub(crate) fn posted_at(id: Timestamp, notes: &[Note]) -> Timestamp {
+    notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None }).unwrap_or(id)
+}
+
 pub(crate) fn files(notes: &[Note]) -> &[File] {
     notes.iter().find_map(|note| if let Note::Files(all) = note { Some(&all[..]) } else { None }).unwrap_or_default()
 }

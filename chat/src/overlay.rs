@@ -3,7 +3,7 @@
 //! Each operation of a batch sees the writes of the earlier ones, except when it reads through `Overlay::kv`.
 //! New messages enter the overlay only after the last operation (`apply.rs`). All writes reach the disk atomically.
 
-use crate::kv::{KeyRange, Table, WriteBatch};
+use crate::kv::{Direction, KeyRange, Table, WriteBatch};
 use crate::{Invalid, ReadKv, Result, TableError, scan};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -65,14 +65,25 @@ impl<'a> Overlay<'a> {
 
     /// Loads all pairs of a range into memory, so the range must be small.
     pub fn pairs(&self, range: &KeyRange) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
-        let mut pairs =
-            BTreeMap::from_iter(scan::all(self.kv, range, |key, value| Ok((key.to_vec(), value.to_vec())))?);
+        self.first_pairs(range, usize::MAX)
+    }
+
+    /// The first `limit` pairs of a range. The rest of the range is not read.
+    pub(crate) fn first_pairs(&self, range: &KeyRange, limit: usize) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
         let written = self.writes.range(range.from.clone()..);
-        for (key, value) in written.take_while(|(key, _)| range.to.as_ref().is_none_or(|to| *key < to)) {
+        let written = written.take_while(|(key, _)| range.to.as_ref().is_none_or(|to| *key < to));
+        // Each buffered write may hide one stored pair.
+        let wanted = (limit.saturating_add(written.clone().count()), Direction::Forward);
+        let stored = scan::take(self.kv, range, wanted, |key, value| Ok((key.to_vec(), value.to_vec())))?;
+        let mut pairs = BTreeMap::from_iter(stored);
+        for (key, value) in written {
             match value {
                 Some(value) => drop(pairs.insert(key.clone(), value.clone())),
                 None => drop(pairs.remove(key)),
             }
+        }
+        while pairs.len() > limit {
+            pairs.pop_last();
         }
         Ok(pairs)
     }

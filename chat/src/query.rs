@@ -4,11 +4,12 @@
 
 use crate::kv::{Direction, KeyRange, Table, Visit};
 use crate::messages::BlockRef;
+use crate::retention::Age;
 use crate::threads::HiddenReplies;
 use crate::{
-    Authorizer, Caller, Channel, ChannelName, Failure, Found, Overlay, Proof, Query, ReadKv, Refusal, Result, Right,
-    Timestamp, UserName, accounts, audit, channels, conversations, files, history, keys, messages, notes, require,
-    retention, search, user_stars,
+    Authorizer, Caller, Channel, ChannelName, Failure, Found, Overlay, Period, Proof, Query, ReadKv, Refusal, Result,
+    Right, Timestamp, UserName, accounts, audit, channels, conversations, files, history, keys, messages, notes,
+    period, require, retention, search, user_stars,
 };
 
 /// Checks the caller's permission, and answers the query.
@@ -68,7 +69,7 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
         // Only the gateways prevent that: they always send `Joined` with the caller's own name.
         Query::Tokens(user) | Query::Joined(user) => Some(Right::OwnerOrAdmin(user)),
         Query::Audit { .. } => Some(Right::Admin),
-        Query::Expired(_) => Some(Right::Operator),
+        Query::Expired(_) | Query::Due(_) | Query::PrivateChannels { .. } => Some(Right::Operator),
         Query::History { .. }
         | Query::Stars { .. }
         | Query::StarsOf { .. }
@@ -82,12 +83,16 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
         | Query::Search { .. }
         | Query::File(_)
         | Query::FilePart(..)
+        | Query::During(..)
         | Query::By(..) => Some(Right::Read),
     }
 }
 
 /// Answers a query without checking the caller's permission. `reader` still limits the visible channels.
 pub(crate) fn answer_with_notes(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
+    if let Query::During(period, query) = query.split().1 {
+        return period::find(kv, reader, *period, query);
+    }
     let is_sparse = matches!(query.split().1, Query::Stars { .. } | Query::Replies { .. });
     Ok(notes::add_to_found(kv, answer(kv, query, reader)?, is_sparse)?)
 }
@@ -112,14 +117,11 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
             let of_user = user.as_ref().map(|user| keys::user_starred(channel, user, page));
             history::page_from_index(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?
         }
-        Query::Search { terms, page } => {
-            if let Some(channel) = search::channel_of(terms) {
-                reader.require_visible(store, channel)?;
-            }
-            search::find(store, reader, terms, page)?
-        }
+        Query::Search { terms, page } => search::find(store, reader, terms, Period::default(), page)?,
         Query::StarsOf { user, page } => user_stars::starred_by(store, reader, user, page)?,
-        Query::Expired(now) => retention::expired(kv, *now)?,
+        Query::Expired(now) => retention::expired(kv, *now, Age::SinceId)?,
+        Query::Due(now) => retention::expired(kv, *now, Age::SincePosted)?,
+        Query::PrivateChannels { after } => conversations::private_channels(store, after.as_ref())?,
         Query::File(id) => files::state(store, reader, *id)?,
         Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
         Query::Message { id } => {
@@ -147,7 +149,8 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
                 if let Reader::User(Some(user)) = reader { accounts::find_account(store, user)? } else { None };
             Found::Access { is_closed: accounts::is_closed(store)?, account }
         }
-        Query::By(_, query) => answer(kv, query, reader)?,
+        // `answer_with_notes` applies the period.
+        Query::By(_, query) | Query::During(_, query) => answer(kv, query, reader)?,
     })
 }
 

@@ -16,7 +16,8 @@ pub enum Right<'a> {
     Read,
     /// Any user, unless the token may only read or only post.
     Write,
-    /// Any user, also with a post-only token. A webhook may post only to its own channel or to a public one.
+    /// Any user, also with a post-only token. A webhook of a private channel posts only there. Other webhooks post to
+    /// all public channels.
     Post(&'a ChannelName),
     /// Continuing an upload, which needed `Post` for the file's channel.
     ContinueUpload,
@@ -80,9 +81,10 @@ impl<'s> Authorizer<'s> {
             (Right::Link(_), _) => false,
             (Right::Gateway, _) => proof == Proof::Gateway,
             (Right::Read, TokenKind::Program { scope, .. }) => *scope != Scope::Post,
-            (Right::Post(channel), TokenKind::Webhook { channel: own }) => channel == own || !channel.is_private(),
+            (Right::Post(channel), TokenKind::Webhook { channel: own }) => {
+                channel == own || !(channel.is_private() || own.is_private())
+            }
             (Right::Post(_) | Right::ContinueUpload, TokenKind::Program { scope, .. }) => *scope != Scope::Read,
-            (Right::ContinueUpload, TokenKind::Webhook { .. }) => true,
             (_, TokenKind::Program { scope: Scope::Read | Scope::Post, .. } | TokenKind::Webhook { .. }) => false,
             (Right::OwnerOrAdmin(owner), _) if owner == user => true,
             (Right::OwnerOrAdmin(_) | Right::Admin, _) => {

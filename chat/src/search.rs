@@ -1,7 +1,7 @@
 //! Text search, newest messages first.
 //!
-//! There is no index. The scan goes back in time until the page is full, or until it has read `SCANNED_MAX` messages.
-//! The next page continues from there. A search within one channel reads only that channel.
+//! There is no index. The scan goes back in time until the page is full, or until it has used up `SCANNED_MAX` or
+//! `WORK_MAX`. The next page continues from there. A search within one channel reads only that channel.
 //!
 //! A search word matches the beginning of a word: `deploy` finds `deployed`. In scripts without spaces, it matches
 //! anywhere.
@@ -10,13 +10,21 @@ use crate::model::PAGE_MAX;
 use crate::page::Record;
 use crate::query::Reader;
 use crate::scan::stop_if;
-use crate::{ChannelName, Found, Overlay, Page, Result, Timestamp, UserName, history, messages};
+use crate::{
+    ChannelName, Failure, Found, Overlay, Page, Period, Result, Timestamp, UserName, history, messages, notes,
+};
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// How many messages are scanned for one page.
 pub const SCANNED_MAX: usize = 50_000;
+/// The work for one page: about 100 ms. A unit is one byte of ASCII text, compared with one term.
+const WORK_MAX: usize = 64 << 20;
+/// The work of folding one byte that is not ASCII, and of looking one message up.
+const FOLD_WORK: usize = 16;
+const LOOKUP_WORK: usize = 8 << 10;
 /// How many messages one step scans. The candidates are looked up between the steps.
 const STEP: usize = 500;
 
@@ -56,28 +64,21 @@ fn is_in_unspaced_script(letter: char) -> bool {
     matches!(letter, '\u{e00}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{30ff}' | '\u{3400}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
 }
 
-/// Whether a message matches the terms. An empty text (deleted, or edited and stored separately) never matches.
-fn matches_terms(terms: &[Term], user: &str, text: &str) -> bool {
-    let matches_author = terms.iter().all(|term| match term {
-        Term::From(author) => author.as_str() == user,
-        Term::Words(_) | Term::In(_) => true,
-    });
-    if !matches_author || text.is_empty() {
-        return false;
-    }
-    let mut words = terms.iter().filter_map(|term| if let Term::Words(words) = term { Some(words) } else { None });
-    let Some(first) = words.next() else { return true };
-    let text = fold(text);
-    contains_at_word_start(&text, first) && words.all(|words| contains_at_word_start(&text, words))
+/// A message that may be a hit.
+struct Candidate {
+    id: Timestamp,
+    channel: ChannelName,
+    /// False if the text is not in the block, because the message was edited or deleted.
+    is_match: bool,
 }
 
 /// The result of one step.
 #[derive(Default)]
 struct Step {
-    /// The candidates: matches, and messages whose text is not in their block.
-    found: Vec<(Timestamp, ChannelName)>,
+    /// Newest first.
+    found: Vec<Candidate>,
     scanned: usize,
-    /// The last scanned id. `None` if the scan is complete.
+    /// All messages from this id on were scanned. `None` if the scan is complete.
     last: Option<Timestamp>,
 }
 
@@ -89,11 +90,53 @@ struct Walk<'w> {
     /// Caches whether the reader may see each channel.
     channels: BTreeMap<ChannelName, bool>,
     after: Option<Timestamp>,
+    period: Period,
+    work: usize,
 }
 
 impl Walk<'_> {
-    fn may_match(&self, (_, user, text): Record<'_>) -> bool {
-        text.is_empty() || matches_terms(self.terms, user, text)
+    /// Whether a message matches the terms. An empty text never matches.
+    fn matches(&mut self, user: &str, text: &str) -> bool {
+        self.work += text.len();
+        let matches_author = self.terms.iter().all(|term| match term {
+            Term::From(author) => author.as_str().eq_ignore_ascii_case(user),
+            Term::Words(_) | Term::In(_) => true,
+        });
+        if !matches_author || text.is_empty() {
+            return false;
+        }
+        let mut words =
+            self.terms.iter().filter_map(|term| if let Term::Words(words) = term { Some(words) } else { None });
+        let Some(first) = words.next() else { return true };
+        let folded = fold(text);
+        self.work += if text.is_ascii() { 0 } else { FOLD_WORK * folded.len().max(text.len()) };
+        std::iter::once(first).chain(words).all(|words| {
+            self.work += folded.len();
+            contains_at_word_start(&folded, words)
+        })
+    }
+
+    fn scan(&mut self, channel: &ChannelName, (id, user, text): Record<'_>, step: &mut Step) {
+        let is_match = self.matches(user, text);
+        if is_match || text.is_empty() {
+            step.found.push(Candidate { id, channel: channel.clone(), is_match });
+        }
+    }
+
+    /// Checks what the block does not tell: an edited text, and the time of posting.
+    fn confirm(&mut self, Candidate { id, channel, is_match }: &Candidate) -> Result<bool> {
+        if self.period != Period::default() {
+            self.work += LOOKUP_WORK;
+            if !self.period.has(notes::posted_at(*id, &notes::of(self.store, channel, *id)?)) {
+                return Ok(false);
+            }
+        }
+        if *is_match {
+            return Ok(true);
+        }
+        self.work += LOOKUP_WORK;
+        let message = messages::read(self.store, channel, *id)?;
+        Ok(self.matches(message.user.as_str(), message.text.as_str()))
     }
 
     fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {
@@ -105,26 +148,32 @@ impl Walk<'_> {
         Ok(may_see)
     }
 
-    fn step_in(&self, channel: &ChannelName, before: Option<Timestamp>) -> Result<Step> {
+    fn step_in(&mut self, channel: &ChannelName, before: Option<Timestamp>) -> Result<Step> {
         let page = Page { limit: PAGE_MAX, before, after: self.after, ascending: false };
         let mut step = Step::default();
         messages::walk(self.store.kv(), channel, &page, &mut |record, _| {
             step.scanned += 1;
-            if self.may_match(record) {
-                step.found.push((record.0, channel.clone()));
-            }
-            step.last = (step.scanned == STEP).then_some(record.0);
+            self.scan(channel, record, &mut step);
+            step.last = (step.scanned == STEP || self.work >= WORK_MAX).then_some(record.0);
             stop_if(step.last.is_some())
         })?;
         Ok(step)
     }
 
     fn step_in_all_channels(&mut self, before: Option<Timestamp>) -> Result<Step> {
-        let blocks = messages::blocks_before(self.store.kv(), before, STEP)?;
-        let mut step = Step { last: blocks.iter().map(|block_ref| block_ref.oldest).min(), ..Step::default() };
+        let mut blocks = messages::blocks_before(self.store.kv(), before, STEP)?;
+        blocks.sort_unstable_by_key(|(_, newest)| Reverse(*newest));
+        let mut step = Step { last: blocks.iter().map(|(block_ref, _)| block_ref.oldest).min(), ..Step::default() };
         let after = self.after;
         let is_wanted = |id| before.is_none_or(|before| id < before) && after.is_none_or(|after| id > after);
-        for block_ref in &blocks {
+        for (block_ref, newest) in &blocks {
+            // The blocks of one entry overlap. All messages above this block are scanned, so the step can end here.
+            let above = Timestamp(newest.0 + 1);
+            if self.work >= WORK_MAX && step.scanned > 0 && before.is_none_or(|before| above < before) {
+                step.found.retain(|candidate| candidate.id >= above);
+                step.last = Some(above);
+                break;
+            }
             // The block itself counts, so that `SCANNED_MAX` also ends a scan of channels that the reader may not see.
             step.scanned += 1;
             if !self.may_see(&block_ref.channel)? {
@@ -134,55 +183,67 @@ impl Walk<'_> {
             for record in messages::records(&key, &block) {
                 let (record, _) = record?;
                 step.scanned += 1;
-                if is_wanted(record.0) && self.may_match(record) {
-                    step.found.push((record.0, block_ref.channel.clone()));
+                if is_wanted(record.0) {
+                    self.scan(&block_ref.channel, record, &mut step);
                 }
             }
         }
-        step.found.sort_unstable_by(|one, other| other.cmp(one));
+        step.found.sort_unstable_by_key(|candidate| Reverse(candidate.id));
         step.last = step.last.filter(|last| after.is_none_or(|after| *last > after));
         Ok(step)
     }
 }
 
 /// The channel that the search is limited to.
-pub(crate) fn channel_of(terms: &[Term]) -> Option<&ChannelName> {
+fn channel_of(terms: &[Term]) -> Option<&ChannelName> {
     terms.iter().find_map(|term| if let Term::In(channel) = term { Some(channel) } else { None })
 }
 
-/// A page of the messages that match all terms, in channels that the reader may see. The channel of a `Term::In` is
-/// not checked here: the calling code must check it.
-pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, terms: &[Term], page: &Page) -> Result<Found> {
+/// A page of the messages that match all terms, in channels that the reader may see.
+pub(crate) fn find(
+    store: &Overlay<'_>,
+    reader: Reader<'_>,
+    terms: &[Term],
+    period: Period,
+    page: &Page,
+) -> Result<Found, Failure> {
+    let channel = channel_of(terms).map(|name| reader.require_visible(store, name)).transpose()?;
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
-    let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after };
+    let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after, period, work: 0 };
     let (mut found, mut scanned, mut before) = (Vec::new(), 0, page.before);
     loop {
-        let step = match channel_of(terms) {
-            Some(channel) => walk.step_in(channel, before)?,
+        let step = match &channel {
+            Some(channel) => walk.step_in(&channel.name, before)?,
             None => walk.step_in_all_channels(before)?,
         };
-        for (id, channel) in step.found {
-            // The text of an edited candidate is not in its block, so check the current text.
-            let message = messages::read(store, &channel, id)?;
-            if !matches_terms(terms, message.user.as_str(), message.text.as_str()) {
-                continue;
+        // The lookups get a budget of their own, so that the work of the step is not lost.
+        let work_max = walk.work + WORK_MAX;
+        for candidate in step.found {
+            if walk.confirm(&candidate)? {
+                if found.len() == limit {
+                    return Ok(history::across_channels(store, &found, true)?);
+                }
+                found.push((candidate.id, candidate.channel));
             }
-            if found.len() == limit {
-                return history::across_channels(store, &found, true);
+            if walk.work >= work_max {
+                return Ok(stopped_at(store, &found, candidate.id)?);
             }
-            found.push((id, channel));
         }
         scanned += step.scanned;
-        let Some(last) = step.last else { return history::across_channels(store, &found, false) };
-        if scanned >= SCANNED_MAX {
-            let page = history::across_channels(store, &found, true)?;
-            // If the hits exceed the byte limit, the next page begins after the last returned message.
-            let is_cut =
-                matches!(&page, Found::MessagesAcrossChannels { messages, .. } if messages.len() < found.len());
-            return Ok(if is_cut { page } else { Found::ScanStoppedAt(page.into(), last) });
+        let Some(last) = step.last else { return Ok(history::across_channels(store, &found, false)?) };
+        if scanned >= SCANNED_MAX || walk.work >= WORK_MAX {
+            return Ok(stopped_at(store, &found, last)?);
         }
         before = Some(last);
     }
+}
+
+/// A page whose scan ends early, at the id `last`.
+fn stopped_at(store: &Overlay<'_>, found: &[(Timestamp, ChannelName)], last: Timestamp) -> Result<Found> {
+    let page = history::across_channels(store, found, true)?;
+    // If the hits exceed the byte limit, the next page begins after the last returned message.
+    let is_cut = matches!(&page, Found::MessagesAcrossChannels { messages, .. } if messages.len() < found.len());
+    Ok(if is_cut { page } else { Found::ScanStoppedAt(page.into(), last) })
 }
 
 #[cfg(test)]

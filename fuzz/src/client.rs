@@ -74,17 +74,17 @@ fn found(query: &Query) -> Found {
         Query::Channels { .. } => Found::Channels { channels: vec![channel], has_more: true },
         Query::Message { id } => Found::Message(message(*id)),
         Query::Channel { .. } => Found::Channel(channel),
-        Query::By(_, query) => found(query),
+        Query::By(_, query) | Query::During(_, query) => found(query),
         Query::Access => Found::Access { is_closed: false, account: None },
         Query::Password(_) => Found::Password(None),
         Query::Accounts { .. } => Found::Accounts { accounts: Vec::new(), has_more: false },
         Query::Tokens(_) => Found::Tokens(Vec::new()),
-        Query::Joined(_) => Found::Conversations(Vec::new()),
+        Query::Joined(_) | Query::PrivateChannels { .. } => Found::Conversations(Vec::new()),
         Query::Members { .. } => Found::Members { members: Vec::new(), has_more: false },
         Query::Audit { .. } => Found::Audit { entries: Vec::new(), has_more: false },
         Query::File(id) => Found::File { file: File { id: *id, info: info() }, received: 3 },
         Query::FilePart(..) => Found::FilePart(Packed(b"abc".to_vec())),
-        Query::Expired(_) => Found::ChannelsToExpire(Vec::new()),
+        Query::Expired(_) | Query::Due(_) => Found::ChannelsToExpire(Vec::new()),
         Query::Token(_) => {
             let user = UserName::new("ada").expect("a name");
             Found::Token(Token::new(user, OLDEST, TokenKind::Browser))
@@ -125,6 +125,8 @@ fn done(call: &ClientCall) -> Answer {
             | Action::BeginFile(_)
             | Action::AddPart(_)
             | Action::Expire(_)
+            | Action::ExpireAt(_)
+            | Action::RecordAct(_)
             | Action::BeginImport(_)
             | Action::Import(_)
             | Action::ImportFile(_)

@@ -5,7 +5,7 @@
 use crate::ids::{Index, NodeId, Timestamp, ViewNumber};
 use crate::operator::OperatorAnswer;
 pub use lockstep_chat::accounts::{Account, Scope, Token, TokenKind, UserChange};
-pub use lockstep_chat::audit::{AccountChange, AuditEntry};
+pub use lockstep_chat::audit::{AccountChange, Act, AuditEntry};
 pub use lockstep_chat::caller::{Caller, Proof, TokenHash};
 pub use lockstep_chat::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
 pub use lockstep_chat::export;
@@ -14,13 +14,14 @@ pub use lockstep_chat::mentions::mentioned;
 pub use lockstep_chat::model::*;
 use lockstep_chat::names::is_visible_ascii;
 pub use lockstep_chat::names::{
-    CHANNEL_BYTES_MAX, ChannelName, EXTRAS_BYTES_MAX, Emoji, Extras, FILE_NAME_BYTES_MAX, FileName, HANDLE_BYTES_MAX,
+    CHANNEL_BYTES_MAX, ChannelName, EXTRAS_BYTES_MAX, Emoji, Extras, FILE_NAME_CHARS_MAX, FileName, HANDLE_BYTES_MAX,
     Invalid, LABEL_CHARS_MAX, Label, MimeType, PRIVATE_ID_DIGITS, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX, Text,
     Topic, USER_BYTES_MAX, UserName,
 };
 // Optional facts about a chat message, such as its edit time. Unrelated to `machine::Note`.
 pub use lockstep_chat::notes::{Note, Notes};
 pub use lockstep_chat::ops::*;
+pub use lockstep_chat::period::Period;
 pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, Reaction, USERS_BYTES_MAX};
 pub use lockstep_chat::search::{Term, fold};
 pub use lockstep_chat::slack;

@@ -141,13 +141,15 @@ pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> 
 pub fn validate<K: Kv>(kv: &K, operations: &[Operation], hints: &Hints) -> Result<Vec<Verdict>> {
     let store = Overlay::new(kv);
     let mut authorizer = Authorizer::of(&store);
-    operations.iter().map(|operation| validate_one(&store, &mut authorizer, hints, operation)).collect()
+    let version = version(kv)?;
+    operations.iter().map(|operation| validate_one(&store, &mut authorizer, hints, version, operation)).collect()
 }
 
 fn validate_one(
     store: &Overlay<'_>,
     authorizer: &mut Authorizer<'_>,
     hints: &Hints,
+    version: u16,
     operation: &Operation,
 ) -> Result<Verdict> {
     let Operation { owner, action, proof } = operation;
@@ -165,7 +167,13 @@ fn validate_one(
     if let Some(channel) = hints.known_valid(action) {
         return Ok(Verdict::Valid(channel.clone()));
     }
-    Ok(match Failure::separate_fatal(action.validate(store, &owner.user))? {
+    let validated = action.validate(store, &owner.user).and_then(|channel| {
+        if version >= lockstep_chat::GUARDS_SINCE {
+            action.check_limits(store, &owner.user)?;
+        }
+        Ok(channel)
+    });
+    Ok(match Failure::separate_fatal(validated)? {
         Ok(channel) => Verdict::Valid(channel),
         Err(refusal) => Verdict::Failed(refusal.into()),
     })

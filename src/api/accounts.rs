@@ -3,6 +3,7 @@
 //!
 //! Not here: who may do what (`lockstep_chat::rights`), and sign-in (`session.rs`).
 
+use crate::api::audit::entry_json;
 use crate::api::caller::{self, Caller};
 use crate::api::error::ApiError;
 use crate::api::json::instant;
@@ -16,8 +17,8 @@ use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Action, AddUser, AuditEntry, ChangeUser, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid,
-    Label, Operation, Outcome, Proof, Query, RevokeToken, Scope, Token, TokenHash, TokenKind, UserChange, UserName,
+    Account, Action, AddUser, ChangeUser, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label,
+    Operation, Outcome, Proof, Query, RevokeToken, Scope, Token, TokenHash, TokenKind, UserChange, UserName,
 };
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -272,15 +273,4 @@ fn kind_json(kind: &TokenKind) -> (&'static str, Option<&str>, Option<&'static s
             ("program", Some(name.as_str()), Some(scope))
         }
     }
-}
-
-fn entry_json(entry: &AuditEntry) -> Value {
-    let AuditEntry { number, at, by, change } = entry;
-    json!({
-        "number": number,
-        "at": instant(*at),
-        "by": by.as_str(),
-        "type": change.name(),
-        "user": change.user().map(UserName::as_str),
-    })
 }

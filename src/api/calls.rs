@@ -12,13 +12,13 @@ use crate::api::names;
 use crate::api::posted::PostBody;
 use crate::api::query;
 use crate::api::routes::Call;
-use crate::api::service::ClientService;
+use crate::api::service::{ClientService, Failure};
 use actix_web::http::StatusCode;
 use bytes::Bytes;
 use futures_util::future::join;
 use lockstep_protocol::operation::{
-    Action, CreateChannel, DeleteMessage, EditMessage, Operation, Outcome, Post, Proof, Query, React, Receipt,
-    RemoveChannel, RichPost, ScopedKey, Star, Unstar,
+    Action, CreateChannel, DeleteMessage, EditMessage, Operation, OperationError, Outcome, Post, Proof, Query, React,
+    Receipt, RemoveChannel, RichPost, ScopedKey, Star, Unstar,
 };
 use serde::Serialize;
 use serde_json::json;
@@ -174,7 +174,13 @@ async fn execute(service: &ClientService, request: Request<'_>, owner: ScopedKey
 }
 
 async fn read(service: &ClientService, request: Request<'_>, query: Query) -> CallResult {
-    let reading = service.read(request.caller.attach_if_authenticated(query)?).await?;
+    let by_ids = query::dates_as_ids(&query);
+    let reading = match (service.read(request.caller.attach_if_authenticated(query)?).await, by_ids) {
+        (Err(Failure::Operation(OperationError::UpgradeUnfinished)), Some(by_ids)) => {
+            service.read(request.caller.attach_if_authenticated(by_ids)?).await?
+        }
+        (reading, _) => reading?,
+    };
     let json = reading.json().ok_or(NO_JSON)?;
     Ok(Reply { status: StatusCode::OK, receipt: Some(reading.receipt), json })
 }

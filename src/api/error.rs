@@ -239,7 +239,7 @@ fn refusal_row(refusal: &Refusal) -> Row {
         Refusal::UserNotFound(_) | Refusal::TokenNotFound(_) | Refusal::FileNotFound(_) => {
             (StatusCode::NOT_FOUND, "There is nothing of this name")
         }
-        Refusal::UserExists(_) => (StatusCode::CONFLICT, "This name is taken"),
+        Refusal::UserExists(_) | Refusal::HandleReserved(_) => (StatusCode::CONFLICT, "This name is taken"),
         Refusal::ChannelNotFound(_)
         | Refusal::MessageNotFound(_)
         | Refusal::TooManyStars(_)
@@ -247,6 +247,7 @@ fn refusal_row(refusal: &Refusal) -> Row {
         | Refusal::ChannelArchived(_)
         | Refusal::ClusterOpen
         | Refusal::TooManyTokens
+        | Refusal::TooManyConversations(_)
         | Refusal::MembersFixed
         | Refusal::MessageDeleted(_)
         | Refusal::EditedMeanwhile(_)

@@ -19,7 +19,7 @@ use crate::api::v1::ClientApi;
 use actix_web::body::SizedStream;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{
-    CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, IF_NONE_MATCH,
+    CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, EntityTag, Header, IfNoneMatch,
 };
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, web};
 use bytes::Bytes;
@@ -27,8 +27,8 @@ use futures_util::stream::try_unfold;
 use imagesize::ImageType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    AddPart, BeginFile, CreateChannel, File, FileInfo, Found, IdempotencyKey, Invalid, MimeType, Operation,
-    OperationError, PART_BYTES_MAX, Query, Refusal,
+    AddPart, BeginFile, Caller, CreateChannel, File, FileInfo, Found, IdempotencyKey, Invalid, MimeType, Operation,
+    OperationError, PART_BYTES_MAX, Proof, Query, Refusal,
 };
 use lockstep_protocol::packed::Packed;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
@@ -40,6 +40,8 @@ const TRIES_MAX: u32 = 5;
 /// The types that browsers may show inline. Other files are only downloaded, so that no file runs with the page's
 /// origin.
 const SHOWN: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
+/// A larger image is an ordinary file. A browser needs 4 bytes for each pixel.
+const PIXELS_MAX: u64 = 64_000_000;
 /// Sandboxes a file that a browser opens directly.
 const POLICY: &str = "default-src 'none'; img-src 'self'; sandbox";
 
@@ -66,21 +68,56 @@ impl UserRequest<'_> {
         let begun = BeginFile { channel, info: info.clone().into(), bytes_max: self.api.files_bytes_max };
         let sent_key = single(self.request.headers(), KEY_HEADER)?;
         let key = names::scoped_key(Some(self.me.as_str()), sent_key)?.key;
-        let file = File { id: self.begin(begun, key.as_str()).await?, info };
-        let known = if sent_key.is_some() { self.find(file.id).await?.1 } else { 0 };
-        self.add(file.id, known, (first, parts)).await.map_err(|error| with_upload_key(error, key))?;
+        let (id, known) = self.begin_or_resume(&begun, key.as_str(), sent_key.is_some()).await?;
+        let file = File { id, info };
+        self.add(id, known, (first, parts)).await.map_err(|error| with_upload_key(error, key))?;
         Ok(HttpResponse::Created().json(json!({ "file": crate::api::json::FileJson::from(&file) })))
     }
 
-    /// Reserves space for a file, and creates its channel as a post would.
-    async fn begin(&self, begun: BeginFile, key: &str) -> Result<Timestamp, ApiError> {
+    /// Returns the file of this key, and how many of its bytes are stored. If an earlier try was abandoned and removed,
+    /// the upload begins again, under a key that follows from the removed file.
+    async fn begin_or_resume(
+        &self,
+        begun: &BeginFile,
+        key: &str,
+        may_be_retry: bool,
+    ) -> Result<(Timestamp, u32), ApiError> {
+        let mut id = self.begin(begun, key).await?;
+        if !may_be_retry {
+            return Ok((id, 0));
+        }
+        loop {
+            match self.find(self.as_uploader(Query::File(id))).await {
+                Err(ApiError::Operation { error: OperationError::Refused(Refusal::FileNotFound(_)), .. }) => {
+                    id = self.begin(begun, &format!("upload-after-{id}")).await?;
+                }
+                found => return Ok((id, found?.1)),
+            }
+        }
+    }
+
+    /// The proof for the steps that belong to an upload. The cluster has accepted the caller's token for the upload
+    /// itself, and a token that may only post could not take these steps.
+    fn uploader_proof(&self) -> Proof {
+        if matches!(self.caller.proof, Proof::Token(_)) { Proof::Gateway } else { self.caller.proof }
+    }
+
+    fn as_uploader(&self, query: Query) -> Query {
+        match self.uploader_proof() {
+            Proof::Claimed => query,
+            proof => Query::By(Caller { user: self.me.clone(), proof }, query.into()),
+        }
+    }
+
+    /// Begins a file, and creates its channel as a post would.
+    async fn begin(&self, begun: &BeginFile, key: &str) -> Result<Timestamp, ApiError> {
         let reserve = || write(self.api, Some(key), (self.me.clone(), self.caller.proof), begun.clone());
         match reserve().await {
             Err(ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. })
                 if self.api.rules.creates && !channel.is_private() =>
             {
                 let (owner, create) = (names::scoped_key(Some(self.me.as_str()), None)?, CreateChannel { channel });
-                self.api.service.write(Operation::new(owner, create).with_proof(self.caller.proof)).await?;
+                self.api.service.write(Operation::new(owner, create).with_proof(self.uploader_proof())).await?;
                 reserve().await
             }
             written => written,
@@ -108,7 +145,7 @@ impl UserRequest<'_> {
     /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
     /// files.
     async fn compare(&self, (id, offset): (Timestamp, u32), part: &[u8]) -> Result<(), ApiError> {
-        match &self.api.service.read(self.caller.attach_if_authenticated(Query::FilePart(id, offset))?).await?.found {
+        match &self.api.service.read(self.as_uploader(Query::FilePart(id, offset))).await?.found {
             Found::FilePart(stored) if stored.0 == part => Ok(()),
             _ => Err(ApiError::Operation { error: OperationError::KeyReused, key: None }),
         }
@@ -126,9 +163,9 @@ impl UserRequest<'_> {
         write(self.api, Some(&key), (self.me.clone(), self.caller.proof), part).await.map(drop)
     }
 
-    /// A file, and how many of its bytes are stored.
-    async fn find(&self, id: Timestamp) -> Result<(File, u32), ApiError> {
-        match &self.api.service.read(self.caller.attach_if_authenticated(Query::File(id))?).await?.found {
+    /// Answers a `Query::File`: the file, and how many of its bytes are stored.
+    async fn find(&self, query: Query) -> Result<(File, u32), ApiError> {
+        match &self.api.service.read(query).await?.found {
             Found::File { file, received } => Ok((file.clone(), *received)),
             _ => Err(ApiError::Internal("unexpected answer type for a query")),
         }
@@ -136,13 +173,18 @@ impl UserRequest<'_> {
 
     async fn download(&self) -> Result<HttpResponse, ApiError> {
         let id = names::id(self.subject)?;
-        let (File { info, .. }, received) = self.find(id).await?;
+        let (File { info, .. }, received) = self.find(self.caller.attach_if_authenticated(Query::File(id))?).await?;
         if received < info.bytes {
             let error = OperationError::Refused(Refusal::FileIncomplete(id));
             return Err(ApiError::Operation { error, key: None });
         }
-        let (tag, known) = (format!("\"{id}\""), self.request.headers().get(IF_NONE_MATCH));
-        if known.is_some_and(|known| known.as_bytes() == tag.as_bytes()) {
+        let tag = EntityTag::new_strong(id.to_string());
+        let is_cached = match IfNoneMatch::parse(self.request) {
+            Ok(IfNoneMatch::Items(known)) => known.iter().any(|known| known.weak_eq(&tag)),
+            Ok(IfNoneMatch::Any) => true,
+            Err(_) => false,
+        };
+        if is_cached {
             return Ok(head(StatusCode::NOT_MODIFIED, tag, &info).finish());
         }
         let first = self.caller.attach_if_authenticated(Query::FilePart(id, 0))?;
@@ -163,7 +205,7 @@ fn with_upload_key(error: ApiError, key: IdempotencyKey) -> ApiError {
 }
 
 /// The headers of a download, or of a 304 answer.
-fn head(status: StatusCode, tag: String, info: &FileInfo) -> HttpResponseBuilder {
+fn head(status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuilder {
     let is_shown = SHOWN.contains(&info.kind.as_str());
     let name = utf8_percent_encode(info.name.as_str(), NON_ALPHANUMERIC);
     let place = if is_shown { "inline" } else { "attachment" };
@@ -213,9 +255,9 @@ pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(MimeType, Op
         Ok(ImageType::Webp) => Some("image/webp"),
         _ => None,
     };
-    let size = imagesize::blob_size(first).ok();
-    let pixels = size.and_then(|size| Some((size.width.try_into().ok()?, size.height.try_into().ok()?)));
-    if let Some((image, pixels)) = image.zip(pixels) {
+    if let Some(image) = image
+        && let Some(pixels) = shown_size(first)
+    {
         return Ok((MimeType::new(image)?, Some(pixels)));
     }
     let said = said.essence();
@@ -223,4 +265,16 @@ pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(MimeType, Op
     let is_type = !said.starts_with("image/") && said != "application/x-www-form-urlencoded";
     let kind = MimeType::new(said).ok().filter(|_| is_type);
     Ok((kind.map_or_else(|| MimeType::new("application/octet-stream"), Ok)?, None))
+}
+
+/// The width and height of an image as browsers show it. `None` if showing it would take too much of their memory.
+fn shown_size(first: &[u8]) -> Option<(u32, u32)> {
+    let size = imagesize::blob_size(first).ok()?;
+    let (width, height) = (u32::try_from(size.width).ok()?, u32::try_from(size.height).ok()?);
+    let exif = exif::Reader::new().read_from_container(&mut io::Cursor::new(first)).ok();
+    let orientation =
+        exif.and_then(|exif| exif.get_field(exif::Tag::Orientation, exif::In::PRIMARY)?.value.get_uint(0));
+    // These four orientations turn the image by a quarter.
+    let shown = if matches!(orientation, Some(5..=8)) { (height, width) } else { (width, height) };
+    (1..=PIXELS_MAX).contains(&(u64::from(width) * u64::from(height))).then_some(shown)
 }

@@ -38,7 +38,7 @@ fn since_1970(text: &str) -> Option<Timestamp> {
 }
 
 /// A query turns the `+` of `+01:00` into a blank, unless the client encodes it.
-fn rfc_3339(text: &str) -> Option<Timestamp> {
+pub fn rfc_3339(text: &str) -> Option<Timestamp> {
     let zoned = text.rsplit_once(' ').map(|(instant, zone)| format!("{instant}+{zone}"));
     let texts = [Some(text), zoned.as_deref()];
     let instant = texts.into_iter().flatten().find_map(|text| text.parse::<jiff::Timestamp>().ok())?;

@@ -22,6 +22,7 @@
 //!   sign-on), [`retention`] (expired messages), [`hex`].
 
 pub mod accounts;
+pub mod audit;
 pub mod body;
 pub mod caller;
 pub mod calls;

@@ -10,7 +10,7 @@ use actix_web::web;
 use lockstep_protocol::feed::{ParsePositionError, Position};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, Emoji, FileName, Found, Invalid, PAGE_MAX, Page, Query, Term, UserName,
+    ChannelName, Emoji, FileName, Found, Invalid, PAGE_MAX, Page, Period, Query, Term, UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -21,8 +21,23 @@ const PAGE_DEFAULT: u32 = 100;
 /// The content of a cursor. Its text is opaque to clients.
 #[derive(Debug, Serialize, Deserialize)]
 enum Cursor {
-    Messages { list: List, ascending: bool, before: Option<Timestamp>, after: Option<Timestamp> },
-    Channels { after: ChannelName },
+    Messages {
+        list: List,
+        ascending: bool,
+        before: Option<Timestamp>,
+        after: Option<Timestamp>,
+    },
+    Channels {
+        after: ChannelName,
+    },
+    /// Like `Messages`, for a list that dates limit.
+    Dated {
+        list: List,
+        ascending: bool,
+        before: Option<Timestamp>,
+        after: Option<Timestamp>,
+        period: Period,
+    },
 }
 
 /// The list that a cursor belongs to.
@@ -69,9 +84,13 @@ impl Parameters {
         limit.ok_or_else(|| Invalid::new("limit", format!("must be a whole number from 1 to {PAGE_MAX}")))
     }
 
-    fn instant(&self, name: &str) -> Result<Option<Timestamp>, Invalid> {
-        let Some(text) = self.get(name)? else { return Ok(None) };
-        instants::parse(text).map(Some).ok_or_else(|| Invalid::new(name, instants::EXPECTED))
+    /// A bound of a list: either for ids, or for times of posting.
+    fn bound(&self, name: &str) -> Result<(Option<Timestamp>, Option<Timestamp>), Invalid> {
+        let Some(text) = self.get(name)? else { return Ok((None, None)) };
+        if let Some(date) = instants::rfc_3339(text) {
+            return Ok((None, Some(date)));
+        }
+        instants::parse(text).map(|id| (Some(id), None)).ok_or_else(|| Invalid::new(name, instants::EXPECTED))
     }
 
     fn ascending(&self) -> Result<Option<bool>, Invalid> {
@@ -101,21 +120,68 @@ impl Parameters {
         decode(text).map(Some).ok_or_else(not_ours)
     }
 
-    /// The page that the cursor names, or else the other parameters.
-    fn page(&self, list: &List) -> Result<Page, Invalid> {
-        let limit = self.limit()?;
-        let (before, after, order) = (self.instant("before")?, self.instant("after")?, self.ascending()?);
-        match self.cursor()? {
-            None => Ok(Page { limit, before, after, ascending: order.unwrap_or(false) }),
-            Some(Cursor::Messages { list: of, ascending, before, after }) if of == *list => {
-                if order.is_some_and(|order| order != ascending) {
-                    return Err(Invalid::new("order", "is not the order of the cursor"));
-                }
-                Ok(Page { limit, before, after, ascending })
+    /// The query for the page that the cursor names, or else the other parameters.
+    fn messages(&self, list: List) -> Result<Query, ApiError> {
+        let (limit, order) = (self.limit()?, self.ascending()?);
+        let ((before, posted_before), (after, posted_after)) = (self.bound("before")?, self.bound("after")?);
+        let (page, period) = match self.cursor()? {
+            None => {
+                let period = Period { before: posted_before, after: posted_after };
+                (Page { limit, before, after, ascending: order.unwrap_or(false) }, period)
             }
-            Some(Cursor::Messages { .. } | Cursor::Channels { .. }) => Err(not_ours()),
+            Some(Cursor::Messages { list: of, ascending, before, after }) if of == list => {
+                (Page { limit, before, after, ascending }, Period::default())
+            }
+            Some(Cursor::Dated { list: of, ascending, before, after, period }) if of == list => {
+                (Page { limit, before, after, ascending }, period)
+            }
+            Some(Cursor::Messages { .. } | Cursor::Dated { .. } | Cursor::Channels { .. }) => {
+                return Err(not_ours().into());
+            }
+        };
+        if order.is_some_and(|order| order != page.ascending) {
+            return Err(Invalid::new("order", "is not the order of the cursor").into());
+        }
+        if page.ascending && matches!(list, List::Search { .. }) {
+            return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
+        }
+        let query = list.query(page);
+        Ok(if period == Period::default() { query } else { Query::During(period, query.into()) })
+    }
+}
+
+impl List {
+    fn query(self, page: Page) -> Query {
+        match self {
+            Self::History { channel } => Query::History { channel, page },
+            Self::Stars { channel, user } => Query::Stars { channel, user, page },
+            Self::StarsOf { user } => Query::StarsOf { user, page },
+            Self::WithoutHiddenReplies { channel } => Query::WithoutHiddenReplies { channel, page },
+            Self::Replies { id } => Query::Replies { id, page },
+            Self::Search { terms } => Query::Search { terms, page },
         }
     }
+
+    /// The reverse of `query`. `None` if the query is not for a page of messages.
+    fn of(query: &Query) -> Option<(Self, Page)> {
+        Some(match query.clone() {
+            Query::History { channel, page } => (Self::History { channel }, page),
+            Query::Stars { channel, user, page } => (Self::Stars { channel, user }, page),
+            Query::StarsOf { user, page } => (Self::StarsOf { user }, page),
+            Query::WithoutHiddenReplies { channel, page } => (Self::WithoutHiddenReplies { channel }, page),
+            Query::Replies { id, page } => (Self::Replies { id }, page),
+            Query::Search { terms, page } => (Self::Search { terms }, page),
+            _ => return None,
+        })
+    }
+}
+
+/// The query that selects by ids instead of dates. Cluster versions below 10 can do only that.
+pub fn dates_as_ids(query: &Query) -> Option<Query> {
+    let Query::During(period, query) = query else { return None };
+    let (list, page) = List::of(query)?;
+    let before = page.before.into_iter().chain(period.before).min();
+    Some(list.query(Page { before, after: page.after.max(period.after), ..page }))
 }
 
 fn not_ours() -> Invalid {
@@ -126,49 +192,38 @@ fn not_ours() -> Invalid {
 /// `replies=false` leaves out the hidden replies, which were posted to a thread without `broadcast`.
 pub fn history(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
-    if parameters.flag("replies")? == Some(false) {
-        let page = parameters.page(&List::WithoutHiddenReplies { channel: channel.clone() })?;
-        return Ok(Query::WithoutHiddenReplies { channel, page });
-    }
-    let page = parameters.page(&List::History { channel: channel.clone() })?;
-    Ok(Query::History { channel, page })
+    let has_replies = parameters.flag("replies")? != Some(false);
+    parameters.messages(if has_replies { List::History { channel } } else { List::WithoutHiddenReplies { channel } })
 }
 
 /// `GET /v1/messages/{id}/replies`.
 pub fn replies(query: &str, id: Timestamp) -> Result<Query, ApiError> {
-    Ok(Query::Replies { id, page: Parameters::of(query)?.page(&List::Replies { id })? })
+    Parameters::of(query)?.messages(List::Replies { id })
 }
 
 /// The name of a file, without the directory that some programs send.
 pub fn file_name(query: &str) -> Result<FileName, ApiError> {
     let parameters = Parameters::of(query)?;
     let name = parameters.get("name")?.unwrap_or_default();
-    Ok(FileName::new(name.rsplit(['/', '\\']).next().unwrap_or_default().trim())?)
+    Ok(FileName::without_direction_marks(name.rsplit(['/', '\\']).next().unwrap_or_default())?)
 }
 
 /// `GET /v1/search`.
 pub fn search(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let terms = search_terms::terms(parameters.get("q")?.unwrap_or_default())?;
-    let page = parameters.page(&List::Search { terms: terms.clone() })?;
-    if page.ascending {
-        return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
-    }
-    Ok(Query::Search { terms, page })
+    parameters.messages(List::Search { terms })
 }
 
 /// `GET /v1/channels/{channel}/stars`.
 pub fn stars(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
-    let user = parameters.user()?;
-    let page = parameters.page(&List::Stars { channel: channel.clone(), user: user.clone() })?;
-    Ok(Query::Stars { channel, user, page })
+    parameters.messages(List::Stars { channel, user: parameters.user()? })
 }
 
 /// `GET /v1/stars`.
 pub fn own_stars(query: &str, user: UserName) -> Result<Query, ApiError> {
-    let page = Parameters::of(query)?.page(&List::StarsOf { user: user.clone() })?;
-    Ok(Query::StarsOf { user, page })
+    Parameters::of(query)?.messages(List::StarsOf { user })
 }
 
 /// `GET /v1/channels`.
@@ -178,7 +233,7 @@ pub fn channels(query: &str) -> Result<Query, ApiError> {
     let after = match parameters.cursor()? {
         None => None,
         Some(Cursor::Channels { after }) => Some(after),
-        Some(Cursor::Messages { .. }) => return Err(not_ours().into()),
+        Some(Cursor::Messages { .. } | Cursor::Dated { .. }) => return Err(not_ours().into()),
     };
     Ok(Query::Channels { limit, after })
 }
@@ -248,59 +303,22 @@ pub fn limit(query: &str) -> Result<usize, ApiError> {
 
 /// The cursor of the next page, if there is one. If the page ended early, `last` is where its scan stopped.
 pub fn next(query: &Query, found: &Found, last: Option<Timestamp>) -> Option<String> {
-    match (query, found) {
-        (Query::WithoutHiddenReplies { channel, page }, Found::Messages { messages, has_more: true }) => {
-            after_page(List::WithoutHiddenReplies { channel: channel.clone() }, *page, last.or(messages.last()))
+    let last = match found {
+        Found::Messages { messages, has_more: true } => last.or(messages.last()),
+        Found::MessagesAcrossChannels { messages, has_more: true } => last.or(messages.last().map(|last| last.id)),
+        Found::Channels { channels, has_more: true } => {
+            return encode(&Cursor::Channels { after: channels.last()?.name.clone() });
         }
-        (Query::Replies { id, page }, Found::Messages { messages, has_more: true }) => {
-            after_page(List::Replies { id: *id }, *page, messages.last())
-        }
-        (Query::History { channel, page }, Found::Messages { messages, has_more: true }) => {
-            after_page(List::History { channel: channel.clone() }, *page, messages.last())
-        }
-        (Query::Stars { channel, user, page }, Found::Messages { messages, has_more: true }) => {
-            after_page(List::Stars { channel: channel.clone(), user: user.clone() }, *page, messages.last())
-        }
-        (Query::StarsOf { user, page }, Found::MessagesAcrossChannels { messages, has_more: true }) => {
-            after_page(List::StarsOf { user: user.clone() }, *page, messages.last().map(|last| last.id))
-        }
-        (Query::Search { terms, page }, Found::MessagesAcrossChannels { messages, has_more: true }) => {
-            after_page(List::Search { terms: terms.clone() }, *page, last.or(messages.last().map(|last| last.id)))
-        }
-        (Query::Channels { .. }, Found::Channels { channels, has_more: true }) => {
-            channels.last().and_then(|channel| encode(&Cursor::Channels { after: channel.name.clone() }))
-        }
-        (
-            Query::History { .. }
-            | Query::Stars { .. }
-            | Query::StarsOf { .. }
-            | Query::Message { .. }
-            | Query::Channels { .. }
-            | Query::Channel { .. }
-            | Query::By(..)
-            | Query::Access
-            | Query::Token(_)
-            | Query::Password(_)
-            | Query::Accounts { .. }
-            | Query::Tokens(_)
-            | Query::Joined(_)
-            | Query::Members { .. }
-            | Query::WithoutHiddenReplies { .. }
-            | Query::Replies { .. }
-            | Query::Search { .. }
-            | Query::File(_)
-            | Query::FilePart(..)
-            | Query::Expired(_)
-            | Query::Audit { .. },
-            _,
-        ) => None,
-    }
-}
-
-fn after_page(list: List, page: Page, last: Option<Timestamp>) -> Option<String> {
-    let last = last?;
-    let (before, after) = if page.ascending { (page.before, Some(last)) } else { (Some(last), page.after) };
-    encode(&Cursor::Messages { list, ascending: page.ascending, before, after })
+        _ => None,
+    }?;
+    let (period, query) =
+        if let Query::During(period, query) = query { (Some(*period), &**query) } else { (None, query) };
+    let (list, page) = List::of(query)?;
+    let Page { before, after, ascending, .. } = page.beyond(last);
+    encode(&match period {
+        Some(period) => Cursor::Dated { list, ascending, before, after, period },
+        None => Cursor::Messages { list, ascending, before, after },
+    })
 }
 
 fn encode(cursor: &Cursor) -> Option<String> {

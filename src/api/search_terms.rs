@@ -35,8 +35,15 @@ fn term(typed: &str) -> Result<Term, ApiError> {
         (_, Some("")) => Err(Invalid::new("q", "needs a channel directly after in:, such as in:general").into()),
         (Some(user), _) => Ok(Term::From(names::handle(user)?)),
         (_, Some(channel)) => Ok(Term::In(names::channel(channel)?)),
-        (None, None) => Ok(Term::Words(fold(typed).into())),
+        (None, None) => Ok(Term::Words(without_punctuation(&fold(typed)).into())),
     }
+}
+
+/// Drops the signs of a sentence around a word, and the `*` that people add out of habit. `c++` and `?!` stay.
+fn without_punctuation(word: &str) -> &str {
+    let bare = word.trim_start_matches(['(', '*']).trim_end_matches([',', '.', ';', ':', '!', '?', '*', '、', '。']);
+    let bare = if bare.contains('(') { bare } else { bare.trim_end_matches(')') };
+    if bare.contains(char::is_alphanumeric) { bare } else { word }
 }
 
 /// Parses a search. `fold` normalizes its words and phrases: lower case, without accents.
@@ -75,6 +82,8 @@ mod tests {
             ("\"Out of memory\" now", vec![words("out of memory"), words("now")]),
             ("\u{201c}so near\u{201d}\"\" x\"y", vec![words("so near"), words("x\"y")]),
             ("From:@ada in:#General é", vec![ada, general, words("e")]),
+            ("deploy, Deploy* (it)? c++ f() ?!", ["deploy", "deploy", "it", "c++", "f()", "?!"].map(words).to_vec()),
+            ("\"deploy,\"", vec![words("deploy,")]),
             ("\"from:ada", vec![words("from:ada")]),
         ] {
             assert_eq!(terms(typed).expect("a search"), expected, "{typed}");

@@ -98,9 +98,8 @@ fn protocol_depends_on_nothing_that_does() {
     assert_eq!(foreign, ["lockstep-chat"], "`protocol` decides; I/O belongs into `actors` or `src`");
     let of_chat = dependencies("chat/Cargo.toml", "[dependencies]");
     assert!(
-        of_chat
-            .iter()
-            .all(|name| pure.contains(&name.as_str()) || ["icu_normalizer", "smol_str"].contains(&name.as_str())),
+        of_chat.iter().all(|name| pure.contains(&name.as_str())
+            || ["icu_normalizer", "serde_json", "smol_str"].contains(&name.as_str())),
         "`chat` knows nothing but its domain: {of_chat:?}"
     );
 }

@@ -62,7 +62,7 @@ impl ClientCall {
     pub fn since(&self) -> u16 {
         match self {
             Self::Write(operation) => operation.action.since(),
-            Self::ProvenWrite(..) => PROOFS_SINCE,
+            Self::ProvenWrite(_, operation) => PROOFS_SINCE.max(operation.action.since()),
             Self::Read(query) => query.since(),
             Self::Operator(_) => FIRST,
         }

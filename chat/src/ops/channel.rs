@@ -1,11 +1,11 @@
-//! Create, change and remove channels and private conversations, and remove their expired messages.
+//! Create, change and remove channels and private conversations.
 
 use super::{Operation, Validated, channel_request};
 use crate::conversations::DIRECT_MEMBERS_MAX;
 use crate::overlay::encode;
 use crate::{
-    Change, ChannelChange, ChannelName, Context, Details, Failure, Label, Outcome, Overlay, Refusal, Result, Right,
-    UserName, accounts, channels, conversations, files, keys, messages, require, retention,
+    AccountChange, Change, ChannelChange, ChannelName, Context, Details, Failure, Label, Outcome, Overlay, Refusal,
+    Result, Right, UserName, accounts, audit, channels, conversations, keys, memberships, messages, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -74,12 +74,25 @@ impl Operation for OpenConversation {
         if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
+    fn check_limits(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+        let (channel, members) = (&self.channel, &self.opening.members);
+        let is_pair = channel.is_direct() && members.len() <= 2;
+        members
+            .iter()
+            .try_for_each(|member| memberships::require_room(store, channel, member, !is_pair && member != user))
+    }
+
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         self.validate(context.store, context.user)?;
         let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
         if created {
             let Opening { title, members } = &*self.opening;
-            members.iter().for_each(|member| conversations::add_member(context.store, &self.channel, member));
+            for member in members {
+                if context.has_guards() {
+                    memberships::keep_counts(context.store, member)?;
+                }
+                memberships::add_member(context.store, &self.channel, member)?;
+            }
             let details = Details { title: title.clone(), ..Details::default() };
             conversations::reset_details(context.store, &self.channel, details)?;
             context.emit(Change::ConversationOpened { channel: self.channel.clone(), members: members.clone() });
@@ -129,7 +142,12 @@ impl Operation for ChangeChannel {
             ChannelChange::Title(title) => details.title.clone_from(title),
             ChannelChange::Topic(topic) => details.topic.clone_from(topic),
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
-            ChannelChange::Retention(retention_us) => details.retention_us = *retention_us,
+            &ChannelChange::Retention(retention_us) => {
+                details.retention_us = retention_us;
+                if context.has_guards() {
+                    audit::add(context, AccountChange::RetentionSet { channel: self.channel.clone(), retention_us })?;
+                }
+            }
         }
         conversations::put_details(context.store, &self.channel, &details);
         context.hints.forget_channel(&self.channel); // The channel may be archived now.
@@ -164,38 +182,12 @@ impl Operation for RemoveChannel {
         let is_used = context.messages.last(name).is_some() || messages::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         context.store.put(keys::removed(name), Vec::new()); // The record, members and read positions stay.
+        if context.has_guards() {
+            memberships::set_listed_for_all(context.store, name, false)?;
+        }
         conversations::reset_details(context.store, name, Details::default())?;
         context.hints.forget_channel(name);
         context.emit(Change::ChannelRemoved { channel: name.clone() });
         Ok(Outcome::Channel { channel, created: false })
-    }
-}
-
-/// Removes a limited number of messages that are beyond the retention period at the timestamp of this operation.
-/// It also removes abandoned uploads, in any channel.
-/// Each gateway sends it periodically, as an operator, for the channels that `Query::Expired` lists.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Expire {
-    pub channel: ChannelName,
-}
-
-impl Operation for Expire {
-    fn request_identity(&self) -> Vec<u8> {
-        channel_request(b"K", &self.channel, "")
-    }
-
-    fn right(&self) -> Right<'_> {
-        Right::Operator
-    }
-
-    /// The channel need not exist: a removed channel can have an abandoned upload.
-    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
-        Ok(self.channel.clone())
-    }
-
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        files::remove_abandoned(context.store, context.at)?;
-        retention::remove_old(context.store, &self.channel, context.at)?;
-        Ok(Outcome::Done(context.at))
     }
 }

@@ -1,13 +1,13 @@
 //! Random operations, for the simulator's clients.
 
 use super::{
-    AddPart, BeginFile, ChangeChannel, ChangeStar, CreateChannel, DeleteMessage, EditMessage, Expire, MarkRead, Post,
-    PostPart, React, RemoveChannel, RichPost, Star, Unstar,
+    AddPart, BeginFile, ChangeChannel, ChangeStar, CreateChannel, DeleteMessage, EditMessage, Expire, ExpireAt,
+    MarkRead, Post, PostPart, React, RemoveChannel, RichPost, Star, Unstar,
 };
 use crate::files::FileInfo;
 use crate::names::{FileName, MimeType};
 use crate::packed::Packed;
-use crate::{Action, ChannelChange, ChannelName, Emoji, Extras, Text, Timestamp};
+use crate::{Action, ChannelChange, ChannelName, Emoji, Extras, TIMESTAMP_MAX, Text, Timestamp};
 use fastrand::Rng;
 
 /// The objects that a random operation may refer to.
@@ -53,6 +53,10 @@ const DRAWS: &[(u8, u16, Draw)] = &[
     (2, AddPart::SINCE, add_part),
     (1, Expire::SINCE, |_, targets| Some(Expire { channel: targets.channel.clone() }.into())),
     (1, ChangeStar::SINCE, |rng, targets| Some(ChangeStar { id: (targets.message)(rng), on: rng.bool() }.into())),
+    (1, ExpireAt::SINCE, |rng, targets| {
+        let now = if rng.bool() { (targets.message)(rng) } else { TIMESTAMP_MAX };
+        Some(ExpireAt { channel: targets.channel.clone(), now }.into())
+    }),
 ];
 
 impl Action {

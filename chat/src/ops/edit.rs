@@ -4,6 +4,7 @@
 //! removed from the table at once. Logs and old files of the engine keep the text for longer.
 
 use super::{Operation, Validated};
+use crate::extras::without_content;
 use crate::messages::BlockRef;
 use crate::overlay::encode;
 use crate::reactions::Update;
@@ -49,7 +50,8 @@ pub struct EditMessage {
     /// An optional precondition: the time of the last edit. A later edit causes a refusal. `Some(None)` means never
     /// edited.
     pub known_edit: Option<Option<Timestamp>>,
-    /// `None` keeps the old extras, and `Some(None)` removes them. Boxed to keep `Action` small.
+    /// `None` keeps the old extras, except for their copy of the text (`extras.rs`). `Some(None)` removes them.
+    /// Boxed to keep `Action` small.
     pub extras: Option<Box<Option<Extras>>>,
 }
 
@@ -87,7 +89,11 @@ impl Operation for EditMessage {
         messages::set_text(context.store, &block, id, Some(&self.text))?;
         notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         notes.push(Note::EditedAt(context.at));
-        if let Some(extras) = self.extras.as_deref() {
+        let mut extras = self.extras.as_deref().cloned();
+        if extras.is_none() && context.has_guards() && notes.contains(&Note::HasExtras) {
+            extras = Some(without_content(context.store.text(&keys::extras(channel, id), Extras::new)?));
+        }
+        if let Some(extras) = extras {
             context.store.set(keys::extras(channel, id), extras.as_ref().map(|extras| extras.as_str().into()));
             notes.retain(|note| *note != Note::HasExtras);
             notes.extend(extras.is_some().then_some(Note::HasExtras));

@@ -5,7 +5,7 @@ use crate::names::USER_BYTES_MAX;
 use crate::overlay::encode;
 use crate::{
     Change, ChannelName, Context, Details, Emoji, Extras, Failure, Label, Outcome, Overlay, Refusal, Result, Right,
-    Text, Timestamp, UserName, accounts, channels, conversations, imports, keys, messages, require,
+    Text, Timestamp, UserName, accounts, channels, conversations, imports, keys, memberships, messages, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -68,7 +68,7 @@ impl Operation for BeginImport {
         context.store.put(keys::import_of(&origin.source), encode(channel));
         context.store.put(keys::origin(channel), encode(&origin.source));
         conversations::reset_details(context.store, channel, origin.details.clone())?;
-        origin.members.iter().for_each(|member| conversations::add_member(context.store, channel, member));
+        origin.members.iter().try_for_each(|member| memberships::add_member(context.store, channel, member))?;
         let channel = channel.clone();
         context.emit(match channel.is_private() {
             true => Change::ConversationOpened { channel, members: origin.members.clone() },

@@ -2,8 +2,8 @@
 
 use super::{Operation, Validated, channel_request};
 use crate::{
-    Change, ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, UserName, accounts, channels,
-    conversations, require,
+    AccountChange, Change, ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, UserName, accounts,
+    audit, channels, conversations, memberships, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -28,6 +28,10 @@ impl Operation for AddMember {
         // Users join a public channel only by themselves. Adding another user has no refusal of its own.
         require(may_add, Refusal::UserNotFound(member.clone()))?;
         Ok(self.channel.clone())
+    }
+
+    fn check_limits(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+        memberships::require_room(store, &self.channel, &self.member, self.member != *user)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
@@ -61,7 +65,11 @@ impl Operation for AddMemberAsOperator {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         self.validate(context.store, context.user)?;
-        admit(context, &self.channel, &self.member)
+        let Self { channel, member } = self;
+        if context.has_guards() && !conversations::is_member(context.store, channel, member)? {
+            audit::add(context, AccountChange::Admitted { user: member.clone(), channel: channel.clone() })?;
+        }
+        admit(context, channel, member)
     }
 }
 
@@ -91,7 +99,7 @@ impl Operation for RemoveMember {
         let Self { channel, member } = self;
         self.validate(context.store, context.user)?;
         if conversations::is_member(context.store, channel, member)? {
-            conversations::remove_member(context.store, channel, member);
+            memberships::remove_member(context.store, channel, member)?;
             context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
         }
         Ok(Outcome::Done(context.at))
@@ -101,7 +109,10 @@ impl Operation for RemoveMember {
 /// Finishes an operation that adds a member. Adding an existing member is not an error.
 fn admit(context: &mut Context<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Outcome, Failure> {
     if !conversations::is_member(context.store, channel, member)? {
-        conversations::add_member(context.store, channel, member);
+        if context.has_guards() {
+            memberships::keep_counts(context.store, member)?;
+        }
+        memberships::add_member(context.store, channel, member)?;
         context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
     }
     Ok(Outcome::Done(context.at))

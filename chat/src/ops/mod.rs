@@ -7,24 +7,28 @@ mod channel;
 #[cfg(feature = "sim")]
 pub mod draw;
 mod edit;
+mod expire;
 mod import;
 mod import_file;
 mod mark_read;
 mod member;
 mod post;
+mod record_act;
 mod rich_post;
 mod star;
 mod token;
 mod upload;
 mod user;
 
-pub use channel::{ChangeChannel, CreateChannel, Expire, OpenConversation, Opening, RemoveChannel};
+pub use channel::{ChangeChannel, CreateChannel, OpenConversation, Opening, RemoveChannel};
 pub use edit::{DeleteMessage, EditMessage, React};
+pub use expire::{Expire, ExpireAt};
 pub use import::{BeginImport, Import, ImportedDetail, ImportedMessage, Origin};
 pub use import_file::{ImportFile, ImportedPart};
 pub use mark_read::MarkRead;
 pub use member::{AddMember, AddMemberAsOperator, RemoveMember};
 pub use post::Post;
+pub use record_act::RecordAct;
 pub use rich_post::{PostPart, RichPost};
 pub use star::{ChangeStar, Star, Unstar};
 pub use token::{CreateToken, RecordTokenUse, RevokeToken};
@@ -69,6 +73,11 @@ pub trait Operation {
     /// because other waiting operations may still be aborted.
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated;
 
+    /// Checks the limits of [`crate::GUARDS_SINCE`]. Runs after `validate`, and again before `apply`.
+    fn check_limits(&self, _store: &Overlay<'_>, _user: &UserName) -> Result<(), Failure> {
+        Ok(())
+    }
+
     /// A refusal aborts the operation. Writes are not undone, so all checks must come before the first write.
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure>;
 }
@@ -82,13 +91,15 @@ macro_rules! operations {
         }
 
         impl Action {
-            /// The lowest cluster version that knows this operation and its kind of channel.
+            /// The lowest cluster version that knows this operation and the names in it.
             pub fn since(&self) -> u16 {
                 let since = match self { $(Self::$operation(_) => $operation::SINCE),* };
                 match self {
                     Self::Post(Post { channel, .. }) | Self::CreateChannel(CreateChannel { channel }) => {
                         since.max(channel.since())
                     }
+                    Self::BeginFile(begun) => since.max(begun.info.name.since()),
+                    Self::ImportFile(imported) => since.max(imported.part.info.name.since()),
                     _ => since, // No other operation with a channel is older than private conversations.
                 }
             }
@@ -117,6 +128,10 @@ macro_rules! operations {
 
             pub fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
                 match self { $(Self::$operation(operation) => operation.validate(store, user)),* }
+            }
+
+            pub fn check_limits(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+                match self { $(Self::$operation(operation) => operation.check_limits(store, user)),* }
             }
 
             pub(crate) fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
@@ -173,6 +188,8 @@ operations! {
     Import since 9,
     ImportFile since 9,
     UsePasswordLink since 9,
+    ExpireAt since 10,
+    RecordAct since 10,
 }
 
 impl Action {
@@ -242,6 +259,8 @@ mod tests {
             (29, "Import"),
             (30, "ImportFile"),
             (31, "UsePasswordLink"),
+            (32, "ExpireAt"),
+            (33, "RecordAct"),
         ];
         assert_eq!(Vec::from_iter(NAMES.iter().copied().enumerate()), pinned);
         let first_release = [post("hi", true), Star { id: Timestamp(1) }.into(), Unstar { id: Timestamp(1) }.into()];

@@ -131,7 +131,7 @@ impl Operation for RichPost {
             message_notes.push(Note::Files(files));
         }
         if let Some(PostPart::Mentions(users)) = self.with.iter().find(|part| matches!(part, PostPart::Mentions(_))) {
-            mentions::put(context.store, (channel, context.at), context.user, users)?;
+            mentions::put(context, channel, users)?;
         }
         notes::put(context.store, channel, context.at, message_notes);
         Ok(notes::add_to_outcome(context.store, outcome)?)

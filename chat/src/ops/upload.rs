@@ -6,11 +6,11 @@ use crate::overlay::encode;
 use crate::packed::Packed;
 use crate::{
     ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, Timestamp, UserName, conversations, files,
-    keys, require,
+    keys, require, uploads,
 };
 use serde::{Deserialize, Serialize};
 
-/// Reserves space for a file that the caller will attach to a message in this channel. The timestamp of the operation
+/// Begins a file that the caller will attach to a message in this channel. The timestamp of the operation
 /// becomes the file id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct BeginFile {
@@ -32,7 +32,7 @@ impl Operation for BeginFile {
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         conversations::require_writable(store, &self.channel, user)?;
-        require(files::has_room(store, &self.info, self.bytes_max)?, Refusal::FilesFull)?;
+        require(files::has_room(store, self.info.bytes, self.bytes_max)?, Refusal::FilesFull)?;
         Ok(self.channel.clone())
     }
 
@@ -41,6 +41,9 @@ impl Operation for BeginFile {
             return Ok(Outcome::Aborted);
         }
         self.validate(context.store, context.user)?;
+        if context.has_guards() {
+            uploads::begin(context.store, context.at, context.user, &self.info, self.bytes_max)?;
+        }
         files::begin(context.store, context.at, (&self.channel, context.user), &self.info)?;
         Ok(Outcome::Done(context.at))
     }
@@ -64,6 +67,9 @@ impl AddPart {
         let is_new = self.offset.saturating_add(bytes) > file.received;
         let fits = !is_new || (self.offset == file.received && file.info.accepts_part(self.offset, bytes));
         require(fits, Refusal::PartMisplaced(self.id, file.received))?;
+        if is_new && let Some(bytes_max) = uploads::bytes_max(store, self.id)? {
+            require(files::has_room(store, bytes, bytes_max)?, Refusal::FilesFull)?;
+        }
         Ok((file, is_new))
     }
 }

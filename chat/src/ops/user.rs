@@ -4,8 +4,8 @@ use super::{Operation, Validated};
 use crate::accounts::{Record, UserChange};
 use crate::overlay::encode;
 use crate::{
-    AccountChange, Change, ChannelName, Context, Failure, Outcome, Overlay, Password, Refusal, Result, Right, Token,
-    TokenHash, TokenKind, UserName, accounts, keys, require,
+    AccountChange, Change, ChannelName, Context, Failure, Outcome, Overlay, Password, Refusal, Result, Right,
+    TokenHash, TokenKind, UserName, accounts, keys, links, require,
 };
 use serde::{Deserialize, Serialize};
 
@@ -33,11 +33,15 @@ impl Operation for AddUser {
         Ok(ChannelName::accounts())
     }
 
+    fn check_limits(&self, _: &Overlay<'_>, _: &UserName) -> Result<(), Failure> {
+        require(self.user != UserName::operator(), Refusal::HandleReserved(self.user.clone()))
+    }
+
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let Self { user, is_admin, link } = self;
         self.validate(context.store, context.user)?;
         accounts::put(context.store, user, &Record::new(context.at, *is_admin));
-        accounts::put_token(context.store, **link, &Token::new(user.clone(), context.at, TokenKind::Link));
+        links::put(context, user, **link);
         context.audit_and_emit(AccountChange::Added { user: user.clone(), is_admin: *is_admin })
     }
 }
@@ -70,7 +74,7 @@ impl Operation for CreatePasswordLink {
         account.is_disabled = false;
         accounts::put(context.store, user, &account);
         accounts::revoke_all(context.store, user, |kind| *kind == TokenKind::Link)?;
-        accounts::put_token(context.store, **link, &Token::new(user.clone(), context.at, TokenKind::Link));
+        links::put(context, user, **link);
         context.audit_and_emit(AccountChange::Linked { user: user.clone() })
     }
 }
@@ -186,6 +190,9 @@ impl Operation for ChangeUser {
             }
             UserChange::Admin(is_admin) => {
                 account.is_admin = is_admin;
+                if !is_admin {
+                    links::revoke_made_by(context, &user)?;
+                }
                 context.audit_and_emit(AccountChange::RoleChanged { user, is_admin })?;
             }
         }
@@ -194,7 +201,8 @@ impl Operation for ChangeUser {
     }
 }
 
-/// Removes the user's password and all tokens. Messages and stars stay. A new password link enables the account again.
+/// Removes the user's password, all tokens, and the links that the user made. Messages and stars stay.
+/// A new password link enables the account again.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct DisableUser {
     pub user: UserName,
@@ -222,6 +230,7 @@ impl Operation for DisableUser {
         (account.is_disabled, account.password) = (true, None);
         accounts::put(context.store, &self.user, &account);
         accounts::revoke_all(context.store, &self.user, |_| true)?;
+        links::revoke_made_by(context, &self.user)?;
         context.audit_and_emit(AccountChange::Disabled { user: self.user.clone() })
     }
 }

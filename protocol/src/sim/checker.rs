@@ -144,6 +144,7 @@ impl Checker {
             Batch::Upgrade(version) => {
                 self.version = self.version.max(*version);
                 self.oracle.is_upgraded = true;
+                self.oracle.uploads.has_guards = self.version >= lockstep_chat::GUARDS_SINCE;
                 self.events.begin(entry.index);
                 Ok(())
             }

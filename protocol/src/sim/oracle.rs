@@ -13,7 +13,7 @@ use crate::feed::Change;
 use crate::ids::{Index, Timestamp};
 use crate::operation::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
-    ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, Extras, File,
+    ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, File,
     LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart, React, Reaction,
     Refusal, RemoveChannel, RemoveMember, RichPost, Star, Text, Unstar, UserName,
 };
@@ -218,7 +218,8 @@ impl Oracle {
                 let may = (member == user || created_by == Some(user)) && self.access.sees(channel, user, index);
                 done_if(may && self.set_member(index, channel, member, false))
             }
-            Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel)),
+            Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel, None)),
+            Action::ExpireAt(ExpireAt { channel, now }) => Some(self.expire(index, logged.at, channel, Some(*now))),
             Action::BeginFile(begun) => done_if(
                 self.may_upload(&begun.channel, user, index) && self.uploads.begin((index, logged.at), user, begun),
             ),
@@ -234,6 +235,7 @@ impl Oracle {
             | Action::BeginImport(_)
             | Action::Import(_)
             | Action::ImportFile(_)
+            | Action::RecordAct(_)
             | Action::RecordTokenUse(_) => None,
             Action::ChangeUser(ChangeUser { user, .. }) => {
                 self.change = self.access.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });
@@ -256,14 +258,16 @@ impl Oracle {
         Outcome::Channel { channel: known.channel.clone(), created: false }
     }
 
-    /// The messages of one entry expire together, when the newest of them is too old.
-    fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName) -> Outcome {
-        self.uploads.expire(index, at);
+    /// The messages of one entry expire together, when the newest of them is too old. Only `ExpireAt` has a `now`.
+    fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName, now: Option<Timestamp>) -> Outcome {
+        let since = |posted: &Posted| now.and(posted.posted_at).unwrap_or(posted.message.id).min(posted.message.id);
+        let now = now.unwrap_or(at).min(at);
+        self.uploads.expire(index, now);
         if let Some(retention_us) = self.access.details(channel, index).retention_us {
-            let newest = Timestamp(at.0.saturating_sub(retention_us));
+            let newest = Timestamp(now.0.saturating_sub(retention_us));
             let there =
                 self.messages.values().filter(|posted| posted.message.channel == *channel && posted.index < index);
-            let young = there.filter(|posted| posted.is_there(index) && posted.message.id > newest);
+            let young = there.filter(|posted| posted.is_there(index) && since(posted) > newest);
             let first_kept = young.map(|posted| posted.index).min().unwrap_or(index);
             for posted in self.messages.values_mut().filter(|posted| posted.message.channel == *channel) {
                 if posted.index < first_kept && posted.is_there(index) {

@@ -8,6 +8,7 @@ use lockstep_chat::ops::draw::DrawnFile;
 use lockstep_chat::packed::Packed;
 use std::collections::BTreeMap;
 
+const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
 const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 /// The largest file size and the smallest total quota that clients draw, in bytes.
 const SIZE_MAX: u64 = 19;
@@ -23,6 +24,8 @@ struct Upload {
     parts: Vec<(Index, u32, Packed)>,
     message: Option<Index>,
     removed: Option<Index>,
+    /// The limit for all files, if the file takes its room part by part.
+    bytes_max: Option<u64>,
 }
 
 impl Upload {
@@ -38,19 +41,34 @@ impl Upload {
 
 /// All files, including removed ones.
 #[derive(Clone, Debug, Default)]
-pub struct Uploads(BTreeMap<Timestamp, Upload>);
+pub struct Uploads {
+    all: BTreeMap<Timestamp, Upload>,
+    /// The cluster version is 10 or later.
+    pub(super) has_guards: bool,
+}
 
 impl Uploads {
-    /// Removes the 10 newest uploads that no message took within a day.
+    /// Removes the 10 newest uploads that no message took within a day, and the 10 newest that are incomplete too long.
     pub fn expire(&mut self, index: Index, now: Timestamp) {
-        let is_late = |old: &Timestamp| old.0.saturating_add(DAY_US) <= now.0;
-        let waits = |upload: &Upload| upload.message.is_none() && upload.is_there(index);
-        let late = self.0.iter_mut().rev().filter(|(old, upload)| is_late(old) && waits(upload));
-        late.take(10).for_each(|(_, upload)| upload.removed = Some(index));
+        let newest = |age_us: u64, is_chosen: &dyn Fn(&Upload) -> bool| -> Vec<Timestamp> {
+            let late = self.all.iter().rev().filter(|(old, _)| old.0.saturating_add(age_us) <= now.0);
+            late.filter(|(_, upload)| upload.is_there(index) && is_chosen(upload)).map(|(id, _)| *id).take(10).collect()
+        };
+        let is_incomplete = |upload: &Upload| upload.bytes_max.is_some() && upload.received(index) < upload.info.bytes;
+        let late = [newest(DAY_US, &|upload| upload.message.is_none()), newest(INCOMPLETE_US, &is_incomplete)].concat();
+        self.all.iter_mut().filter(|(id, _)| late.contains(id)).for_each(|(_, upload)| upload.removed = Some(index));
     }
 
     fn bytes(&self, at: Index) -> u64 {
-        self.0.values().filter(|upload| upload.is_there(at)).map(|upload| u64::from(upload.info.bytes)).sum()
+        let taken = |upload: &Upload| if upload.bytes_max.is_some() { upload.received(at) } else { upload.info.bytes };
+        self.all.values().filter(|upload| upload.is_there(at)).map(|upload| u64::from(taken(upload))).sum()
+    }
+
+    /// Whether another user has uploaded the file, and no message had it after this entry.
+    pub fn is_foreign_draft(&self, id: Timestamp, user: &UserName, at: Index) -> bool {
+        self.all
+            .get(&id)
+            .is_some_and(|upload| upload.user != *user && upload.message.is_none_or(|message| message > at))
     }
 
     /// Begins an upload. Returns false if the quota does not allow it.
@@ -60,14 +78,16 @@ impl Uploads {
             return false;
         }
         let (channel, user, info) = (channel.clone(), user.clone(), (**info).clone());
-        let upload = Upload { index, channel, user, info, parts: Vec::new(), message: None, removed: None };
-        self.0.insert(id, upload);
+        let bytes_max = self.has_guards.then_some(*bytes_max);
+        let upload = Upload { index, channel, user, info, parts: Vec::new(), message: None, removed: None, bytes_max };
+        self.all.insert(id, upload);
         true
     }
 
     /// Returns true if the part is the next one, or is already stored.
     pub fn add(&mut self, index: Index, user: &UserName, added: &AddPart, access: &Access) -> bool {
-        let Some(upload) = self.0.get_mut(&added.id).filter(|upload| upload.is_there(index)) else { return false };
+        let used = self.bytes(index);
+        let Some(upload) = self.all.get_mut(&added.id).filter(|upload| upload.is_there(index)) else { return false };
         if upload.user != *user || !access.sees(&upload.channel, user, index) {
             return false;
         }
@@ -75,7 +95,9 @@ impl Uploads {
         if added.offset.saturating_add(bytes) <= received {
             return true;
         }
-        let is_next = added.offset == received && received + bytes <= upload.info.bytes;
+        let is_next = added.offset == received
+            && received + bytes <= upload.info.bytes
+            && upload.bytes_max.is_none_or(|max| used + u64::from(bytes) <= max);
         if is_next {
             upload.parts.push((index, received, (*added.part).clone()));
         }
@@ -95,10 +117,10 @@ impl Uploads {
                 && upload.message.is_none()
                 && upload.received(index) == upload.info.bytes
         };
-        let info = |id: &Timestamp| Some(File { id: *id, info: self.0.get(id).filter(may)?.info.clone() });
+        let info = |id: &Timestamp| Some(File { id: *id, info: self.all.get(id).filter(may)?.info.clone() });
         let files = ids.iter().map(info).collect::<Option<Vec<_>>>()?;
         for id in ids {
-            self.0.get_mut(id)?.message = Some(index);
+            self.all.get_mut(id)?.message = Some(index);
         }
         Some(files)
     }
@@ -106,7 +128,7 @@ impl Uploads {
     /// The message of these files is deleted.
     pub fn remove(&mut self, index: Index, files: &[File]) {
         for file in files {
-            if let Some(upload) = self.0.get_mut(&file.id) {
+            if let Some(upload) = self.all.get_mut(&file.id) {
                 upload.removed = Some(index);
             }
         }
@@ -120,7 +142,7 @@ impl Uploads {
         at: Index,
         sees: impl Fn(&ChannelName) -> bool,
     ) -> Option<Found> {
-        let upload = self.0.get(&id).filter(|upload| upload.is_there(at) && sees(&upload.channel))?;
+        let upload = self.all.get(&id).filter(|upload| upload.is_there(at) && sees(&upload.channel))?;
         let Some(offset) = offset else {
             return Some(Found::File { file: File { id, info: upload.info.clone() }, received: upload.received(at) });
         };
@@ -136,7 +158,7 @@ impl Uploads {
         floor: Index,
         access: &Access,
     ) -> bool {
-        let there = |id: &Timestamp| self.0.get(id).filter(|upload| upload.index <= floor);
+        let there = |id: &Timestamp| self.all.get(id).filter(|upload| upload.index <= floor);
         match refusal {
             Refusal::FileNotFound(id) => there(id).is_none_or(|upload| {
                 let is_unavailable = match query {
@@ -144,13 +166,21 @@ impl Uploads {
                     Some(_) => false,
                     None => upload.user != *user, // Only the uploader may extend or attach a file.
                 };
-                is_unavailable || upload.removed.is_some() || access.was_hidden_since(&upload.channel, user, floor)
+                let is_draft = access.is_closed(Index(u64::MAX)) && self.is_foreign_draft(*id, user, floor);
+                is_unavailable
+                    || is_draft
+                    || upload.removed.is_some()
+                    || access.was_hidden_since(&upload.channel, user, floor)
             }),
             Refusal::FileIncomplete(id) => there(id).is_none_or(|upload| upload.received(floor) < upload.info.bytes),
-            Refusal::FileTaken(id) => self.0.get(id).is_some_and(|upload| upload.message.is_some()),
+            Refusal::FileTaken(id) => self.all.get(id).is_some_and(|upload| upload.message.is_some()),
             Refusal::PartMisplaced(id, received) => there(id).is_none_or(|upload| upload.received(floor) <= *received),
             Refusal::FilesFull => {
-                let changes = self.0.values().map(|upload| upload.index).filter(|index| *index > floor);
+                let changes = self
+                    .all
+                    .values()
+                    .flat_map(|upload| upload.parts.iter().map(|(index, ..)| *index).chain([upload.index]))
+                    .filter(|index| *index > floor);
                 std::iter::once(floor).chain(changes).any(|at| self.bytes(at) + SIZE_MAX > ROOM_MIN)
             }
             _ => false,
@@ -159,7 +189,7 @@ impl Uploads {
 
     /// Draws one of the last files.
     pub fn draw(&self, rng: &mut Rng) -> Option<DrawnFile> {
-        let (id, upload) = self.0.iter().rev().nth(rng.usize(0..3))?;
+        let (id, upload) = self.all.iter().rev().nth(rng.usize(0..3))?;
         let received = upload.received(Index(u64::MAX));
         Some(DrawnFile { id: *id, channel: upload.channel.clone(), received, rest: upload.info.bytes - received })
     }

@@ -35,6 +35,12 @@ impl Oracle {
         if self.access.is_closed(at) && !is_known {
             return Err(Refusal::Unauthenticated.into());
         }
+        if let (Query::File(id) | Query::FilePart(id, _), Some(caller)) = (query, caller)
+            && self.access.is_closed(at)
+            && self.uploads.is_foreign_draft(*id, &caller.user, at)
+        {
+            return Err(Refusal::FileNotFound(*id).into());
+        }
         let is_member = |channel: &_| caller.is_some_and(|caller| self.access.sees(channel, &caller.user, at));
         self.answer(query, &|channel| !channel.is_private() || is_member(channel), at)
     }
@@ -98,7 +104,9 @@ impl Oracle {
             Query::Accounts { .. } => Ok(Found::Accounts { accounts: Vec::new(), has_more: false }),
             Query::Tokens(_) => Ok(Found::Tokens(Vec::new())),
             Query::Audit { .. } => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
-            Query::Expired(_) => Ok(Found::ChannelsToExpire(Vec::new())),
+            Query::Expired(_) | Query::Due(_) => Ok(Found::ChannelsToExpire(Vec::new())),
+            Query::PrivateChannels { .. } => Ok(Found::Conversations(Vec::new())),
+            Query::During(_, query) => self.answer(query, sees, at),
         }
     }
 

@@ -11,7 +11,7 @@ use crate::operation::{
 use crate::storage::Verdict;
 use crate::storage::tests::{channel, owner, posting};
 
-/// A cluster of version 9, with a clock that advances for each operation.
+/// A cluster, of version 9 by default, with a clock that advances for each operation.
 pub(super) struct Cluster {
     pub(super) bench: Bench,
     pub(super) at: u64,
@@ -40,10 +40,18 @@ fn replace_password(number: u8) -> SetPassword {
 
 impl Cluster {
     pub(super) fn open() -> Self {
-        let mut bench = Bench::new();
-        bench.history.add(Batch::Upgrade(9));
-        bench.apply_last();
-        Self { bench, at: 10 }
+        Self::of_version(9)
+    }
+
+    pub(super) fn of_version(version: u16) -> Self {
+        let mut cluster = Self { bench: Bench::new(), at: 10 };
+        cluster.upgrade(version);
+        cluster
+    }
+
+    pub(super) fn upgrade(&mut self, version: u16) {
+        self.bench.history.add(Batch::Upgrade(version));
+        self.bench.apply_last();
     }
 
     pub(super) fn operation(&mut self, by: &str, proof: Proof, action: impl Into<Action>) -> Operation {

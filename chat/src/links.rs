@@ -1,0 +1,23 @@
+//! Remembers which admin made a password link, because the link must end with that admin's role.
+//!
+//! A link opens another user's account. Links from before [`crate::GUARDS_SINCE`] end only by their age.
+
+use crate::overlay::{decode, encode};
+use crate::{Context, Result, Token, TokenHash, TokenKind, UserName, accounts, keys};
+
+/// Stores a link for `user`, made by the caller.
+pub(crate) fn put(context: &mut Context<'_, '_, '_>, user: &UserName, link: TokenHash) {
+    accounts::put_token(context.store, link, &Token::new(user.clone(), context.at, TokenKind::Link));
+    if context.has_guards() && *context.user != UserName::operator() {
+        context.store.put(keys::link_by(context.user, user), encode(&context.at));
+    }
+}
+
+/// Revokes the links that an admin made, as far as they are still open.
+pub(crate) fn revoke_made_by(context: &mut Context<'_, '_, '_>, admin: &UserName) -> Result<()> {
+    for (key, id) in context.store.pairs(&keys::links_by(admin))? {
+        accounts::revoke(context.store, &keys::name_of(&key, 1, UserName::new)?, decode(&key, &id)?)?;
+        context.store.delete(key);
+    }
+    Ok(())
+}

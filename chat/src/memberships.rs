@@ -1,0 +1,101 @@
+//! The members of conversations, and how many conversations a user can have.
+//!
+//! - Each membership has two records: one by channel, one by user. No record grows with the number of members.
+//! - The records by user are the user's *list*. Reads of the list cost time, so other users cannot lengthen it at will.
+//! - The limits refuse only new memberships. Operators and imports are not limited.
+
+use crate::overlay::encode;
+use crate::{ChannelName, Failure, Overlay, Refusal, Result, UserName, keys, require};
+use serde::{Deserialize, Serialize};
+
+/// How many conversations a user can have. A list shows no more.
+pub const JOINED_MAX: usize = 10_000;
+/// Others cannot add a user who has this many private channels to another one. The same holds for direct
+/// conversations of three or more.
+pub const ADDED_MAX: usize = 1_000;
+
+/// The length of a user's list, by kind.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+struct Counts {
+    public: usize,
+    private: usize,
+    direct: usize,
+}
+
+impl Counts {
+    fn of_kind(&mut self, channel: &ChannelName) -> &mut usize {
+        match (channel.is_private(), channel.is_direct()) {
+            (_, true) => &mut self.direct,
+            (true, false) => &mut self.private,
+            (false, false) => &mut self.public,
+        }
+    }
+}
+
+/// Reads the stored counts. Without them, counts the list.
+fn counts(store: &Overlay<'_>, user: &UserName) -> Result<Counts> {
+    if let Some(counts) = store.read(&keys::membership_counts(user))? {
+        return Ok(counts);
+    }
+    let mut counts = Counts::default();
+    for key in store.first_pairs(&keys::all_joined(user), JOINED_MAX)?.keys() {
+        *counts.of_kind(&keys::name_of(key, 2, ChannelName::new)?) += 1;
+    }
+    Ok(counts)
+}
+
+/// Stores the user's counts, so that later checks need no scan. Must not be called before [`crate::GUARDS_SINCE`].
+pub(crate) fn keep_counts(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    let counts = counts(store, user)?;
+    store.put(keys::membership_counts(user), encode(&counts));
+    Ok(())
+}
+
+/// Refuses a membership that does not fit into the user's list. `is_imposed` is true if another user adds this one,
+/// except to a conversation of two. Each user can begin only one of those with another user.
+pub(crate) fn require_room(
+    store: &Overlay<'_>,
+    channel: &ChannelName,
+    user: &UserName,
+    is_imposed: bool,
+) -> Result<(), Failure> {
+    if store.has(&keys::joined(user, channel))? {
+        return Ok(());
+    }
+    let mut counts = counts(store, user)?;
+    let is_full = counts.public + counts.private + counts.direct >= JOINED_MAX
+        || (is_imposed && *counts.of_kind(channel) >= ADDED_MAX);
+    require(!is_full, Refusal::TooManyConversations(user.clone()))
+}
+
+/// Puts a conversation into a user's list, or takes it out.
+fn set_listed(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName, is_listed: bool) -> Result<()> {
+    let (key, counts_key) = (keys::joined(user, channel), keys::membership_counts(user));
+    if let Some(mut counts) = store.read::<Counts>(&counts_key)?
+        && store.has(&key)? != is_listed
+    {
+        let count = counts.of_kind(channel);
+        *count = if is_listed { *count + 1 } else { count.saturating_sub(1) };
+        store.put(counts_key, encode(&counts));
+    }
+    store.set(key, is_listed.then(Vec::new));
+    Ok(())
+}
+
+/// Takes a removed conversation out of the lists of its members, or puts a restored one back.
+pub(crate) fn set_listed_for_all(store: &mut Overlay<'_>, channel: &ChannelName, is_listed: bool) -> Result<()> {
+    for key in store.pairs(&keys::members(channel, None))?.keys() {
+        set_listed(store, channel, &keys::member_of(key)?, is_listed)?;
+    }
+    Ok(())
+}
+
+pub(crate) fn add_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<()> {
+    store.put(keys::member(channel, user), Vec::new());
+    set_listed(store, channel, user, true)
+}
+
+pub(crate) fn remove_member(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<()> {
+    store.delete(keys::member(channel, user));
+    set_listed(store, channel, user, false)
+}

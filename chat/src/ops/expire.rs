@@ -1,0 +1,70 @@
+//! Remove expired messages and abandoned uploads. `retention.rs` decides which have expired.
+
+use super::{Operation, Validated, channel_request};
+use crate::retention::Age;
+use crate::{ChannelName, Context, Failure, Outcome, Overlay, Result, Right, Timestamp, UserName, retention, uploads};
+use serde::{Deserialize, Serialize};
+
+/// Removes a limited number of messages that are beyond the retention period, and abandoned uploads in any channel.
+/// Each gateway sends it periodically, as an operator, for the channels that `Query::Due` lists.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ExpireAt {
+    pub channel: ChannelName,
+    /// The gateway's time. Timestamps of operations never go back, so they stay ahead after a clock was wrong once.
+    /// The earlier of the two counts.
+    pub now: Timestamp,
+}
+
+impl Operation for ExpireAt {
+    fn request_identity(&self) -> Vec<u8> {
+        channel_request(b"Z", &self.channel, &self.now.to_string())
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    /// The channel need not exist: a removed channel can have an abandoned upload.
+    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        expire(context, &self.channel, self.now.min(context.at), Age::SincePosted)
+    }
+}
+
+/// Like [`ExpireAt`], for cluster version 9. It trusts its own timestamp.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Expire {
+    pub channel: ChannelName,
+}
+
+impl Operation for Expire {
+    fn request_identity(&self) -> Vec<u8> {
+        channel_request(b"K", &self.channel, "")
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
+        Ok(self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        expire(context, &self.channel, context.at, Age::SinceId)
+    }
+}
+
+fn expire(
+    context: &mut Context<'_, '_, '_>,
+    channel: &ChannelName,
+    now: Timestamp,
+    age: Age,
+) -> Result<Outcome, Failure> {
+    uploads::remove_abandoned(context.store, now)?;
+    retention::remove_old(context.store, channel, now, age)?;
+    Ok(Outcome::Done(context.at))
+}

@@ -1,0 +1,44 @@
+//! Record in the audit trail what happened outside of the log.
+
+use super::{Operation, Validated};
+use crate::audit::Act;
+use crate::overlay::encode;
+use crate::{AccountChange, ChannelName, Context, Failure, Outcome, Overlay, Result, Right, UserName, accounts, audit};
+use serde::{Deserialize, Serialize};
+
+/// Adds an entry to the audit trail. Commands and gateways send it, never users.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RecordAct {
+    /// Boxed to keep `Action` small.
+    pub act: Box<Act>,
+}
+
+impl Operation for RecordAct {
+    fn request_identity(&self) -> Vec<u8> {
+        [&b"Y"[..], &encode(&self.act)].concat()
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let mut act = (*self.act).clone();
+        match &mut act {
+            Act::Restore => accounts::sign_out_everybody(context.store)?,
+            // People type passwords into the field for the handle, so an unknown name is not stored.
+            Act::SignInPause { user, .. } => {
+                if user.as_ref().map(|user| accounts::find(context.store, user)).transpose()?.flatten().is_none() {
+                    *user = None;
+                }
+            }
+            Act::Backup | Act::Export { .. } | Act::Import | Act::SignIn { .. } => {}
+        }
+        audit::add(context, AccountChange::Reported(act))?;
+        Ok(Outcome::Done(context.at))
+    }
+}

@@ -1,0 +1,80 @@
+//! The room that uploads take before a message has them. `files.rs` stores the files.
+//!
+//! - An incomplete upload takes only the room of the bytes that have come. So announcing a large file costs nothing.
+//! - An upload is abandoned if it is incomplete after 30 minutes, or unattached after a day. `ExpireAt` removes it.
+//! - A user who exceeds the limits for unattached files loses the oldest ones. Other users are not affected.
+//!
+//! Files from before [`crate::GUARDS_SINCE`], and imported ones, take their whole room at once.
+
+use crate::files::FileInfo;
+use crate::overlay::encode;
+use crate::{ChannelName, Overlay, Result, Timestamp, UserName, files, keys};
+
+const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
+const UNATTACHED_US: u64 = 24 * 3_600 * 1_000_000;
+/// How many abandoned files of each kind one operation removes.
+const REMOVED_MAX: usize = 10;
+/// The limits for the unattached files of one user. The bytes are enough for two messages with the largest files.
+const OWN_FILES_MAX: usize = 1_000;
+const OWN_BYTES_MAX: u64 = 200 << 20;
+
+/// The ids and announced sizes of a user's unattached files, oldest first.
+type Own = Vec<(Timestamp, u32)>;
+
+fn own(store: &Overlay<'_>, user: &UserName) -> Result<Own> {
+    Ok(store.read(&keys::uploads_of(user))?.unwrap_or_default())
+}
+
+/// Makes the new file `id` an incomplete upload of this user. `bytes_max` limits the total size of all files.
+pub(crate) fn begin(
+    store: &mut Overlay<'_>,
+    id: Timestamp,
+    user: &UserName,
+    info: &FileInfo,
+    bytes_max: u64,
+) -> Result<()> {
+    let mut own = own(store, user)?;
+    own.push((id, info.bytes));
+    let mut bytes: u64 = own.iter().map(|(_, bytes)| u64::from(*bytes)).sum();
+    while own.len() > OWN_FILES_MAX || (own.len() > 1 && bytes > OWN_BYTES_MAX) {
+        let (oldest, its_bytes) = own.remove(0);
+        bytes -= u64::from(its_bytes);
+        files::remove(store, oldest)?;
+    }
+    store.put(keys::uploads_of(user), encode(&own));
+    store.put(keys::incomplete_file(id), encode(&bytes_max));
+    Ok(())
+}
+
+/// The limit for all files together, if this file is incomplete and takes only the room of its received bytes.
+pub(crate) fn bytes_max(store: &Overlay<'_>, id: Timestamp) -> Result<Option<u64>> {
+    store.read(&keys::incomplete_file(id))
+}
+
+/// Forgets an upload that was attached or removed.
+pub(crate) fn end(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Result<()> {
+    store.delete(keys::unattached_file(id));
+    let mut own = own(store, user)?;
+    if let Some(place) = own.iter().position(|(known, _)| *known == id) {
+        own.remove(place);
+        store.set(keys::uploads_of(user), (!own.is_empty()).then(|| encode(&own)));
+    }
+    Ok(())
+}
+
+fn abandoned(store: &Overlay<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
+    let ago = |us| Timestamp(now.0.saturating_sub(us));
+    let mut late = store.first_pairs(&keys::unattached_files(ago(UNATTACHED_US)), REMOVED_MAX)?;
+    late.append(&mut store.first_pairs(&keys::incomplete_files(ago(INCOMPLETE_US)), REMOVED_MAX)?);
+    late.keys().map(|key| keys::id_of(key)).collect()
+}
+
+/// The channel of an abandoned upload, if there is one.
+pub(crate) fn abandoned_in(store: &Overlay<'_>, now: Timestamp) -> Result<Option<ChannelName>> {
+    let Some(id) = abandoned(store, now)?.pop() else { return Ok(None) };
+    Ok(files::find(store, id)?.map(|file| file.channel))
+}
+
+pub(crate) fn remove_abandoned(store: &mut Overlay<'_>, now: Timestamp) -> Result<()> {
+    abandoned(store, now)?.into_iter().try_for_each(|id| files::remove(store, id))
+}

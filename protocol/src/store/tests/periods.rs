@@ -1,0 +1,64 @@
+//! Dates select messages by their time of posting, whatever their ids are.
+
+use super::accounts::Cluster;
+use super::{history, page, user};
+use crate::ids::Timestamp;
+use crate::operation::{Found, Page, Period, Post, PostPart, Proof, Query, RichPost, Star, Term, Text};
+use crate::storage::tests::channel;
+use fastrand::Rng;
+
+/// The ids of all pages of a list.
+fn all_pages(cluster: &Cluster, period: Period, mut query: Query) -> Vec<u64> {
+    let mut ids = Vec::new();
+    loop {
+        let (found, stopped_at) = match cluster.bench.ask(Query::During(period, query.clone().into())).expect("a page")
+        {
+            Found::ScanStoppedAt(found, last) => (*found, Some(last)),
+            found => (found, None),
+        };
+        let Found::MessagesAcrossChannels { messages, has_more } = found.split().0 else { panic!("no page") };
+        ids.extend(messages.iter().map(|message| message.id.0));
+        if !has_more {
+            return ids;
+        }
+        let page = query.page_mut().expect("a page");
+        assert!(messages.len() <= page.limit as usize);
+        *page = page.beyond(stopped_at.or(messages.last().map(|last| last.id)).expect("a place to go on"));
+    }
+}
+
+#[test]
+fn a_period_selects_exactly_the_messages_that_were_posted_in_it() {
+    let (mut cluster, mut rng, mut posted) = (Cluster::of_version(10), Rng::with_seed(1), Vec::new());
+    for number in 0..1_500 {
+        // Long runs of early messages with late ids, as an import makes them, and single ones.
+        let is_early = (200..1_400).contains(&number) || rng.u8(0..10) == 0;
+        let early = is_early.then(|| rng.u64(..=cluster.at.min(2_000)));
+        let post = Post { channel: channel("general"), text: Text::new("hi").expect("a text"), create_channel: true };
+        let with = early.map(|at| PostPart::PostedAt(Timestamp(at))).into_iter().collect();
+        cluster.try_it("ada", Proof::Claimed, RichPost { post: post.into(), with }).expect("posted");
+        let (id, is_starred) = (cluster.at, rng.u8(0..20) == 0);
+        if is_starred {
+            cluster.try_it("ada", Proof::Claimed, Star { id: Timestamp(id) }).expect("starred");
+        }
+        posted.push((id, early.unwrap_or(id), is_starred));
+    }
+    for round in 0..60 {
+        let mut bound = || rng.bool().then(|| Timestamp(rng.u64(..[3_000, 17_000][round % 2])));
+        let period = Period { before: bound(), after: bound() };
+        let page = Page { ascending: round % 5 != 0 && rng.bool(), ..page([7, 100, 1_000][rng.usize(0..3)]) };
+        let (query, only_starred) = match round % 5 {
+            0 => (Query::Search { terms: vec![Term::Words("hi".into())], page: Page { limit: 1_000, ..page } }, false),
+            1 => (Query::StarsOf { user: user("ada"), page }, true),
+            2 => (Query::Stars { channel: channel("general"), user: None, page }, true),
+            _ => (history("general", page), false),
+        };
+        let wanted =
+            posted.iter().filter(|(_, at, is_starred)| period.has(Timestamp(*at)) && (*is_starred || !only_starred));
+        let mut expected: Vec<_> = wanted.map(|(id, ..)| *id).collect();
+        if !page.ascending {
+            expected.reverse();
+        }
+        assert_eq!(all_pages(&cluster, period, query.clone()), expected, "{period:?} {query:?}");
+    }
+}

@@ -1,0 +1,63 @@
+//! The audit trail: the entries that a gateway reports, and the JSON of all entries.
+
+use crate::api::json::instant;
+use crate::api::names::fresh_key;
+use crate::api::retention::DAY_US;
+use crate::api::service::{ClientService, Failure};
+use lockstep_protocol::operation::{
+    AccountChange, Act, Action, AuditEntry, Operation, Outcome, Proof, ScopedKey, TokenKind, UserName,
+};
+use serde_json::{Value, json};
+
+impl ClientService {
+    pub async fn write_as_operator(&self, action: impl Into<Action>) -> Result<Outcome, Failure> {
+        let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key());
+        let owner = owner.map_err(|_| Failure::Internal("the generated idempotency key is invalid"))?;
+        Ok(self.write(Operation::new(owner, action).with_proof(Proof::Operator)).await?.0)
+    }
+}
+
+pub fn entry_json(entry: &AuditEntry) -> Value {
+    let AuditEntry { number, at, by, change } = entry;
+    let mut json = json!({
+        "number": number,
+        "at": instant(*at),
+        "by": by.as_str(),
+        "type": change.name(),
+        "user": change.user().map(UserName::as_str),
+    });
+    for (name, value) in details(change) {
+        json[name] = value;
+    }
+    json
+}
+
+/// The fields that only some types of entries have.
+fn details(change: &AccountChange) -> Vec<(&'static str, Value)> {
+    match change {
+        AccountChange::TokenCreated { id, kind, .. } => {
+            let purpose = match kind {
+                TokenKind::Program { name, .. } => Some(("name", json!(name.as_str()))),
+                TokenKind::Webhook { channel } => Some(("channel", json!(channel.as_str()))),
+                TokenKind::Link | TokenKind::Browser => None,
+            };
+            [("token", json!(id.to_string()))].into_iter().chain(purpose).collect()
+        }
+        AccountChange::TokenRevoked { id, .. } => vec![("token", json!(id.to_string()))],
+        AccountChange::MessageDeleted { id, .. } => vec![("message", json!(id.to_string()))],
+        AccountChange::Admitted { channel, .. } => vec![("channel", json!(channel.as_str()))],
+        AccountChange::RetentionSet { channel, retention_us } => {
+            vec![("channel", json!(channel.as_str())), ("retention_days", json!(retention_us.map(|us| us / DAY_US)))]
+        }
+        AccountChange::Reported(Act::SignIn { address, .. } | Act::SignInPause { address, .. }) => {
+            vec![("address", json!(address.as_str()))]
+        }
+        AccountChange::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::Restore)
+        | AccountChange::Closed
+        | AccountChange::Added { .. }
+        | AccountChange::Linked { .. }
+        | AccountChange::Disabled { .. }
+        | AccountChange::PasswordSet { .. }
+        | AccountChange::RoleChanged { .. } => Vec::new(),
+    }
+}
