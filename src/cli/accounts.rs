@@ -5,25 +5,29 @@
 
 use super::operator::Operator;
 use super::terminal::{field, moment, print};
-use super::{Failure, block_on};
+use super::{Failure, block_on, private_channels};
 use crate::api::accounts::json_of;
 use crate::api::caller;
 use crate::api::names::fresh_key;
 use crate::api::retention::DAY_US;
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
+use lockstep_lab::output::complain;
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,
-    ChannelName, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, Operation,
-    OperationError, Outcome, PAGE_MAX, Proof, Query, Refusal, RevokeToken, Scope, ScopedKey, TokenHash, TokenKind,
+    Account, Act, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,
+    CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, Operation, OperationError,
+    Outcome, PAGE_MAX, Proof, Query, RecordAct, Refusal, RevokeToken, Scope, ScopedKey, TokenHash, TokenKind,
     UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
+
+/// How long a command waits for its entry in the audit trail.
+const RECORD_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The arguments that the commands of this file and `webhook` share.
 #[derive(Debug, Args)]
@@ -73,6 +77,9 @@ enum UserCommand {
         /// The handle is a name that was used before there were accounts, and may have another form
         #[arg(long)]
         earlier: bool,
+        /// The name that people see, in any script
+        #[arg(long, value_name = "NAME")]
+        display_name: Option<String>,
     },
     /// List the users
     List,
@@ -102,9 +109,11 @@ enum UserCommand {
     Admit {
         /// The handle
         handle: String,
-        /// The private channel's generated name, as in its URL, such as GABCDEFGHIJKLMNOPQRST
+        /// The channel's title, or its generated name, as `user channels` shows them
         channel: String,
     },
+    /// List the private channels, each with up to 20 of its active members
+    Channels,
 }
 
 #[derive(Debug, Args)]
@@ -153,7 +162,7 @@ enum TokenCommand {
 
 #[derive(Debug, Args)]
 pub struct Retain {
-    /// The channel
+    /// The channel: its name, or the title of a private one
     channel: String,
     /// For how many days it keeps its messages; 0 for ever
     #[arg(value_parser = clap::value_parser!(u64).range(..=36_500))]
@@ -188,45 +197,129 @@ pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
 
 pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     let User { what, target } = arguments;
-    match what {
-        UserCommand::Add { handle, admin, earlier } => {
-            let handle = handle.trim_start_matches('@');
-            let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
-            target.link(&user, |link| AddUser { user: user.clone(), is_admin: *admin, link: link.into() }.into())?;
+    let (answer, lines) = block_on(async {
+        let operator = &target.operator()?;
+        match what {
+            UserCommand::Add { handle, admin, earlier, display_name } => {
+                let handle = handle.trim_start_matches('@');
+                let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
+                add_user(operator, user, *admin, label(display_name.as_deref())?).await
+            }
+            UserCommand::Reset { handle } => {
+                let user = account(operator, handle).await?.user;
+                let create = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() }.into();
+                Ok(link_output(&user, &link(operator, &user, create).await?))
+            }
+            UserCommand::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
+            UserCommand::Change { handle, display_name, admin } => {
+                // A disabled user can lose the admin role, because the account may be enabled again.
+                let user = if *admin == Some(false) {
+                    account(operator, handle).await?.user
+                } else {
+                    active(operator, handle).await?
+                };
+                let name = UserChange::DisplayName(label(display_name.as_deref())?);
+                write(
+                    operator,
+                    ChangeUser { user: user.clone(), change: admin.map_or(name, UserChange::Admin).into() },
+                )
+                .await?;
+                Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed")]))
+            }
+            UserCommand::Admit { handle, channel } => {
+                let (member, channel) =
+                    (active(operator, handle).await?, private_channels::named(operator, channel).await?);
+                write(operator, AddMemberAsOperator { channel: channel.clone(), member: member.clone() }).await?;
+                let answer = json!({ "handle": member.as_str(), "channel": channel.as_str() });
+                Ok((answer, vec![format!("{member} is a member of {channel}")]))
+            }
+            UserCommand::Channels => {
+                let all = private_channels::all(operator).await?;
+                let all = all.ok_or_else(|| Failure::new(OperationError::UpgradeUnfinished.to_string()))?;
+                let answer = json!({ "channels": all.iter().map(private_channels::json).collect::<Vec<_>>() });
+                Ok((answer, all.iter().map(private_channels::line).collect()))
+            }
+            UserCommand::List => {
+                let accounts = all_accounts(operator).await?;
+                let page = json_of(&Found::Accounts { accounts, has_more: false }).unwrap_or_default();
+                let lines = rows(&page["users"], user_line);
+                Ok((page, lines))
+            }
         }
-        UserCommand::Reset { handle } => {
-            let user = named(handle)?;
-            target.link(&user, |link| CreatePasswordLink { user: user.clone(), link: link.into() }.into())?;
-        }
-        UserCommand::Disable { handle } => {
-            target.write(DisableUser { user: named(handle)? })?;
-            let answer = json!({ "handle": handle, "disabled": true });
-            print(target.json, &answer, [format!("{handle} is signed out everywhere; `reset` takes it back")]);
-        }
-        UserCommand::Change { handle, display_name, admin } => {
-            let user = named(handle)?;
-            let change = match (display_name, admin) {
-                (_, Some(admin)) => UserChange::Admin(*admin),
-                (name, None) => UserChange::DisplayName(
-                    name.as_deref().map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?,
-                ),
-            };
-            target.write(ChangeUser { user, change: change.into() })?;
-            print(target.json, &json!({ "handle": handle }), [format!("{handle} is changed")]);
-        }
-        UserCommand::Admit { handle, channel } => {
-            let (member, channel) = (named(handle)?, ChannelName::new(channel)?);
-            target.write(AddMemberAsOperator { channel: channel.clone(), member })?;
-            let answer = json!({ "handle": handle, "channel": channel.as_str() });
-            print(target.json, &answer, [format!("{handle} is a member of {channel}")]);
-        }
-        UserCommand::List => {
-            let accounts = block_on(async { all_accounts(&target.operator()?).await })?;
-            let page = json_of(&Found::Accounts { accounts, has_more: false }).unwrap_or_default();
-            print(target.json, &page, rows(&page["users"], user_line));
+    })?;
+    print(target.json, &answer, lines);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The answer of a command, as JSON and as lines.
+type Output = (Value, Vec<String>);
+
+fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
+    Ok(name.map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?)
+}
+
+fn link_output(user: &UserName, link: &str) -> Output {
+    (
+        json!({ "handle": user.as_str(), "link": link }),
+        vec![format!("{user} sets a password here, within a week:\n{link}")],
+    )
+}
+
+async fn add_user(operator: &Operator, user: UserName, is_admin: bool, name: Option<Label>) -> Result<Output, Failure> {
+    let link = link(operator, &user, |link| AddUser { user: user.clone(), is_admin, link: link.into() }.into()).await?;
+    if name.is_some() {
+        let named =
+            write(operator, ChangeUser { user: user.clone(), change: UserChange::DisplayName(name).into() }).await;
+        // The link is shown only once, so this failure must not end the command.
+        if let Err(failure) = named {
+            complain(format_args!(
+                "lockstep: {user} has no display name yet; set it with `lockstep user change`: {failure}"
+            ));
         }
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(link_output(&user, &link))
+}
+
+async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+    let channels = private_channels::all(operator).await?.unwrap_or_default();
+    write(operator, DisableUser { user: user.clone() }).await?;
+    let left = private_channels::left_behind(&channels, &user);
+    let listed: Vec<_> = left.iter().map(|(listed, _)| listed.channel.name.as_str()).collect();
+    let mut lines = vec![format!("{user} is signed out everywhere; `reset` takes it back")];
+    lines.extend(left.iter().map(|(listed, reason)| private_channels::warning(listed, reason)));
+    Ok((json!({ "handle": user.as_str(), "disabled": true, "channels_left_behind": listed }), lines))
+}
+
+/// The account that an operator means. `Bob` means `bob`, unless both exist.
+pub(super) async fn account(operator: &Operator, handle: &str) -> Result<Account, Failure> {
+    let (typed, all) = (named(handle)?, all_accounts(operator).await?);
+    let alike = || all.iter().find(|one| one.user.as_str().eq_ignore_ascii_case(typed.as_str()));
+    let found = all.iter().find(|one| one.user == typed).or_else(alike);
+    found
+        .cloned()
+        .ok_or_else(|| Failure::new(format!("there is no user {typed}; `lockstep user list` shows the handles")))
+}
+
+pub(super) async fn active(operator: &Operator, handle: &str) -> Result<UserName, Failure> {
+    let Account { user, is_disabled, .. } = account(operator, handle).await?;
+    match is_disabled {
+        true => Err(Failure::new(format!(
+            "{user} is disabled; `lockstep user reset {user}` makes the account active again"
+        ))),
+        false => Ok(user),
+    }
+}
+
+/// Adds an act of a command to the audit trail. The command goes on without the entry: a backup must not depend on it.
+pub(super) async fn record(operator: &Operator, act: Act) {
+    let operation = ScopedKey::new(UserName::operator().as_str(), &fresh_key())
+        .map(|owner| Operation::new(owner, RecordAct { act: act.into() }).with_proof(Proof::Operator));
+    let Ok(operation) = operation else { return };
+    let written = tokio::time::timeout(RECORD_TIMEOUT, operator.gateway.call(ClientCall::write(operation))).await;
+    // Cluster versions below 10 have no such entries.
+    if !matches!(written, Ok(Answer::Written(..) | Answer::Failed(OperationError::UpgradeUnfinished))) {
+        complain(format_args!("lockstep: the audit trail may lack this command, because the cluster takes no writes"));
+    }
 }
 
 pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
@@ -241,19 +334,19 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
             let secret = caller::generate_token().map_err(|error| Failure::new(error.to_string()))?;
             let kind = TokenKind::Program { name: Label::new(name)?, scope };
             let id = target.write(CreateToken {
-                user: named(handle)?,
+                user: block_on(async { active(&target.operator()?, handle).await })?,
                 token: caller::hash(&secret).into(),
                 kind: kind.into(),
             })?;
             print(target.json, &json!({ "id": id.to_string(), "token": secret }), [secret.clone()]);
         }
         TokenCommand::List { handle } => {
-            let page = target.read(Query::Tokens(named(handle)?))?;
+            let page = target.read(Query::Tokens(target.user(handle)?))?;
             print(target.json, &page, rows(&page["tokens"], token_line));
         }
         TokenCommand::Revoke { handle, id } => {
             let token = Timestamp::parse(id).map_err(|reason| Failure::new(format!("{id}: {reason}")))?;
-            target.write(RevokeToken { user: named(handle)?, id: token })?;
+            target.write(RevokeToken { user: target.user(handle)?, id: token })?;
             print(target.json, &json!({ "id": id, "revoked": true }), [format!("token {id} is revoked")]);
         }
     }
@@ -263,7 +356,7 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
 /// Sets how long a channel keeps its messages.
 pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
     let Retain { channel, days, target } = arguments;
-    let channel = ChannelName::new(channel)?;
+    let channel = block_on(async { private_channels::named(&target.operator()?, channel).await })?;
     let retention_us = (*days > 0).then(|| days * DAY_US);
     let change = ChannelChange::Retention(retention_us).into();
     target.write(ChangeChannel { channel: channel.clone(), change })?;
@@ -290,7 +383,7 @@ pub fn audit(arguments: &Audit) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-pub(super) fn named(handle: &str) -> Result<UserName, Failure> {
+fn named(handle: &str) -> Result<UserName, Failure> {
     Ok(UserName::new(handle.trim_start_matches('@'))?)
 }
 
@@ -327,7 +420,9 @@ fn token_line(token: &Value) -> String {
 
 fn entry_line(entry: &Value) -> String {
     let what = field(entry, "type").replace('_', " ");
-    format!("{}  {}  {what}  {}", moment(&field(entry, "at")), field(entry, "by"), field(entry, "user"))
+    let about = ["user", "channel", "name", "token", "message", "address"].map(|name| field(entry, name));
+    let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
+    format!("{}  {}  {what}  {}", moment(&field(entry, "at")), field(entry, "by"), about.join("  "))
         .trim_end()
         .to_owned()
 }
@@ -350,12 +445,8 @@ impl Target {
         })
     }
 
-    /// Prints a link with which the user sets a password.
-    fn link(&self, user: &UserName, action: impl FnOnce(TokenHash) -> Action) -> Result<(), Failure> {
-        let link = block_on(async { link(&self.operator()?, user, action).await })?;
-        let said = format!("{user} sets a password here, within a week:\n{link}");
-        print(self.json, &json!({ "handle": user.as_str(), "link": link }), [said]);
-        Ok(())
+    fn user(&self, handle: &str) -> Result<UserName, Failure> {
+        block_on(async { Ok(account(&self.operator()?, handle).await?.user) })
     }
 }
 
@@ -393,14 +484,28 @@ pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Res
     let operation = Operation::new(owner, action).with_proof(Proof::Operator);
     match operator.gateway.call(ClientCall::write(operation)).await {
         Answer::Written(Outcome::Done(at), _) => Ok(at),
+        Answer::Written(Outcome::Channel { channel, .. }, _) => Ok(channel.created_at),
         answer => Err(refusal(answer)),
     }
 }
 
-async fn read(operator: &Operator, query: Query) -> Result<Found, Failure> {
+async fn ask(operator: &Operator, query: Query) -> Result<Answer, Failure> {
     let caller = Caller { user: UserName::operator(), proof: Proof::Operator };
-    match operator.gateway.call(ClientCall::Read(Query::By(caller, Box::new(query)))).await {
+    Ok(operator.gateway.call(ClientCall::Read(Query::By(caller, Box::new(query)))).await)
+}
+
+pub(super) async fn read(operator: &Operator, query: Query) -> Result<Found, Failure> {
+    match ask(operator, query).await? {
         Answer::Read(found, _) => Ok(found),
+        answer => Err(refusal(answer)),
+    }
+}
+
+/// Like `read`. `None` if the channel is missing, or if the cluster version does not know the query.
+pub(super) async fn try_read(operator: &Operator, query: Query) -> Result<Option<Found>, Failure> {
+    match ask(operator, query).await? {
+        Answer::Read(found, _) => Ok(Some(found)),
+        Answer::Failed(OperationError::ChannelNotFound { .. } | OperationError::UpgradeUnfinished) => Ok(None),
         answer => Err(refusal(answer)),
     }
 }

@@ -25,6 +25,7 @@ mod import;
 mod init;
 mod operator;
 mod post;
+mod private_channels;
 mod process;
 mod react;
 mod recover;

@@ -6,10 +6,11 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
 use lockstep_client::{Error, PostOptions, call, fresh_key};
 use lockstep_lab::output::complain;
+use lockstep_protocol::operation::{FILE_BYTES_MAX, FILES_MAX};
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
 use std::io::Read;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -77,10 +78,12 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     // A retry must find the same files, so their keys are derived from the message's key.
     let key = key.or_else(|| (!files.is_empty()).then(fresh_key));
     let mut beside = PostOptions { thread, broadcast, files: Vec::new() };
-    for (number, path) in files.iter().enumerate() {
+    if files.len() > FILES_MAX {
+        return Err(Failure::new(format!("a message has at most {FILES_MAX} files; post the others in a second one")));
+    }
+    let contents = files.iter().map(|path| content_of(path)).collect::<Result<Vec<_>, _>>()?;
+    for (number, (path, content)) in files.iter().zip(contents).enumerate() {
         let name = path.file_name().map(OsStr::to_string_lossy).unwrap_or_default();
-        let content =
-            std::fs::read(path).map_err(|e| Failure::new(format!("{} cannot be read: {e}", path.display())))?;
         let own_key = key.as_ref().map(|key| format!("{key}.{number}"));
         let answer = client.ask(&call::upload(&channel, &name, content).with_key(own_key)).await;
         let answer = answer.map_err(|error| match error {
@@ -97,6 +100,21 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
         complain(format_args!("lockstep: there was no channel {name}; this message created it"));
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// Reads a file to attach, but no more than a message can take.
+fn content_of(path: &Path) -> Result<Vec<u8>, Failure> {
+    let (mut content, bytes_max) = (Vec::new(), u64::from(FILE_BYTES_MAX));
+    let read = std::fs::File::open(path).and_then(|file| file.take(bytes_max + 1).read_to_end(&mut content));
+    let problem = match read {
+        Err(error) => format!("cannot be read: {error}"),
+        Ok(0) => "is empty; leave it out".to_owned(),
+        Ok(bytes) if bytes as u64 > bytes_max => {
+            format!("is larger than the limit of {} MiB; compress or split it, or post a link", bytes_max >> 20)
+        }
+        Ok(_) => return Ok(content),
+    };
+    Err(Failure::new(format!("{} {problem}", path.display())))
 }
 
 /// The text of an argument, or of the standard input.

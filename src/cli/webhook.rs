@@ -2,13 +2,17 @@
 //!
 //! A webhook is a token of a user, so `lockstep token` lists and revokes it.
 
-use super::accounts::{Target, gateway_url, is_known, named, write};
+use super::accounts::{Target, active, gateway_url, is_known, read, write};
+use super::operator::Operator;
 use super::terminal::print;
-use super::{Failure, block_on};
+use super::{Failure, block_on, private_channels};
 use crate::api::caller::{self, TOKEN_PREFIX};
 use crate::api::slack::TEAM;
 use clap::{Args, Subcommand};
-use lockstep_protocol::operation::{AddUser, ChannelName, CreateToken, TokenKind, slack};
+use lockstep_lab::output::complain;
+use lockstep_protocol::operation::{
+    AddUser, ChannelName, CreateChannel, CreateToken, Found, Query, TokenKind, UserName, slack,
+};
 use serde_json::json;
 use std::process::ExitCode;
 
@@ -27,7 +31,7 @@ pub struct Webhook {
 enum WebhookCommand {
     /// Create a webhook, and print its address once. Anyone with the address can post
     Create {
-        /// The channel to which it posts. A message may name another public one
+        /// The channel to which it posts; a missing one is created. A message may name another public one
         channel: String,
         /// The user whose name the messages have
         #[arg(long, value_name = "HANDLE", default_value = USER)]
@@ -37,18 +41,29 @@ enum WebhookCommand {
 
 pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
     let Webhook { what: WebhookCommand::Create { channel, user }, target } = arguments;
-    let (channel, user) = (ChannelName::new(channel.trim_start_matches('#'))?, named(user)?);
     let draw = || caller::generate_token().map_err(|error| Failure::new(error.to_string()));
     let token = draw()?;
-    let (id, url) = block_on(async {
+    let (id, url, channel, user) = block_on(async {
         let operator = target.operator()?;
-        if user.as_str() == USER && !is_known(&operator, &user).await? {
+        let (default, is_default) = (UserName::new(USER)?, user.trim_start_matches('@') == USER);
+        let is_missing = is_default && !is_known(&operator, &default).await?;
+        let user = if is_missing { default } else { active(&operator, user).await? };
+        let channel = find_or_create(&operator, channel).await?;
+        let not_in = || {
+            Failure::new(format!(
+                "{user} is not in the private channel {channel}; name a member with --user, or add {user} with `lockstep user admit`"
+            ))
+        };
+        if channel.is_private() && !is_member(&operator, &channel, &user).await? {
+            return Err(not_in());
+        }
+        if is_missing {
             let link = caller::hash(&draw()?).into();
             write(&operator, AddUser { user: user.clone(), is_admin: false, link }).await?;
         }
         let kind = TokenKind::Webhook { channel: channel.clone() }.into();
         let create = CreateToken { user: user.clone(), token: caller::hash(&token).into(), kind };
-        Ok::<_, Failure>((write(&operator, create).await?, gateway_url(&operator).await))
+        Ok((write(&operator, create).await?, gateway_url(&operator).await, channel, user))
     })?;
     let secret = token.trim_start_matches(TOKEN_PREFIX);
     let address = format!("{url}/services/{TEAM}/{}/{secret}", slack::bot_id(user.as_str()));
@@ -61,4 +76,20 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
     });
     print(target.json, &answer, [address]);
     Ok(ExitCode::SUCCESS)
+}
+
+/// A name that is neither a channel nor a title becomes a new public channel.
+async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName, Failure> {
+    if let Some(known) = private_channels::find(operator, typed).await? {
+        return Ok(known);
+    }
+    let channel = ChannelName::new(&typed.trim().trim_start_matches('#').to_ascii_lowercase())?;
+    write(operator, CreateChannel { channel: channel.clone() }).await?;
+    complain(format_args!("lockstep: there was no channel {channel}; it is created as a public one"));
+    Ok(channel)
+}
+
+async fn is_member(operator: &Operator, channel: &ChannelName, user: &UserName) -> Result<bool, Failure> {
+    let joined = read(operator, Query::Joined(user.clone())).await?;
+    Ok(matches!(joined, Found::Conversations(all) if all.iter().any(|one| one.channel.name == *channel)))
 }
