@@ -101,7 +101,9 @@ fn every_story_goes_as_it_is_told() {
     let writes = std::env::var("LOCKSTEP_SCRIPTS").is_ok_and(|mode| mode == "write");
     let only = std::env::var("LOCKSTEP_SCRIPTS_ONLY").unwrap_or_default();
     let mut failed = Vec::new();
-    for (name, path) in stories().into_iter().filter(|(name, _)| name.starts_with(&only)) {
+    let chosen: Vec<_> = stories().into_iter().filter(|(name, _)| name.starts_with(&only)).collect();
+    assert!(!chosen.is_empty(), "LOCKSTEP_SCRIPTS_ONLY: no file name in tests/scripts begins with {only:?}");
+    for (name, path) in chosen {
         if let Err(why) = check(&path, writes) {
             failed.push(format!("{name}: {why}"));
         }

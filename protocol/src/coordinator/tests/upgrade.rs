@@ -50,15 +50,25 @@ fn r27_the_version_is_an_entry_on_every_replica_before_anybody_is_told() {
 }
 
 #[test]
+fn r27_each_older_version_goes_straight_to_the_newest() {
+    for version in FIRST..NEWEST {
+        let mut primary = primary();
+        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
+        let _ = upgrade(&mut primary, 1, all());
+        assert_eq!(primary.flight().1.batch, Batch::Upgrade(NEWEST), "from version {version}");
+    }
+}
+
+#[test]
 fn r27_every_process_that_is_missing_or_older_is_named() {
     let mut old = all();
-    old.insert("gateway-9".into(), FIRST);
+    old.insert("gateway-9".into(), NEWEST - 1);
     let mut silent = all();
     silent.remove("node-1");
     let mut witness = all();
     witness.insert("w1".into(), FIRST);
     for (heard, name, known) in
-        [(old, "gateway-9", Some(FIRST)), (silent, "node-1", None), (witness, "w1", Some(FIRST))]
+        [(old, "gateway-9", Some(NEWEST - 1)), (silent, "node-1", None), (witness, "w1", Some(FIRST))]
     {
         let mut primary = primary();
         let processes = [(name.to_owned(), known)].into();
@@ -103,7 +113,7 @@ fn r27_a_deposed_primary_reports_an_unknown_outcome() {
 #[test]
 fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
     let quoted = || Operation { owner: ScopedKey::new("ada", "\"k\"").expect("a key"), ..post("k") };
-    for (version, expected) in [(FIRST, "\"k\""), (NEWEST, "k")] {
+    for (version, expected) in [(FIRST, "\"k\""), (9, "k"), (NEWEST, "k")] {
         let mut primary = primary();
         let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
         let effects = primary.machine.step(at(10), write_input(1, quoted()));
@@ -120,7 +130,7 @@ fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
 #[test]
 fn r3_a_message_keeps_its_true_time_while_ids_are_ahead_of_the_clock() {
     let hour = 3_600 * 1_000_000;
-    for (version, is_dated) in [(FIRST, false), (NEWEST, true)] {
+    for (version, is_dated) in [(FIRST, false), (9, true), (NEWEST, true)] {
         let mut primary = primary();
         let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
         primary.machine.last_timestamp = Timestamp(at(10).wall.0 + hour);
