@@ -6,7 +6,7 @@ use super::check::Checked;
 use super::gate::{self, eventually};
 use super::http::{Client, Reply, Request};
 use super::load::Load;
-use super::process::Process;
+use super::process::{Process, Release};
 use super::view::{is_at_rest, is_view_of};
 use lockstep_lab::drill::links::Links;
 use nix::sys::signal::Signal;
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::sync::MutexGuard;
+use std::process::Command;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
@@ -65,17 +65,19 @@ pub struct Cluster {
     pub client_ports: Vec<SocketAddr>,
     /// Used only if the plan has relays.
     pub links: Links,
+    /// The header `Authorization` for the status and the final check. A closed cluster needs it.
+    pub authorization: Option<String>,
     places: BTreeMap<u32, Place>,
     seeds: Vec<SocketAddr>,
     // In the order of dropping: processes first, then their folder, then the next test's turn.
     folder: TempDir,
-    _turn: MutexGuard<'static, ()>,
+    _turn: gate::Turn,
 }
 
 impl Cluster {
     /// Starts all processes, without waiting until they serve.
     pub fn start(plan: Plan) -> Self {
-        let turn = gate::enter();
+        let turn = gate::enter_with(plan.nodes as usize + plan.gateways);
         let folder = TempDir::with_prefix("lockstep-test-").expect("a folder for the cluster");
         std::fs::write(folder.path().join("secret"), "a secret of these tests alone\n".replace(' ', "-"))
             .expect("secret");
@@ -85,6 +87,7 @@ impl Cluster {
             gateways: Vec::new(),
             client_ports: Vec::new(),
             links: Links::default(),
+            authorization: None,
             places: BTreeMap::new(),
             seeds: Vec::new(),
             folder,
@@ -196,9 +199,23 @@ impl Cluster {
         Client::new(self.client_ports[gateway])
     }
 
+    /// A request with this cluster's `authorization`.
+    fn get<'a>(&'a self, path: &'a str) -> Request<'a> {
+        self.authorization.iter().fold(Request::new("GET", path), |request, value| request.with("Authorization", value))
+    }
+
+    /// Runs an operator's command with the binary of `release`, and returns its JSON output. Fails if the command fails.
+    pub fn command(&self, release: Release, arguments: &[&str]) -> Value {
+        let mut command = Command::new(release.binary());
+        let output = command.args(arguments).args(["--json", "--config"]).arg(self.path("node-1.toml")).output();
+        let output = output.expect("the binary starts");
+        assert!(output.status.success(), "{arguments:?} of {release:?}: {output:?}");
+        serde_json::from_slice(&output.stdout).expect("JSON")
+    }
+
     /// `GET /v1/cluster` of the first gateway that answers.
     pub fn status(&self) -> Option<Value> {
-        let ask = |address: &SocketAddr| Client::new(*address).get("/v1/cluster").ok();
+        let ask = |address: &SocketAddr| Client::new(*address).send(&self.get("/v1/cluster")).ok();
         self.client_ports.iter().find_map(ask).filter(|reply| reply.status == 200).map(|reply| reply.json)
     }
 
@@ -304,6 +321,10 @@ pub fn gateway_name(index: usize) -> String {
 impl Checked for Cluster {
     fn clients(&self) -> Vec<Client> {
         self.client_ports.iter().copied().map(Client::new).collect()
+    }
+
+    fn authorization(&self) -> Option<&str> {
+        self.authorization.as_deref()
     }
 
     fn come_to_rest(&mut self) {

@@ -16,7 +16,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::sync::MutexGuard;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
@@ -38,7 +37,7 @@ pub struct Cluster {
     /// The same ports, as this machine publishes them.
     pub published: Vec<SocketAddr>,
     folder: TempDir,
-    _turn: MutexGuard<'static, ()>,
+    _turn: gate::Turn,
 }
 
 impl Cluster {
