@@ -1,8 +1,8 @@
 //! Real data nodes, gateways and witnesses, under every fault that the README promises to survive.
 //!
 //! Each test ends with the same check (`check.rs`). Every replica must hold every acknowledged message once, in the
-//! same order, and no aborted one. Timeouts are generous, and measurements are printed, not asserted. Only one cluster
-//! runs at a time, because two cores cannot carry more.
+//! same order, and no aborted one. Timeouts are generous, and measurements are printed, not asserted. Several clusters
+//! run at once, within the budget of `gate.rs`.
 //!
 //! `cargo test --release --test cluster bars -- --ignored --nocapture` measures failover, hand-over, joins and size.
 
@@ -13,6 +13,7 @@ pub mod gate;
 pub mod harness;
 pub mod http;
 pub mod load;
+pub mod pinned;
 pub mod process;
 pub mod view;
 

@@ -1,9 +1,11 @@
 //! One process of the cluster: started, signalled by its id, and never left behind.
 
+use super::gate;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::cell::Cell;
 use std::fs::OpenOptions;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::OnceLock;
@@ -12,11 +14,13 @@ use std::time::{Duration, Instant};
 /// The binary under test.
 pub const BINARY: &str = env!("CARGO_BIN_EXE_lockstep");
 
-/// Which program a process runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// Which program a process runs, oldest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Release {
     /// Commit b1b8031.
     First,
+    /// Commit 65e917e.
+    Second,
     /// This repository as it is.
     Today,
 }
@@ -32,24 +36,50 @@ impl Release {
         NEXT.set(self);
     }
 
-    /// Builds the binary of release 1 if it is missing, which takes minutes.
+    /// Whether there is a binary of this release. If not, says that the test is skipped, and the caller must return.
+    /// With `LOCKSTEP_SKIP=never`, the test fails instead.
+    pub fn is_available(self) -> bool {
+        let Err(reason) = self.found() else { return true };
+        assert!(std::env::var("LOCKSTEP_SKIP").as_deref() != Ok("never"), "{reason}");
+        let line = format!("\n!!! SKIPPED: {}: {reason}\n", std::thread::current().name().unwrap_or("a test"));
+        // The output of `eprintln!` stays hidden if a test passes.
+        std::io::stderr().write_all(line.as_bytes()).expect("stderr is open");
+        false
+    }
+
     pub fn binary(self) -> &'static Path {
-        static FIRST: OnceLock<PathBuf> = OnceLock::new();
-        match self {
-            Self::First => FIRST.get_or_init(first_binary),
-            Self::Today => Path::new(BINARY),
-        }
+        self.found().unwrap_or_else(|reason| panic!("{reason}"))
+    }
+
+    /// Builds the binary of an old release if it is missing, which takes minutes. The error says why there is no source.
+    fn found(self) -> Result<&'static Path, &'static str> {
+        static OLD: [OnceLock<Result<PathBuf, String>>; 2] = [OnceLock::new(), OnceLock::new()];
+        let number = match self {
+            Self::First => 1,
+            Self::Second => 2,
+            Self::Today => return Ok(Path::new(BINARY)),
+        };
+        let old = &OLD[number - 1];
+        // The compiler needs all cores. The turn comes first, or a test with a turn could wait for a test without one.
+        let _turn = old.get().is_none().then(gate::enter_alone);
+        old.get_or_init(|| old_binary(number)).as_deref().map_err(String::as_str)
     }
 }
 
-fn first_binary() -> PathBuf {
-    if let Some(binary) = std::env::var_os("LOCKSTEP_RELEASE_1") {
-        return binary.into();
+fn old_binary(number: usize) -> Result<PathBuf, String> {
+    /// The script's exit code if the history lacks the release.
+    const NO_SOURCE: i32 = 3;
+    if let Some(binary) = std::env::var_os(format!("LOCKSTEP_RELEASE_{number}")) {
+        return Ok(binary.into());
     }
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cluster/upgrade/build.sh");
-    let built = Command::new(script).stderr(Stdio::inherit()).output().expect("the script runs");
-    assert!(built.status.success(), "release 1 could not be built; the reason stands above");
-    String::from_utf8(built.stdout).expect("a path").trim_end().into()
+    let built = Command::new("bash").arg(script).arg(number.to_string()).output().expect("bash starts");
+    let said = String::from_utf8_lossy(&built.stderr).trim_end().to_owned();
+    if built.status.code() == Some(NO_SOURCE) {
+        return Err(said);
+    }
+    assert!(built.status.success(), "release {number} could not be built:\n{said}");
+    Ok(String::from_utf8(built.stdout).expect("a path").trim_end().into())
 }
 
 /// A node or a gateway. It is killed on drop.

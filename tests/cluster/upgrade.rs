@@ -1,36 +1,60 @@
-//! The upgrade from release 1, on real processes of both binaries: one process at a time, under load, without a failed request.
+//! Upgrades from old releases, on real processes of both binaries: one process at a time, under load, without a failed
+//! request.
 //!
-//! Release 1 is commit b1b8031. `tests/cluster/upgrade/build.sh` builds it out of this repository's history into `target/release-1`, which takes
-//! minutes, once. `LOCKSTEP_RELEASE_1` names a binary to take instead.
-//!
-//! `cargo test --test cluster upgrade:: -- --ignored --nocapture` goes forward, back and forward again, with kills in between. The short form
-//! replaces each process once.
+//! `upgrade/build.sh` builds an old release out of this repository's history, which takes minutes, once.
+//! `LOCKSTEP_RELEASE_1` and `LOCKSTEP_RELEASE_2` name binaries to take instead. Without either, a test says that it is
+//! skipped. `CONTRIBUTING.md` has the commands of the ignored tests.
 
 pub mod clients;
 pub mod finish;
 pub mod rolling;
 
-use crate::process::Release::{First, Today};
+use crate::process::Release::{self, First, Second, Today};
+use finish::the_old_release_refuses_a_directory_whose_upgrade_is_finished;
 use rolling::{End, Rolling};
 
+/// Goes forward, back and forward again, and finishes the upgrade.
+fn there_and_back(mut rolling: Rolling, old: Release) {
+    for release in [Today, old, Today] {
+        rolling.replace_all(release, End::Stopped);
+    }
+    the_old_release_refuses_a_directory_whose_upgrade_is_finished(&mut rolling.cluster, old);
+    rolling.finish();
+}
+
 #[test]
-fn a_cluster_of_release_1_is_upgraded_without_a_failed_request() {
+fn from_release_2_and_back_a_closed_cluster_fails_no_request() {
+    if Second.is_available() {
+        there_and_back(Rolling::start(Second), Second);
+    }
+}
+
+#[test]
+#[ignore = "builds release 1, which takes minutes"]
+fn from_release_1_and_back_a_cluster_fails_no_request() {
     let mut rolling = Rolling::start(First);
     rolling.a_gateway_refuses_later_calls();
-    rolling.replace_all(Today, End::Stopped);
+    there_and_back(rolling, First);
+}
+
+fn with_kills(old: Release) {
+    let mut rolling = Rolling::start(old);
+    rolling.replace_all(Today, End::Killed);
+    rolling.replace_all(old, End::KilledTwice);
+    rolling.kill_the_primary_of_a_mixed_cluster();
+    rolling.replace_all(Today, End::KilledTwice);
+    the_old_release_refuses_a_directory_whose_upgrade_is_finished(&mut rolling.cluster, old);
     rolling.finish();
 }
 
 #[test]
 #[ignore = "takes minutes: both directions, and kills at different points"]
-fn an_upgrade_goes_forward_and_back_and_forward_again_whoever_is_killed() {
-    let mut rolling = Rolling::start(First);
-    rolling.replace_all(Today, End::Stopped);
-    rolling.replace_all(First, End::Stopped);
-    rolling.replace_all(Today, End::Killed);
-    rolling.replace_all(First, End::KilledTwice);
-    rolling.kill_the_primary_of_a_mixed_cluster();
-    rolling.replace_all(Today, End::KilledTwice);
-    finish::release_1_refuses_a_directory_whose_upgrade_is_finished(&mut rolling.cluster);
-    rolling.finish();
+fn with_kills_from_release_1() {
+    with_kills(First);
+}
+
+#[test]
+#[ignore = "takes minutes: both directions, and kills at different points"]
+fn with_kills_from_release_2() {
+    with_kills(Second);
 }

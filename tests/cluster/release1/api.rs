@@ -2,46 +2,15 @@
 //!
 //! Fields and headers may have been added. None may be gone, and none may say something else.
 
-use super::exchange::{Answer, Session, parse};
 use super::scripted;
-use crate::gate::{eventually, free_address};
+use crate::gate::{enter_with, eventually, free_address};
 use crate::harness::{Cluster, DEMO};
 use crate::http::Client;
+use crate::pinned::exchange::Session;
+use crate::pinned::{Replay, compare, read, record};
 use crate::process::{Process, Release};
 use std::net::SocketAddr;
-use std::path::PathBuf;
 use tempfile::TempDir;
-
-fn file(name: &str) -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/release1").join(name)
-}
-
-/// Sends the requests of a fixture, and compares the answers.
-fn compare(name: &str, address: SocketAddr) {
-    let text = std::fs::read_to_string(file(name)).expect("the fixture is there");
-    let (mut session, mut findings) = (Session::new(address), Vec::new());
-    for exchange in parse(&text) {
-        let answer = session.send(&exchange.request);
-        let missing = Answer::parse(&exchange.answer).missing_in(&answer);
-        findings.extend(missing.into_iter().map(|what| format!("{}: {what}", exchange.request[0])));
-    }
-    assert!(findings.is_empty(), "{name}: a client of release 1 misses this:\n{}", findings.join("\n"));
-}
-
-/// Sends the requests of a fixture, and writes the answers into it.
-fn record(name: &str, address: SocketAddr) {
-    let text = std::fs::read_to_string(file(name)).expect("the fixture is there");
-    let mut session = Session::new(address);
-    let marked = |mark: &str, lines: &[String]| {
-        lines.iter().map(|line| format!("{mark} {line}").trim_end().to_owned() + "\n").collect::<String>()
-    };
-    let mut blocks = vec![text.lines().next().unwrap_or_default().to_owned()];
-    for exchange in parse(&text) {
-        let answer = session.send(&exchange.request).lines();
-        blocks.push(marked(">", &exchange.request) + marked("<", &answer).trim_end());
-    }
-    std::fs::write(file(name), blocks.join("\n\n") + "\n").expect("the fixture can be written");
-}
 
 /// A gateway without a vote. It is killed on drop.
 struct Gateway {
@@ -78,14 +47,16 @@ const LATE: &str = "request_timeout_ms = 3000\nbody_timeout_ms = 1000\n[lock]\nt
 
 const FIXTURES: [&str; 4] = ["api-cluster.txt", "api-errors.txt", "api-late.txt", "api-alone.txt"];
 
-/// Calls `go` for each fixture, with the kind of gateway that the fixture needs.
-fn with_each(release: Release, go: fn(&str, SocketAddr)) {
+/// Calls `replay` for each fixture, with the kind of gateway that the fixture needs.
+fn with_each(release: Release, replay: Replay) {
+    let go = |name, address| replay(1, name, &mut Session::new(address));
     release.is_next();
     let cluster = Cluster::ready(DEMO);
     cluster.wait_for_witnesses(DEMO.witnesses);
     let [of_cluster, errors, late, alone] = FIXTURES;
     go(of_cluster, cluster.client_ports[0]);
     drop(cluster);
+    let _turn = enter_with(1);
     go(errors, Gateway::start(scripted::start(), "").ready().address);
     go(late, Gateway::start(scripted::start(), LATE).ready().address);
     go(alone, Gateway::start(free_address(), "").address);
@@ -119,8 +90,7 @@ const CODES: [&str; 17] = [
 
 #[test]
 fn api_every_error_of_release_1_has_an_answer() {
-    let read = |name| std::fs::read_to_string(file(name)).expect("the fixture is there");
-    let answers = FIXTURES.map(read).concat();
+    let answers = FIXTURES.map(|name| read(1, name)).concat();
     let missing: Vec<_> = CODES.into_iter().filter(|code| !answers.contains(&format!("\"code\":\"{code}\""))).collect();
     assert!(missing.is_empty(), "no answer has these codes: {missing:?}");
 }

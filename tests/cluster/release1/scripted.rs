@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 /// Starts two data nodes and a witness, and returns where the primary is.
 pub fn start() -> SocketAddr {
-    let report = super::wire::reports().swap_remove(1);
+    let report = crate::pinned::wire::reports(1).swap_remove(1);
     let mut listeners: Vec<_> = (0..3).map(|_| TcpListener::bind("127.0.0.1:0").expect("a free port")).collect();
     // Clients are told of nodes in the order of their addresses.
     listeners.sort_by_key(|listener| listener.local_addr().expect("bound").to_string());

@@ -1,20 +1,65 @@
-#!/bin/sh
-# Builds release 1 out of this repository's history, once, and prints the path of its binary.
-set -eu
-commit=b1b80317852763ccb5558b16616c6ff4e0a98650
+#!/usr/bin/env bash
+# Builds an old release out of this repository's history, once, and prints the path of its binary.
+# The exit code is 3 if the history lacks the release.
+#
+# tests/cluster/upgrade/build.sh 1|2 [--commit]
+#
+# With --commit, it only prints the commit of the release.
+set -euo pipefail
 cd "$(dirname "$0")/../../.."
-folder=$PWD/target/release-1
-binary=$folder/target/debug/lockstep
-if [ ! -x "$binary" ]; then
-    if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
-        echo "Release 1 is commit $commit, which this clone does not have. Run" \
-            "\`git fetch --depth 1 origin $commit\`, or set LOCKSTEP_RELEASE_1 to a binary of release 1." >&2
-        exit 1
-    fi
-    mkdir -p "$folder"
-    git archive "$commit" | tar -x -C "$folder"
+
+case "${1:-}" in
+  1) commit=b1b80317852763ccb5558b16616c6ff4e0a98650 ;;
+  2) commit=65e917e52737ba36818cccdd3870dd2487a0e28c ;;
+  *) echo "usage: tests/cluster/upgrade/build.sh 1|2 [--commit]" >&2 && exit 2 ;;
+esac
+release="$1"
+if [[ "${2:-}" == --commit ]]; then
+  echo "$commit"
+  exit
+fi
+folder="$PWD/target/release-$release"
+binary="$folder/lockstep"
+
+# Release 2 has nearly our dependencies, so its build begins with a copy of ours. Cargo compiles those that differ.
+# A shared directory would be unsafe: the old crates have our names, and would replace our binary.
+copy_dependencies() {
+  local ours="${CARGO_TARGET_DIR:-target}"
+  [[ -d "$ours/debug/deps" ]] || return 0
+  mkdir "$folder/target"
+  # The format posix keeps the fractions of times, which cargo compares.
+  (cd "$ours" && find debug/{.fingerprint,build,deps} -mindepth 1 -maxdepth 1 ! -name '*lockstep*' \
+    \( -type d -o -name '*.rlib' -o -name '*.rmeta' -o -name '*.so' \) | tar --create --format=posix --files-from=-) |
+    tar --extract --directory "$folder/target"
+}
+
+build() {
+  local options
+  if ((release == 1)); then
     # Optimised dependencies and debug information would more than double the time of this build.
-    env -u CARGO_TARGET_DIR cargo build --locked --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" \
-        --config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false >&2
+    options=(--config 'profile.dev.package."*".opt-level=0' --config profile.dev.debug=false)
+  else
+    copy_dependencies
+    # An example turns on the features that the tests need of the dependencies, so that the copies fit.
+    options=(--workspace --example seeds --config profile.dev.package.lockstep-protocol.opt-level=0)
+    for crate in lockstep{,-actors,-chat,-client,-lab,-protocol}; do
+      options+=(--config "profile.dev.package.$crate.debug=false")
+    done
+  fi
+  CARGO_INCREMENTAL=0 cargo build --locked --manifest-path "$folder/Cargo.toml" --target-dir "$folder/target" \
+    --bin lockstep "${options[@]}" >&2
+}
+
+if [[ ! -x "$binary" ]]; then
+  if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
+    echo "Release $release is commit $commit, which this copy does not have. In a shallow clone, run" \
+      "\`git fetch --depth 1 origin $commit\`. Or set LOCKSTEP_RELEASE_$release to a binary of that release." >&2
+    exit 3
+  fi
+  rm -rf "$folder"
+  mkdir -p "$folder"
+  git archive "$commit" | tar --extract --directory "$folder"
+  build
+  ln "$folder/target/debug/lockstep" "$binary"
 fi
 echo "$binary"

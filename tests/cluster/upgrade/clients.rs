@@ -4,6 +4,7 @@
 //! since the last answer: the client sends the same request, with the same key, to the next gateway.
 
 use crate::gate::WIDE;
+use crate::harness::Cluster;
 use crate::http::{Client, Reply, Request};
 use crate::load::Told;
 use std::net::SocketAddr;
@@ -21,6 +22,9 @@ const PAUSE: Duration = Duration::from_millis(5);
 struct Shared {
     /// For each gateway, its client port and a counter that is odd while the gateway is being replaced.
     gateways: Vec<(SocketAddr, AtomicU64)>,
+    /// The user that the cluster takes the clients for.
+    user: &'static str,
+    authorization: Option<String>,
     done: AtomicU64,
     stop: AtomicBool,
     failures: Mutex<Vec<String>>,
@@ -32,10 +36,12 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// Starts the clients, spread over the gateways.
-    pub fn start(gateways: &[SocketAddr]) -> Self {
+    /// Starts the clients, spread over the gateways. They send the cluster's `authorization`, which stands for `user`.
+    pub fn start(cluster: &Cluster, user: &'static str) -> Self {
         let shared = Arc::new(Shared {
-            gateways: gateways.iter().map(|address| (*address, AtomicU64::new(0))).collect(),
+            gateways: cluster.client_ports.iter().map(|address| (*address, AtomicU64::new(0))).collect(),
+            user,
+            authorization: cluster.authorization.clone(),
             done: AtomicU64::new(0),
             stop: AtomicBool::new(false),
             failures: Mutex::default(),
@@ -113,28 +119,29 @@ impl One {
     fn post(&mut self, text: &str) {
         let begin = Instant::now();
         let path = format!("/v1/channels/{CHANNEL}/messages");
-        let posted = self.ask(&Request::post(&path, text).with("Idempotency-Key", text), text);
+        let posted = self.ask(Request::post(&path, text).with("Idempotency-Key", text), text);
         let id = posted.json["message"]["id"].as_str().unwrap_or_default().to_owned();
         self.told.waits.push((begin, begin.elapsed()));
         let (path, key) = (format!("/v1/messages/{id}"), format!("star-{text}"));
         let star = format!("{path}/star");
-        self.ask(&Request::new("PUT", &star).with("Idempotency-Key", &key), &key);
-        let read = self.ask(&Request::new("GET", &path), &format!("read {text}"));
+        self.ask(Request::new("PUT", &star).with("Idempotency-Key", &key), &key);
+        let read = self.ask(Request::new("GET", &path), &format!("read {text}"));
         let message = &read.json["message"];
-        if message["text"] != text || message["starred_by"] != serde_json::json!(["anonymous"]) {
+        if message["text"] != text || message["starred_by"] != serde_json::json!([self.shared.user]) {
             self.fail(format!("{text} was read as {message}"));
         }
         self.told.acked.push((text.to_owned(), id));
     }
 
     /// Repeats one request until it succeeds, each time at the next gateway.
-    fn ask(&mut self, request: &Request<'_>, what: &str) -> Reply {
-        let begin = Instant::now();
+    fn ask(&mut self, request: Request<'_>, what: &str) -> Reply {
+        let (begin, shared) = (Instant::now(), self.shared.clone());
+        let request = shared.authorization.iter().fold(request, |request, value| request.with("Authorization", value));
         loop {
             self.next = (self.next + 1) % self.connections.len();
             let number = || self.shared.gateways[self.next].1.load(Ordering::SeqCst);
             let before = number();
-            let sent = self.connections[self.next].send(request);
+            let sent = self.connections[self.next].send(&request);
             let now = number();
             let was_replaced = std::mem::replace(&mut self.asked[self.next], before) != now;
             match sent {

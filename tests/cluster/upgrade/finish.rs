@@ -1,12 +1,14 @@
-//! After an upgrade is finished, release 1 refuses the data directories with an explanation, and changes no data.
+//! After an upgrade is finished, an old release refuses the data directories with an explanation, and changes no data.
 //!
-//! The test compares key-value pairs and not files. The engine may merge its files before release 1 sees the layout's
+//! The test compares key-value pairs and not files. The engine may merge its files before the old release sees the layout's
 //! number.
 
+use crate::gate::eventually;
 use crate::harness::{Cluster, node_name};
 use crate::process::Release;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, TABLES, Table};
+use lockstep_protocol::version::NEWEST;
 use std::fs;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -45,19 +47,25 @@ fn run(release: Release, command: &str, config: &PathBuf) -> Output {
     Command::new(release.binary()).arg(command).arg("--config").arg(config).output().expect("the binary starts")
 }
 
-/// Ends the upgrade, and then starts release 1 on the directory of each data node in turn.
-pub fn release_1_refuses_a_directory_whose_upgrade_is_finished(cluster: &mut Cluster) {
+/// Runs `lockstep upgrade`, and waits until the cluster reports the newest version.
+pub fn finish_the_upgrade(cluster: &Cluster) {
+    let ended = run(Release::Today, "upgrade", &cluster.path("node-1.toml"));
+    assert!(ended.status.success(), "the upgrade is not finished: {}", String::from_utf8_lossy(&ended.stderr));
+    eventually("the newest cluster version", || (cluster.status()?["version"] == NEWEST).then_some(()));
+}
+
+/// Ends the upgrade, and then starts the old release on the directory of each data node in turn.
+pub fn the_old_release_refuses_a_directory_whose_upgrade_is_finished(cluster: &mut Cluster, old: Release) {
     let ids = cluster.running();
     for id in ids {
         let config = cluster.path(&format!("{}.toml", node_name(id)));
-        let ended = run(Release::Today, "upgrade", &config); // The command is idempotent.
-        assert!(ended.status.success(), "the upgrade is not finished: {}", String::from_utf8_lossy(&ended.stderr));
+        finish_the_upgrade(cluster); // The command is idempotent.
         cluster.node(id).stop();
         let before = pairs(&cluster.data_dir(id));
-        let refused = run(Release::First, "node", &config);
+        let refused = run(old, "node", &config);
         let said = String::from_utf8_lossy(&refused.stderr).into_owned();
-        assert!(!refused.status.success() && said.contains("layout"), "release 1 does not say why it refuses: {said}");
-        assert!(pairs(&cluster.data_dir(id)) == before, "release 1 changed the directory that it refused");
+        assert!(!refused.status.success() && said.contains("layout"), "{old:?} does not say why it refuses: {said}");
+        assert!(pairs(&cluster.data_dir(id)) == before, "{old:?} changed the directory that it refused");
         cluster.node(id).start();
         cluster.wait_for_members();
     }

@@ -28,12 +28,16 @@ pub struct Rolling {
 }
 
 impl Rolling {
-    /// All processes run this release, and serve.
+    /// All processes run this release, and serve. The cluster is closed if the release has accounts.
     pub fn start(release: Release) -> Self {
         release.is_next();
-        let cluster = Cluster::ready(DEMO);
-        cluster.wait_for_witnesses(DEMO.witnesses);
-        let clients = Clients::start(&cluster.client_ports);
+        let mut cluster = Cluster::ready(DEMO);
+        let mut user = "anonymous";
+        if release > Release::First {
+            cluster.authorization = Some(format!("Bearer {}", close(&cluster, release)));
+            user = "ada";
+        }
+        let clients = Clients::start(&cluster, user);
         clients.wait_for_more(SOME);
         Self { cluster, clients }
     }
@@ -46,7 +50,7 @@ impl Rolling {
                 self.replace_nodes(release, end);
                 self.replace_gateways(release, end);
             }
-            Release::First => {
+            Release::First | Release::Second => {
                 self.replace_gateways(release, end);
                 self.replace_nodes(release, end);
             }
@@ -117,6 +121,14 @@ impl Rolling {
         let told = self.clients.finish();
         all_is_there_once_on_every_replica(self.cluster, CHANNEL, &told);
     }
+}
+
+/// Closes the cluster with the commands of this release. Returns a token of its admin, ada.
+pub fn close(cluster: &Cluster, release: Release) -> String {
+    cluster.command(release, &["user", "add", "ada", "--admin"]);
+    let made = cluster.command(release, &["token", "create", "ada", "tests"]);
+    cluster.command(release, &["auth", "on"]);
+    made["token"].as_str().expect("a token").to_owned()
 }
 
 /// Ends a process and starts this release in its place, with its settings and its data.

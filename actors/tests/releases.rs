@@ -1,0 +1,121 @@
+//! Tests that the current engine reads the data directories of old releases completely and unchanged.
+//!
+//! Release N wrote `tests/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
+
+#[path = "../../tests/release2/make/variants.rs"]
+mod variants;
+
+use lockstep_actors::engine::{Engine, FaultPlan};
+use lockstep_protocol::ids::{Incarnation, Index, NodeId, Voter};
+use lockstep_protocol::machine::Limits;
+use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table};
+use lockstep_protocol::storage::{Recovered, Storage, StorageRequest};
+use std::collections::BTreeSet;
+use std::fs;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use tempfile::TempDir;
+
+/// Each release, with the last committed entry in its directory. The next entry is in doubt.
+const RELEASES: [(u8, usize); 2] = [(1, 19), (2, 124)];
+
+fn fixture(release: u8, name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/release{release}/{name}"))
+}
+
+fn copy(from: &Path, to: &Path) {
+    fs::create_dir_all(to).expect("a folder");
+    for found in fs::read_dir(from).expect("the fixture is there") {
+        let path = found.expect("an entry").path();
+        let place = to.join(path.file_name().expect("a name"));
+        if path.is_dir() {
+            copy(&path, &place);
+        } else {
+            fs::write(place, fs::read(&path).expect("reads")).expect("writes");
+        }
+    }
+}
+
+/// A copy of the directory.
+fn directory(release: u8) -> TempDir {
+    let folder = tempfile::tempdir().expect("a folder");
+    copy(&fixture(release, "node-2"), folder.path());
+    folder
+}
+
+fn lines(release: u8, file: &str) -> Vec<Vec<String>> {
+    let text = fs::read_to_string(fixture(release, file)).expect("the fixture is there");
+    text.lines().map(|line| line.split(' ').map(str::to_owned).collect()).collect()
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// All pairs of a table: the key as it is, the value in hexadecimal digits.
+fn pairs(engine: &Engine, table: Table) -> Vec<(Vec<u8>, String)> {
+    let mut found = Vec::new();
+    let visit = &mut |key: &[u8], value: &[u8]| {
+        found.push((key.to_vec(), hex(value)));
+        Ok(ControlFlow::Continue(()))
+    };
+    engine.scan(table, &KeyRange::all(), Direction::Forward, visit).expect("the table is readable");
+    found
+}
+
+fn open(directory: &Path) -> (Storage<Engine>, Recovered) {
+    let engine = Engine::open(directory, FaultPlan::default()).expect("today's engine opens the directory");
+    let voter = Voter::Replica(NodeId(2));
+    Storage::open(engine, voter, Incarnation(9), &Limits::default()).expect("today's storage opens the directory")
+}
+
+#[test]
+fn section_9_the_engine_finds_every_pair_that_an_old_release_wrote() {
+    for (release, committed) in RELEASES {
+        let folder = directory(release);
+        let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
+        let mut meta = pairs(&engine, Table::Meta);
+        meta.retain(|(key, _)| key != b"flushes");
+        let expected =
+            lines(release, "meta.txt").into_iter().map(|line| (line[0].clone().into_bytes(), line[1].clone()));
+        assert_eq!(meta, expected.collect::<Vec<_>>(), "release {release}: identity, format or vote differ");
+        let log = pairs(&engine, Table::Log);
+        assert_eq!(log.len(), committed + 1, "release {release}: all records are there, the last one in doubt");
+        for ((key, record), line) in log.iter().zip(lines(release, "log.txt")) {
+            let index: u64 = line[0].parse().expect("an index");
+            assert!(*key == index.to_be_bytes() && *record == line[2], "release {release}: log record {index} differs");
+        }
+    }
+}
+
+#[test]
+fn s5_an_old_directory_holds_the_store_of_its_last_committed_entry_and_goes_on() {
+    for (release, committed) in RELEASES {
+        let (folder, log) = (directory(release), lines(release, "log.txt"));
+        let (mut storage, recovered) = open(folder.path());
+        let digest = |storage: &Storage<Engine>| hex(&storage.digest().expect("reads").0);
+        assert_eq!((recovered.committed.0, recovered.tail.len()), (Index(committed as u64), 1));
+        assert_eq!(digest(&storage), log[committed - 1][1], "the store differs from the store of release {release}");
+        assert_eq!(recovered.identity.incarnation, Incarnation(1_052), "it is the same voter");
+        assert_eq!(recovered.vote.expect("it voted").accepted.expect("a view").1.number.0, 6, "and knows its vote");
+        storage.perform(vec![StorageRequest::Apply { entry: recovered.tail[0].entry.clone() }]).expect("applies");
+        assert_eq!(digest(&storage), log[committed][1], "the next entry makes another store than in release {release}");
+    }
+}
+
+#[test]
+fn the_directory_of_release_2_has_every_kind_of_record() {
+    let folder = directory(2);
+    let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
+    let kinds: BTreeSet<_> = pairs(&engine, Table::Store).into_iter().map(|(key, _)| char::from(key[0])).collect();
+    assert_eq!(String::from_iter(kinds), "ABEFHILMPRTUWabcdefghijklmnopqrstuvwxyz");
+}
+
+#[test]
+fn section_11_each_enumeration_of_release_2_has_new_variants_only_at_its_end() {
+    let today: Vec<_> = variants::listed().into_iter().map(|line| line + " ").collect();
+    let mut changed: Vec<_> = lines(2, "variants.txt").into_iter().map(|words| words.join(" ") + " ").collect();
+    assert!(changed.len() > 40, "the enumerations are found");
+    changed.retain(|old| !today.iter().any(|line| line.starts_with(old)));
+    assert!(changed.is_empty(), "a variant of these was moved, renamed or removed: {changed:#?}");
+}

@@ -1,0 +1,48 @@
+//! Checks the current program against the peer messages and client answers that old releases wrote.
+//!
+//! The files are in `tests/release1` and `tests/release2`; `README.md` there explains them. `release1.rs` and
+//! `release2.rs` start the gateways for the answers. Logs and data directories are tested in
+//! `protocol/tests/releases.rs` and `actors/tests/releases.rs`.
+
+pub mod exchange;
+mod variants;
+pub mod wire;
+
+use exchange::{Answer, Session, parse};
+
+/// The path of a file that this release wrote.
+pub fn path(release: u8, name: &str) -> String {
+    format!("{}/tests/release{release}/{name}", env!("CARGO_MANIFEST_DIR"))
+}
+
+pub fn read(release: u8, name: &str) -> String {
+    std::fs::read_to_string(path(release, name)).unwrap_or_else(|error| panic!("{name} of release {release}: {error}"))
+}
+
+/// [`compare`] or [`record`].
+pub type Replay = fn(u8, &str, &mut Session);
+
+/// Sends the requests of a fixture, and compares the answers.
+pub fn compare(release: u8, name: &str, session: &mut Session) {
+    let mut findings = Vec::new();
+    for exchange in parse(&read(release, name)) {
+        let answer = session.send(&exchange.request);
+        let missing = Answer::parse(&exchange.answer).missing_in(&answer);
+        findings.extend(missing.into_iter().map(|what| format!("{}: {what}", exchange.request[0])));
+    }
+    assert!(findings.is_empty(), "{name}: a client of release {release} misses this:\n{}", findings.join("\n"));
+}
+
+/// Sends the requests of a fixture, and writes the answers into it.
+pub fn record(release: u8, name: &str, session: &mut Session) {
+    let text = read(release, name);
+    let marked = |mark: &str, lines: &[String]| {
+        lines.iter().map(|line| format!("{mark} {line}").trim_end().to_owned() + "\n").collect::<String>()
+    };
+    let mut blocks = vec![text.lines().next().unwrap_or_default().to_owned()];
+    for exchange in parse(&text) {
+        let answer = session.send(&exchange.request).lines();
+        blocks.push(marked(">", &exchange.request) + marked("<", &answer).trim_end());
+    }
+    std::fs::write(path(release, name), blocks.join("\n\n") + "\n").expect("the fixture can be written");
+}

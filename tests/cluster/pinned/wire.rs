@@ -1,0 +1,119 @@
+//! Everything that crosses the peer port: read, and written again with the same bytes.
+//!
+//! Before an upgrade ends, old and new processes talk to each other: an old one must be able to read every byte of a new one.
+
+use super::read;
+use super::variants::{Seen, see};
+use lockstep_actors::gateway::{CallReplies, CallRequest, Leading, NodeReport};
+use lockstep_protocol::backup::{Copied, CopyFrom, Record};
+use lockstep_protocol::change::Change;
+use lockstep_protocol::feed::Feed;
+use lockstep_protocol::ids::Hash;
+use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
+use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+const RELEASES: [u8; 2] = [1, 2];
+
+fn bytes(hex: &str) -> Vec<u8> {
+    let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).expect("ASCII"), 16).expect("hex digits");
+    hex.as_bytes().chunks(2).map(byte).collect()
+}
+
+/// Reads a body, writes it again, and notes the variants in it.
+fn same<T: Serialize + DeserializeOwned>(body: &[u8], seen: &mut Seen) -> Result<(), String> {
+    let (value, rest): (T, _) = postcard::take_from_bytes(body).map_err(|error| format!("cannot be read: {error}"))?;
+    let written = postcard::to_stdvec(&value).map_err(|error| format!("cannot be written: {error}"))?;
+    see(&value, seen);
+    if rest.is_empty() && written == body { Ok(()) } else { Err("is written with other bytes".to_owned()) }
+}
+
+/// Every example of `wire.txt`, and the variants in all of them.
+fn checked(release: u8) -> Seen {
+    let mut seen = Seen::default();
+    for (place, line) in read(release, "wire.txt").lines().enumerate() {
+        let (kind, body) = line.split_once(' ').expect("a kind and a body");
+        let (body, seen) = (bytes(body), &mut seen);
+        let checked = match kind {
+            "letters" => same::<Vec<Envelope>>(&body, seen),
+            "calls" => same::<CallRequest>(&body, seen),
+            "replies" => same::<CallReplies>(&body, seen),
+            "leading" => same::<Leading>(&body, seen),
+            "changes" => same::<Vec<Change>>(&body, seen),
+            "freeze" => same::<FreezeAnswer>(&body, seen),
+            "scan" => same::<ScanAnswer>(&body, seen),
+            "chain" => same::<Option<Hash>>(&body, seen),
+            "feed" => same::<Feed>(&body, seen),
+            "copy" => same::<CopyFrom>(&body, seen),
+            "copied" => same::<Copied>(&body, seen),
+            "backup" => same::<Record>(&body, seen),
+            other => Err(format!("is of a kind without a test: {other}")),
+        };
+        checked.unwrap_or_else(|error| panic!("wire.txt, line {}: the {kind} of release {release} {error}", place + 1));
+    }
+    seen
+}
+
+/// The reports of `status.txt`.
+pub fn reports(release: u8) -> Vec<NodeReport> {
+    let parse = |(place, line): (usize, &str)| {
+        serde_json::from_str(line).unwrap_or_else(|error| panic!("status.txt, line {}: {error}", place + 1))
+    };
+    read(release, "status.txt").lines().enumerate().map(parse).collect()
+}
+
+/// Whether `new` is `old`, perhaps with more fields. Old programs ignore fields that they do not know.
+fn extends(new: &Value, old: &Value) -> bool {
+    match (new, old) {
+        (Value::Object(new), Value::Object(old)) => {
+            old.iter().all(|(name, old)| new.get(name).is_some_and(|new| extends(new, old)))
+        }
+        (Value::Array(new), Value::Array(old)) => {
+            new.len() == old.len() && new.iter().zip(old).all(|(new, old)| extends(new, old))
+        }
+        _ => new == old,
+    }
+}
+
+/// Writes each report again, and returns the variants in all of them.
+fn checked_reports(release: u8) -> Seen {
+    let (mut seen, json) = (Seen::default(), |text: &str| text.parse::<Value>().expect("JSON"));
+    for (report, line) in reports(release).into_iter().zip(read(release, "status.txt").lines()) {
+        let written = serde_json::to_string(&report).expect("a report can be written");
+        assert!(extends(&json(&written), &json(line)), "release {release} wrote\n{line}\nand today it is\n{written}");
+        see(&report, &mut seen);
+    }
+    seen
+}
+
+#[test]
+fn section_11_every_message_of_an_old_release_is_written_with_the_same_bytes() {
+    assert!(RELEASES.into_iter().all(|release| checked(release).len() > 100), "the examples are found");
+    assert_eq!(PROTOCOL_VERSION, 8, "old releases refuse every other version");
+}
+
+#[test]
+fn section_11_every_report_of_an_old_release_is_written_with_the_same_fields() {
+    assert!(RELEASES.into_iter().all(|release| !checked_reports(release).is_empty()), "the examples are found");
+}
+
+#[test]
+fn section_11_every_variant_of_an_old_release_has_an_example_and_keeps_its_place() {
+    let mut missing = Vec::new();
+    for release in RELEASES {
+        let mut seen = checked(release);
+        seen.extend(checked_reports(release));
+        // A `StoredOutcome` never crosses the port. The digests in `log.txt` cover its bytes.
+        for line in read(release, "variants.txt").lines().filter(|line| !line.starts_with("StoredOutcome ")) {
+            let (name, variants) = line.split_once(' ').expect("a name and variants");
+            for (place, variant) in (0..).zip(variants.split(' ')) {
+                if !seen.contains(&(name.to_owned(), place, variant.to_owned())) {
+                    missing.push(format!("release {release}: {name}::{variant} at place {place}"));
+                }
+            }
+        }
+    }
+    assert!(missing.is_empty(), "no example in wire.txt or status.txt has these variants:\n{}", missing.join("\n"));
+}
