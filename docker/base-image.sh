@@ -26,6 +26,7 @@ fi
 work="$(mktemp -d)"
 trap 'rm -rf --one-file-system "$work"' EXIT
 # Unpacked and not configured: a shell, its tools and the C library run like that, and it takes a third of the time.
+# shellcheck source=/dev/null
 codename="$(. /etc/os-release && echo "$VERSION_CODENAME")"
 if ! debootstrap --foreign --variant=minbase "$codename" "$work/debian" "$mirror" >"$work/log" 2>&1; then
   cat "$work/log" >&2

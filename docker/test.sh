@@ -3,7 +3,9 @@
 # compose as a plugin or as docker-compose. Without a registry it needs debootstrap, too. It removes what it creates, except the
 # base image and the engine's build cache.
 #
-# docker/test.sh [release|dev] [arguments of the tests, such as the name of one]
+# docker/test.sh [release|dev] [NAME...]
+#
+# Without a name, all tests run. A name is the beginning of a path below `docker::`, such as `restarts` or `crashes::any_two`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -15,7 +17,7 @@ image_mebibytes_max=60
 case "$profile" in
   release) flags=(--release) folder=target/release strip=--strip-debug ;;
   dev) flags=() folder=target/debug strip=--strip-all ;;
-  *) echo "usage: docker/test.sh [release|dev] [arguments of the tests]" >&2 && exit 2 ;;
+  *) echo "usage: docker/test.sh [release|dev] [NAME...]" >&2 && exit 2 ;;
 esac
 
 # Before the build, which takes minutes.
@@ -54,4 +56,5 @@ if ((mebibytes >= image_mebibytes_max)); then
   exit 1
 fi
 
-cargo test --workspace "${flags[@]}" --test cluster docker:: -- --ignored --nocapture --test-threads=1 "$@"
+names=("${@:-}")
+cargo test --workspace "${flags[@]}" --test cluster -- --ignored --nocapture --test-threads=1 "${names[@]/#/docker::}"

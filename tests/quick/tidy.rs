@@ -332,7 +332,9 @@ fn the_project_speaks_of_itself_alone() {
         ".ci",
     ];
     let mut paths = files(&folders, &["rs", "md", "toml", "sh", "yaml", "yml", "json", "html", "js", "css", "txt"]);
-    paths.extend(["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "Cargo.toml", ".ci/run"].map(str::to_owned));
+    paths.extend(
+        ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "Cargo.toml", ".ci/run", ".ci/quick"].map(str::to_owned),
+    );
     let mut findings = Vec::new();
     for path in paths {
         for (number, line) in read(&path).lines().enumerate() {

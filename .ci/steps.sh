@@ -1,0 +1,166 @@
+#!/usr/bin/env bash
+# What `.ci/run` and `.ci/quick` share: timed steps, jobs in the background, tools, and the lints.
+# They read this file in the root of the repository.
+
+export CARGO_TERM_COLOR=never
+# A test that lacks the source of an old release fails, instead of being skipped.
+export LOCKSTEP_SKIP=never
+
+tools="$PWD/target/tools"
+python="$PWD/target/python"
+scratch="$(mktemp -d)"
+declare -A jobs=()
+
+clean_up() {
+  local code=$? pid
+  for pid in "${jobs[@]}"; do
+    kill -- "-$pid" 2>/dev/null || true
+  done
+  echo "--- summary"
+  cat "$scratch/results" "$scratch/times" 2>/dev/null || true
+  printf '%5d s  in all, with exit code %d\n' "$SECONDS" "$code"
+  rm -rf "$scratch"
+}
+trap clean_up EXIT
+
+# step COMMAND...: runs a command, and notes its time for the summary.
+step() {
+  local begin=$SECONDS
+  echo "--- $*"
+  "$@"
+  printf '%5d s  %s%s\n' $((SECONDS - begin)) "${job:+beside ($job): }" "$*" | tee --append "$scratch/times"
+}
+
+# Passes the output of tests on, and notes their results for the summary.
+results() {
+  local log="$scratch/output"
+  tee "$log"
+  grep -E '^(!!!|the image adds| +Running|test result:|   Doc-tests)' "$log" >>"$scratch/results" || true
+}
+
+# start FUNCTION: runs it in the background. `finish` prints its output.
+start() {
+  set -m # Makes a process group, so that a failure can end all compilers.
+  (job="$1" && "$1") >"$scratch/$1.log" 2>&1 </dev/null &
+  jobs[$1]=$!
+  set +m
+}
+
+# finish FUNCTION: waits for it, and fails if it failed.
+finish() {
+  [[ -n "${jobs[$1]:-}" ]] || return 0
+  local code=0
+  wait "${jobs[$1]}" || code=$?
+  unset "jobs[$1]"
+  cat "$scratch/$1.log"
+  return "$code"
+}
+
+# Fails early if a job has failed.
+finish_ended_jobs() {
+  local name
+  for name in "${!jobs[@]}"; do
+    kill -0 "${jobs[$name]}" 2>/dev/null || finish "$name"
+  done
+}
+
+# packages NAME...: installs those of Debian's packages that are missing. That needs root.
+packages() (
+  flock 9 # Two jobs may need apt at once.
+  missing=()
+  for name in "$@"; do
+    [[ "$(dpkg-query --show --showformat '${db:Status-Status}' "$name" 2>/dev/null)" == installed ]] || missing+=("$name")
+  done
+  ((${#missing[@]})) || exit 0
+  apt-get update -qq 9>&-
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" 9>&-
+) 9>"$scratch/apt.lock"
+
+# python_packages NAME...: installs them in target/python.
+python_packages() (
+  flock 9
+  if [[ ! -x "$python/bin/pip" ]] && ! python3 -m venv "$python"; then
+    packages python3-venv
+    python3 -m venv "$python"
+  fi
+  "$python/bin/pip" install --quiet "$@"
+) 9>"$scratch/pip.lock"
+
+# Rust needs a linker, and some dependencies need a C and a C++ compiler, and make.
+compilers() {
+  { command -v cc && command -v c++ && command -v make; } >/dev/null || packages build-essential
+}
+
+# Takes built linters from conda-forge if micromamba is there. Else `linter` finds or installs each one.
+linters() {
+  if [[ ! -x "$tools/bin/deno" ]] && command -v micromamba >/dev/null; then
+    micromamba create --quiet --yes --prefix "$tools" --channel conda-forge \
+      cargo-deny=0.19 deno=2.8 ruff=0.16 shellcheck=0.11 || echo "conda-forge did not give the linters"
+  fi
+}
+
+# linter NAME ARGUMENT...: runs a linter, and first installs it if it is missing.
+linter() {
+  local name="$1" PATH="$PATH:$python/bin"
+  shift
+  if [[ -x "$tools/bin/$name" ]]; then
+    name="$tools/bin/$name"
+  elif ! command -v "$name" >/dev/null; then
+    case "$name" in
+      # A debug build takes two minutes of CPU time, and checks as well.
+      cargo-deny) cargo install cargo-deny --version 0.22.2 --locked --debug --quiet ;;
+      ruff) python_packages 'ruff==0.16.*' ;;
+      shellcheck) packages shellcheck ;;
+      *) echo "$name is missing. Install it, or install micromamba and run this again." >&2 && return 1 ;;
+    esac
+  fi
+  "$name" "$@"
+}
+
+# sources PATTERN: the files of the project with such a name. It needs no git.
+sources() {
+  find . \( -name target -o -name .git -o -name lockstep-data \) -prune -o -type f -name "$1" -printf '%P\n' | sort
+}
+
+lint_shell() {
+  local files
+  mapfile -t files < <(sources '*.sh')
+  linter shellcheck --external-sources .ci/run .ci/quick "${files[@]}"
+}
+
+lint_python() {
+  local files
+  mapfile -t files < <(sources '*.py')
+  linter ruff check --no-cache "${files[@]}"
+}
+
+# A new script may import an old one. So the check reads a copy, in which the old ones are marked as unchecked.
+lint_javascript() (
+  copy="$scratch/javascript"
+  new=()
+  for file in $(sources '*.js'); do
+    mkdir -p "$copy/$(dirname "$file")"
+    if grep --quiet --line-regexp --fixed-strings "$file" .ci/unchecked-scripts.txt; then
+      echo "// @ts-nocheck" >"$copy/$file"
+    else
+      new+=("$file")
+    fi
+    cat "$file" >>"$copy/$file"
+  done
+  ((${#new[@]})) || exit 0
+  cp .ci/deno.json "$copy"
+  cd "$copy" || exit
+  export DENO_NO_UPDATE_CHECK=1 DENO_DIR="$scratch/deno" NO_COLOR=1 RUST_BACKTRACE=0
+  linter deno lint "${new[@]}"
+  linter deno check --no-remote --no-npm "${new[@]}"
+)
+
+# The lints of all languages. Cargo locks its directory during a build, so clippy has its own.
+lints() {
+  step linters
+  step lint_shell
+  step lint_python
+  step lint_javascript
+  export CARGO_TARGET_DIR="$PWD/target/checks"
+  step cargo clippy --workspace --all-targets --locked -- -D warnings
+}
