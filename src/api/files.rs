@@ -37,6 +37,8 @@ use std::io;
 
 /// The most attempts to store a part while its outcome is unknown.
 const TRIES_MAX: u32 = 5;
+/// How often an upload begins again under one idempotency key.
+const RESTARTS_MAX: u32 = 20;
 /// The types that browsers may show inline. Other files are only downloaded, so that no file runs with the page's
 /// origin.
 const SHOWN: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
@@ -86,7 +88,7 @@ impl UserRequest<'_> {
         if !may_be_retry {
             return Ok((id, 0));
         }
-        loop {
+        for _ in 0..RESTARTS_MAX {
             match self.find(self.as_uploader(Query::File(id))).await {
                 Err(ApiError::Operation { error: OperationError::Refused(Refusal::FileNotFound(_)), .. }) => {
                     id = self.begin(begun, &format!("upload-after-{id}")).await?;
@@ -94,6 +96,7 @@ impl UserRequest<'_> {
                 found => return Ok((id, found?.1)),
             }
         }
+        Err(Invalid::new(KEY_HEADER, "belongs to an upload that was abandoned too often; send a new key").into())
     }
 
     /// The proof for the steps that belong to an upload. The cluster has accepted the caller's token for the upload
