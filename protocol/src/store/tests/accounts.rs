@@ -162,7 +162,7 @@ fn rights_a_token_is_limited_to_its_scope() {
 }
 
 #[test]
-fn rights_a_webhook_posts_to_its_channel_and_to_public_ones() {
+fn rights_a_webhook_posts_to_its_private_channel_or_to_public_ones() {
     let mut cluster = Cluster::open();
     cluster.signed_in("ada", false, 1);
     cluster.done("operator", Proof::Operator, CloseCluster {});
@@ -180,9 +180,11 @@ fn rights_a_webhook_posts_to_its_channel_and_to_public_ones() {
     cluster.done("ada", Proof::Token(token(1)), hook(own, 2));
     let missing = cluster.try_it("ada", Proof::Token(token(1)), hook("nowhere", 3));
     assert_eq!(missing, Err(OperationError::ChannelNotFound { channel: channel("nowhere") }));
-    for (name, may) in [(own, true), ("general", true), (other, false)] {
-        let posted = cluster.try_it("ada", Proof::Token(token(2)), posting("ada", "any", name, "hi").action);
-        assert_eq!(posted.is_ok(), may, "{name}: {posted:?}");
+    cluster.done("ada", Proof::Token(token(1)), hook("general", 4));
+    for (number, expected) in [(2, [true, false, false, false]), (4, [false, true, true, false])] {
+        let mut posts =
+            |name: &str| cluster.try_it("ada", Proof::Token(token(number)), posting("ada", "any", name, "hi").action);
+        assert_eq!([own, "general", "random", other].map(|name| posts(name).is_ok()), expected, "webhook {number}");
     }
     assert!(!cluster.reads("ada", Proof::Token(token(2))));
 }

@@ -187,7 +187,9 @@ fn a_user_with_too_many_unattached_files_loses_the_oldest_and_nobody_else_loses_
 #[test]
 fn one_operation_removes_ten_abandoned_uploads_also_beside_another_one() {
     let mut cluster = Cluster::team(9);
-    (0..25).for_each(|_| drop(cluster.done("eve", Proof::Gateway, begin(1, 1_000))));
+    for _ in 0..25 {
+        cluster.done("eve", Proof::Gateway, begin(1, 1_000));
+    }
     cluster.at += 2 * DAY_US;
     let both = [(); 2].map(|()| cluster.operation("operator", Proof::Operator, Expire { channel: channel("general") }));
     cluster.bench.run(cluster.at, both.to_vec());
@@ -296,18 +298,6 @@ fn new_entries_do_not_push_young_ones_out_of_the_audit_trail() {
     cluster.at += 366 * DAY_US;
     cluster.operate(act);
     assert_eq!(first(&cluster), Some(3), "old entries go, two at a time");
-}
-
-#[test]
-fn a_webhook_of_a_private_channel_posts_nowhere_else() {
-    let mut cluster = Cluster::team(10);
-    let private = opening(1).channel;
-    cluster.by("eve", opening(1)).expect("opened");
-    let kind = TokenKind::Webhook { channel: private.clone() }.into();
-    cluster.operate(CreateToken { user: user("eve"), token: token(50).into(), kind });
-    let mut posts = |to: &str| cluster.try_it("eve", Proof::Token(token(50)), post(to, "hi", Vec::new()));
-    assert!(posts(private.as_str()).is_ok());
-    assert_eq!(posts("general"), refused(Refusal::TokenTooWeak));
 }
 
 #[test]
