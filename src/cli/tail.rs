@@ -31,7 +31,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
             () = until_gone() => return Ok(ExitCode::SUCCESS),
         };
         if target.json {
-            say(&event.json);
+            say(terminal::safe_json(&event.json.to_string()));
         } else if event.r#type == "reset" {
             complain("lockstep: some events are not stored any more; `lockstep history` shows the messages");
         } else {

@@ -10,9 +10,27 @@ pub fn safe(text: &str) -> String {
 }
 
 fn visible(c: char) -> String {
-    // Directional overrides and the like can make a line read as another one.
-    let deceives = matches!(c, '\u{200E}' | '\u{200F}' | '\u{202A}'..='\u{202E}' | '\u{2066}'..='\u{2069}');
-    if c.is_control() || deceives { c.escape_unicode().to_string() } else { c.to_string() }
+    if is_unsafe(c) { c.escape_unicode().to_string() } else { c.to_string() }
+}
+
+/// Line separators, directional overrides and the like can make a line read as another one.
+fn is_unsafe(c: char) -> bool {
+    c.is_control()
+        || matches!(c, '\u{61C}' | '\u{200E}' | '\u{200F}' | '\u{2028}'..='\u{202E}' | '\u{2066}'..='\u{2069}')
+}
+
+/// The same JSON, with escapes for the unsafe characters that JSON allows in strings.
+pub fn safe_json(json: &str) -> String {
+    let mut safe = String::with_capacity(json.len());
+    for c in json.chars() {
+        // The serializer has escaped all characters below a space, except its own line breaks.
+        if c > ' ' && is_unsafe(c) {
+            safe.push_str(&format!("\\u{:04x}", u32::from(c)));
+        } else {
+            safe.push(c);
+        }
+    }
+    safe
 }
 
 /// A field as text, safe to show; empty when it is not there.
@@ -78,7 +96,7 @@ pub fn messages(page: &Value, newest_first: bool, line: fn(&Value) -> String) ->
 /// Prints the answer: as JSON, or as these lines.
 pub fn print(json: bool, answer: &Value, lines: impl IntoIterator<Item = String>) {
     if json {
-        say(format_args!("{answer:#}"));
+        say(safe_json(&format!("{answer:#}")));
         return;
     }
     lines.into_iter().for_each(say);
