@@ -212,11 +212,20 @@ fn welcome(layout: &Layout, joined: usize, is_closed: bool, link: Option<String>
 fn invite(layout: &Layout, link: Option<String>) {
     let config = layout.members[0].config.display();
     match link {
-        Some(link) => say(format_args!("\nSign in as {ADMIN}. Choose your password here:\n\n    {link}")),
+        Some(link) => {
+            let link = at_own_gateway(layout, &link).unwrap_or(link);
+            say(format_args!("\nSign in as {ADMIN}. Choose your password here:\n\n    {link}"));
+        }
         None => say(format_args!(
             "\nThe cluster is closed. If the password is lost:  lockstep user reset {ADMIN} --config {config}"
         )),
     }
+}
+
+/// The link at the demo's first gateway. Just after the start, the data nodes may not report a gateway's URL yet.
+fn at_own_gateway(layout: &Layout, link: &str) -> Option<String> {
+    let link = url::Url::parse(link).ok()?;
+    Some(format!("{}{}", layout.gateways().next()?.url(), &link[url::Position::BeforePath..]))
 }
 
 /// Advice for a node that an operator removed. With its old directory, the node would only exit again.

@@ -157,6 +157,21 @@ fn the_demo_serves_survives_stops_and_remembers() {
     demo.stop_with(if is_hangup_ignored() { Signal::SIGTERM } else { Signal::SIGHUP });
 }
 
+/// The variable stands for the moment after the start, in which the primary reports no gateway yet.
+#[test]
+fn the_invitation_of_the_demo_names_its_own_gateway() {
+    let _turn = gate::enter();
+    let mut demo = Demo::new();
+    let (dir, offset) = (demo.dir().to_string_lossy().into_owned(), demo.offset.to_string());
+    let args = ["demo", "--accounts", "--data-nodes", "1", "--gateways", "1", "--dir", &dir, "--port-offset", &offset];
+    demo.process = Process::new("demo", demo.folder.path(), &args);
+    demo.process.set_variable("LOCKSTEP__GATEWAY__URL", "http://GATEWAY");
+    demo.process.start();
+    let lines = eventually("the welcome", || Some(demo.process.lines()).filter(|lines| lines.contains("Ctrl-C stops")));
+    demo.stop();
+    assert!(lines.contains(&format!("http://127.0.0.1:{}/invite#admin/", 8_080 + demo.offset)), "{lines}");
+}
+
 fn is_hangup_ignored() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").expect("the kernel tells");
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:")).expect("the ignored signals");
