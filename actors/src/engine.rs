@@ -34,6 +34,7 @@ use std::fmt;
 use std::fs::{self, File};
 use std::io;
 use std::ops::Bound;
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::RecvTimeoutError;
 use std::sync::{Arc, Mutex};
@@ -57,6 +58,8 @@ const LOG_DROPPED_BYTES_MIN: u64 = 32 << 20;
 /// The timeout of `write_out`.
 const WRITE_OUT_TIMEOUT: Duration = Duration::from_secs(60);
 const WATCH_INTERVAL: Duration = Duration::from_millis(500);
+/// The mode of folders with data, which includes private messages and the hashes of passwords.
+const PRIVATE: u32 = 0o700;
 const OPEN_FILES_MAX: usize = 200;
 /// The key in the meta table that counts flushes, including a flush in progress.
 const FLUSHES: &[u8] = b"flushes";
@@ -141,13 +144,17 @@ impl Engine {
 
     /// Opens or creates a data directory. Fails if another process has it open.
     pub fn open(directory: &Path, faults: FaultPlan) -> Result<Self, TableError> {
-        fs::create_dir_all(directory).map_err(at(directory))?;
+        create_private(directory).map_err(at(directory))?;
         let lock = lock(directory)?;
         let place = directory.join("engine");
         if !place.try_exists().map_err(at(&place))? {
             create(directory, &place)?;
         }
         version::check(&place)?;
+        // Earlier releases left the data readable for all. The directory above may be the operator's, and stays as it is.
+        if let Err(error) = fs::set_permissions(&place, fs::Permissions::from_mode(PRIVATE)) {
+            log::warn!("{}: other users may be able to read the data: {error}", place.display());
+        }
         manifests::check(&place)?;
         let torn = journal::renew(&place)?;
         let database = open_database(&place)?;
@@ -296,6 +303,12 @@ fn create(directory: &Path, place: &Path) -> Result<(), TableError> {
     sync_directory(directory)?;
     // The data directory itself may be new, too.
     directory.parent().filter(|parent| !parent.as_os_str().is_empty()).map_or(Ok(()), sync_directory)
+}
+
+/// Creates a missing directory for its owner alone. Its parents get the usual mode, because others may share them.
+fn create_private(directory: &Path) -> io::Result<()> {
+    directory.parent().map_or(Ok(()), fs::create_dir_all)?;
+    fs::DirBuilder::new().recursive(true).mode(PRIVATE).create(directory)
 }
 
 fn sync_directory(path: &Path) -> Result<(), TableError> {

@@ -3,23 +3,29 @@
 //!
 //! Each process has a folder with all of its files. The folder has the same path on the machine where the process runs.
 
+mod authority;
+
 use super::Failure;
+use super::unit::{SETTINGS_FILE, UNPRIVILEGED_PORT_MIN, Unit};
+use authority::Authority;
 use clap::Args;
 use lockstep_lab::output::say;
 use lockstep_lab::{random_hex, typed_path};
-use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 use std::fmt::Display;
 use std::fs;
 use std::io::Write;
-use std::net::{IpAddr, Ipv4Addr};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const NODE_PORT: u16 = 7101;
 const CLIENT_PORT: u16 = 8080;
-/// How far the port of a gateway's witness is from its client port.
-const WITNESS_OFFSET: u16 = 100;
+const HTTPS_PORT: u16 = 443;
+/// How far a gateway's witness is from its client port, and a data node's metrics from its peer port.
+const SECOND_PORT_OFFSET: u16 = 100;
+/// The authority's certificate for browsers and programs.
+const CLIENTS_FILE: &str = "authority-for-clients.pem";
 const SECRET_BYTES: usize = 32;
 
 #[derive(Debug, Args)]
@@ -50,11 +56,29 @@ impl Endpoint {
             "localhost" => Ipv4Addr::LOCALHOST.into(),
             _ => Ipv4Addr::UNSPECIFIED.into(),
         });
-        std::net::SocketAddr::from((ip, port)).to_string()
+        SocketAddr::from((ip, port)).to_string()
     }
 
     fn address(&self, port: u16) -> String {
         if self.host.contains(':') { format!("[{}]:{port}", self.host) } else { format!("{}:{port}", self.host) }
+    }
+
+    /// Browsers leave the default port out of an origin.
+    fn url(&self) -> String {
+        let url = format!("https://{}", self.address(self.port));
+        url.strip_suffix(&format!(":{HTTPS_PORT}")).unwrap_or(&url).to_owned()
+    }
+
+    /// The port of the witness or of the metrics. Beside a privileged port, it is the same as beside `default`.
+    fn second_port(&self, default: u16) -> u16 {
+        let first = if self.port < UNPRIVILEGED_PORT_MIN { default } else { self.port };
+        first.saturating_add(SECOND_PORT_OFFSET)
+    }
+
+    /// Metrics need no secret, so only this machine may read them until the operator decides otherwise.
+    fn metrics_listen(&self) -> SocketAddr {
+        let own = self.host.parse().ok().filter(IpAddr::is_loopback);
+        SocketAddr::new(own.unwrap_or(Ipv4Addr::LOCALHOST.into()), self.second_port(NODE_PORT))
     }
 }
 
@@ -91,21 +115,24 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     }
     let members = members(&dir, nodes, gateways);
     let secret = random_hex(SECRET_BYTES)?;
-    let authority = Authority::new()?;
+    let authority = Authority::new(&gateways.iter().map(|gateway| gateway.host.as_str()).collect::<Vec<_>>())?;
+    write_public(&dir, &authority)?;
     for (file, text) in [("authority.pem", &authority.certificate), ("authority-key.pem", &authority.key)] {
         write(&dir.join("authority").join(file), text)?;
     }
     let seeds: Vec<_> = nodes.iter().map(|node| node.address(node.port)).collect();
     for member in &members {
         let folder = dir.join(&member.name);
-        let (certificate, key) = authority.issue(&member.endpoint.host)?;
+        let (certificate, key) = authority.issue(&member.name, &member.endpoint.host)?;
+        let unit =
+            Unit { name: &member.name, command: member.command, folder: &folder, port_min: member.endpoint.port };
         let files = [
             ("secret", secret.clone() + "\n"),
             ("authority.pem", authority.certificate.clone()),
             ("certificate.pem", certificate),
             ("key.pem", key),
-            ("lockstep.toml", settings(&folder, member, &seeds)),
-            (&format!("lockstep-{}.service", member.name), unit(&folder, member)),
+            (SETTINGS_FILE, settings(&folder, member, &seeds)),
+            (&unit.file_name(), unit.text()),
         ];
         files.iter().try_for_each(|(file, text)| write(&folder.join(file), text))?;
     }
@@ -113,11 +140,14 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// The ports of all data nodes, gateways and witnesses.
+fn all_endpoints(nodes: &[Endpoint], gateways: &[Endpoint]) -> Vec<Endpoint> {
+    let witness = |gateway: &Endpoint| Endpoint { port: gateway.second_port(CLIENT_PORT), ..gateway.clone() };
+    nodes.iter().chain(gateways).cloned().chain(gateways.iter().map(witness)).collect()
+}
+
 fn refuse_doubles(nodes: &[Endpoint], gateways: &[Endpoint]) -> Result<(), Failure> {
-    let witnesses = gateways
-        .iter()
-        .map(|gateway| Endpoint { port: gateway.port.saturating_add(WITNESS_OFFSET), ..gateway.clone() });
-    let mut all: Vec<Endpoint> = nodes.iter().chain(gateways).cloned().chain(witnesses).collect();
+    let mut all = all_endpoints(nodes, gateways);
     while let Some(one) = all.pop() {
         if all.contains(&one) {
             let address = one.address(one.port);
@@ -131,24 +161,29 @@ fn refuse_doubles(nodes: &[Endpoint], gateways: &[Endpoint]) -> Result<(), Failu
 }
 
 fn members(dir: &Path, nodes: &[Endpoint], gateways: &[Endpoint]) -> Vec<Member> {
+    let taken = all_endpoints(nodes, gateways);
     let node = |(id, endpoint): (u32, &Endpoint)| {
         let name = format!("node-{id}");
-        let own = format!(
+        let mut own = format!(
             "[node]\nid = {id}\ndata_dir = {:?}\nlisten = {:?}\naddress = {:?}\n",
             dir.join(&name).join("data"),
             endpoint.listen(endpoint.port),
             endpoint.address(endpoint.port)
         );
+        let metrics = endpoint.metrics_listen();
+        if !taken.contains(&Endpoint { port: metrics.port(), ..endpoint.clone() }) {
+            own += &format!("\n[metrics]\nlisten = \"{metrics}\"\n");
+        }
         Member { name, command: "node", endpoint: endpoint.clone(), own }
     };
     let gateway = |(number, endpoint): (u32, &Endpoint)| {
-        let (name, witness) = (format!("gateway-{number}"), endpoint.port.saturating_add(WITNESS_OFFSET));
+        let (name, witness) = (format!("gateway-{number}"), endpoint.second_port(CLIENT_PORT));
         let folder = dir.join(&name);
         let own = format!(
             "[gateway]\nname = {name:?}\nlisten = {:?}\nurl = {:?}\ntls_certificate = {:?}\ntls_key = {:?}\n\n\
              [witness]\ndata_dir = {:?}\nlisten = {:?}\naddress = {:?}\n",
             endpoint.listen(endpoint.port),
-            format!("https://{}", endpoint.address(endpoint.port)),
+            endpoint.url(),
             folder.join("certificate.pem"),
             folder.join("key.pem"),
             folder.join("data"),
@@ -174,46 +209,6 @@ fn settings(folder: &Path, member: &Member, seeds: &[String]) -> String {
     )
 }
 
-fn unit(folder: &Path, member: &Member) -> String {
-    let Member { name, command, .. } = member;
-    let folder = folder.display();
-    format!(
-        "[Unit]\nDescription=Lockstep {name}\nWants=network-online.target\nAfter=network-online.target\n\n\
-         [Service]\nUser=lockstep\nExecStart=/usr/local/bin/lockstep {command} --config \"{folder}/lockstep.toml\"\n\
-         Restart=always\nRestartSec=3\nRestartPreventExitStatus=71\nLimitNOFILE=65536\nNoNewPrivileges=yes\nProtectSystem=strict\n\
-         ReadWritePaths=\"{folder}\"\n\n[Install]\nWantedBy=multi-user.target\n"
-    )
-}
-
-/// The cluster's certificate authority. Its key is needed only to issue certificates.
-struct Authority {
-    issuer: Issuer<'static, KeyPair>,
-    certificate: String,
-    key: String,
-}
-
-impl Authority {
-    fn new() -> Result<Self, Failure> {
-        let wrong = |error: rcgen::Error| Failure::new(format!("no certificate can be made: {error}"));
-        let mut parameters = CertificateParams::new(Vec::new()).map_err(wrong)?;
-        parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        parameters.distinguished_name.push(DnType::CommonName, "Lockstep cluster");
-        let key = KeyPair::generate().map_err(wrong)?;
-        let (certificate, text) = (parameters.self_signed(&key).map_err(wrong)?.pem(), key.serialize_pem());
-        Ok(Self { issuer: Issuer::new(parameters, key), certificate, key: text })
-    }
-
-    /// A certificate for a host, and its key.
-    fn issue(&self, host: &str) -> Result<(String, String), Failure> {
-        let wrong = |error: rcgen::Error| Failure::new(format!("cannot create a certificate for {host}: {error}"));
-        let mut parameters = CertificateParams::new(vec![host.to_owned()]).map_err(wrong)?;
-        parameters.distinguished_name.push(DnType::CommonName, host);
-        let key = KeyPair::generate().map_err(wrong)?;
-        let certificate = parameters.signed_by(&key, &self.issuer).map_err(wrong)?;
-        Ok((certificate.pem(), key.serialize_pem()))
-    }
-}
-
 fn failed(path: &Path, error: &dyn Display) -> Failure {
     Failure::new(format!("{} cannot be written: {error}", path.display()))
 }
@@ -230,18 +225,40 @@ fn write(path: &Path, text: &str) -> Result<(), Failure> {
     written().map_err(|error| failed(path, &error))
 }
 
+/// Creates the top folder with the one file that everybody may read. The services must be able to pass through it.
+fn write_public(dir: &Path, authority: &Authority) -> Result<(), Failure> {
+    let (file, is_new) = (dir.join(CLIENTS_FILE), !dir.exists());
+    let written = || {
+        fs::create_dir_all(dir)?;
+        if is_new {
+            fs::set_permissions(dir, fs::Permissions::from_mode(0o755))?;
+        }
+        fs::write(&file, &authority.certificate_for_clients)?;
+        fs::set_permissions(&file, fs::Permissions::from_mode(0o644))
+    };
+    written().map_err(|error| failed(&file, &error))
+}
+
+/// The gateways start only after `auth on`, so that the cluster is never open to clients.
 fn next_steps(dir: &Path, members: &[Member]) {
     let dir = dir.display();
-    say(format_args!(
-        "{dir} has a folder for each process. Start them, each on its machine, where its folder has the same path:\n"
-    ));
-    for Member { name, command, endpoint, .. } in members {
-        say(format_args!("  lockstep {command} --config {dir}/{name}/lockstep.toml    # {}", endpoint.host));
-    }
-    say(format_args!(
-        "\nThen add the first admin, and close the cluster:\n\n  lockstep user add admin --admin --config {dir}/node-1/lockstep.toml\n  \
-         lockstep auth on --config {dir}/node-1/lockstep.toml\n\nKeep {dir}/authority in a safe place: it makes certificates for later processes."
-    ));
+    let start = |kind: &str| {
+        for Member { name, command, endpoint, .. } in members.iter().filter(|member| member.command == kind) {
+            say(format_args!("  lockstep {command} --config {dir}/{name}/{SETTINGS_FILE}    # {}", endpoint.host));
+        }
+    };
+    say(format_args!("{dir} has a folder for each process. Move each folder to the same path on its machine."));
+    say("With systemd, `sudo lockstep install FOLDER` starts a process as a service, instead of its command below.");
+    say("\n1. Start the data nodes:\n");
+    start("node");
+    say("\n2. Close the cluster. Until then, it believes any name that a client gives:\n");
+    say(format_args!("  lockstep auth on --config {dir}/node-1/{SETTINGS_FILE}"));
+    say("\n3. Start the gateways:\n");
+    start("gateway");
+    say("\n4. Add the first admin:\n");
+    say(format_args!("  lockstep user add admin --admin --config {dir}/node-1/{SETTINGS_FILE}"));
+    say(format_args!("\nBrowsers and programs trust the gateways with {dir}/{CLIENTS_FILE}."));
+    say(format_args!("Keep {dir}/authority in a safe place: it makes certificates for later processes."));
 }
 
 #[cfg(test)]

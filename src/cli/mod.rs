@@ -23,6 +23,7 @@ mod health;
 mod history;
 mod import;
 mod init;
+mod install;
 mod operator;
 mod post;
 mod private_channels;
@@ -38,6 +39,7 @@ mod stars;
 mod status;
 mod tail;
 mod terminal;
+mod unit;
 mod verify;
 mod webhook;
 mod why;
@@ -96,6 +98,8 @@ enum Command {
     Drill(drill::Arguments),
     /// Write all that a new cluster needs: settings, certificates, the secret, systemd units
     Init(init::Arguments),
+    /// Run folders that `init` wrote as services of this machine
+    Install(install::Arguments),
     /// Run a data node
     Node(process::Arguments),
     /// Run a gateway, with a witness when its settings name a directory for one
@@ -177,6 +181,7 @@ pub fn main() -> ExitCode {
         Command::Demo(arguments) => demo::run(&arguments),
         Command::Drill(arguments) => Ok(drill::run(&arguments)),
         Command::Init(arguments) => init::run(&arguments),
+        Command::Install(arguments) => install::run(&arguments),
         Command::Node(arguments) => process::node(&arguments),
         Command::Gateway(arguments) => process::gateway(&arguments),
         Command::Health(arguments) => health::run(&arguments),

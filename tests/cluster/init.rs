@@ -39,14 +39,17 @@ fn a_new_cluster_has_tls_and_is_closed_by_the_commands_that_init_prints() {
         .filter_map(|line| line.trim().strip_prefix("lockstep "))
         .map(|line| line.split("    #").next().unwrap_or_default().split(' ').collect())
         .collect();
-    let (starts, rest) = commands.split_at(4);
-    let mut processes: Vec<_> =
-        (1..).zip(starts).map(|(n, start)| Process::new(&format!("p{n}"), folder.path(), start)).collect();
-    processes.iter_mut().for_each(Process::start);
-    let config = dir.join("node-1/lockstep.toml").to_string_lossy().into_owned();
-    for command in rest {
-        said(&lockstep(command, "", &authority));
+    let mut processes = Vec::new();
+    for command in &commands {
+        if ["node", "gateway"].contains(&command[0]) {
+            let mut process = Process::new(&format!("p{}", processes.len()), folder.path(), command);
+            process.start();
+            processes.push(process);
+        } else {
+            said(&lockstep(command, "", &authority));
+        }
     }
+    let config = dir.join("node-1/lockstep.toml").to_string_lossy().into_owned();
     let token = said(&lockstep(&["token", "create", "admin", "a test", "--config", &config], "", &authority));
     let url = format!("https://{gateways}");
     let post = ["post", "general", "hush", "--gateway", &url];

@@ -1,0 +1,107 @@
+//! `lockstep install`: runs folders that `lockstep init` wrote as services of this machine.
+//!
+//! The command creates the user, gives it the folders, writes the units, and starts them. It is safe to repeat. It
+//! refuses a gateway of an open cluster, so that an installation is never open by accident.
+//!
+//! The unit is made from the settings. The copy in the folder is not used, because the service can change that file.
+
+use super::accounts::is_closed;
+use super::operator::Operator;
+use super::unit::{PROGRAM, SETTINGS_FILE, USER, Unit};
+use super::{Failure, block_on};
+use crate::settings::{Role, Settings};
+use clap::Args;
+use lockstep_lab::output::say;
+use lockstep_lab::typed_path;
+use std::ffi::OsStr;
+use std::net::{SocketAddr, TcpListener};
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
+use std::time::Duration;
+
+const UNITS: &str = "/etc/systemd/system";
+/// How long the data nodes may take to say whether the cluster is closed.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    /// The folders of the processes that run on this machine, such as /var/lib/lockstep/node-1
+    #[arg(required = true, value_name = "FOLDER", value_parser = typed_path())]
+    folders: Vec<PathBuf>,
+    /// Start a gateway although the cluster is open: every client can use any name
+    #[arg(long)]
+    open: bool,
+}
+
+/// A folder that has passed all checks.
+struct Service {
+    folder: PathBuf,
+    file_name: String,
+    unit: String,
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+    if !std::fs::exists(PROGRAM).unwrap_or(false) {
+        return Err(Failure::new(format!("the services run {PROGRAM}, which is missing. Copy the program there")));
+    }
+    let services = arguments.folders.iter().map(|folder| check(folder, arguments.open));
+    let services = services.collect::<Result<Vec<_>, _>>()?;
+    if execute("id", [USER]).is_err() {
+        execute("useradd", ["--system", "--user-group", "--shell", "/usr/sbin/nologin", USER])?;
+    }
+    for Service { folder, file_name, unit } in &services {
+        let file = Path::new(UNITS).join(file_name);
+        let failed = |error| Failure::new(format!("{}: {error}. Run the command with sudo", file.display()));
+        std::fs::write(&file, unit).map_err(failed)?;
+        execute("chown", [OsStr::new("--recursive"), format!("{USER}:").as_ref(), folder.as_ref()])?;
+    }
+    execute("systemctl", ["daemon-reload"])?;
+    for Service { file_name, .. } in &services {
+        execute("systemctl", ["enable", "--now", file_name])?;
+        say(format_args!("{file_name} is started, and starts with this machine. Its log: journalctl -u {file_name}"));
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
+    let unreadable = |error| {
+        let remedy = "Name the folder of one process, as `lockstep init` wrote it, and use sudo";
+        Failure::new(format!("{}: {error}. {remedy}", folder.join(SETTINGS_FILE).display()))
+    };
+    let folder = folder.canonicalize().map_err(unreadable)?;
+    let config = folder.join(SETTINGS_FILE);
+    config.metadata().map_err(unreadable)?;
+    let (settings, role) = Settings::load_any(&config)?;
+    let (name, command, listen) = match role {
+        Role::Node => (settings.node_voter().process_name(), "node", settings.node.listen),
+        Role::Gateway => (settings.gateway.name.clone(), "gateway", settings.gateway.listen),
+    };
+    if TcpListener::bind(SocketAddr::new(listen.ip(), 0)).is_err() {
+        return Err(Failure::new(format!("{name} listens at {listen}, which is another machine. Install it there")));
+    }
+    if role == Role::Gateway
+        && !may_be_open
+        && !block_on(async { is_closed(&Operator::new(&config, PATIENCE)?).await })?
+    {
+        return Err(Failure::new(format!(
+            "the cluster is open, so every client of {name} could use any name. First run `lockstep auth on --config \
+             {}`, or add --open",
+            config.display()
+        )));
+    }
+    let witness = settings.witness_voter().map(|_| settings.witness.listen);
+    let port_min =
+        witness.into_iter().chain(settings.metrics_listen()).fold(listen.port(), |min, other| min.min(other.port()));
+    let unit = Unit { name: &name, command, folder: &folder, port_min };
+    let (file_name, unit) = (unit.file_name(), unit.text());
+    Ok(Service { folder, file_name, unit })
+}
+
+fn execute<A: AsRef<OsStr>>(program: &str, arguments: impl IntoIterator<Item = A>) -> Result<(), Failure> {
+    let output = Command::new(program).args(arguments).output();
+    let output = output.map_err(|error| Failure::new(format!("`{program}` cannot be run: {error}")))?;
+    if output.status.success() {
+        return Ok(());
+    }
+    Err(Failure::new(format!("`{program}` failed: {}", String::from_utf8_lossy(&output.stderr).trim())))
+}

@@ -1,0 +1,82 @@
+//! The systemd unit of a process. `lockstep init` writes it into the process's folder, and `lockstep install` installs it.
+
+use crate::node::EXIT_REMOVED;
+use std::path::Path;
+
+/// The user of all services.
+pub const USER: &str = "lockstep";
+pub const PROGRAM: &str = "/usr/local/bin/lockstep";
+/// The name of the settings in the folder of a process.
+pub const SETTINGS_FILE: &str = "lockstep.toml";
+/// Listening at a lower port needs a capability.
+pub const UNPRIVILEGED_PORT_MIN: u16 = 1_024;
+
+pub struct Unit<'a> {
+    /// Such as `node-1`.
+    pub name: &'a str,
+    /// `node` or `gateway`.
+    pub command: &'a str,
+    /// An absolute path. The process may write only here.
+    pub folder: &'a Path,
+    /// The lowest port at which the process listens.
+    pub port_min: u16,
+}
+
+impl Unit<'_> {
+    pub fn file_name(&self) -> String {
+        format!("lockstep-{}.service", self.name)
+    }
+
+    pub fn text(&self) -> String {
+        let Self { name, command, folder, port_min } = self;
+        let capability = if *port_min < UNPRIVILEGED_PORT_MIN { "CAP_NET_BIND_SERVICE" } else { "" };
+        // These two settings hide folders, and must not hide that of the process.
+        let is_outside = |hidden: &[&str]| if hidden.iter().any(|top| folder.starts_with(top)) { "no" } else { "yes" };
+        let (homes, temporary) = (is_outside(&["/home", "/root", "/run/user"]), is_outside(&["/tmp", "/var/tmp"]));
+        let (config, folder) = (quoted(&folder.join(SETTINGS_FILE)).replace('$', "$$"), quoted(folder));
+        format!(
+            "[Unit]
+Description=Lockstep {name}
+Wants=network-online.target
+After=network-online.target
+
+[Service]
+User={USER}
+ExecStart={PROGRAM} {command} --config {config}
+Restart=always
+RestartSec=3
+RestartPreventExitStatus={EXIT_REMOVED}
+LimitNOFILE=65536
+UMask=0077
+ReadWritePaths={folder}
+CapabilityBoundingSet={capability}
+AmbientCapabilities={capability}
+NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome={homes}
+PrivateTmp={temporary}
+PrivateDevices=yes
+ProtectClock=yes
+ProtectControlGroups=yes
+ProtectHostname=yes
+ProtectKernelLogs=yes
+ProtectKernelModules=yes
+ProtectKernelTunables=yes
+RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
+RestrictNamespaces=yes
+RestrictRealtime=yes
+RestrictSUIDSGID=yes
+LockPersonality=yes
+SystemCallArchitectures=native
+
+[Install]
+WantedBy=multi-user.target
+"
+        )
+    }
+}
+
+/// systemd reads escapes as in C, and replaces specifiers that begin with `%`.
+fn quoted(path: &Path) -> String {
+    format!("{path:?}").replace('%', "%%")
+}
