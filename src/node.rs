@@ -10,13 +10,13 @@ use crate::metrics::sources::{NodeSource, Sources};
 use crate::peer::certificates::Certificates;
 use crate::peer::key::PeerKey;
 use crate::peer::outbox::PeerClient;
+use crate::peer::quorum::log_missing_voters;
 use crate::peer::server::{self as peer, PeerApi};
 use crate::system::unix_seconds;
 use actix_rt::time::sleep;
 use actix_rt::{Arbiter, ArbiterHandle};
 use lockstep_actors::executor::{End, OnEnd};
 use lockstep_actors::{Arbiters, Node, NodeConfig, open};
-use lockstep_protocol::ids::Voter;
 use std::net::{SocketAddr, TcpListener};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -73,12 +73,14 @@ pub async fn run(plan: NodePlan, metrics: Option<SocketAddr>) -> Result<Stopped,
     let mut signals = Signals::new()?;
     metrics.map(listen_on).transpose()?; // Only tests the port, for the same reasons as in `start`.
     let certificates = Certificates::new(None, &plan.key);
+    let key = plan.key.clone();
     let mut running = start(plan).await?;
     let sources = Sources { node: Some(running.source.clone()), gateway: None, certificates, started_at };
     serve_metrics(metrics, sources)?;
     log::info!("{} runs at {}", running.node.me().voter, running.node.me().address);
     let why = tokio::select! {
         why = signals.next() => why,
+        never = log_missing_voters(running.node.clone(), key) => match never {},
         () = running.wait_until_removed() => {
             running.stop().await;
             return Ok(Stopped::Removed);
@@ -130,7 +132,8 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     // of queued.
     drop(listen_on(listen)?);
     let dir = data_dir.display().to_string();
-    let own_name = process_name(&config.voter);
+    let own_name = config.voter.process_name();
+    key.log_faults(&config.address);
     let (remove, removed) = watch::channel(false);
     let opened = open(config, on_end(remove)).map_err(|error| format!("{dir}: {error}{}", error.remedy()))?;
     let listener = listen_on(listen)?;
@@ -138,7 +141,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let (stop, stopping) = watch::channel(false);
     let (on_thread, mut threads) = mpsc::unbounded_channel();
     let api = PeerApi::new(&key, node.clone(), stopping, &data_dir);
-    let peers = api.connections.clone();
+    let (peers, upkeep) = (api.connections.clone(), api.upkeep.clone());
     let server = peer::serve(listener, api, move || {
         let _ = on_thread.send(Arbiter::current()); // Fails only if `start` has already ended.
     });
@@ -150,16 +153,8 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let envelopes = outbox.lane_counters();
     let started = opened.start(&arbiters, outbox).map_err(|error| error.to_string())?;
     let _ = node.set(started.clone()); // This is the only call of `set`.
-    let source = NodeSource { node: started.clone(), data_dir, envelopes, peers };
+    let source = NodeSource { node: started.clone(), data_dir, envelopes, peers, upkeep };
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
-}
-
-/// A witness uses its gateway's name.
-fn process_name(voter: &Voter) -> String {
-    match voter {
-        Voter::Replica(id) => format!("node-{id}"),
-        Voter::Witness(name) => name.to_string(),
-    }
 }
 
 pub fn listen_on(address: SocketAddr) -> Result<TcpListener, String> {
@@ -206,7 +201,7 @@ mod tests {
     use futures_util::{SinkExt, StreamExt};
     use lockstep_actors::engine::FaultPlan;
     use lockstep_actors::gateway::{ClientCall, NodePort};
-    use lockstep_protocol::ids::{Address, ClusterId, NodeId, ViewNumber};
+    use lockstep_protocol::ids::{Address, ClusterId, NodeId, ViewNumber, Voter};
     use lockstep_protocol::machine::{Limits, Timing};
     use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
     use lockstep_protocol::operation::{

@@ -4,15 +4,18 @@
 //! Not here: which connections use TLS (`acceptor/tls.rs`, `peer/key.rs`).
 
 mod expiry;
+pub mod faults;
 
 use std::fmt::Display;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
+use tokio_rustls::rustls::client::WebPkiServerVerifier;
+use tokio_rustls::rustls::client::danger::ServerCertVerifier;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::rustls::pki_types::{CertificateDer, InvalidDnsNameError, PrivateKeyDer, ServerName, UnixTime};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 
@@ -64,6 +67,16 @@ impl TlsFiles {
         })
     }
 
+    /// Checks the certificate as a peer does that connects to `host`.
+    pub fn check_for(&self, host: &str) -> Result<(), String> {
+        let name = server_name(host).map_err(|error| error.to_string())?;
+        let verifier = WebPkiServerVerifier::builder_with_provider(self.roots()?, Arc::new(provider())).build();
+        let (verifier, chain) = (verifier.map_err(|error| error.to_string())?, self.chain()?);
+        let Some((own, rest)) = chain.split_first() else { return Ok(()) };
+        let checked = verifier.verify_server_cert(own, rest, &name, &[], UnixTime::now());
+        checked.map(drop).map_err(|error| wrong(&self.certificate, faults::of_certificate(&error)))
+    }
+
     pub fn server(&self) -> Result<ServerConfig, String> {
         let provider = Arc::new(provider());
         let config = ServerConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
@@ -87,6 +100,11 @@ impl TlsFiles {
         let config = config.with_client_auth_cert(self.chain()?, self.private_key()?);
         config.map_err(|error| wrong(&self.certificate, error))
     }
+}
+
+/// The name that a certificate must have for the host of an address.
+pub fn server_name(host: &str) -> Result<ServerName<'static>, InvalidDnsNameError> {
+    ServerName::try_from(host.trim_matches(['[', ']']).to_owned())
 }
 
 fn wrong(path: &Path, error: impl Display) -> String {

@@ -15,12 +15,12 @@ use std::time::{Duration, Instant};
 /// How long a node or witness counts as present after its last peer message.
 const VOTER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a gateway counts after its last call.
-const GATEWAY_TIMEOUT: Duration = Duration::from_secs(3_600);
+pub const GATEWAY_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// The most names that are remembered. A caller with the secret could make up any number.
-pub(crate) const NAMES_MAX: usize = 1_000;
+pub const NAMES_MAX: usize = 1_000;
 
 /// The caller names of operator commands, which are not part of the cluster.
-const COMMANDS: [&str; 2] = ["operator", "health"];
+pub const COMMANDS: [&str; 2] = ["operator", "health"];
 
 #[derive(Debug)]
 struct Contact {
@@ -86,6 +86,11 @@ impl Heard {
             let url = url.map(str::to_owned);
             callers.insert(from.to_owned(), Contact { version, at: Instant::now(), address: None, url });
         }
+    }
+
+    /// Forgets a gateway that was stopped for good.
+    pub fn forget(&self, gateway: &str) {
+        lock(&self.callers).remove(gateway);
     }
 
     /// The versions of all recently seen processes, by name.

@@ -306,6 +306,11 @@ impl Node {
         self.executor.heard.call(name, version, url);
     }
 
+    /// Forgets a gateway that was stopped for good.
+    pub fn forget_caller(&self, name: &str) {
+        self.executor.heard.forget(name);
+    }
+
     /// Delivers peer messages in order. `version` is the highest cluster version that their sender knows.
     ///
     /// # Errors
@@ -317,7 +322,10 @@ impl Node {
         let mut result = Ok(());
         let mut deliveries = Vec::with_capacity(envelopes.len());
         for envelope in envelopes {
+            let is_own = envelope.from.voter == self.me().voter
+                && route::is_from_self(self.me(), self.executor.observer.view().as_deref(), &envelope);
             match self.executor.open(envelope) {
+                Ok(_) if is_own => result = result.and(Err(EnvelopeRefused::OwnIdentity)),
                 Ok(more) => deliveries.extend(more),
                 Err(refused) => result = result.and(Err(refused)),
             }
@@ -398,7 +406,8 @@ impl Node {
         let (speaks, cluster_version) = (NEWEST, self.version());
         let gateways = self.executor.heard.gateways();
         let (me, certificates) = (self.me().clone(), Vec::new());
-        NodeReport { me, cluster, status, changes, disk: None, gateways, certificates, speaks, cluster_version }
+        let (disk, upkeep) = (None, None);
+        NodeReport { me, cluster, status, changes, disk, gateways, certificates, speaks, cluster_version, upkeep }
     }
 
     /// The last view changes that this node has applied, oldest first. A witness has none.

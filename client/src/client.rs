@@ -3,7 +3,7 @@
 //! `tries.rs` decides about retries. `call.rs` and `methods.rs` define the calls.
 
 use crate::call::{Body, Call};
-use crate::connection::Connection;
+use crate::connection::{Connection, Trouble};
 use crate::request::Encoder;
 use crate::tries::{Next, Patience, Tries, Try};
 use crate::{Error, Gateway};
@@ -11,9 +11,12 @@ use serde::de::DeserializeOwned;
 use std::io::ErrorKind;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
+use tokio::time::timeout;
 
 /// The default timeout of a call, including retries.
 const PATIENCE: Duration = Duration::from_secs(30);
+/// The least time for a try that [`Client::ending_on_time`] leaves.
+const TRY_MIN: Duration = Duration::from_secs(1);
 /// How many idle connections are kept.
 const IDLE_MAX: usize = 64;
 
@@ -35,6 +38,7 @@ pub struct Client {
     token: Option<String>,
     patience: Patience,
     answer_patience: Option<Duration>,
+    ends_on_time: bool,
     notice: Option<Notice>,
     idle: Mutex<Vec<Connection>>,
 }
@@ -56,6 +60,7 @@ impl Client {
             token: None,
             patience: Patience { whole: PATIENCE, unreachable: PATIENCE },
             answer_patience: None,
+            ends_on_time: false,
             notice: None,
             idle: Mutex::default(),
         }
@@ -81,6 +86,13 @@ impl Client {
     #[must_use]
     pub fn patient_for(self, whole: Duration) -> Self {
         Self { patience: Patience { whole, unreachable: whole }, ..self }
+    }
+
+    /// Also ends a try that is under way when the timeout of the call is over. Each try still gets a second. An upload
+    /// is not ended, and neither is the single try of a call whose timeout is zero.
+    #[must_use]
+    pub fn ending_on_time(self) -> Self {
+        Self { ends_on_time: true, ..self }
     }
 
     /// Sets a shorter timeout for the case that no gateway accepts a connection.
@@ -120,7 +132,12 @@ impl Client {
             None => self.connection(),
         };
         loop {
-            let tried = self.once(&mut connection, call, tries.key.as_deref()).await;
+            let gateway = &self.gateways[connection.place()];
+            let trying = self.once(&mut connection, call, tries.key.as_deref());
+            let tried = match self.time_left(begun).filter(|_| call.patience().is_none()) {
+                Some(left) => timeout(left, trying).await.unwrap_or_else(|_| Try::unanswered(gateway, Trouble::Late)),
+                None => trying.await,
+            };
             let (pause, error) = match tries.hear(tried, begun.elapsed()) {
                 Next::End(result) => {
                     if call.patience().is_none() {
@@ -136,6 +153,12 @@ impl Client {
             connection.go_on();
             tokio::time::sleep(pause).await;
         }
+    }
+
+    /// The time for the next try of a call, if this client limits it.
+    fn time_left(&self, begun: Instant) -> Option<Duration> {
+        let whole = self.patience.whole;
+        (self.ends_on_time && !whole.is_zero()).then(|| whole.saturating_sub(begun.elapsed()).max(TRY_MIN))
     }
 
     async fn once<T: DeserializeOwned>(

@@ -13,7 +13,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 use tokio_rustls::rustls::pki_types::ServerName;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::rustls::{self, CertificateError, ClientConfig, RootCertStore};
 
 /// An open connection.
 pub enum Stream {
@@ -38,7 +38,7 @@ impl Stream {
         let name =
             ServerName::try_from(gateway.host.clone()).map_err(|error| Error::new(ErrorKind::InvalidData, error))?;
         let connector = TlsConnector::from(config()?);
-        Ok(Self::Tls(Box::new(connector.connect(name, stream).await?)))
+        Ok(Self::Tls(Box::new(connector.connect(name, stream).await.map_err(with_remedy)?)))
     }
 
     /// Whether the connection is open and has no unread data.
@@ -73,6 +73,18 @@ impl Stream {
             Self::Plain(stream) => stream.read_buf(buffer).await,
             Self::Tls(stream) => stream.read_buf(buffer).await,
         }
+    }
+}
+
+/// Adds the next step to the error about an unknown authority.
+fn with_remedy(error: Error) -> Error {
+    use CertificateError::{BadSignature, UnknownIssuer};
+    match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+        Some(rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature)) => {
+            let remedy = "Set SSL_CERT_FILE to the certificate of the authority that signed it";
+            Error::new(error.kind(), format!("{error}. {remedy}"))
+        }
+        _ => error,
     }
 }
 

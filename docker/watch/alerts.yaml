@@ -85,3 +85,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the certificate that it shows {{ $labels.port }} ends at {{ $value | humanizeTimestamp }}."
+
+      - alert: NoRecentBackup
+        expr: time() - max(lockstep_last_backup_seconds) > 2 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: No backup was made in the last two days.

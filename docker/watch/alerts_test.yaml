@@ -162,3 +162,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: gateway-1, port: clients}
             exp_annotations: {summary: "gateway-1: the certificate that it shows clients ends at 1970-01-31 00:15:00 +0000 UTC."}
+
+  - name: the backups stop after the first day, and one node never heard of them
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_last_backup_seconds{instance="node-1"}', values: 0x1440 86400x3100}
+      - {series: 'lockstep_last_backup_seconds{instance="node-2"}', values: 0x4540}
+    alert_rule_test:
+      - {eval_time: 71h, alertname: NoRecentBackup, exp_alerts: []}
+      - eval_time: 74h
+        alertname: NoRecentBackup
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: No backup was made in the last two days.}

@@ -6,9 +6,9 @@
 //! Not here: finding out which voters answer (the gateway does), and whether a primary serves.
 
 use crate::change::join;
-use crate::ids::{NodeId, Voter};
+use crate::ids::{Address, NodeId, Voter};
 use crate::view::View;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The search stops at this number of failures. More would be expensive, and add little.
 pub const FAILURES_MAX: usize = 3;
@@ -94,6 +94,52 @@ impl FaultTolerance {
     }
 }
 
+/// The failures of whole machines that a cluster survives. A machine takes all its voters with it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MachineTolerance {
+    /// The machines with a live voter. Voters with the same host in their address share a machine.
+    pub count: usize,
+    /// How many arbitrary machines may fail at the same moment; at most `FAILURES_MAX`.
+    pub at_once: usize,
+    /// The hosts whose single failure would stop the cluster.
+    pub needed: Vec<String>,
+}
+
+impl MachineTolerance {
+    /// Takes the arguments of [`FaultTolerance::new`]. None if the cluster cannot serve.
+    pub fn new(view: &View, answers: &BTreeSet<Voter>, copies_min: u32) -> Option<Self> {
+        let copies_min = usize::try_from(copies_min).unwrap_or(usize::MAX).max(1);
+        let live = view.voters().filter(|peer| answers.contains(&peer.voter));
+        let host_of: BTreeMap<Voter, String> = live.map(|peer| (peer.voter, host(&peer.address))).collect();
+        let hosts: Vec<&String> = BTreeSet::from_iter(host_of.values()).into_iter().collect();
+        let survives = |gone: &[&String]| {
+            let rest = host_of.iter().filter(|(_, host)| !gone.contains(host));
+            serves(view, &rest.map(|(voter, _)| voter.clone()).collect(), copies_min)
+        };
+        let tries_max = if hosts.len() > VOTERS_MAX { 1 } else { FAILURES_MAX.min(hosts.len()) };
+        let holds = |count: &usize| subsets(&hosts, *count).iter().all(|gone| survives(gone));
+        let at_once = (0..=tries_max).take_while(holds).last()?;
+        let needed = hosts.iter().copied().filter(|host| !survives(&[host])).cloned().collect();
+        Some(Self { count: hosts.len(), at_once, needed })
+    }
+
+    /// A summary for operators.
+    pub fn text(&self) -> String {
+        let (count, needed) = (self.count, self.needed.join(" or "));
+        match self.at_once {
+            0 if count == 1 => format!("all voters run on {needed}, so the cluster stops with that machine"),
+            0 => format!("the cluster stops without {needed}"),
+            1 => format!("any one of the {count} machines may fail"),
+            more => format!("any {} of the {count} machines may fail at once", number(more)),
+        }
+    }
+}
+
+fn host(address: &Address) -> String {
+    let host = address.as_str().rsplit_once(':').map_or(address.as_str(), |(host, _)| host).to_ascii_lowercase();
+    if host == "localhost" || host == "[::1]" { "127.0.0.1".to_owned() } else { host }
+}
+
 /// Whether the live voters could decide the next view, and hold enough copies in it.
 fn serves(view: &View, alive: &BTreeSet<Voter>, copies_min: usize) -> bool {
     view.is_quorum(alive) && copies(alive) >= copies_min
@@ -148,7 +194,7 @@ fn next_view(view: &View, alive: &BTreeSet<Voter>) -> Option<View> {
 }
 
 /// All subsets of size `count`.
-fn subsets(of: &[Voter], count: usize) -> Vec<Vec<Voter>> {
+fn subsets<T: Clone>(of: &[T], count: usize) -> Vec<Vec<T>> {
     match (count, of) {
         (0, _) => vec![Vec::new()],
         (_, []) => Vec::new(),

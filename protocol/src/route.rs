@@ -5,7 +5,7 @@
 //!
 //! Not here: any other decision of the protocol.
 
-use crate::ids::{Address, ClusterId, RequestId, ViewNumber};
+use crate::ids::{Address, ClusterId, Peer, RequestId, ViewNumber};
 use crate::lock::LockOwner;
 use crate::machine::{Input, Note};
 use crate::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage as P};
@@ -101,6 +101,12 @@ pub enum EnvelopeRefused {
     /// The message contains an invalid view or decision.
     #[error("malformed")]
     Malformed,
+    /// The message came over the network, but names the receiver as its sender.
+    #[error(
+        "the sender has the id and the data directory of the receiver. Never start a copy of a data directory, and \
+         write each node's address in one form everywhere"
+    )]
+    OwnIdentity,
 }
 
 /// This node's cluster and view, for the envelopes that it sends and receives.
@@ -146,6 +152,16 @@ fn refusal(known: &LocalView, envelope: &Envelope) -> Option<EnvelopeRefused> {
         }
         (Some(_) | None, Some(_) | None) => None,
     }
+}
+
+/// Whether a message from the network names `me` as its sender. A node delivers its own messages directly, so such a
+/// message shows a copied directory or a second name of the node's address. `view` is the node's last view.
+pub fn is_from_self(me: &Peer, view: Option<&View>, envelope: &Envelope) -> bool {
+    // The bootstrap machine explains mistakes in the seeds, so it must see these.
+    let is_hello = matches!(envelope.message, P::Hello { .. } | P::HelloAnswer { .. });
+    // A node whose view has its earlier address reaches itself only over the network.
+    let has_moved = view.and_then(|view| view.seat(&me.voter)).is_some_and(|seat| seat.address != me.address);
+    envelope.from.voter == me.voter && envelope.from.incarnation == me.incarnation && !is_hello && !has_moved
 }
 
 /// Routes a peer message. A refused message changes nothing.

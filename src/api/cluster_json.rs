@@ -3,11 +3,13 @@
 //! Not here: why views changed, in detail (`change_json.rs`).
 
 use crate::api::json::instant;
-use lockstep_actors::gateway::{CertificateSeen, ClusterReport, DiskReport, GatewaySeen, NodeAnswer, NodeReport};
+use lockstep_actors::gateway::{
+    CertificateSeen, ClusterReport, DiskReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport,
+};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};
-use lockstep_protocol::outlook::FaultTolerance;
+use lockstep_protocol::outlook::{FaultTolerance, MachineTolerance};
 use lockstep_protocol::status::{NodeStatus, Role};
 use lockstep_protocol::view::View;
 use serde::Serialize;
@@ -24,7 +26,11 @@ pub struct ClusterJson<'a> {
     witnesses: Vec<WitnessJson<'a>>,
     /// The gateways that a data node heard from in the last hour, sorted by name.
     gateways: BTreeSet<&'a GatewaySeen>,
+    missing_gateways: Vec<MissingGateway>,
     certificates: Vec<CertificateJson<'a>>,
+    /// The processes that have a peer certificate, but not `cluster.tls_required`.
+    tls_optional: BTreeSet<String>,
+    last_backup_at: Option<String>,
     sync: Option<SyncJson<'a>>,
     outlook: Option<OutlookJson>,
     changes: Vec<ChangeJson>,
@@ -34,7 +40,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
     fn from(report: &'a ClusterReport) -> Self {
         let view = report.view.as_deref();
         let primary = report.primary();
-        let reports = || report.nodes.iter().filter_map(|node| node.report.as_ref().ok());
+        let reports = || report.reports();
         let cluster_id = view.map(|view| view.cluster).or_else(|| reports().find_map(|node| node.cluster));
         // Without a primary, the list comes from the node that knows the latest change.
         let reporter = primary.or_else(|| reports().max_by_key(|node| node.changes.last().map(|change| change.view)));
@@ -54,7 +60,10 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             nodes,
             witnesses: there().filter(is_witness).map(|node| WitnessJson::new(node, view)).collect(),
             gateways: reports().flat_map(|report| &report.gateways).collect(),
+            missing_gateways: report.missing_gateways(),
             certificates: certificates(report),
+            tls_optional: tls_optional(report),
+            last_backup_at: reports().filter_map(|report| report.upkeep.as_ref()?.backup_at).max().map(instant),
             sync: primary.and_then(|primary| SyncJson::new(&primary.status)),
             outlook: view.map(|view| OutlookJson::new(report, view)),
             changes: reporter
@@ -129,6 +138,16 @@ fn certificates(report: &ClusterReport) -> Vec<CertificateJson<'_>> {
     ends.into_iter().map(json).collect()
 }
 
+fn tls_optional(report: &ClusterReport) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for (me, upkeep) in report.reports().filter_map(|report| Some((&report.me, report.upkeep.as_ref()?))) {
+        names.extend(upkeep.is_tls_optional.then(|| me.voter.process_name()));
+        let gateways = upkeep.gateways.iter().filter(|gateway| gateway.is_tls_optional && !gateway.is_overdue);
+        names.extend(gateways.map(|gateway| gateway.name.clone()));
+    }
+    names
+}
+
 /// A certificate that never expires names the last second of the year 9999, which is out of range for `jiff`.
 fn seconds(since_1970: u64) -> Timestamp {
     let last = u64::try_from(jiff::Timestamp::MAX.as_second()).unwrap_or_default();
@@ -149,15 +168,30 @@ struct OutlookJson {
     needed: Vec<String>,
     /// Up to three alternative sets of missing voters. The return of any one set lets the cluster serve.
     waits_for: Vec<Vec<String>>,
+    /// None if the cluster cannot serve.
+    machines: Option<MachinesJson>,
+}
+
+/// The failures of whole machines that the cluster would survive.
+#[derive(Debug, Serialize)]
+struct MachinesJson {
+    text: String,
+    count: usize,
+    at_once: usize,
+    /// The hosts whose single failure would stop the cluster.
+    needed: Vec<String>,
+}
+
+impl From<MachineTolerance> for MachinesJson {
+    fn from(machines: MachineTolerance) -> Self {
+        Self { text: machines.text(), count: machines.count, at_once: machines.at_once, needed: machines.needed }
+    }
 }
 
 impl OutlookJson {
     fn new(report: &ClusterReport, view: &View) -> Self {
-        let answers = report.nodes.iter().filter_map(|node| node.report.as_ref().ok());
-        let answers = answers.filter(|report| view.lists(&report.me)).map(|report| report.me.voter.clone());
-        let min = |node: &NodeAnswer| node.report.as_ref().ok().map(|report| report.status.replicas_min);
-        let copies_min = report.nodes.iter().filter_map(min).max().unwrap_or(1);
-        let outlook = FaultTolerance::new(view, &answers.collect(), copies_min);
+        let (live, copies_min) = report.live_voters(view);
+        let outlook = FaultTolerance::new(view, &live, copies_min);
         let names = |voters: &BTreeSet<Voter>| voters.iter().map(voter_name).collect();
         Self {
             text: outlook.text(),
@@ -167,6 +201,7 @@ impl OutlookJson {
             one_by_one: outlook.one_by_one,
             needed: names(&outlook.needed),
             waits_for: outlook.waits_for.iter().map(names).collect(),
+            machines: MachineTolerance::new(view, &live, copies_min).map(MachinesJson::from),
         }
     }
 }

@@ -15,7 +15,12 @@ const TIMEOUT_S: u64 = 30;
 /// How long a read is retried by default while no gateway accepts a connection.
 const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// The end of the help of each command that takes a [`Target`].
+const VARIABLES: &str = "A gateway of a closed cluster needs a token in LOCKSTEP_TOKEN. `lockstep token create` makes \
+                         one. For a certificate of a private authority, name the authority's file in SSL_CERT_FILE.";
+
 #[derive(Clone, Debug, Args)]
+#[command(after_help = VARIABLES)]
 pub struct Target {
     /// The gateways to ask, with commas between them [default: LOCKSTEP_GATEWAY, else http://127.0.0.1:8080]
     #[arg(long, value_name = "URL,...", value_parser = addresses)]
@@ -25,7 +30,7 @@ pub struct Target {
     user: Option<String>,
     /// Seconds to retry while the cluster is unavailable [default: 30; 1 for a read if no gateway is reachable]
     #[arg(long, value_name = "SECONDS")]
-    patience: Option<u64>,
+    pub patience: Option<u64>,
     /// Print the answer as JSON
     #[arg(long)]
     pub json: bool,
@@ -46,6 +51,7 @@ impl Target {
         let client = client.patient_for(Duration::from_secs(patience_s)).telling(move |error| {
             complain(format_args!("lockstep: {}; retrying for {patience_s} s", explain(error)));
         });
+        let client = if self.patience.is_some() { client.ending_on_time() } else { client };
         let user = self.user.clone().or_else(|| std::env::var("LOCKSTEP_USER").ok());
         let client = match user.filter(|user| !user.is_empty()) {
             Some(user) => client.as_user(&user)?,
@@ -111,6 +117,9 @@ impl From<Error> for Failure {
 fn explain(error: &Error) -> String {
     let next = match error {
         Error::Unreachable(_) => ". `lockstep demo` starts a cluster on this machine, and --gateway names another one",
+        Error::Refused(problem) if problem.status == 401 => {
+            ". Put a token into LOCKSTEP_TOKEN: `lockstep token create USER NAME --config FILE` makes one"
+        }
         Error::Invalid(_) | Error::Refused(_) | Error::Unusable(_) | Error::Unavailable { .. } => "",
     };
     format!("{}{next}", safe(&error.to_string()))

@@ -12,8 +12,9 @@ use super::{Failure, block_on};
 use crate::api::instants::now;
 use crate::api::json::instant;
 use crate::backup::{BackupError, Summary, Writer, read};
+use crate::peer::upkeep::Notice;
 use clap::{Args, Subcommand};
-use lockstep_actors::gateway::GatewayHandle;
+use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_lab::typed_path;
 use lockstep_protocol::backup::{Copied, CopyFrom, Head, Record};
 use lockstep_protocol::ids::{Address, Hash, Index};
@@ -30,6 +31,8 @@ use std::time::Duration;
 
 /// How long the data node waits for the last entry that others have applied. Then it freezes at its current entry.
 const FREEZE_WAIT: Duration = Duration::from_secs(2);
+/// How long a backup or an export waits by default for a data node that is starting.
+const PATIENCE_S: u64 = 30;
 /// How many parts may wait for the disk.
 const PARTS_MAX: usize = 2;
 
@@ -50,6 +53,9 @@ pub struct Backup {
     /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", required = true, value_parser = typed_path())]
     config: Option<PathBuf>,
+    /// Seconds to wait while no data node of the view answers
+    #[arg(long, value_name = "SECONDS", default_value_t = PATIENCE_S)]
+    patience: u64,
     /// Print the answer as JSON
     #[arg(long, global = true)]
     json: bool,
@@ -57,11 +63,11 @@ pub struct Backup {
 
 #[derive(Debug, Subcommand)]
 enum BackupCommand {
-    /// Check a whole backup, and describe its contents
+    /// Check backups for damage, and describe their contents
     Check {
-        /// The file
-        #[arg(value_parser = typed_path())]
-        file: PathBuf,
+        /// One backup; or a full backup and its incremental backups, in order, as `restore` takes them
+        #[arg(required = true, value_name = "FILE", value_parser = typed_path())]
+        files: Vec<PathBuf>,
     },
 }
 
@@ -73,16 +79,30 @@ impl From<BackupError> for Failure {
 
 /// Makes a backup, or checks one.
 pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
-    let Backup { what, file, since, level, config, json } = arguments;
-    if let Some(BackupCommand::Check { file }) = what {
-        let summary = read(file, |_| Ok::<_, Failure>(()))?;
-        print(*json, &summary_json(&summary), [format!("{} is whole: {}", file.display(), describe(&summary))]);
+    let Backup { what, file, since, level, config, patience, json } = arguments;
+    if let Some(BackupCommand::Check { files }) = what {
+        let (summary, subject) = match &files[..] {
+            [file] => (read(file, |_| Ok::<_, Failure>(()))?, format!("{} is whole", file.display())),
+            _ => (check_chain(files)?, format!("the {} backups are whole, and follow each other", files.len())),
+        };
+        print(*json, &summary_json(&summary), [format!("{subject}: {}", describe(&summary))]);
         return Ok(ExitCode::SUCCESS);
     }
     let (Some(file), Some(config)) = (file, config) else { return Err(Failure::new("name a file and the settings")) };
+    if file == Path::new("-") {
+        return Err(Failure::new(
+            "a backup cannot go to the standard output, because a failure would leave half a backup there. Name a \
+             file, and copy it afterwards",
+        ));
+    }
     let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
-    let (summary, bytes) =
-        block_on(async { Source::freeze(config).await?.copy_to(file, *level, since.as_ref()).await })?;
+    let (summary, bytes) = block_on(async {
+        let source = Source::freeze_within(config, Duration::from_secs(*patience)).await?;
+        let (summary, bytes) = source.copy_to(file, *level, since.as_ref()).await?;
+        let operator = &source.operator;
+        operator.notify(&operator.gateway.cluster().await, &Notice::BackupMade(summary.head.made_at)).await;
+        Ok::<_, Failure>((summary, bytes))
+    })?;
     let mut answer = summary_json(&summary);
     answer["bytes"] = json!(bytes);
     let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, describe(&summary))];
@@ -91,6 +111,33 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     }
     print(*json, &answer, lines);
     Ok(ExitCode::SUCCESS)
+}
+
+/// Reads all files, and checks that each follows the previous one. Returns the summary of all together.
+pub fn check_chain(files: &[PathBuf]) -> Result<Summary, Failure> {
+    let mut last: Option<Summary> = None;
+    for file in files {
+        let next = read(file, |_| Ok::<_, Failure>(()))?;
+        let before = last.as_ref().map(|last| (last.end.index, last.end.hash));
+        if next.head.since != before {
+            let shown = file.display();
+            return Err(Failure::new(match (next.head.since, before) {
+                (Some((index, _)), None) => {
+                    format!("{shown} has only the changes after entry {index}: name the whole backup before it first")
+                }
+                (Some((index, _)), Some((end, _))) if index == end => {
+                    format!("{shown} continues another history than the backup before it: name backups of one cluster")
+                }
+                (Some((index, _)), Some((end, _))) => {
+                    format!("{shown} goes on after entry {index}, and the backup before it ends with entry {end}")
+                }
+                (None, _) => format!("{shown} is a whole backup, and needs none before it"),
+            }));
+        }
+        last = Some(next);
+    }
+    let Summary { head, end } = last.ok_or_else(|| Failure::new("name a backup"))?;
+    Ok(Summary { head: Head { since: None, ..head }, end })
 }
 
 /// Describes a backup for people.
@@ -125,14 +172,13 @@ pub struct Source {
 
 impl Source {
     pub async fn freeze(config: &Path) -> Result<Self, Failure> {
-        let operator = Operator::new(config, Duration::from_secs(30))?;
-        let cluster = operator.gateway.cluster().await;
-        let Some(view) = cluster.view.as_deref().cloned() else { return Err(Failure::new("no data node answers")) };
-        let addresses = replica_addresses(&cluster, &view);
-        let mut there = addresses.iter().filter_map(|(id, place)| Some((*id, place.as_ref().ok()?)));
-        let other = there.clone().find(|(id, _)| *id != view.primary);
-        let address = other.or(there.next()).map(|(_, address)| address.clone());
-        let address = address.ok_or_else(|| Failure::new("no data node of the view answers"))?;
+        Self::freeze_within(config, Duration::from_secs(PATIENCE_S)).await
+    }
+
+    async fn freeze_within(config: &Path, patience: Duration) -> Result<Self, Failure> {
+        let operator = Operator::new(config, patience)?;
+        let cluster = operator.report_when(|cluster| source_of(cluster).is_some()).await;
+        let (view, address) = source_of(&cluster).ok_or_else(|| Failure::unavailable(&cluster))?;
         // The second try names an index that no node can have passed, so the node freezes at its current entry.
         for (at, wait) in [(last_applied(&cluster), FREEZE_WAIT), (Index(u64::MAX), Duration::ZERO)] {
             let answer = operator.port.freeze(&address, at, wait).await;
@@ -212,6 +258,14 @@ impl Source {
             part = next.ok_or_else(|| Failure::new("the log was truncated during the backup; try again"))?;
         }
     }
+}
+
+/// The view, and a replica of it that answers.
+fn source_of(cluster: &ClusterReport) -> Option<(View, Address)> {
+    let view = cluster.view.as_deref()?;
+    let addresses = replica_addresses(cluster, view).into_iter().filter_map(|(id, place)| Some((id, place.ok()?)));
+    let (_, address) = addresses.min_by_key(|(id, _)| *id == view.primary)?;
+    Some((view.clone(), address))
 }
 
 fn unexpected_answer() -> Failure {

@@ -23,6 +23,7 @@ mod health;
 mod history;
 mod import;
 mod init;
+mod inspector;
 mod install;
 mod operator;
 mod post;

@@ -8,18 +8,22 @@
 //! Not here: when and how a node may leave (`lockstep_protocol`).
 
 use super::process::peer_key;
+use super::terminal::safe;
 use super::{Failure, block_on};
 use crate::peer::calls::CallClient;
+use crate::peer::upkeep::Notice;
 use crate::settings::Settings;
 use clap::Args;
+use futures_util::future::join_all;
 use lockstep_actors::gateway::{
     ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle, NodePort,
 };
-use lockstep_lab::output::say;
+use lockstep_lab::output::{complain, say};
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
-use lockstep_protocol::operation::Answer;
-use lockstep_protocol::operator::{OperatorAnswer, OperatorCall};
+use lockstep_protocol::operation::{Answer, OperationError};
+use lockstep_protocol::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};
+use lockstep_protocol::outlook::FaultTolerance;
 use lockstep_protocol::version::NEWEST;
 use lockstep_protocol::view::View;
 use std::convert::Infallible;
@@ -33,6 +37,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long the node itself may take to answer.
 const NODE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// After this time without a primary, a command says why it waits.
+const NOTICE_AFTER: Duration = Duration::from_secs(3);
 
 /// The arguments that these commands share.
 #[derive(Debug, Args)]
@@ -144,9 +151,81 @@ impl Operator {
         })
     }
 
+    /// Sends a call to the primary. If there is none until the patience ends, the error names the cause.
+    pub async fn call(&self, call: ClientCall) -> Result<Answer, Failure> {
+        let notice = async {
+            tokio::time::sleep(NOTICE_AFTER).await;
+            if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER {
+                let cause = Failure::unavailable(&self.gateway.cluster().await);
+                complain(format_args!("lockstep: {cause}; retrying for {} s", self.patience.as_secs()));
+            }
+            std::future::pending().await
+        };
+        let answer = tokio::select! {
+            answer = self.gateway.call(call) => answer,
+            never = notice => never,
+        };
+        if matches!(answer, Answer::Failed(OperationError::NotPrimary { .. })) {
+            return Err(Failure::unavailable(&self.gateway.cluster().await));
+        }
+        Ok(answer)
+    }
+
+    /// Asks all nodes until their report `is_enough`, or the patience ends. Returns the last report.
+    pub async fn report_when(&self, is_enough: impl Fn(&ClusterReport) -> bool) -> ClusterReport {
+        let begin = Instant::now();
+        loop {
+            let report = self.gateway.cluster().await;
+            if is_enough(&report) || begin.elapsed() >= self.patience {
+                return report;
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// The URL of a gateway that is not missing. Waits a few seconds for a gateway that is just starting.
+    pub async fn gateway_url(&self) -> Option<String> {
+        let begin = Instant::now();
+        loop {
+            let report = self.gateway.cluster().await;
+            let missing = report.missing_gateways();
+            let seen = report.reports().flat_map(|report| &report.gateways);
+            let live = seen.filter(|gateway| missing.iter().all(|missing| missing.name != gateway.name)).min();
+            if live.is_some() || begin.elapsed() >= NODE_TIMEOUT.min(self.patience) {
+                return live.map(|gateway| gateway.url.trim_end_matches('/').to_owned());
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Tells all data nodes that answer. Failures are ignored, because only `lockstep status` and the metrics are affected.
+    pub async fn notify(&self, report: &ClusterReport, notice: &Notice) {
+        let nodes = report.nodes.iter().filter(|node| node.voter.as_ref().is_none_or(|voter| voter.node().is_some()));
+        join_all(nodes.map(|node| self.port.notify(&node.address, notice))).await;
+    }
+
+    /// Makes the data nodes forget a gateway that never voted. Returns None if they know no such gateway.
+    async fn forget(&self, name: String) -> Option<Result<String, Failure>> {
+        let report = self.gateway.cluster().await;
+        let upkeeps = report.reports().flat_map(|report| &report.upkeep);
+        upkeeps.flat_map(|upkeep| &upkeep.gateways).find(|gateway| gateway.name == name)?;
+        if report.missing_gateways().iter().all(|missing| missing.name != name) {
+            let remedy = "Stop it, and remove it when `lockstep status` shows it as offline";
+            return Some(Err(Failure::new(format!("{name} still runs, and has no vote to remove. {remedy}"))));
+        }
+        self.notify(&report, &Notice::GatewayGone(name.clone())).await;
+        Some(Ok(format!("{name} had no vote; the cluster does not expect it any more")))
+    }
+
     async fn remove(&self, voter: Voter) -> Result<String, Failure> {
-        let call = OperatorCall::Remove { voter: voter.clone() };
-        judge(self.gateway.call(ClientCall::Operator(call)).await)?;
+        let answer = self.call(ClientCall::Operator(OperatorCall::Remove { voter: voter.clone() })).await?;
+        if let Answer::Operator(OperatorAnswer::Refused(OperatorRefusal::Unknown { voter: Voter::Witness(name) })) =
+            &answer
+            && let Some(forgotten) = self.forget(name.to_string()).await
+        {
+            return forgotten;
+        }
+        judge(answer)?;
         let view =
             self.wait_until_out_of_view(&voter, "it is removed, and leaves as soon as another copy is there").await?;
         let is_data = voter.node().is_some();
@@ -163,7 +242,7 @@ impl Operator {
                 "{voter} still runs an older program, and is the primary. Restart it with the new one"
             )));
         }
-        judge(self.gateway.call(ClientCall::Operator(OperatorCall::Upgrade)).await)?;
+        judge(self.call(ClientCall::Operator(OperatorCall::Upgrade)).await?)?;
         Ok(format!(
             "the cluster has version {NEWEST}: the upgrade is finished, and older programs are refused from now on"
         ))
@@ -201,6 +280,9 @@ impl Operator {
                 return Ok(member.peer.address.clone());
             }
         }
+        if report.view.is_none() {
+            return Err(Failure::unavailable(&report));
+        }
         Err(Failure::new(format!("{voter} was not found; `lockstep status` lists the nodes")))
     }
 
@@ -218,6 +300,32 @@ impl Operator {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
+    }
+}
+
+impl Failure {
+    /// Explains why a cluster with this report does not serve.
+    pub(super) fn unavailable(report: &ClusterReport) -> Self {
+        let states = report.nodes.iter().filter_map(|node| match &node.report {
+            Err(reason) => Some(format!("{}: {reason}", node.address)),
+            Ok(own) if report.view.is_none() => Some(format!("{}: {}", node.address, own.status.waiting_for)),
+            Ok(_) => None,
+        });
+        let states = states.collect::<Vec<_>>().join("; ");
+        let outlook = report.view.as_deref().map(|view| {
+            let (live, copies_min) = report.live_voters(view);
+            FaultTolerance::new(view, &live, copies_min)
+        });
+        Self::new(safe(&match outlook {
+            _ if report.reports().next().is_none() => {
+                format!(
+                    "no data node answers ({states}). Check that the nodes run, and the table [cluster] of the settings"
+                )
+            }
+            None => format!("the cluster has not started yet ({states})"),
+            Some(outlook) if !outlook.can_serve => format!("no data node leads; {} ({states})", outlook.text()),
+            Some(_) => "no data node leads at the moment; it is safe to run the command again".to_owned(),
+        }))
     }
 }
 
@@ -254,7 +362,6 @@ fn copies(view: &View) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::operator::OperatorRefusal;
 
     #[test]
     fn r25_a_number_is_a_data_node_and_anything_else_a_gateway() {

@@ -3,7 +3,7 @@
 //! The data is written to a folder inside the data directory, which may be a mount point, and moved when it is whole.
 
 use super::Failure;
-use super::backup::describe;
+use super::backup::{check_chain, describe};
 use super::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
 use super::terminal::print;
 use crate::backup::{Summary, read};
@@ -26,6 +26,10 @@ use std::process::ExitCode;
 
 const DRAFT: &str = "restoring";
 
+const WARNING: &str = "The accounts are as they were at the backup. Users who were disabled later are active again, and \
+                       revoked tokens and replaced passwords work again. Before you start the gateways, disable these \
+                       users and revoke these tokens again.";
+
 #[derive(Debug, Args)]
 pub struct Restore {
     /// A full backup, and then its incremental backups, in order
@@ -42,7 +46,7 @@ pub struct Restore {
 pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     let Restore { files, config, json } = arguments;
     let settings = Settings::load(Some(config), Role::Node)?;
-    let last = check(files)?;
+    let last = check_chain(files)?;
     let directory = &settings.node.data_dir;
     refuse_used(directory)?;
     let draft = directory.join(DRAFT);
@@ -52,37 +56,12 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     remove(&draft)?;
     let lines = [
         format!("{} has {}.", directory.display(), describe(&last)),
+        format!("WARNING: {WARNING}"),
         format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
         "Then start the other data nodes, each with an empty data directory.".to_owned(),
     ];
-    print(*json, &json!({ "cluster": cluster.to_string(), "index": last.end.index.0 }), lines);
+    print(*json, &json!({ "cluster": cluster.to_string(), "index": last.end.index.0, "warning": WARNING }), lines);
     Ok(ExitCode::SUCCESS)
-}
-
-/// Reads all files, and checks that each follows the previous one. Returns the last one.
-fn check(files: &[PathBuf]) -> Result<Summary, Failure> {
-    let mut last: Option<Summary> = None;
-    for file in files {
-        let next = read(file, |_| Ok::<_, Failure>(()))?;
-        let before = last.as_ref().map(|last| (last.end.index, last.end.hash));
-        if next.head.since != before {
-            let shown = file.display();
-            return Err(Failure::new(match (next.head.since, before) {
-                (Some((index, _)), None) => {
-                    format!("{shown} has only the changes after entry {index}: name the whole backup before it first")
-                }
-                (Some((index, _)), Some((end, _))) if index == end => {
-                    format!("{shown} continues another history than the backup before it: name backups of one cluster")
-                }
-                (Some((index, _)), Some((end, _))) => {
-                    format!("{shown} goes on after entry {index}, and the backup before it ends with entry {end}")
-                }
-                (None, _) => format!("{shown} is a whole backup, and needs none before it"),
-            }));
-        }
-        last = Some(next);
-    }
-    last.ok_or_else(|| Failure::new("name a backup"))
 }
 
 fn refuse_used(directory: &Path) -> Result<(), Failure> {
@@ -200,13 +179,13 @@ mod tests {
         let (root, folder) = (Path::new(env!("CARGO_MANIFEST_DIR")), tempfile::tempdir().expect("a folder"));
         let settings = Settings::from_layers(Some(&root.join("config/node-1.toml")), Role::Node, []).expect("settings");
         let files = [root.join("tests/release2/whole.backup"), folder.path().join("removal.backup")];
-        let Summary { head, end } = check(&files[..1]).expect("a full backup");
+        let Summary { head, end } = check_chain(&files[..1]).expect("a full backup");
         let removal = Entry::new(end.index.next(), end.hash, Batch::Remove(settings.node_voter()));
         let head = Head { since: Some((end.index, end.hash)), ..head };
         let mut writer = Writer::create(&files[1], &head, None).expect("a file");
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
-        let last = check(&files).expect("the backups follow each other");
+        let last = check_chain(&files).expect("the backups follow each other");
         let refused = install(&settings, &folder.path().join(DRAFT), &files, &last).expect_err("node 1 was removed");
         assert!(refused.to_string().contains("choose another node.id"), "{refused}");
     }

@@ -3,10 +3,9 @@
 mod screen;
 
 use super::Failure;
-use super::api::Target;
+use super::inspector::{Inspector, Way};
 use super::terminal::{field, print};
 use clap::Args;
-use lockstep_client::{Client, call};
 use lockstep_lab::output::{self, complain};
 use serde_json::Value;
 use std::cell::Cell;
@@ -27,12 +26,12 @@ pub struct Arguments {
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "2", value_parser = clap::value_parser!(u64).range(1..=3_600))]
     watch: Option<u64>,
     #[command(flatten)]
-    target: Target,
+    way: Way,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Health {
-    /// Every known data node is a replica, and no witness is offline.
+    /// Every known data node is a replica, and no witness or gateway is missing.
     Healthy,
     /// The cluster serves, but a member is missing.
     Degraded,
@@ -56,7 +55,8 @@ impl Health {
             return Self::NoWrites;
         }
         let all_in = nodes.iter().all(|state| state == "primary" || state == "replica");
-        let missing = !all_in || witnesses.iter().any(|state| state == "offline");
+        let lacks_gateway = cluster["missing_gateways"].as_array().is_some_and(|missing| !missing.is_empty());
+        let missing = !all_in || lacks_gateway || witnesses.iter().any(|state| state == "offline");
         if missing { Self::Degraded } else { Self::Healthy }
     }
 
@@ -79,17 +79,17 @@ impl Health {
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
-    let Arguments { watch, target } = arguments;
-    let client = match target.reader() {
-        Ok(client) => client,
+    let Arguments { watch, way } = arguments;
+    let inspector = match Inspector::new(&way) {
+        Ok(inspector) => inspector,
         Err(failure) => return Ok(not_serving(&failure)),
     };
-    let Some(seconds) = watch else { return once(&client, target.json, "").await };
+    let Some(seconds) = watch else { return once(&inspector, way.target.json, "").await };
     let clear = if std::io::stdout().is_terminal() { CLEAR } else { "" };
     let code = Cell::new(ExitCode::from(INTERRUPTED));
     let screens = async {
         while !output::is_gone() {
-            code.set(once(&client, target.json, clear).await?);
+            code.set(once(&inspector, way.target.json, clear).await?);
             tokio::time::sleep(Duration::from_secs(seconds)).await;
         }
         Ok(ExitCode::SUCCESS)
@@ -109,12 +109,12 @@ fn not_serving(failure: &Failure) -> ExitCode {
 }
 
 /// One screen, and its exit code.
-async fn once(client: &Client, json: bool, clear: &str) -> Result<ExitCode, Failure> {
-    let answer = match client.ask(&call::cluster().as_json()).await {
+async fn once(inspector: &Inspector, json: bool, clear: &str) -> Result<ExitCode, Failure> {
+    let answer = match inspector.cluster().await {
         Ok(answer) => answer,
-        Err(error) => {
+        Err(failure) => {
             output::write(clear);
-            return Ok(not_serving(&error.into()));
+            return Ok(not_serving(&failure));
         }
     };
     let health = Health::of(&answer);

@@ -73,7 +73,7 @@ struct Report {
 impl Run {
     async fn report(&self) -> Result<Report, Failure> {
         let cluster = self.operator.gateway.cluster().await;
-        let Some(view) = cluster.view.clone() else { return Err(Failure::new("no data node answers")) };
+        let Some(view) = cluster.view.clone() else { return Err(Failure::unavailable(&cluster)) };
         let mut addresses = replica_addresses(&cluster, &view);
         let (index, tickets) = self.freeze(&mut addresses, last_applied(&cluster)).await?;
         let held = self.scan(&addresses, &tickets).await;

@@ -1,10 +1,10 @@
-//! `lockstep why`: why views changed, one sentence each, the newest last.
+//! `lockstep why`: why views changed, one sentence each, the newest last. Without a quorum, a last line says so.
 
 use super::Failure;
-use super::api::Target;
+use super::inspector::{Inspector, Way};
 use super::terminal::{field, print};
 use clap::Args;
-use lockstep_client::call;
+use lockstep_lab::output::say;
 use serde_json::Value;
 use std::process::ExitCode;
 
@@ -14,13 +14,21 @@ pub struct Arguments {
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     limit: u32,
     #[command(flatten)]
-    target: Target,
+    way: Way,
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
-    let Arguments { limit, target } = arguments;
-    let answer = target.reader()?.ask(&call::changes(limit).as_json()).await?;
-    print(target.json, &answer, lines(&answer));
+    let Arguments { limit, way } = arguments;
+    let inspector = Inspector::new(&way)?;
+    let answer = inspector.changes(limit).await?;
+    print(way.target.json, &answer, lines(&answer));
+    // The loss of a quorum is not among the changes, because no view can be decided without one.
+    if !way.target.json
+        && let Ok(cluster) = inspector.cluster().await
+        && cluster["outlook"]["can_serve"] == false
+    {
+        say(format_args!("Now: {}", field(&cluster["outlook"], "text")));
+    }
     Ok(ExitCode::SUCCESS)
 }
 

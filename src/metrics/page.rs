@@ -87,6 +87,7 @@ families! {
     GROUPS = histogram("lockstep_storage_group_requests", "Requests that the storage served together");
     DISK_SIZE = gauge("lockstep_disk_size_bytes", "The size of the disk on which the data directory lies");
     DISK_FREE = gauge("lockstep_disk_free_bytes", "Free space on the disk of the data directory");
+    LAST_BACKUP = gauge("lockstep_last_backup_seconds", "When the last backup that this data node heard of was made, in seconds since 1970; 0 if none");
     LETTERS = counter("lockstep_letters_total", "Peer messages, by lane and outcome");
 
     STREAMS = gauge("lockstep_event_streams", "Clients that follow events at this gateway");

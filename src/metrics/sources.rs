@@ -10,6 +10,7 @@ use crate::api::events::Events;
 use crate::metrics::calls::CallMetrics;
 use crate::metrics::page::{self as names, Page};
 use crate::peer::certificates::Certificates;
+use crate::peer::upkeep::UpkeepRecord;
 use crate::system::{self, DiskUsage, ProcessUsage};
 use actix_web::dev::Extensions;
 use lockstep_actors::Node;
@@ -75,6 +76,7 @@ pub struct NodeSource {
     pub envelopes: Arc<LaneMetrics>,
     /// Connections at its peer port.
     pub peers: Connections,
+    pub upkeep: Arc<UpkeepRecord>,
 }
 
 #[derive(Clone)]
@@ -119,6 +121,8 @@ impl Sources {
             add_view_changes(&mut page, &source.node);
             add_storage(&mut page, source.node.storage_metrics(), disk);
             add_envelopes(&mut page, &source.envelopes);
+            let backup_at_s = source.upkeep.backup_at().map_or(0, |at| at.0 / 1_000_000);
+            page.one(names::LAST_BACKUP, source.node.me().voter.node().map(|_| backup_at_s as f64));
         }
         if let Some(source) = &self.gateway {
             add_gateway(&mut page, source, source.handle.ready().await);

@@ -13,6 +13,7 @@ use crate::api::hex;
 use crate::peer::certificates::{CERTIFICATES_HEADER, Certificates};
 use crate::peer::http::{self as peer_http, Refusals, RequestFailed};
 use crate::peer::key::PeerKey;
+use crate::peer::upkeep::{Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
 use bytes::Bytes;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
@@ -107,6 +108,9 @@ struct Shared {
 pub struct CallClient {
     own_name: String,
     certificates: Certificates,
+    /// The interval of the probes, if this process sends them regularly.
+    refresh: Option<Duration>,
+    is_tls_optional: bool,
     shared: Rc<Shared>,
     queues: RefCell<HashMap<(Address, bool), Rc<CallQueue>>>,
 }
@@ -123,7 +127,8 @@ impl CallClient {
             cluster_version: Cell::new(FIRST),
         };
         let (own_name, certificates) = (own_name.to_owned(), Certificates::default());
-        Self { own_name, certificates, shared: Rc::new(shared), queues: RefCell::default() }
+        let (refresh, is_tls_optional) = (None, key.is_tls_optional());
+        Self { own_name, certificates, refresh, is_tls_optional, shared: Rc::new(shared), queues: RefCell::default() }
     }
 
     /// Reports the expiry of these certificates to the nodes.
@@ -212,6 +217,14 @@ impl CallClient {
         self.ask_within(COPY_TIMEOUT, of, &format!("copy?ticket={ticket}&from={from}"), read)
     }
 
+    /// Tells a data node a fact for its record. A node of an earlier release refuses it.
+    pub async fn notify(&self, to: &Address, notice: &Notice) -> Result<(), RequestFailed> {
+        let body = Bytes::from(serde_json::to_vec(notice).unwrap_or_default());
+        peer_http::post(&self.shared.background_client, &peer_http::url(to, "upkeep"), body, ASK_TIMEOUT)
+            .await
+            .map(drop)
+    }
+
     /// The chain hash of a node's log at an index, if the node has it.
     pub fn chain_at(&self, of: &Address, at: Index) -> LocalBoxFuture<'static, Result<Option<Hash>, CallFailed>> {
         self.ask(of, &format!("chain?at={at}"), |body| postcard::from_bytes(body).ok())
@@ -247,7 +260,17 @@ impl NodePort for CallClient {
         if let Some(ends) = self.certificates.header() {
             question = question.insert_header((CERTIFICATES_HEADER, ends));
         }
+        if let Some(refresh) = self.refresh {
+            question = question.insert_header((REFRESH_HEADER, refresh.as_millis().to_string()));
+        }
+        if self.is_tls_optional {
+            question = question.insert_header((TLS_OPTIONAL_HEADER, "1"));
+        }
         self.send(question, ASK_TIMEOUT, of, read)
+    }
+
+    fn announce_refresh(&mut self, refresh: Duration) {
+        self.refresh = Some(refresh);
     }
 
     fn certificates(&self) -> Vec<CertificateSeen> {
@@ -257,11 +280,16 @@ impl NodePort for CallClient {
     fn report(&self, of: &Address) -> LocalBoxFuture<'static, Result<NodeReport, CallFailed>> {
         let (client, shared, of) = (self.shared.background_client.clone(), self.shared.clone(), of.clone());
         let ask = async move {
-            let answered = peer_http::get_with_versions(&client, &peer_http::url(&of, "status"), ASK_TIMEOUT).await;
+            let url = peer_http::url(&of, "status");
+            let (answered, upkeep) = tokio::join!(
+                peer_http::get_with_versions(&client, &url, ASK_TIMEOUT),
+                peer_http::get(client.get(peer_http::url(&of, "upkeep")), ASK_TIMEOUT)
+            );
+            let upkeep = upkeep.ok().and_then(|body| serde_json::from_slice(&body).ok());
             let (body, versions) = answered.map_err(|failed| shared.failed(&of, failed))?;
             let report: Option<NodeReport> = serde_json::from_slice(&body).ok();
             let report = report.ok_or_else(|| CallFailed::Refused("an answer that cannot be read".to_owned()))?;
-            Ok(NodeReport { speaks: versions.speaks, cluster_version: versions.cluster, ..report })
+            Ok(NodeReport { speaks: versions.speaks, cluster_version: versions.cluster, upkeep, ..report })
         };
         ask.boxed_local()
     }
@@ -382,6 +410,10 @@ impl Shared {
     fn failed(&self, to: &Address, failed: RequestFailed) -> CallFailed {
         match failed {
             RequestFailed::ConnectFailed => CallFailed::Unreached,
+            RequestFailed::Tls(reason) => {
+                self.refusals.log_tls(to, &reason);
+                CallFailed::Refused(reason)
+            }
             RequestFailed::NotReady => CallFailed::Refused("not ready".to_owned()),
             RequestFailed::Broken | RequestFailed::Silent => CallFailed::Lost,
             RequestFailed::Denied(reason) => {

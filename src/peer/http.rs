@@ -1,15 +1,18 @@
 //! The HTTP client for all requests to peers: headers, connections, and the kinds of failure.
 //!
 //! - **ConnectFailed**: connecting failed before its timeout. The request had no effect.
+//! - **Tls**: one side refused the other's TLS. The request had no effect.
 //! - **Broken**: the connection ended before the answer. The peer may only have closed a pooled connection.
 //! - **Silent**: connecting or the request timed out. The request counts as lost.
 
 use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions};
 use crate::peer::key::{PeerKey, PeerStream};
 use crate::peer::server::{FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
+use crate::tls::faults;
 use actix_rt::net::TcpStream;
 use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection, ConnectorService};
 use actix_web::dev::{Service, fn_service};
+use actix_web::error::ParseError;
 use awc::error::{ConnectError, SendRequestError};
 use awc::http::{StatusCode, Uri, header};
 use bytes::Bytes;
@@ -46,6 +49,8 @@ const REFUSALS_MAX: usize = 256;
 pub enum RequestFailed {
     /// The connection was not made. A connect timeout is `Silent` instead.
     ConnectFailed,
+    /// TLS was not agreed. The text names the cause and the remedy.
+    Tls(String),
     /// The connection ended before the whole answer, or the answer was malformed or too large.
     Broken,
     /// No connection or no answer in time. Also any other error of the HTTP library.
@@ -207,6 +212,16 @@ pub fn denied(status: StatusCode, body: &[u8]) -> RequestFailed {
 }
 
 pub fn failed(error: &SendRequestError) -> RequestFailed {
+    let tls_fault = match error {
+        SendRequestError::Connect(ConnectError::Io(error)) => faults::of_handshake(error),
+        SendRequestError::Send(error) | SendRequestError::Response(ParseError::Io(error)) => {
+            faults::of_own_certificate(error)
+        }
+        _ => None,
+    };
+    if let Some(reason) = tls_fault {
+        return RequestFailed::Tls(reason);
+    }
     match error {
         SendRequestError::Connect(ConnectError::Timeout) | SendRequestError::Timeout => RequestFailed::Silent,
         SendRequestError::Connect(ConnectError::Disconnected)
@@ -228,8 +243,21 @@ pub struct Refusals(Mutex<HashMap<(Address, String), Instant>>);
 impl Refusals {
     /// Logs a refusal, unless it was logged within `REFUSAL_QUIET`.
     pub fn log(&self, peer: &Address, reason: &str) {
-        if self.is_news(peer, reason, Instant::now()) {
-            log::warn!("{peer} refuses requests from this process: {reason}");
+        self.warn(peer, &format!("refuses requests from this process: {reason}"));
+    }
+
+    /// Like `log`, for [`RequestFailed::Tls`].
+    pub fn log_tls(&self, peer: &Address, reason: &str) {
+        // The reason may contain the current time, so it cannot tell whether the line is new.
+        if self.is_news(peer, "TLS", Instant::now()) {
+            log::warn!("{peer} cannot be reached with TLS: {reason}");
+        }
+    }
+
+    /// Like `log`, for any sentence about the peer.
+    pub fn warn(&self, peer: &Address, predicate: &str) {
+        if self.is_news(peer, predicate, Instant::now()) {
+            log::warn!("{peer} {predicate}");
         }
     }
 

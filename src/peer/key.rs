@@ -5,8 +5,10 @@
 //! `cluster.tls_required`, which forbids plain connections.
 
 use crate::acceptor::tls::{Plain, Tls};
-use crate::tls::{Reloadable, TlsFiles};
+use crate::peer::http::Refusals;
+use crate::tls::{Reloadable, TlsFiles, faults, server_name};
 use actix_rt::net::{ActixStream, Ready, TcpStream};
+use lockstep_protocol::ids::Address;
 use std::collections::HashMap;
 use std::io::{self, Error, ErrorKind};
 use std::pin::Pin;
@@ -17,9 +19,8 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::ClientConfig;
-use tokio_rustls::rustls::pki_types::ServerName;
 
-/// How long plain HTTP is used for a peer after a failed TLS handshake.
+/// How long plain HTTP is used for a peer that does not speak TLS.
 const PLAIN_FOR: Duration = Duration::from_secs(10);
 
 /// The secret and the certificate.
@@ -33,8 +34,10 @@ struct PeerTls {
     server: Arc<Tls>,
     client: Reloadable<ClientConfig>,
     is_required: bool,
-    /// The time of each peer's last failed handshake.
+    files: TlsFiles,
+    /// When each peer last answered a handshake without TLS.
     plain: Mutex<HashMap<String, Instant>>,
+    warnings: Refusals,
 }
 
 impl PeerKey {
@@ -43,7 +46,8 @@ impl PeerKey {
             let plain = if is_required { Plain::Never } else { Plain::Always };
             let server = Arc::new(Tls::read(files, plain)?);
             let client = Reloadable::read(files, TlsFiles::client)?;
-            Ok::<_, String>(Arc::new(PeerTls { server, client, is_required, plain: Mutex::default() }))
+            let (files, plain, warnings) = (files.clone(), Mutex::default(), Refusals::default());
+            Ok::<_, String>(Arc::new(PeerTls { server, client, is_required, files, plain, warnings }))
         };
         Ok(Self { secret: secret.into(), tls: files.map(tls).transpose()? })
     }
@@ -53,8 +57,24 @@ impl PeerKey {
         self.tls.as_ref().map(|tls| tls.server.clone())
     }
 
+    /// Whether the process has a certificate, but still allows plain connections.
+    pub fn is_tls_optional(&self) -> bool {
+        self.tls.as_ref().is_some_and(|tls| !tls.is_required)
+    }
+
+    /// Logs if peers that connect to `address` will refuse the certificate. The process runs anyway, because it reads a
+    /// renewed certificate without a restart.
+    pub fn log_faults(&self, address: &Address) {
+        let Some(tls) = &self.tls else { return };
+        let host = address.as_str().rsplit_once(':').map_or(address.as_str(), |(host, _)| host);
+        if let Err(reason) = tls.files.check_for(host) {
+            log::error!("peers will refuse this process at {address}: {reason}");
+        }
+    }
+
     /// Speaks TLS over a new connection, if this process has a certificate. Unless TLS is required, `again` opens a
-    /// plain connection after any failed handshake. That peer then gets plain connections for `PLAIN_FOR`.
+    /// plain connection to a peer that answers without TLS. That peer then gets plain connections for `PLAIN_FOR`. After
+    /// any other failure, such as a wrong certificate, the peer must not see the secret.
     pub(super) async fn secured(
         &self,
         host: &str,
@@ -66,13 +86,14 @@ impl PeerKey {
         let Some(tls) = self.tls.as_ref().filter(|tls| !tls.speaks_plain(&peer)) else {
             return Ok(PeerStream::Plain(stream));
         };
-        let name = ServerName::try_from(host.trim_matches(['[', ']']).to_owned());
-        let name = name.map_err(|error| Error::new(ErrorKind::InvalidInput, error))?;
+        let name = server_name(host).map_err(|error| Error::new(ErrorKind::InvalidInput, error))?;
         match TlsConnector::from(tls.client.get()).connect(name, stream).await {
             Ok(stream) => Ok(PeerStream::Tls(Box::new(stream))),
-            Err(error) if tls.is_required => Err(error),
-            Err(error) => {
-                log::debug!("{peer} speaks no TLS yet: {error}");
+            Err(error) if tls.is_required || !faults::is_plain_answer(&error) => Err(error),
+            Err(_) => {
+                let warning = "does not speak TLS, so it gets the cluster's secret and data in the clear. Give it a \
+                               certificate, and then set `cluster.tls_required` everywhere";
+                tls.warnings.warn(&Address::new(&peer), warning);
                 let stream = again.await?;
                 tls.plain.lock().unwrap_or_else(PoisonError::into_inner).insert(peer, Instant::now());
                 Ok(PeerStream::Plain(stream))

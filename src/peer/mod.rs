@@ -1,12 +1,15 @@
 //! The peer port and its clients. The nodes and gateways of one cluster use it, and so do the commands of operators.
 //!
 //! Reading order: [`server`] (the port), [`outbox`] (peer messages), [`calls`] (calls of gateways), [`http`] (the
-//! connections for both), [`key`] (credentials), [`versions`] (version headers), [`certificates`] (expiry times).
+//! connections for both), [`key`] (credentials), [`versions`] (version headers), [`certificates`] (expiry times),
+//! [`upkeep`] (backups and missing gateways), [`quorum`] (the log of a node without a quorum).
 
 pub mod calls;
 pub mod certificates;
 pub mod http;
 pub mod key;
 pub mod outbox;
+pub mod quorum;
 pub mod server;
+pub mod upkeep;
 pub mod versions;

@@ -259,9 +259,12 @@ impl LaneTask {
         let (url, count) = (peer_http::url(&self.to, "letters"), bundle.count as u64);
         let posted = post_twice([&self.client, &self.retry_client], &url, bundle.body(), self.patience()).await;
         self.context.envelopes.add(self.lane, posted.is_ok(), count);
+        if let Err(RequestFailed::Tls(reason)) = &posted {
+            self.context.refusals.log_tls(&self.to, reason);
+        }
         match posted {
             Ok(_) => return true,
-            Err(RequestFailed::ConnectFailed | RequestFailed::Broken) => {
+            Err(RequestFailed::ConnectFailed | RequestFailed::Tls(_) | RequestFailed::Broken) => {
                 self.context.observer.unreachable(&self.to);
                 sleep(REFUSED_PAUSE).await;
             }

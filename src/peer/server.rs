@@ -7,6 +7,8 @@
 //! | `POST /peer/v1/calls` | postcard, `CallRequest` | postcard, `CallReplies` |
 //! | `GET /peer/v1/leading?known=` | | postcard, `Leading`: cluster id, whether primary, any view newer than `known` |
 //! | `GET /peer/v1/status` | | JSON, `NodeReport` |
+//! | `GET /peer/v1/upkeep` | | JSON, `Upkeep`: the last backup, and the gateways that probe this node |
+//! | `POST /peer/v1/upkeep` | JSON, `Notice` | 204 |
 //! | `GET /peer/v1/changes?limit=` | | postcard, `Vec<Change>`: why views changed |
 //! | `GET /peer/v1/feed?after=&wait_ms=` | | postcard, `Feed`: events after a position, as soon as there are some |
 //! | `GET /peer/v1/freeze?at=&wait_ms=` | | postcard, `FreezeAnswer`: freezes a snapshot at one index |
@@ -17,7 +19,7 @@
 //!
 //! Every request must carry the cluster's secret and the protocol version. Otherwise it is not read and has no effect.
 //! A refusal gives its reason as text. The status is 401 for the secret, 400 for the version or a malformed body, and
-//! 409 for another cluster. A slow body gets 408. 503 means that the node is starting, or that one side knows no
+//! 409 for another cluster or the node's own identity. A slow body gets 408. 503 means that the node is starting, or that one side knows no
 //! cluster yet.
 //!
 //! Not here: the meaning of peer messages, and the client side (`outbox.rs`, `calls.rs`).
@@ -27,7 +29,9 @@ use crate::acceptor::{self, Port, PortLimits, Server};
 use crate::api::hex;
 use crate::metrics::sources::Connections;
 use crate::peer::certificates::{Certificates, HeardCertificates};
+use crate::peer::http::Refusals;
 use crate::peer::key::PeerKey;
+use crate::peer::upkeep::{Notice, UpkeepRecord};
 use crate::system::{disk_usage, used_bytes};
 use actix_rt::time::timeout;
 use actix_web::body::MessageBody;
@@ -124,7 +128,7 @@ impl ResponseError for PeerRefused {
             }
             Self::Envelope(EnvelopeRefused::Version { .. } | EnvelopeRefused::Malformed) => StatusCode::BAD_REQUEST,
             Self::BodyTimeout => StatusCode::REQUEST_TIMEOUT,
-            Self::Envelope(EnvelopeRefused::Cluster { .. }) => StatusCode::CONFLICT,
+            Self::Envelope(EnvelopeRefused::Cluster { .. } | EnvelopeRefused::OwnIdentity) => StatusCode::CONFLICT,
             Self::Envelope(EnvelopeRefused::NoCluster) | Self::NotRunning => StatusCode::SERVICE_UNAVAILABLE,
         }
     }
@@ -138,6 +142,8 @@ pub struct PeerApi {
     stopping: watch::Receiver<bool>,
     data_dir: Arc<Path>,
     certificates: Arc<HeardCertificates>,
+    warnings: Arc<Refusals>,
+    pub upkeep: Arc<UpkeepRecord>,
     pub connections: Connections,
 }
 
@@ -149,8 +155,16 @@ impl PeerApi {
         stopping: watch::Receiver<bool>,
         data_dir: &Path,
     ) -> Self {
-        let (key, data_dir) = (key.into(), data_dir.into());
-        Self { key, node, stopping, data_dir, certificates: Arc::default(), connections: Connections::default() }
+        Self {
+            key: key.into(),
+            node,
+            stopping,
+            data_dir: data_dir.into(),
+            certificates: Arc::default(),
+            warnings: Arc::default(),
+            upkeep: Arc::new(UpkeepRecord::read(data_dir)),
+            connections: Connections::default(),
+        }
     }
 
     fn node(&self) -> Result<&Node, PeerRefused> {
@@ -254,7 +268,20 @@ async fn take_frames(api: web::Data<PeerApi>, version: u16, mut session: Session
 
 fn take_envelopes(api: &PeerApi, body: &[u8], version: u16) -> Result<(), PeerRefused> {
     let envelopes: Vec<Envelope> = parse(body)?;
-    Ok(api.node()?.deliver_envelopes(envelopes, version)?)
+    let node = api.node()?;
+    let twin = envelopes.first().filter(|first| first.from.voter == node.me().voter).map(|first| first.from.clone());
+    let delivered = node.deliver_envelopes(envelopes, version);
+    match (twin, &delivered) {
+        (Some(twin), Err(refused @ EnvelopeRefused::OwnIdentity)) => {
+            api.warnings.warn(&twin.address, &format!("sent a peer message that is refused: {refused}"));
+        }
+        // The machines let only one of the two into the view.
+        (Some(twin), Ok(())) if twin.incarnation != node.me().incarnation => {
+            api.warnings.warn(&twin.address, &format!("runs as {}, too. Give each process its own id", twin.voter));
+        }
+        _ => {}
+    }
+    Ok(delivered?)
 }
 
 async fn calls(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
@@ -285,6 +312,7 @@ async fn leading(
 ) -> Result<HttpResponse, PeerRefused> {
     hear_caller(&api, &request);
     api.certificates.hear(request.headers());
+    api.upkeep.hear_probe(request.headers());
     encoded(&api.node()?.leading(ViewNumber(query.known)))
 }
 
@@ -304,6 +332,23 @@ async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
 fn disk(directory: &Path) -> Option<DiskReport> {
     let room = disk_usage(directory)?;
     Some(DiskReport { used_bytes: used_bytes(directory), free_bytes: room.free_bytes })
+}
+
+async fn upkeep(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
+    api.node()?;
+    Ok(HttpResponse::Ok().json(api.upkeep.report(api.key.is_tls_optional())))
+}
+
+async fn notice(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {
+    let (node, record) = (api.node()?, api.upkeep.clone());
+    match serde_json::from_slice(&read(&request, body).await?).map_err(actix_web::error::ErrorBadRequest)? {
+        Notice::BackupMade(at) => web::block(move || record.record_backup(at)).await??,
+        Notice::GatewayGone(name) => {
+            record.forget(&name);
+            node.forget_caller(&name);
+        }
+    }
+    Ok(HttpResponse::NoContent().finish())
 }
 
 #[derive(Deserialize)]
@@ -397,6 +442,8 @@ pub fn configure(config: &mut web::ServiceConfig) {
             .route("/calls", web::post().to(calls))
             .route("/leading", web::get().to(leading))
             .route("/status", web::get().to(status))
+            .route("/upkeep", web::get().to(upkeep))
+            .route("/upkeep", web::post().to(notice))
             .route("/changes", web::get().to(changes))
             .route("/feed", web::get().to(feed))
             .route("/freeze", web::get().to(freeze))

@@ -1,1 +1,7 @@
 //! The work of an operator: installation, diagnosis and backups.
+
+mod backups;
+mod certificates;
+mod diagnosis;
+mod installed;
+mod site;

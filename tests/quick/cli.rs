@@ -15,6 +15,7 @@ mod channels;
 mod conversations;
 mod demo;
 mod https;
+mod operator;
 
 /// A gateway that answers every request alike, and keeps the caller's name and the body of each.
 struct Gateway {

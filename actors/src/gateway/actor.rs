@@ -79,6 +79,9 @@ pub trait NodePort: 'static {
     fn certificates(&self) -> Vec<CertificateSeen> {
         Vec::new()
     }
+
+    /// Lets the nodes know the interval of the probes, so that they can tell when this gateway is missing.
+    fn announce_refresh(&mut self, _refresh: Duration) {}
 }
 
 /// The actor's only message: runs an async function on the actor's state, and answers with its result.
@@ -106,7 +109,8 @@ struct Shared {
 
 impl GatewayActor {
     /// `seed` spreads the retries of several gateways. Only this actor may update `metrics`.
-    pub fn new(config: GatewayConfig, port: Box<dyn NodePort>, seed: u64, metrics: Arc<GatewayMetrics>) -> Self {
+    pub fn new(config: GatewayConfig, mut port: Box<dyn NodePort>, seed: u64, metrics: Arc<GatewayMetrics>) -> Self {
+        port.announce_refresh(config.refresh);
         let follow = RefCell::new(Follow::new(config.data_nodes.iter().cloned(), config.cluster));
         let shared = Shared {
             config,
@@ -489,6 +493,7 @@ mod tests {
                 certificates: Vec::new(),
                 speaks: 9,
                 cluster_version: 8,
+                upkeep: None,
             };
             std::future::ready(Ok(report)).boxed_local()
         }

@@ -18,13 +18,14 @@ pub use metrics::GatewayMetrics;
 use futures_util::future::BoxFuture;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
-use lockstep_protocol::ids::{Address, ClusterId, Peer, ViewNumber, Voter};
+use lockstep_protocol::ids::{Address, ClusterId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::operation::{Answer, Found, Operation, Proof, Query};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -157,6 +158,42 @@ pub struct NodeReport {
     /// The cluster version in the node's store. Also sent outside the report.
     #[serde(skip)]
     pub cluster_version: u16,
+    /// The answer to a request of its own. `None` if the node runs an earlier release.
+    #[serde(skip)]
+    pub upkeep: Option<Upkeep>,
+}
+
+/// Facts for operators that a node keeps beside the protocol.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Upkeep {
+    /// When the last backup that this node heard of was made.
+    pub backup_at: Option<Timestamp>,
+    /// The process has a peer certificate, but still allows plain connections.
+    pub is_tls_optional: bool,
+    /// The gateways that probed this node in the last hour.
+    pub gateways: Vec<GatewayContact>,
+}
+
+/// A gateway's last probe of a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GatewayContact {
+    pub name: String,
+    /// Gateways of the first release send no URL.
+    pub url: Option<String>,
+    pub silent_ms: u64,
+    /// The gateway has missed at least two probes.
+    pub is_overdue: bool,
+    /// As in [`Upkeep`].
+    pub is_tls_optional: bool,
+}
+
+/// A gateway that no data node hears any more.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct MissingGateway {
+    pub name: String,
+    pub url: Option<String>,
+    /// `None` if no data node remembers a probe of it.
+    pub silent_ms: Option<u64>,
 }
 
 /// A gateway, and how browsers reach it.
@@ -211,6 +248,47 @@ impl ClusterReport {
     pub fn primary(&self) -> Option<&NodeReport> {
         let serving = self.nodes.iter().filter_map(|node| node.report.as_ref().ok());
         serving.filter(|report| report.status.serving.is_some()).max_by_key(|report| report.status.serving)
+    }
+
+    /// The reports of the nodes that answered.
+    pub fn reports(&self) -> impl Iterator<Item = &NodeReport> + Clone {
+        self.nodes.iter().filter_map(|node| node.report.as_ref().ok())
+    }
+
+    /// The voters of the view that answered, and the highest `replication.min_replicas` of all nodes.
+    pub fn live_voters(&self, view: &View) -> (BTreeSet<Voter>, u32) {
+        let live = self.reports().filter(|report| view.lists(&report.me)).map(|report| report.me.voter.clone());
+        (live.collect(), self.reports().map(|report| report.status.replicas_min).max().unwrap_or(1))
+    }
+
+    /// The gateways whose probes are overdue at every node, by name. A gateway whose witness has been in a view is
+    /// expected until it is removed. Any other gateway is expected while a node remembers it.
+    pub fn missing_gateways(&self) -> Vec<MissingGateway> {
+        // Gateways probe the replicas of the view for certain. Earlier releases do not report the probes.
+        let is_replica = |report: &&NodeReport| self.view.as_ref().is_some_and(|view| view.lists_replica(&report.me));
+        let replicas = self.reports().filter(is_replica).filter(|report| report.upkeep.is_some());
+        let Some(latest) = replicas.max_by_key(|report| report.status.applied) else { return Vec::new() };
+        let members = &latest.status.members;
+        let contacts = self.reports().flat_map(|report| &report.upkeep).flat_map(|upkeep| &upkeep.gateways);
+        let witnesses = members.iter().map(|member| &member.peer.voter).filter(|voter| voter.node().is_none());
+        let mut last: BTreeMap<String, Option<&GatewayContact>> =
+            witnesses.map(|voter| (voter.process_name(), None)).collect();
+        for contact in contacts {
+            if contact.url.is_some() || last.contains_key(&contact.name) {
+                let known = last.entry(contact.name.clone()).or_default();
+                *known = known.filter(|known| known.silent_ms <= contact.silent_ms).or(Some(contact));
+            }
+        }
+        last.retain(|name, contact| {
+            let has_left = members.has_left(&Voter::Witness(WitnessName::new(name)));
+            !has_left && contact.is_none_or(|contact| contact.is_overdue)
+        });
+        let missing = |(name, contact): (String, Option<&GatewayContact>)| MissingGateway {
+            name,
+            url: contact.and_then(|contact| contact.url.clone()),
+            silent_ms: contact.map(|contact| contact.silent_ms),
+        };
+        last.into_iter().map(missing).collect()
     }
 }
 

@@ -62,8 +62,11 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
         format!("View {number}: primary {primary}, replicas {replicas}, witnesses {witnesses}"),
     ];
     lines.extend(next.map(|text| format!("Next: {text}.")));
+    lines.extend(cluster["outlook"]["machines"]["text"].as_str().map(|text| format!("Machines: {}.", safe(text))));
     lines.extend(version(cluster));
+    lines.extend(backup(cluster, Timestamp::now()));
     lines.extend(certificates(cluster, Timestamp::now()));
+    lines.extend(optional_tls(cluster));
     lines.push(String::new());
     lines
 }
@@ -94,6 +97,28 @@ fn version(cluster: &Value) -> Option<String> {
     Some(format!("Cluster version {version}; {programs}"))
 }
 
+/// The age of the last backup. An older gateway does not report it, and without a view no data node has answered.
+fn backup(cluster: &Value, now: Timestamp) -> Option<String> {
+    let at = cluster.get("last_backup_at").filter(|_| !cluster["view"].is_null())?;
+    let Some(at) = at.as_str() else { return Some("Last backup: none is known".to_owned()) };
+    let age_s = now.duration_since(at.parse().ok()?).as_secs().try_into().unwrap_or(0);
+    Some(format!("Last backup: {} ago, at {} UTC", span(age_s), moment(at)))
+}
+
+/// Formats a time in its largest unit that gives at least 2.
+fn span(seconds: u64) -> String {
+    let units = [(86_400, "days"), (3_600, "hours"), (60, "minutes")];
+    let (length, unit) = units.into_iter().find(|(length, _)| seconds >= 2 * length).unwrap_or((1, "s"));
+    format!("{} {unit}", seconds / length)
+}
+
+fn optional_tls(cluster: &Value) -> Option<String> {
+    let names: Vec<_> = list(cluster, "tls_optional").iter().filter_map(Value::as_str).map(safe).collect();
+    let remedy = "Set `cluster.tls_required` once every process has a certificate";
+    (!names.is_empty())
+        .then(|| format!("WARNING: plain peer connections are allowed by {}. {remedy}", names.join(", ")))
+}
+
 /// A line for each certificate that expires soon or has expired. An older gateway reports none.
 fn certificates(cluster: &Value, now: Timestamp) -> Vec<String> {
     let warning = |certificate: &Value| {
@@ -109,7 +134,7 @@ fn certificates(cluster: &Value, now: Timestamp) -> Vec<String> {
     list(cluster, "certificates").iter().filter_map(warning).collect()
 }
 
-/// The table row of a data node or a witness.
+/// The table row of a data node, a witness or a missing gateway.
 struct Member {
     cells: [String; 7],
     detail: String,
@@ -141,7 +166,16 @@ fn members(cluster: &Value) -> Vec<Member> {
         Member { cells: [name, address, state, none(), none(), none(), none()], detail: field(witness, "detail") }
     };
     let (nodes, witnesses) = (list(cluster, "nodes"), list(cluster, "witnesses"));
-    nodes.iter().map(node).chain(witnesses.iter().map(witness)).collect()
+    let mut missing = list(cluster, "missing_gateways");
+    missing.retain(|gateway| !witnesses.iter().any(|one| one["name"] == gateway["name"] && one["state"] == "offline"));
+    nodes.iter().map(node).chain(witnesses.iter().map(witness)).chain(missing.iter().map(missing_gateway)).collect()
+}
+
+fn missing_gateway(gateway: &Value) -> Member {
+    let (name, url, none) = (field(gateway, "name"), or_none(&field(gateway, "url")), String::new);
+    let detail =
+        gateway["silent_ms"].as_u64().map_or("not heard".to_owned(), |ms| format!("silent for {}", span(ms / 1_000)));
+    Member { cells: [name, url, "offline".to_owned(), none(), none(), none(), none()], detail }
 }
 
 fn or_none(text: &str) -> String {

@@ -1,0 +1,72 @@
+//! Fetches the state of the cluster for `status` and `why`: from a gateway, or with `--config` from the peer ports.
+//!
+//! A closed cluster without a quorum cannot check tokens, and its gateways may be down. The peer ports need only the
+//! cluster's secret. Both ways give the JSON of the client API.
+
+use super::Failure;
+use super::api::Target;
+use super::operator::Operator;
+use crate::api::change_json::ChangesJson;
+use crate::api::cluster_json::ClusterJson;
+use clap::Args;
+use lockstep_actors::gateway::GatewayHandle;
+use lockstep_client::{Client, Error, call};
+use lockstep_lab::typed_path;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// How long the peer ports are asked by default while no data node answers.
+const PATIENCE_S: u64 = 1;
+
+#[derive(Debug, Args)]
+pub struct Way {
+    /// Ask the data nodes directly, with the settings file of any node or gateway. Needs no token and no quorum
+    #[arg(long, value_name = "FILE", value_parser = typed_path(), conflicts_with_all = ["gateway", "user"])]
+    config: Option<PathBuf>,
+    #[command(flatten)]
+    pub target: Target,
+}
+
+pub enum Inspector {
+    Gateways(Client),
+    PeerPorts(Box<Operator>),
+}
+
+impl Inspector {
+    pub fn new(Way { config, target }: &Way) -> Result<Self, Failure> {
+        let patience = Duration::from_secs(target.patience.unwrap_or(PATIENCE_S));
+        Ok(match config {
+            Some(config) => Self::PeerPorts(Operator::new(config, patience)?.into()),
+            None => Self::Gateways(target.reader()?),
+        })
+    }
+
+    /// As `GET /v1/cluster`.
+    pub async fn cluster(&self) -> Result<Value, Failure> {
+        match self {
+            Self::Gateways(client) => client.ask(&call::cluster().as_json()).await.map_err(with_other_way),
+            Self::PeerPorts(operator) => {
+                let report = operator.report_when(|report| report.view.is_some()).await;
+                Ok(json!(ClusterJson::from(&report)))
+            }
+        }
+    }
+
+    /// As `GET /v1/cluster/changes`.
+    pub async fn changes(&self, limit: u32) -> Result<Value, Failure> {
+        match self {
+            Self::Gateways(client) => client.ask(&call::changes(limit).as_json()).await.map_err(with_other_way),
+            Self::PeerPorts(operator) => {
+                // The report also finds the data nodes that the seeds do not name.
+                let report = operator.report_when(|report| report.view.is_some()).await;
+                let changes = operator.gateway.view_changes(limit as usize).await;
+                Ok(json!(ChangesJson::from(&changes.ok_or_else(|| Failure::unavailable(&report))?[..])))
+            }
+        }
+    }
+}
+
+fn with_other_way(error: Error) -> Failure {
+    Failure::new(format!("{}. With --config FILE, this command needs no gateway and no token", Failure::from(error)))
+}

@@ -1,0 +1,112 @@
+//! Keeps the facts for operators that are not part of the protocol: the time of the last backup, and the last probe of
+//! each gateway.
+//!
+//! Each data node keeps its own record, and `lockstep status` merges them. Earlier releases answer both requests with
+//! 404, and do not send the headers.
+
+use super::versions::{sender, url};
+use actix_web::http::header::HeaderMap;
+use lockstep_actors::gateway::{GatewayContact, Upkeep};
+use lockstep_actors::heard::{COMMANDS, GATEWAY_TIMEOUT, NAMES_MAX};
+use lockstep_protocol::ids::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+/// In a gateway's probes: its `gateway.refresh_ms`.
+pub const REFRESH_HEADER: &str = "lockstep-refresh-ms";
+/// In a gateway's probes: present if it has a peer certificate, but not `cluster.tls_required`.
+pub const TLS_OPTIONAL_HEADER: &str = "lockstep-tls-optional";
+
+/// The interval of a gateway that does not announce its own.
+const REFRESH_MS: u32 = 1_000;
+/// A gateway is overdue after two intervals and this time.
+const GRACE: Duration = Duration::from_secs(1);
+/// The file in the data directory with the time of the last backup, in microseconds since 1970.
+const BACKUP_FILE: &str = "LAST_BACKUP";
+
+/// A fact that an operator's command tells the data nodes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Notice {
+    /// A backup of this moment is whole and on its disk.
+    BackupMade(Timestamp),
+    /// This gateway was stopped for good.
+    GatewayGone(String),
+}
+
+struct Probe {
+    at: Instant,
+    refresh: Duration,
+    url: Option<String>,
+    is_tls_optional: bool,
+}
+
+/// The record of one node.
+pub struct UpkeepRecord {
+    backup_file: PathBuf,
+    /// 0 if no backup is known.
+    backup_at_us: AtomicU64,
+    probes: Mutex<BTreeMap<String, Probe>>,
+}
+
+impl UpkeepRecord {
+    /// A missing or damaged file means that no backup is known, which errs towards an alert.
+    pub fn read(data_dir: &Path) -> Self {
+        let backup_file = data_dir.join(BACKUP_FILE);
+        let backup_at_us = std::fs::read_to_string(&backup_file).ok().and_then(|text| text.trim().parse().ok());
+        Self { backup_file, backup_at_us: AtomicU64::new(backup_at_us.unwrap_or(0)), probes: Mutex::default() }
+    }
+
+    pub fn backup_at(&self) -> Option<Timestamp> {
+        Some(Timestamp(self.backup_at_us.load(Ordering::Relaxed))).filter(|at| at.0 > 0)
+    }
+
+    /// Blocks while it writes the file.
+    pub fn record_backup(&self, at: Timestamp) -> io::Result<()> {
+        self.backup_at_us.store(at.0, Ordering::Relaxed);
+        std::fs::write(&self.backup_file, format!("{}\n", at.0))
+    }
+
+    /// Records a `leading` request, unless a command has sent it.
+    pub fn hear_probe(&self, headers: &HeaderMap) {
+        let Some(name) = sender(headers).filter(|name| !COMMANDS.contains(name)) else { return };
+        let refresh_ms = headers.get(REFRESH_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+        let probe = Probe {
+            at: Instant::now(),
+            refresh: Duration::from_millis(refresh_ms.unwrap_or(REFRESH_MS).into()),
+            url: url(headers).map(str::to_owned),
+            is_tls_optional: headers.contains_key(TLS_OPTIONAL_HEADER),
+        };
+        let mut probes = self.recent_probes();
+        if probes.len() < NAMES_MAX || probes.contains_key(name) {
+            probes.insert(name.to_owned(), probe);
+        }
+    }
+
+    pub fn forget(&self, gateway: &str) {
+        self.recent_probes().remove(gateway);
+    }
+
+    /// `is_tls_optional` is about this process.
+    pub fn report(&self, is_tls_optional: bool) -> Upkeep {
+        let contact = |(name, probe): (&String, &Probe)| GatewayContact {
+            name: name.clone(),
+            url: probe.url.clone(),
+            silent_ms: u64::try_from(probe.at.elapsed().as_millis()).unwrap_or(u64::MAX),
+            is_overdue: probe.at.elapsed() > 2 * probe.refresh + GRACE,
+            is_tls_optional: probe.is_tls_optional,
+        };
+        let gateways = self.recent_probes().iter().map(contact).collect();
+        Upkeep { backup_at: self.backup_at(), is_tls_optional, gateways }
+    }
+
+    fn recent_probes(&self) -> MutexGuard<'_, BTreeMap<String, Probe>> {
+        let mut probes = self.probes.lock().unwrap_or_else(PoisonError::into_inner);
+        probes.retain(|_, probe| probe.at.elapsed() < GATEWAY_TIMEOUT);
+        probes
+    }
+}
