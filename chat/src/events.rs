@@ -259,7 +259,9 @@ impl<'k> Subjects<'k> {
         let after = id.0.checked_sub(1).map(Timestamp);
         let page = Page { limit: READ_AHEAD, before: None, after, ascending: true };
         let found = export::query(self.kv, &Query::History { channel: channel.clone(), page })?;
-        let (found, mut notes) = found.map_err(|_| gone(channel, id))?.split();
+        // The undo of an import can remove a channel whose other messages have expired.
+        let Ok(found) = found else { return Ok(VecDeque::new()) };
+        let (found, mut notes) = found.split();
         let Found::Messages { messages, .. } = found else { return Err(gone(channel, id)) };
         let all = messages.iter().map(|one| Ok((one.to_message()?, notes.remove(&one.id).unwrap_or_default())));
         all.collect::<Result<_, Invalid>>().map_err(|invalid| damaged(&keys::channel(channel), invalid))

@@ -1,6 +1,11 @@
 //! Maps the channels and messages of another program to ours.
 //!
-//! These records are never removed. So a second import adds only new messages, and brings no deleted one back.
+//! Only an undo removes these records. So a second import adds only new messages, and brings no deleted one back.
+
+pub mod query;
+pub mod records;
+pub(crate) mod undo;
+pub mod update;
 
 use crate::ops::{ImportedDetail, ImportedMessage};
 use crate::overlay::encode;

@@ -39,6 +39,12 @@
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |
 //! | `I` `m`, channel, timestamp | the imported message that had this timestamp at its source |
+//! | `I` `r`, timestamp | the archive whose import began then (`imports/records.rs`, as the next five) |
+//! | `I` `p`, name | the account of this person of the source |
+//! | `I` `s`, channel | how far the channel follows its source |
+//! | `I` `b`, channel, user | nothing: the source lists this member |
+//! | `I` `e`, channel, id | the time of an edit or a deletion that an import wrote |
+//! | `I` `u`, channel, id | an undo has emptied the message, or the time at which an import filled it again |
 //! | `F` id | a file, without its parts; the total size of all files is under `F` alone |
 //! | `P` id, offset | the part of a file that begins there |
 //! | `U` id | nothing: no message has this file yet |
@@ -87,7 +93,7 @@ fn inclusive(first: Vec<u8>, last: &[u8]) -> KeyRange {
 }
 
 /// The keys with this prefix. With `after`, only the keys that follow it.
-fn under(prefix: &[u8], after: Option<Vec<u8>>) -> KeyRange {
+pub(crate) fn under(prefix: &[u8], after: Option<Vec<u8>>) -> KeyRange {
     KeyRange { from: after.map_or_else(|| prefix.to_vec(), |key| KeyRange::after(&key).from), to: Some(end_of(prefix)) }
 }
 

@@ -16,7 +16,7 @@
 //! 2. The table: [`kv`], [`overlay`], [`keys`], [`scan`].
 //! 3. Permissions: [`caller`], [`accounts`], `links`, [`rights`], [`audit`].
 //! 4. Records: `channels`, [`conversations`], [`memberships`], `messages`, [`notes`], `extras`, `user_list`, `stars`,
-//!    [`reactions`], `threads`, [`files`], `uploads`, [`mentions`], `imports`, `retention`.
+//!    [`reactions`], `threads`, [`files`], `uploads`, [`mentions`], [`imports`], `retention`.
 //! 5. Writes: [`apply`], `hints`, [`ops`], [`events`], `recall`.
 //! 6. Reads: `query`, `history`, `user_stars`, [`search`], [`period`], [`export`], [`slack`].
 //!
@@ -39,7 +39,7 @@ mod failure;
 pub mod files;
 mod hints;
 mod history;
-mod imports;
+pub mod imports;
 pub mod keys;
 pub mod kv;
 mod links;

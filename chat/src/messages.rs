@@ -141,14 +141,15 @@ pub fn locate(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<ChannelName>> {
 
 pub(crate) fn find_block(store: &Overlay<'_>, id: Timestamp) -> Result<Option<BlockRef>> {
     let found = scan::first(store.kv(), &keys::entry_indexes_from(id), Direction::Forward, |key, value| {
+        // An operation before this one may have removed messages from the index.
+        let Some(value) = store.written(key).unwrap_or(Some(value)) else { return Ok(None) };
         let newest = keys::newest_of_entry(key)?;
         let block_ref = find_in_index(newest.0.saturating_sub(id.0), value).map_err(|error| damaged(key, error))?;
         let Some((segment, name, oldest)) = block_ref else { return Ok(None) };
         let channel = ChannelName::new(name).map_err(|invalid| damaged(key, invalid))?;
         Ok(Some(BlockRef { channel, segment, oldest: Timestamp(newest.0.saturating_sub(oldest)) }))
     })?;
-    // An operation before this one may have removed the block.
-    Ok(found.flatten().filter(|block_ref| store.written(&block_ref.key()) != Some(None)))
+    Ok(found.flatten())
 }
 
 /// The block of a message, if the message exists and the user may see it.
@@ -207,6 +208,30 @@ pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Res
     index.retain(|(_, blocks)| !blocks.is_empty());
     store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
     Ok(ids)
+}
+
+/// Takes one message out of its block and its entry's index. The block gets the key of its new oldest message.
+pub(crate) fn remove_one(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+    let Some(block_ref) = find_block(store, id)? else { return Ok(()) };
+    let (key, block) = block_ref.read(store)?;
+    let mut kept = records(&key, &block).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
+    kept.retain(|(at, ..)| *at != id);
+    store.delete(key.clone());
+    if let Some((oldest, ..)) = kept.last().copied() {
+        store.put(keys::block(block_ref.segment, &block_ref.channel, oldest), page::pack(kept.into_iter()));
+    }
+    let entry = scan::first(store.kv(), &keys::entry_indexes_from(id), Direction::Forward, |key, _| Ok(key.to_vec()))?;
+    let entry = entry.ok_or_else(|| missing_message(&key))?;
+    let value = store.get(&entry)?.ok_or_else(|| missing_message(&key))?;
+    let age = keys::newest_of_entry(&entry)?.0.saturating_sub(id.0);
+    let (segment, mut index): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
+    for (_, blocks) in &mut index {
+        blocks.iter_mut().for_each(|ages| ages.retain(|other| *other != age));
+        blocks.retain(|ages| !ages.is_empty());
+    }
+    index.retain(|(_, blocks)| !blocks.is_empty());
+    store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
+    Ok(())
 }
 
 /// The blocks of all channels with ids below `before`, newest entry first. Stops once they hold `messages` messages.
@@ -298,6 +323,22 @@ pub(crate) fn set_text(
     let emptied = emptied.collect::<Result<Vec<Record<'_>>>>()?;
     store.put(key, page::pack(emptied.into_iter()));
     store.set(keys::text(&block_ref.channel, id), text.map(|text| text.as_str().into()));
+    Ok(())
+}
+
+pub(crate) fn set_author(
+    store: &mut Overlay<'_>,
+    block_ref: &BlockRef,
+    id: Timestamp,
+    author: &UserName,
+) -> Result<()> {
+    let (key, block) = block_ref.read(store)?;
+    let changed = records(&key, &block).map(|found| {
+        let ((at, user, text), _) = found?;
+        Ok((at, if at == id { author.as_str() } else { user }, text))
+    });
+    let changed = changed.collect::<Result<Vec<Record<'_>>>>()?;
+    store.put(key, page::pack(changed.into_iter()));
     Ok(())
 }
 

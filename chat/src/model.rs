@@ -4,6 +4,7 @@
 //! of an enum.
 
 use crate::files::File;
+use crate::imports::query::{ImportAnswer, ImportQuery};
 use crate::packed::Packed;
 use crate::page::Messages;
 use crate::{
@@ -144,7 +145,7 @@ pub enum Refusal {
     /// The channel has messages that do not come from the source of this import.
     #[error("channel {0} has other messages already; import into a channel with another name")]
     ChannelTaken(ChannelName),
-    /// The write would have no effect. Only file imports, and Slack-style stars and reactions, are refused for this.
+    /// The write would have no effect. Only imports, and Slack-style stars and reactions, are refused for this.
     #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
     #[error(
@@ -267,6 +268,8 @@ pub enum Query {
     During(Period, Box<Self>),
     /// The private channels after this one, by name. For operators.
     PrivateChannels { after: Option<ChannelName> },
+    /// The records of earlier imports. For operators.
+    Imports(Box<ImportQuery>),
 }
 
 impl Query {
@@ -303,6 +306,7 @@ impl Query {
             | Self::Expired(_)
             | Self::Due(_)
             | Self::PrivateChannels { .. }
+            | Self::Imports(_)
             | Self::Audit { .. } => None,
         }
     }
@@ -328,7 +332,7 @@ impl Query {
             | Self::FilePart(..)
             | Self::Expired(_) => 9,
             Self::By(_, query) => query.since().max(9),
-            Self::Due(_) | Self::During(..) | Self::PrivateChannels { .. } => 10,
+            Self::Due(_) | Self::During(..) | Self::PrivateChannels { .. } | Self::Imports(_) => 10,
         }
     }
 
@@ -373,6 +377,7 @@ impl Query {
             | Self::Due(_)
             | Self::During(..)
             | Self::PrivateChannels { .. }
+            | Self::Imports(_)
             | Self::Expired(_) => true,
             Self::Message { .. }
             | Self::Channel { .. }
@@ -443,6 +448,7 @@ pub enum Found {
     },
     FilePart(Packed),
     ChannelsToExpire(Vec<ChannelName>),
+    Imports(Box<ImportAnswer>),
 }
 
 impl Found {

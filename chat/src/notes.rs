@@ -160,6 +160,7 @@ pub(crate) fn add_to_found(kv: &dyn ReadKv, found: Found, is_sparse: bool) -> Re
         | Found::File { .. }
         | Found::FilePart(_)
         | Found::ChannelsToExpire(_)
+        | Found::Imports(_)
         | Found::ScanStoppedAt(..) => (Notes::new(), None),
     };
     if let Some(id) = full_at {

@@ -69,7 +69,7 @@ fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
         // Only the gateways prevent that: they always send `Joined` with the caller's own name.
         Query::Tokens(user) | Query::Joined(user) => Some(Right::OwnerOrAdmin(user)),
         Query::Audit { .. } => Some(Right::Admin),
-        Query::Expired(_) | Query::Due(_) | Query::PrivateChannels { .. } => Some(Right::Operator),
+        Query::Expired(_) | Query::Due(_) | Query::PrivateChannels { .. } | Query::Imports(_) => Some(Right::Operator),
         Query::History { .. }
         | Query::Stars { .. }
         | Query::StarsOf { .. }
@@ -122,6 +122,7 @@ fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, F
         Query::Expired(now) => retention::expired(kv, *now, Age::SinceId)?,
         Query::Due(now) => retention::expired(kv, *now, Age::SincePosted)?,
         Query::PrivateChannels { after } => conversations::private_channels(store, after.as_ref())?,
+        Query::Imports(query) => crate::imports::query::answer(store, query)?,
         Query::File(id) => files::state(store, reader, *id)?,
         Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
         Query::Message { id } => {

@@ -57,6 +57,25 @@ pub(crate) fn has(store: &Overlay<'_>, message: MessageKey<'_>, user: &UserName,
     Ok(users.iter().position(|known| known == user).is_some_and(|index| bitmap.has(index)))
 }
 
+/// Those of these users who lack this reaction and have room for it. Leaves out users who took back all their reactions.
+pub(crate) fn lacking<'u>(
+    store: &Overlay<'_>,
+    message: MessageKey<'_>,
+    name: &Emoji,
+    users: &'u [UserName],
+) -> Result<Vec<&'u UserName>> {
+    let (all, known) = (stored(store, message)?, user_list(message).users(store, &UserBitmap::default())?);
+    let given = all.iter().find(|(other, _)| other == name).map(|(_, bitmap)| bitmap);
+    if given.is_none() && all.len() >= NAMES_MAX {
+        return Ok(Vec::new());
+    }
+    let is_lacking = |user: &&UserName| match known.iter().position(|known| known == *user) {
+        Some(index) => given.is_none_or(|given| !given.has(index)) && all.iter().any(|(_, bitmap)| bitmap.has(index)),
+        None => known.len() < crate::model::STARS_MAX,
+    };
+    Ok(users.iter().filter(is_lacking).collect())
+}
+
 /// Whether there is room for this user and this name.
 pub(crate) fn has_room_for(
     store: &Overlay<'_>,

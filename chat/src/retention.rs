@@ -43,7 +43,7 @@ pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Ti
 }
 
 /// Removes the records that belong to a message.
-fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
+pub(crate) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     for note in notes::of(store, channel, id)? {
         match note {
             Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,

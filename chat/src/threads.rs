@@ -2,7 +2,7 @@
 //!
 //! - A reply is an ordinary message, with a note that names the first message of its thread. Threads do not nest: a
 //!   reply to a reply joins the same thread.
-//! - The first message has a note with the number of replies. Deleted replies still count, so the number only grows.
+//! - The first message has a note with the number of replies. Deleted replies still count.
 //! - One index lists the replies of each thread. Another lists the *hidden* replies, which the channel does not show.
 //!   So a page can skip them without reading notes.
 
@@ -17,6 +17,8 @@ use crate::{
 
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
 const LONG_RUN: u32 = 100;
+/// A page allows for this many runs that follow another one directly. The undo of an import can leave one such run.
+const ADJACENT_RUNS_MAX: usize = 8;
 
 /// The first message of the thread that a reply to this message joins.
 pub(crate) fn first(
@@ -84,11 +86,13 @@ pub(crate) fn forget(store: &mut Overlay<'_>, channel: &ChannelName, id: Timesta
 
 /// The newest message that a channel shows.
 pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
-    let Some(newest) = messages::newest(store.kv(), channel, None)? else { return Ok(None) };
-    match store.read(&keys::hidden(channel, newest))? {
-        Some(oldest) => messages::newest(store.kv(), channel, Some(oldest)),
-        None => Ok(Some(newest)),
+    let mut before = None;
+    // Two runs are adjacent only after the undo of an import.
+    while let Some(newest) = messages::newest(store.kv(), channel, before)? {
+        let Some(oldest) = store.read(&keys::hidden(channel, newest))? else { return Ok(Some(newest)) };
+        before = Some(oldest);
     }
+    Ok(None)
 }
 
 /// Consecutive hidden replies, as far as a page has scanned them.
@@ -109,7 +113,8 @@ impl HiddenReplies {
     /// number.
     pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
         // The page reads one more message for `has_more`, and a run may lie at each end.
-        let (runs_max, mut runs, mut rest) = (page.limit.min(PAGE_MAX) as usize + 2, Vec::<Run>::new(), *page);
+        let runs_max = page.limit.min(PAGE_MAX) as usize + 2 + ADJACENT_RUNS_MAX;
+        let (mut runs, mut rest) = (Vec::<Run>::new(), *page);
         loop {
             let range = keys::all_hidden(channel, &rest);
             store.kv().scan(Table::Store, &range, keys::direction(page), &mut |key, value| {

@@ -85,6 +85,8 @@ fn found(query: &Query) -> Found {
         Query::File(id) => Found::File { file: File { id: *id, info: info() }, received: 3 },
         Query::FilePart(..) => Found::FilePart(Packed(b"abc".to_vec())),
         Query::Expired(_) | Query::Due(_) => Found::ChannelsToExpire(Vec::new()),
+        // No route sends this query.
+        Query::Imports(_) => Found::ChannelsToExpire(Vec::new()),
         Query::Token(_) => {
             let user = UserName::new("ada").expect("a name");
             Found::Token(Token::new(user, OLDEST, TokenKind::Browser))
@@ -130,6 +132,13 @@ fn done(call: &ClientCall) -> Answer {
             | Action::BeginImport(_)
             | Action::Import(_)
             | Action::ImportFile(_)
+            | Action::RecordImport(_)
+            | Action::ImportPeople(_)
+            | Action::ImportConversation(_)
+            | Action::UpdateImported(_)
+            | Action::MarkImportRead(_)
+            | Action::UndoImport(_)
+            | Action::ReleaseImport(_)
             | Action::AddMemberAsOperator(_) => Answer::Written(Outcome::Done(NEWEST), receipt),
             Action::Post(_)
             | Action::RichPost(_)

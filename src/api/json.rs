@@ -307,6 +307,7 @@ impl<'a> Body<'a> {
             | Found::File { .. }
             | Found::FilePart(_)
             | Found::ChannelsToExpire(_)
+            | Found::Imports(_)
             | Found::Audit { .. } => return None,
         })
     }

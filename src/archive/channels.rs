@@ -5,6 +5,7 @@ use super::walk::Walk;
 use super::{OURS, strings, text};
 use lockstep_protocol::operation::{DIRECT_MEMBERS_MAX, Details, Origin, TOPIC_CHARS_MAX, Topic, UserName};
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -31,20 +32,28 @@ pub struct Source {
     pub folder: String,
     /// The name at Slack, or the handles in a direct conversation. It is the fallback title after a renaming.
     pub title: String,
-    /// The data for `BeginImport`: a key that identifies the conversation across imports, its creator, details and
-    /// members.
+    /// A key that identifies the conversation across imports, its creator, its details and its sorted members.
     pub origin: Origin,
 }
 
-/// Reads all lists of conversations.
+/// Reads all lists of conversations. Of two records with one id, a private one counts, and else the first one.
 pub fn read(walk: &mut Walk) -> Vec<Source> {
-    let mut sources = Vec::new();
-    for (path, kind) in LISTS {
-        for (number, channel) in (1..).zip(walk.list(path)) {
+    let (mut sources, mut places) = (Vec::<Source>::new(), BTreeMap::new());
+    for ((path, kind), list) in LISTS.into_iter().zip(std::mem::take(&mut walk.lists)) {
+        for (number, channel) in (1..).zip(list) {
             let place = format!("{path}, record {number}");
-            match source(walk, kind, &channel, &place) {
-                Some(source) => sources.push(source),
-                None => walk.report.lose("conversation without an id", &place),
+            // Some tools write private conversations into `channels.json`.
+            let is_private = ["is_private", "is_im", "is_mpim"].iter().any(|flag| channel[flag] == true);
+            let kind = if kind == Kind::Public && is_private { Kind::Private } else { kind };
+            let Some(source) = source(walk, kind, &channel, &place) else {
+                walk.report.lose("conversation without an id", &place);
+                continue;
+            };
+            let index = *places.entry(source.origin.source.clone()).or_insert(sources.len());
+            match sources.get_mut(index) {
+                Some(first) if first.kind == Kind::Public && kind != Kind::Public => *first = source,
+                Some(_) => {}
+                None => sources.push(source),
             }
         }
     }
@@ -56,10 +65,13 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
     // In Lockstep's exports, channels with the same name have the same id in every cluster. So the creation time
     // identifies a channel instead.
     let source = label(&format!("{}/{}", walk.report.workspace, channel[OURS]["created_at"].as_str().unwrap_or(id)))?;
-    let listed = strings(&channel["members"])
-        .chain(channel["user"].as_str())
-        .filter(|id| kind != Kind::Public && !id.is_empty());
-    let mut members: Vec<_> = listed.filter_map(|id| walk.user(id, &Value::Null, place)).collect();
+    let listed = strings(&channel["members"]).chain(channel["user"].as_str()).filter(|id| !id.is_empty());
+    // A public channel needs no account for a member whom `users.json` lacks.
+    let member = |id: &str| match kind {
+        Kind::Public => walk.ids.users.get(id).cloned(),
+        Kind::Private | Kind::Direct => walk.user(id, &Value::Null, place),
+    };
+    let mut members: Vec<_> = listed.filter_map(member).collect();
     members.sort_unstable();
     members.dedup();
     let details = Details {

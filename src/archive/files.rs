@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
-use zip::ZipArchive;
 use zip::result::ZipError;
+use zip::{CompressionMethod, ZipArchive};
 
 /// The largest file that is read, because a file is held in memory whole. Mattermost's limit is 70 MiB.
 const FILE_BYTES_MAX: u64 = 256 << 20;
@@ -18,7 +18,7 @@ const SMALL_BYTES: u64 = 1 << 30;
 const RATIO_MAX: u64 = 100;
 
 /// The file that every export has.
-const CHANNELS: &str = "channels.json";
+pub(super) const CHANNELS: &str = "channels.json";
 
 /// Why an archive cannot be imported.
 #[derive(Debug, thiserror::Error)]
@@ -27,6 +27,19 @@ pub enum Unreadable {
     File(std::io::Error),
     #[error("is not a complete zip file. If it is one, the download was cut short: download it again")]
     Zip,
+    #[error("is {0}, which this command cannot read: unpack it, and import the folder")]
+    Packed(&'static str),
+    #[error("is a single JSON file, and no archive: import the folder that has channels.json, or its zip")]
+    Json,
+    #[error(
+        "has a {0} that is empty, cut short or no JSON list. Nothing was written: repair the file, or download the \
+         export again"
+    )]
+    List(&'static str),
+    #[error("has only day files that are damaged or no JSON lists. Nothing was written: download the export again")]
+    Days,
+    #[error("has no channels.json, but holds a zip: unpack it, and import that zip or its folder")]
+    InnerZip,
     #[error("is encrypted: unpack it with its password, and import the folder")]
     Encrypted,
     #[error("would unpack to {0} MB, which no export of Slack does")]
@@ -81,6 +94,25 @@ impl From<ZipError> for Unreadable {
     }
 }
 
+/// Recognizes the files that people mistake for a zip, by their first bytes.
+fn other_format(path: &Path) -> Option<Unreadable> {
+    const FORMATS: [(usize, &[u8], &str); 7] = [
+        (0, b"\x1f\x8b", "a gzip file"),
+        (0, b"BZh", "a bzip2 file"),
+        (0, b"\xfd7zXZ", "an xz file"),
+        (0, b"\x28\xb5\x2f\xfd", "a zstd file"),
+        (0, b"7z\xbc\xaf", "a 7z archive"),
+        (0, b"Rar!", "a RAR archive"),
+        (257, b"ustar", "a tar archive"),
+    ];
+    let mut head = Vec::new();
+    File::open(path).ok()?.take(512).read_to_end(&mut head).ok()?;
+    let format = FORMATS.iter().find(|(at, mark, _)| head.get(*at..).is_some_and(|rest| rest.starts_with(mark)));
+    let text = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&head).trim_ascii_start();
+    let json = matches!(text.first(), Some(b'[' | b'{')).then_some(Unreadable::Json);
+    format.map(|(.., name)| Unreadable::Packed(name)).or(json)
+}
+
 impl Files {
     /// Opens an archive, and lists its files. For a zip, it also checks the total unpacked size.
     ///
@@ -93,12 +125,17 @@ impl Files {
             list(path, "", &mut found).map_err(Unreadable::File)?;
             Place::Folder
         } else {
-            let zip = ZipArchive::new(BufReader::new(File::open(path).map_err(Unreadable::File)?))?;
+            let zip = ZipArchive::new(BufReader::new(File::open(path).map_err(Unreadable::File)?));
+            let zip = zip.map_err(|error| other_format(path).unwrap_or(error.into()))?;
             let (mut packed, mut unpacked) = (0_u64, 0_u64);
             for index in 0..zip.len() {
                 let entry = zip.by_index_data(index)?;
                 if entry.encrypted() {
                     return Err(Unreadable::Encrypted);
+                }
+                let is_known = [CompressionMethod::STORE, CompressionMethod::DEFLATE].contains(&entry.compression());
+                if !is_known && !entry.is_dir() {
+                    return Err(Unreadable::Packed("a zip with a rare compression, such as bzip2 or LZMA"));
                 }
                 packed = packed.saturating_add(entry.compressed_size());
                 unpacked = unpacked.saturating_add(entry.size());
@@ -199,6 +236,9 @@ fn root_of(found: &[(String, FileLocation)]) -> Result<String, Unreadable> {
         _ if is_there("org_users.json") => Err(Unreadable::Organisation),
         (Some(root), None) => Ok(root.to_owned()),
         (Some(one), Some(other)) => Err(Unreadable::Several(one.to_owned(), other.to_owned())),
+        (None, _) if found.iter().any(|(name, _)| name.to_ascii_lowercase().ends_with(".zip")) => {
+            Err(Unreadable::InnerZip)
+        }
         (None, _) if found.iter().any(|(name, _)| name.ends_with(".txt")) => Err(Unreadable::Other(
             "It looks like the text export of one user: ask Slack for the export of the workspace, as JSON",
         )),

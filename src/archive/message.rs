@@ -9,7 +9,8 @@ use crate::api::slack::content::Content;
 use crate::api::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, ImportedDetail, ImportedMessage, TEXT_CHARS_MAX, Text, UserName,
+    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, ImportedDetail, ImportedMessage, TEXT_CHARS_MAX, Text,
+    UserName, slack,
 };
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -75,7 +76,7 @@ pub(super) fn parse(record: &RawValue) -> Value {
 }
 
 /// Parses a time such as `ts`, which may be a JSON string or a number.
-fn instant(value: &Value) -> Option<Timestamp> {
+pub(super) fn instant(value: &Value) -> Option<Timestamp> {
     let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let (seconds, decimals) = text.trim().split_once('.').unwrap_or((text.trim(), ""));
     Timestamp::parse(&format!("{seconds}.{decimals:0<6}")).ok()
@@ -131,9 +132,13 @@ impl<'a> Reader<'a> {
                 self.walk.report.leave_out("first message of a thread, in a later day file than its reply", path);
                 continue;
             }
-            self.seen.insert(message.posted_at.0);
+            // A copy of a day file repeats its messages.
+            if !self.seen.insert(message.posted_at.0) {
+                self.walk.report.known += 1;
+                continue;
+            }
             complete.extend(self.missing_start(&message, path));
-            self.walk.report.count(&message);
+            self.walk.report.cover(message.posted_at);
             complete.push(message);
         }
         complete
@@ -265,7 +270,7 @@ impl<'a> Reader<'a> {
                 self.walk.report.lose("file that was deleted, or is hidden by Slack", place);
                 continue;
             };
-            match (self.content_of(file, place), FileName::new(&title.replace(['/', '\\'], "-"))) {
+            match (self.content_of(file, place), FileName::without_direction_marks(&title.replace(['/', '\\'], "-"))) {
                 (Some(path), Ok(name)) if position < FILES_MAX => {
                     let media_type = text(file, "mimetype").to_owned();
                     self.uploads.push(Upload { posted_at, position, name, media_type, path });
@@ -312,8 +317,8 @@ impl<'a> Reader<'a> {
             }
         }
         with.extend(instant(&record[OURS]["deleted_at"]).map(ImportedDetail::DeletedAt));
-        let mut stars: Vec<_> =
-            strings(&record[OURS]["starred_by"]).filter_map(|user| UserName::new(user).ok()).collect();
+        let ours = |user| self.walk.ids.users.get(&slack::user_id(user)).cloned().or_else(|| UserName::new(user).ok());
+        let mut stars: Vec<_> = strings(&record[OURS]["starred_by"]).filter_map(ours).collect();
         if record["is_starred"] == true && record[OURS].is_null() {
             match &self.walk.stars_of {
                 Some(user) => stars.push(user.clone()),

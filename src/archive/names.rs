@@ -31,6 +31,11 @@ impl Names {
         names.find(|name| self.0.insert(name.clone())).unwrap_or_default()
     }
 
+    /// Keeps a name from being returned. False if it is in use already.
+    pub fn reserve(&mut self, name: &str) -> bool {
+        self.0.insert(name.to_owned())
+    }
+
     /// A name for a channel. Each call gives another one.
     pub fn channel(&mut self, name: &str, id: &str) -> Result<ChannelName, Invalid> {
         ChannelName::new(&self.unique_name(('c', plain(name, &['_'])), id, CHANNEL_BYTES_MAX))

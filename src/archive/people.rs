@@ -1,30 +1,45 @@
-//! The users of an archive, and the authors that only its messages name.
+//! The users of an archive, and the authors that only its messages name. Finds an account for each of them.
+//!
+//! A person is known by the id at Slack. An existing account goes to a person only if the operator has confirmed that.
 
 use super::names::Names;
-use super::text;
 use super::walk::Walk;
+use super::{OURS, text};
 use crate::api::slack::TEAM;
-use lockstep_protocol::operation::{LABEL_CHARS_MAX, Label, UserName};
+use lockstep_protocol::operation::{Account, ImportedPerson, LABEL_CHARS_MAX, Label, UserName};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 
-/// A user who needs an account here.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Person {
-    pub user: UserName,
-    pub name: Option<Label>,
-    /// Whether the account is disabled from the start.
-    pub has_left: bool,
+/// The id of the author of deleted messages.
+const NOBODY: &str = "deleted";
+
+/// The people of the cluster, and the choices of the operator.
+#[derive(Debug, Default)]
+pub struct Directory {
+    /// The people of earlier imports, by source.
+    pub imported: BTreeMap<Label, ImportedPerson>,
+    pub accounts: BTreeMap<UserName, Account>,
+    /// The accounts that the operator has chosen, by handle or id at Slack.
+    pub chosen: BTreeMap<String, UserName>,
+    /// Whether a person gets the existing account with the same handle, unless it is an admin's.
+    pub matches_handles: bool,
+    /// Whether the workspace was imported before cluster version 10, which stored no ids of people.
+    pub has_import_without_ids: bool,
+    /// Whether a newer archive of the workspace was imported before.
+    pub is_outdated: bool,
 }
 
 #[derive(Debug, Default)]
 pub struct People {
+    directory: Directory,
     names: Names,
     /// Bots of `users.json` by their `bot_id`, and other bots by their names. `author` looks up an id only if the
     /// message gives no name.
     bots: HashMap<String, UserName>,
-    /// Users that this run has not sent to the cluster yet.
-    pub new: Vec<Person>,
+    /// New and changed people that this run has not sent to the cluster yet.
+    pub new: Vec<ImportedPerson>,
+    /// Existing accounts that the import disables.
+    pub leavers: Vec<UserName>,
 }
 
 /// Shortens a text to one line that fits a title or a display name.
@@ -37,46 +52,135 @@ fn first<'v>(texts: &[&'v str]) -> &'v str {
     texts.iter().copied().find(|text| !text.trim().is_empty()).unwrap_or_default()
 }
 
-/// The team of most users. The list may also have guests from other workspaces, in any order.
-fn workspace(users: &[Value]) -> &str {
-    let mut teams: BTreeMap<&str, usize> = BTreeMap::new();
-    users.iter().filter_map(|user| user["team_id"].as_str()).for_each(|team| *teams.entry(team).or_default() += 1);
-    teams.into_iter().max_by_key(|(_, users)| *users).map_or("slack", |(team, _)| team)
-}
-
 /// The name of the bot that wrote a message. Empty if the message names none.
 pub(super) fn bot_name(message: &Value) -> &str {
     first(&[text(message, "username"), text(&message["bot_profile"], "name"), text(message, "bot_id")])
 }
 
+fn display_name(name: &str, user: &UserName) -> Option<Label> {
+    label(name).filter(|name| name.as_str() != user.as_str())
+}
+
 impl Walk {
-    fn add_user(&mut self, id: &str, (handle, name): (&str, &str), has_left: bool) -> Option<UserName> {
-        // The workspace `TEAM` marks an export of Lockstep, whose user names are kept unchanged.
-        // Names from an open cluster need not be handles, and stay valid.
-        let ours = UserName::new(handle).ok().filter(|_| self.report.workspace == TEAM);
-        let user = ours.or_else(|| self.people.names.handle(first(&[handle, name]), id).ok())?;
+    /// The name under which the cluster remembers a person.
+    fn source_of(&self, id: &str) -> Option<Label> {
+        let workspace = &self.report.workspace;
+        let hashed = || Label::new(&format!("{workspace}/{:.32}", blake3::hash(id.as_bytes()).to_hex().as_str()));
+        Label::new(&format!("{workspace}/{id}")).or_else(|_| hashed()).ok()
+    }
+
+    /// Finds an account for each user of `users.json`. The report names the handles that need a confirmation.
+    pub fn read_users(&mut self, directory: Directory) {
+        let prefix = format!("{}/", self.report.workspace);
+        // Exports of different clusters share the workspace `TEAM`, so the operator must judge their equal handles.
+        let known = directory.imported.values().filter(|person| person.source.as_str().starts_with(&prefix));
+        let known = known.filter(|_| self.report.workspace != TEAM).map(|person| &person.user);
+        for user in known.chain(directory.chosen.values()).chain([&UserName::operator()]) {
+            self.people.names.reserve(user.as_str());
+        }
+        self.people.directory = directory;
+        for record in &std::mem::take(&mut self.users) {
+            let id = text(record, "id");
+            // Our exports list the operator as the creator of channels.
+            let is_operator = self.report.workspace == TEAM && text(record, "name") == UserName::operator().as_str();
+            if !id.is_empty() && !is_operator && !self.ids.users.contains_key(id) {
+                let added = self.add_listed(record);
+                self.people.bots.extend(record["profile"]["bot_id"].as_str().map(str::to_owned).zip(added));
+            }
+        }
+    }
+
+    fn add_listed(&mut self, record: &Value) -> Option<UserName> {
+        let (id, handle, profile) = (text(record, "id"), text(record, "name"), &record["profile"]);
+        let name = first(&[text(profile, "display_name"), text(profile, "real_name"), text(record, "real_name")]);
+        let source = self.source_of(&format!("{id}{}", text(&record[OURS], "added_at")))?;
+        let People { directory, names, .. } = &mut self.people;
+        let known = directory.imported.get(&source).map(|known| known.user.clone());
+        let chosen = directory.chosen.get(id).or(directory.chosen.get(handle)).cloned();
+        let is_chosen = chosen.is_some();
+        // An export of Lockstep keeps its user names. Names from an open cluster need not be handles, and stay valid.
+        let mut ours = || UserName::new(handle).ok().filter(|_| self.report.workspace == TEAM && names.reserve(handle));
+        let user = match chosen.or(known.clone()).or_else(&mut ours) {
+            Some(user) => user,
+            None => names.handle(first(&[handle, name]), id).ok()?,
+        };
+        let is_guest = record["is_restricted"] == true || record["is_ultra_restricted"] == true;
+        let has_left = record["deleted"] == true;
+        let person =
+            ImportedPerson { source, name: display_name(name, &user), user, is_disabled: has_left || is_guest };
+        if known.as_ref() != Some(&person.user) {
+            self.match_account(&person, is_chosen);
+        }
+        self.disable_account(&person, has_left);
+        let is_admin = ["is_admin", "is_owner", "is_primary_owner"].iter().any(|role| record[role] == true);
+        self.report.guests.extend((is_guest && !has_left).then(|| person.user.to_string()));
+        self.report.admins.extend((is_admin && !has_left).then(|| person.user.to_string()));
+        Some(self.add(id, handle, person))
+    }
+
+    /// Reports a person who is about to get an account that exists already.
+    fn match_account(&mut self, person: &ImportedPerson, is_chosen: bool) {
+        let directory = &self.people.directory;
+        let Some(account) = directory.accounts.get(&person.user) else { return };
+        let list = if is_chosen || directory.matches_handles && !account.is_admin {
+            &mut self.report.matched_users
+        } else if directory.has_import_without_ids && !account.is_admin && account.display_name == person.name {
+            &mut self.report.earlier_handles
+        } else {
+            &mut self.report.taken_handles
+        };
+        list.push(person.user.to_string());
+    }
+
+    /// Disables the existing account of a new leaver or guest. That happens once, so an admin can enable it again.
+    fn disable_account(&mut self, person: &ImportedPerson, has_left: bool) {
+        let (directory, user) = (&self.people.directory, &person.user);
+        let Some(account) = directory.accounts.get(user).filter(|account| !account.is_disabled) else { return };
+        let known = directory.imported.get(&person.source);
+        if !person.is_disabled || known.is_some_and(|known| known.is_disabled || directory.is_outdated) {
+            return;
+        }
+        if account.is_admin || !has_left && account.has_password {
+            let standing = if has_left { "has left Slack" } else { "is a guest at Slack" };
+            let note = format!("@{user} {standing}, but keeps the account; `lockstep user disable {user}` disables it");
+            self.report.notes.push(note);
+        } else {
+            self.report.disabled_users.push(user.to_string());
+            self.people.leavers.push(user.clone());
+        }
+    }
+
+    fn add(&mut self, id: &str, handle: &str, person: ImportedPerson) -> UserName {
+        let (directory, user) = (&self.people.directory, person.user.clone());
         if !handle.is_empty() && user.as_str() != handle {
             self.report.renamed.insert(format!("@{handle}"), format!("@{user}"));
         }
         self.ids.users.insert(id.to_owned(), user.clone());
         self.report.users += 1;
-        let name = label(name).filter(|name| name.as_str() != user.as_str());
-        self.people.new.push(Person { user: user.clone(), name, has_left });
-        Some(user)
+        self.report.known_users.extend(directory.accounts.contains_key(&user).then(|| user.to_string()));
+        let known = directory.imported.get(&person.source);
+        if known.is_none_or(|known| known.user != user || *known != person && !directory.is_outdated) {
+            self.people.new.push(person);
+        }
+        user
     }
 
-    pub(super) fn read_users(&mut self) {
-        let users = self.list("users.json");
-        self.report.workspace = workspace(&users).to_owned();
-        for user in &users {
-            let (id, profile) = (text(user, "id"), &user["profile"]);
-            if id.is_empty() || self.ids.users.contains_key(id) {
-                continue;
-            }
-            let name = first(&[text(profile, "display_name"), text(profile, "real_name"), text(user, "real_name")]);
-            let added = self.add_user(id, (text(user, "name"), name), user["deleted"] == true);
-            self.people.bots.extend(profile["bot_id"].as_str().map(str::to_owned).zip(added));
+    /// Adds an author whom `users.json` lacks, with a disabled account. The import may be writing already, so it cannot
+    /// ask for a confirmation. Such an author therefore never gets an account that is in use.
+    fn add_stand_in(&mut self, (id, key): (&str, &str), (handle, name): (&str, &str)) -> Option<UserName> {
+        let source = self.source_of(key)?;
+        let People { directory, names, .. } = &mut self.people;
+        if let Some(known) = directory.imported.get(&source).cloned() {
+            return Some(self.add(id, handle, known));
         }
+        let may_share = directory.has_import_without_ids || id == NOBODY;
+        let user = loop {
+            let user = names.handle(first(&[handle, name]), id).ok()?;
+            if directory.accounts.get(&user).is_none_or(|account| may_share && account.is_disabled) {
+                break user;
+            }
+        };
+        Some(self.add(id, handle, ImportedPerson { source, name: display_name(name, &user), user, is_disabled: true }))
     }
 
     /// The user with this id. A user that `users.json` lacks gets a placeholder, named by `profile` or by the id.
@@ -85,7 +189,7 @@ impl Walk {
             return Some(known.clone());
         }
         let name = first(&[text(profile, "display_name"), text(profile, "real_name")]);
-        let user = self.add_user(id, (text(profile, "name"), name), true)?;
+        let user = self.add_stand_in((id, id), (text(profile, "name"), name))?;
         self.report.lose("user that users.json lacks: a disabled account stands in", &format!("@{user} in {place}"));
         Some(user)
     }
@@ -99,14 +203,14 @@ impl Walk {
         if let Some(known) = self.people.bots.get(name) {
             return Some(known.clone());
         }
-        let user = self.add_user(bot, (name, name), true)?;
+        // One bot can post under several names.
+        let user = self.add_stand_in((bot, &format!("bot {name}")), (name, name))?;
         self.people.bots.insert(name.to_owned(), user.clone());
         Some(user)
     }
 
     /// The disabled user `deleted-message`, who is the author of Slack's deleted messages and of placeholders.
     pub(super) fn nobody(&mut self) -> Option<UserName> {
-        const ID: &str = "deleted";
-        self.ids.users.get(ID).cloned().or_else(|| self.add_user(ID, ("deleted-message", ""), true))
+        self.ids.users.get(NOBODY).cloned().or_else(|| self.add_stand_in((NOBODY, NOBODY), ("deleted-message", "")))
     }
 }

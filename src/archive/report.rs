@@ -2,7 +2,7 @@
 
 use crate::api::json::instant;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ImportedDetail, ImportedMessage};
+use lockstep_protocol::operation::{Difference, ImportedDetail, ImportedMessage};
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
@@ -33,9 +33,11 @@ pub struct Report {
     /// Messages whose channel and `ts` were already imported.
     pub known: u64,
     pub left_out: u64,
-    /// This count and the next four cover new and known messages.
+    /// This count and the next four cover only what the import writes, in new and in known messages.
     pub replies: u64,
     pub edits: u64,
+    /// Known messages that the archive shows as deleted.
+    pub deletions: u64,
     pub reactions: u64,
     pub stars: u64,
     /// Files with their contents.
@@ -45,12 +47,37 @@ pub struct Report {
     pub users: u64,
     /// Handles that had an account before. These accounts get the messages and memberships of the archive's users.
     pub known_users: Vec<String>,
+    /// Those of `known_users` that this import gives to a person for the first time, as the operator has confirmed.
+    pub matched_users: Vec<String>,
+    /// Handles of accounts that may belong to somebody else. The import stops until the operator decides.
+    pub taken_handles: Vec<String>,
+    /// Like `taken_handles`, for accounts that look as if an earlier release had imported them.
+    pub earlier_handles: Vec<String>,
+    /// Existing accounts that the import disables.
+    pub disabled_users: Vec<String>,
+    pub guests: Vec<String>,
+    /// The admins and owners at Slack.
+    pub admins: Vec<String>,
     pub channels: u64,
     /// Private channels and direct conversations among `channels`.
     pub private: u64,
     pub losses: BTreeMap<String, Loss>,
     /// Channels and users that have another name here.
     pub renamed: BTreeMap<String, String>,
+    /// Channels whose names are in use here, with the names that they get instead.
+    pub taken_channels: BTreeMap<String, String>,
+    /// Changes of the readers of conversations that were imported before.
+    pub changes: Vec<String>,
+    /// Things that the operator should check.
+    pub notes: Vec<String>,
+}
+
+/// The kind of run that a report describes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Import,
+    Preview,
+    PreviewWithoutCluster,
 }
 
 fn as_instant<S: Serializer>(at: &Option<Timestamp>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -77,10 +104,28 @@ impl Report {
         self.lose(reason, place);
     }
 
-    /// Counts the parts of a message that is imported.
-    pub fn count(&mut self, ImportedMessage { posted_at, with, .. }: &ImportedMessage) {
-        self.oldest = Some(self.oldest.map_or(*posted_at, |oldest| oldest.min(*posted_at)));
-        self.newest = self.newest.max(Some(*posted_at));
+    /// Widens the archive's span of time to this message.
+    pub fn cover(&mut self, posted_at: Timestamp) {
+        self.oldest = Some(self.oldest.map_or(posted_at, |oldest| oldest.min(posted_at)));
+        self.newest = self.newest.max(Some(posted_at));
+    }
+
+    /// Counts a message, and those of its parts that are written.
+    pub fn count(&mut self, ImportedMessage { with, .. }: &ImportedMessage, difference: Difference) {
+        match difference {
+            Difference::New | Difference::Emptied => self.count_new(with),
+            Difference::Same => self.known += 1,
+            Difference::Changed { has_new_text, reactions } => {
+                let is_deleted = with.iter().any(|part| matches!(part, ImportedDetail::DeletedAt(_)));
+                *(if is_deleted { &mut self.deletions } else { &mut self.edits }) += u64::from(has_new_text);
+                self.reactions += u64::from(reactions);
+                self.known += 1;
+            }
+        }
+    }
+
+    fn count_new(&mut self, with: &[ImportedDetail]) {
+        self.new += 1;
         for with in with {
             match with {
                 ImportedDetail::Reply { .. } => self.replies += 1,
@@ -101,12 +146,45 @@ impl Report {
         self.losses.is_empty()
     }
 
+    /// Whether the operator must decide about some handles before the import writes.
+    pub fn needs_confirmation(&self) -> bool {
+        !self.taken_handles.is_empty() || !self.earlier_handles.is_empty()
+    }
+
+    pub fn taken_channel_lines(&self) -> impl ExactSizeIterator<Item = String> {
+        self.taken_channels.iter().map(|(theirs, ours)| {
+            format!(
+                "#{theirs} is in use here, so its import goes to #{ours}; --channel {theirs}=NAME chooses the channel"
+            )
+        })
+    }
+
+    fn collisions(&self) -> Vec<String> {
+        let taken = self.taken_handles.iter().map(|user| {
+            let theirs = self.renamed.iter().find(|(_, ours)| ours.strip_prefix('@') == Some(user));
+            let theirs = theirs.map_or(user.as_str(), |(theirs, _)| theirs.trim_start_matches('@'));
+            format!("@{user}: --user {theirs}={user} if it is the same person, and else --user {theirs}=NEW-HANDLE")
+        });
+        let title = "These handles have accounts here, which would get the messages and the private conversations:";
+        let mut lines = section(title, taken);
+        let title = "An earlier release seems to have imported these accounts. Confirm that once with --match-handles:";
+        lines.extend(handles(title, &self.earlier_handles));
+        lines.extend(section("Channel names that are taken:", self.taken_channel_lines()));
+        lines
+    }
+
     /// The report for people.
-    pub fn lines(&self, is_dry_run: bool) -> Vec<String> {
-        let first = match (is_dry_run, self.is_complete()) {
-            (true, _) => "Nothing was written. This is a preview of an import into an empty, closed cluster.",
-            (false, true) => "The import is complete.",
-            (false, false) => "The import is complete, with losses.",
+    pub fn lines(&self, mode: Mode) -> Vec<String> {
+        let first = match (mode, self.is_complete()) {
+            (Mode::Import, _) if self.needs_confirmation() => {
+                return [vec!["The import stopped, and nothing was written.".to_owned()], self.collisions()].concat();
+            }
+            (Mode::Import, true) => "The import is complete.",
+            (Mode::Import, false) => "The import is complete, with losses.",
+            (Mode::Preview, _) => "Nothing was written. This is a preview of an import into this cluster.",
+            (Mode::PreviewWithoutCluster, _) => {
+                "Nothing was written. This is a preview for an empty, closed cluster; --config compares with yours."
+            }
         };
         let mut losses: Vec<_> = self.losses.iter().collect();
         losses.sort_by_key(|(_, loss)| std::cmp::Reverse(loss.count));
@@ -114,11 +192,16 @@ impl Report {
             format!("{} × {reason} (first: {})", loss.count, loss.places.first().map_or("", String::as_str))
         });
         let renamed = self.renamed.iter().map(|(theirs, ours)| format!("{theirs} is {ours}"));
-        let known = self.known_users.chunks(8).map(|users| users.join(", "));
         let mut lines = section(first, self.counts().into_iter());
+        lines.extend(self.collisions());
+        lines.extend(section("Changes of readers:", self.changes.iter().cloned()));
         lines.extend(section("Left out or changed:", losses));
         lines.extend(section("Other names here:", renamed));
-        lines.extend(section("These accounts existed, and own the messages under their handles:", known));
+        lines.extend(handles("These accounts existed, and get the messages of their people:", &self.matched_users));
+        lines.extend(handles("Accounts of leavers and guests that are disabled now:", &self.disabled_users));
+        lines.extend(handles("Guests at Slack. An enabled account reads every public channel:", &self.guests));
+        lines.extend(handles("Admins and owners at Slack. The import makes nobody an admin:", &self.admins));
+        lines.extend(section("Please check:", self.notes.iter().cloned()));
         if self.workspace != crate::api::slack::TEAM {
             lines.extend(ABOUT_SLACK.map(str::to_owned));
         }
@@ -130,11 +213,12 @@ impl Report {
         let span = self.oldest.zip(self.newest);
         let span = span.map(|(oldest, newest)| format!(", {:.10} to {:.10}", instant(oldest), instant(newest)));
         let made = if *made > 0 { format!(" and {made} placeholders") } else { String::new() };
+        let deletions = if self.deletions > 0 { format!(", {} deletions", self.deletions) } else { String::new() };
         vec![
             format!("workspace {workspace}{}", span.unwrap_or_default()),
             format!("{} users, {} conversations ({} private)", self.users, self.channels, self.private),
             format!("{read} messages{made}: {new} new, {known} known from an earlier import, {left_out} left out"),
-            format!("{replies} replies, {edits} edits, {reactions} reactions, {stars} stars, {files} files"),
+            format!("{replies} replies, {edits} edits{deletions}, {reactions} reactions, {stars} stars, {files} files"),
             format!("{} notices, such as joins, were skipped", self.events),
         ]
     }
@@ -144,6 +228,10 @@ const ABOUT_SLACK: [&str; 2] = [
     "Slack exports no contents of files, earlier versions of texts, stars of others, or messages that a free plan hides.",
     "Everybody who has the archive can read your files at Slack. Delete it, or revoke the export there.",
 ];
+
+fn handles(title: &str, users: &[String]) -> Vec<String> {
+    section(title, users.chunks(8).map(|users| users.join(", ")))
+}
 
 /// A title with its indented rows. Empty without rows.
 fn section(title: &str, rows: impl ExactSizeIterator<Item = String>) -> Vec<String> {

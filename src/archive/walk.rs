@@ -1,28 +1,37 @@
 //! Reads all day files of an archive, one at a time, and cuts their messages into writes.
 
+use super::channels::LISTS;
 use super::files::Files;
 use super::markup::Ids;
-use super::message::{Reader, Upload, parse};
-use super::people::{People, Person};
+use super::message::{Reader, Upload};
+use super::people::People;
 use super::report::Report;
-use lockstep_protocol::operation::{ChannelName, Import, ImportedMessage, UserName, fold};
+use super::survey::{days_by_folder, is_day};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    ChannelName, IMPORT_ITEMS_MAX, Import, ImportedMessage, ImportedPerson, UserName, fold,
+};
 use serde_json::Value;
 use serde_json::value::RawValue;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
-use tokio::sync::mpsc::Sender;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The bounds of one write, unless a single message is larger. Other writes wait while the replicas apply it.
-const BATCH_MESSAGES: usize = 500;
+const BATCH_MESSAGES: usize = IMPORT_ITEMS_MAX;
 const BATCH_BYTES: usize = 256 << 10;
 
 /// The next step of an import. `People` and `File` may need several writes.
 pub enum Step {
-    People(Vec<Person>),
+    People(Vec<ImportedPerson>),
     Messages(Import),
     /// A file with its content. It follows its message.
     File(ChannelName, Upload, Vec<u8>),
 }
+
+/// Takes a step. Returns None to stop the walk.
+type Steps<'a> = &'a mut dyn FnMut(Step) -> Option<()>;
 
 /// An archive that is being read, with the ids and the report so far.
 pub struct Walk {
@@ -32,34 +41,30 @@ pub struct Walk {
     pub report: Report,
     /// The user who made the export: `is_starred` means this user's star.
     pub stars_of: Option<UserName>,
+    /// The newest time that the archive mentions.
+    pub as_of: Timestamp,
+    /// The number of day files so far, for the progress.
+    pub days_read: Arc<AtomicU64>,
+    /// The records of `users.json`, until `read_users` takes them.
+    pub(super) users: Vec<Value>,
+    /// The records of each of `LISTS`, until `channels::read` takes them.
+    pub(super) lists: [Vec<Value>; LISTS.len()],
 }
 
 impl Walk {
-    /// Reads the users of an archive.
-    pub fn new(files: Files) -> Self {
-        let mut report = Report::default();
-        let reason = "file that another one hides, or that is outside of the export";
-        report.lose_many(reason, "the archive", files.passed_over as u64);
-        let mut walk = Self { files, ids: Ids::default(), people: People::default(), report, stars_of: None };
-        walk.read_users();
-        walk
-    }
-
-    /// The records of a list. An archive may lack any list.
-    pub(super) fn list(&mut self, path: &str) -> Vec<Value> {
-        let mut list = Vec::new();
-        if self.files.size(path).is_some() {
-            let content = self.content(path);
-            list.extend(self.records(path, &content).into_iter().map(parse));
-        }
-        list
+    pub(super) fn of(files: Files, users: Vec<Value>) -> Self {
+        let (ids, people, report, as_of, days_read, lists) = Default::default();
+        Self { files, ids, people, report, stars_of: None, as_of, days_read, users, lists }
     }
 
     pub(super) fn content(&mut self, path: &str) -> String {
-        self.files.read(path).unwrap_or_else(|| {
-            self.report.lose("file that is damaged, or larger than 256 MiB", path);
-            String::new()
-        })
+        let content = self.files.read(path);
+        match &content {
+            None => self.report.lose("file that is damaged, or larger than 256 MiB", path),
+            Some(content) if content.trim().is_empty() => self.report.lose("file that is empty", path),
+            Some(_) => {}
+        }
+        content.unwrap_or_default()
     }
 
     /// Splits a file into records without parsing them, so that a malformed record does not affect the others.
@@ -69,15 +74,13 @@ impl Walk {
         lists.flatten().collect()
     }
 
-    /// Sends the messages of each folder to its channel, and leaves out all other folders. None if the receiver stops.
-    pub fn run(mut self, channels: &[(String, ChannelName)], steps: &Sender<Step>) -> Option<Report> {
-        let mut folders = self.days_by_folder();
-        let exact: Vec<_> = channels.iter().map(|(folder, _)| folders.remove(folder)).collect();
-        for ((folder, channel), days) in channels.iter().zip(exact) {
-            // macOS stores accents as characters of their own.
-            let is_like = |other: &String| !other.is_ascii() && fold(other) == fold(folder);
-            let days = days.or_else(|| Some(folders.extract_if(.., |other, _| is_like(other)).next()?.1));
-            self.channel(channel, &days.unwrap_or_default(), steps)?;
+    /// Sends the messages of each folder to its channel, and leaves out all other folders. None if `steps` stops.
+    pub fn run(mut self, channels: &[(String, Option<ChannelName>)], steps: Steps<'_>) -> Option<Report> {
+        let mut folders = days_by_folder(&self.files);
+        let owners = owners(&folders, channels);
+        self.report_unread(&channels.iter().map(|(folder, _)| folder).chain(owners.iter().map(|one| &one.0)).collect());
+        for (folder, channel) in owners {
+            self.channel(channel, &folders.remove(&folder).unwrap_or_default(), steps)?;
         }
         for day in folders.into_values().flatten() {
             let content = self.content(&day);
@@ -93,28 +96,29 @@ impl Walk {
         Some(self.report)
     }
 
-    fn days_by_folder(&self) -> BTreeMap<String, Vec<String>> {
-        let mut folders: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for path in self.files.paths().filter(|path| !path.starts_with(super::UPLOADS)) {
-            if let Some((folder, _)) = path.rsplit_once('/').filter(|(_, name)| is_day(name)) {
-                folders.entry(folder.to_owned()).or_default().push(path.to_owned());
+    /// Reports the files in the folders of conversations that are neither day files nor attachments.
+    fn report_unread(&mut self, folders: &BTreeSet<&String>) {
+        for path in self.files.paths() {
+            let Some((folder, name)) = path.split_once('/') else { continue };
+            let is_read = name.starts_with("attachments/") || is_day(name.rsplit('/').next().unwrap_or(name));
+            if !is_read && folders.contains(&folder.to_owned()) {
+                self.report.lose("file that was not read, because its name is not like 2024-01-02.json", path);
             }
         }
-        folders
     }
 
-    fn channel(&mut self, channel: &ChannelName, days: &[String], steps: &Sender<Step>) -> Option<()> {
-        let send = |step| steps.blocking_send(step).ok();
-        let write = |messages| send(Step::Messages(Import { channel: channel.clone(), messages }));
+    fn channel(&mut self, channel: &ChannelName, days: &[String], send: Steps<'_>) -> Option<()> {
+        let write = |messages| Step::Messages(Import { channel: channel.clone(), messages });
         let (mut reader, mut batch) = (Reader::new(self), Batch::default());
         for day in days {
             let messages = reader.read(day);
             if !reader.walk.people.new.is_empty() {
                 send(Step::People(take(&mut reader.walk.people.new)))?;
             }
-            messages.into_iter().filter_map(|message| batch.add(message)).try_for_each(write)?;
+            messages.into_iter().filter_map(|message| batch.add(message)).map(write).try_for_each(&mut *send)?;
+            reader.walk.days_read.fetch_add(1, Ordering::Relaxed);
         }
-        batch.finish().into_iter().try_for_each(write)?;
+        batch.finish().into_iter().map(write).try_for_each(&mut *send)?;
         for upload in reader.uploads {
             match self.files.bytes(&upload.path) {
                 Some(content) => send(Step::File(channel.clone(), upload, content))?,
@@ -125,10 +129,32 @@ impl Walk {
     }
 }
 
-/// Whether the name has the form `2024-01-02.json`.
-fn is_day(name: &str) -> bool {
-    name.strip_suffix(".json")
-        .is_some_and(|day| day.len() == 10 && day.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-'))
+/// The channel of each folder, in the order of `channels`. A folder that fits several conversations goes to the first
+/// one only if all are public. Otherwise its messages could reach the wrong readers.
+fn owners<'c>(
+    folders: &BTreeMap<String, Vec<String>>,
+    channels: &'c [(String, Option<ChannelName>)],
+) -> Vec<(String, &'c ChannelName)> {
+    let named: BTreeSet<_> = channels.iter().map(|(folder, _)| folder).collect();
+    // macOS stores accents as characters of their own.
+    let others = folders.keys().filter(|folder| !folder.is_ascii() && !named.contains(folder));
+    let others: Vec<_> = others.map(|folder| (fold(folder), folder)).collect();
+    let mut claims = BTreeMap::<&String, Vec<_>>::new();
+    for (index, (name, channel)) in channels.iter().enumerate() {
+        let folded = fold(name);
+        let alike = others.iter().filter(|(other, _)| *other == folded && !folders.contains_key(name));
+        for folder in alike.map(|(_, folder)| *folder).chain([name]) {
+            claims.entry(folder).or_default().push((index, channel.as_ref()));
+        }
+    }
+    let mut owners = BTreeMap::new();
+    for (folder, claims) in claims.into_iter().filter(|(folder, _)| folders.contains_key(*folder)) {
+        let are_public = claims.iter().all(|(_, channel)| channel.is_some_and(|channel| !channel.is_private()));
+        if let Some((index, Some(channel))) = claims.first().filter(|_| are_public || claims.len() == 1) {
+            owners.entry(*index).or_insert((folder.clone(), *channel));
+        }
+    }
+    owners.into_values().collect()
 }
 
 /// Messages of several days. Most days have few, and each write waits for all replicas.
@@ -156,7 +182,6 @@ impl Batch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::ids::Timestamp;
     use lockstep_protocol::operation::{Extras, ImportedDetail, Text};
 
     #[test]

@@ -105,7 +105,9 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     }
 
     /// Writes these channels with their messages, and then the lists. Returns the number of messages.
-    pub fn write(mut self, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
+    /// Calls `done` after each channel.
+    pub fn write(mut self, channels: &[ExportedConversation], done: &dyn Fn()) -> Result<u64, ExportError> {
+        let exported_at = crate::api::instants::now().to_string();
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
         for ExportedConversation { channel, details, members } in channels {
@@ -121,15 +123,22 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             };
             // The folder uses the ASCII name, because some importers fail on a Unicode title.
             json["name"] = json!(channel.name);
-            json[OURS] = json!({ "created_at": channel.created_at.to_string(), "title": details.title });
+            json[OURS] = json!({ "created_at": channel.created_at.to_string(), "title": details.title, "exported_at": exported_at });
             json.as_object_mut().map(|fields| fields.remove("user")); // It depends on the caller.
             self.channel(&channel.name)?;
             lists.entry(list).or_default().push(json);
+            done();
         }
         for (path, list) in &lists {
             self.put(path, list)?;
         }
-        let users = self.users.iter().map(|name| Ok(user(name, export::account(self.kv, name)?.as_ref())));
+        let users = self.users.iter().map(|name| {
+            let account = export::account(self.kv, name)?;
+            let mut json = user(name, account.as_ref());
+            // The same handle has the same id in every cluster. So the time of its creation identifies an account.
+            json[OURS] = json!({ "added_at": account.map(|account| account.added_at.to_string()) });
+            Ok(json)
+        });
         self.put("users.json", &users.collect::<Result<Vec<_>, TableError>>()?)?;
         self.zip.finish()?.into_inner().map_err(io::IntoInnerError::into_error)?.sync_all()?;
         Ok(self.messages)
@@ -256,7 +265,12 @@ impl<'k, K: ReadKv> Writer<'k, K> {
 }
 
 /// Writes the messages of these channels as lines of JSON, each as our own API shows it.
-pub fn lines<K: ReadKv>(kv: &K, file: File, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
+pub fn lines<K: ReadKv>(
+    kv: &K,
+    file: File,
+    channels: &[ExportedConversation],
+    done: &dyn Fn(),
+) -> Result<u64, ExportError> {
     let (mut out, mut count) = (BufWriter::new(file), 0);
     for ExportedConversation { channel, .. } in channels {
         let query = |page| Query::History { channel: channel.name.clone(), page };
@@ -266,6 +280,7 @@ pub fn lines<K: ReadKv>(kv: &K, file: File, channels: &[ExportedConversation]) -
             count += 1;
             Ok(())
         })?;
+        done();
     }
     out.into_inner().map_err(io::IntoInnerError::into_error)?.sync_all()?;
     Ok(count)

@@ -5,12 +5,15 @@
 //! Not here: the form of the files (`crate::archive::writer`).
 
 use super::backup::Source;
+use super::import::progress::Phase;
 use super::restore::Installer;
 use super::terminal::print;
 use super::{Failure, block_on};
 use crate::archive::writer::{ExportError, Writer, lines};
 use crate::backup::folder_of;
 use clap::{Args, Subcommand};
+use lockstep_lab::local::Stops;
+use lockstep_lab::output::complain;
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
@@ -19,9 +22,14 @@ use lockstep_protocol::operation::{ChannelName, UserName};
 use lockstep_protocol::storage::StorageError;
 use serde_json::json;
 use std::fs::{self, File};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::io::ErrorKind;
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use tempfile::{NamedTempFile, TempDir};
+
+/// The exit code of a shell for Ctrl-C.
+const INTERRUPTED: i32 = 130;
 
 #[derive(Debug, Args)]
 pub struct Export {
@@ -64,43 +72,68 @@ impl From<ExportError> for Failure {
 
 pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     let (ExportCommand::Slack(wanted) | ExportCommand::Jsonl(wanted)) = &arguments.what;
-    let file = File::options().write(true).create_new(true).mode(0o600).open(&wanted.file);
-    let file =
-        file.map_err(|error| Failure::new(format!("{}: {error}; choose another name", wanted.file.display())))?;
-    let written = write(&arguments.what, wanted, file);
-    if written.is_err() {
-        let _ = fs::remove_file(&wanted.file); // Half an export is of no use.
+    let taken = || Failure::new(format!("{}: the file exists; choose another name", wanted.file.display()));
+    if wanted.file.symlink_metadata().is_ok() {
+        return Err(taken());
     }
-    let (channels, messages) = written?;
+    let folder = work_folder(&wanted.file)?;
+    let file = NamedTempFile::new_in(folder.path()).map_err(ExportError::File)?;
+    let opened = file.reopen().map_err(ExportError::File)?;
+    let (channels, messages) = write(&arguments.what, wanted, (&folder.path().join("store"), opened))?;
+    // The file gets its name only when it is whole.
+    file.persist_noclobber(&wanted.file).map_err(|failed| match failed.error.kind() {
+        ErrorKind::AlreadyExists => taken(),
+        _ => ExportError::File(failed.error).into(),
+    })?;
     let answer = json!({ "channels": channels, "messages": messages });
     print(wanted.json, &answer, [format!("{}: {messages} messages of {channels} channels", wanted.file.display())]);
     Ok(ExitCode::SUCCESS)
 }
 
-fn write(what: &ExportCommand, wanted: &ExportArguments, file: File) -> Result<(usize, u64), Failure> {
+/// A private folder for the copy of the store and the unfinished file. A signal removes it, and ends the process.
+fn work_folder(file: &Path) -> Result<TempDir, Failure> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(ExportError::File)?;
+    let mut stops = runtime.block_on(async { Stops::new() })?;
     // Beside the file, because the system's folder for temporary files is often in memory.
-    let mut copy = tempfile::Builder::new();
-    let copy = copy.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
-    let copy = copy.tempdir_in(folder_of(&wanted.file)).map_err(ExportError::File)?;
-    let mut installer = copy_to(copy.path(), &wanted.config)?;
+    let mut folder = tempfile::Builder::new();
+    let folder = folder.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
+    let folder = folder.tempdir_in(folder_of(file));
+    let folder = folder.map_err(|error| Failure::new(format!("{}: {error}; choose another name", file.display())))?;
+    let path = folder.path().to_owned();
+    std::thread::spawn(move || {
+        runtime.block_on(stops.next());
+        // The engine can add files meanwhile.
+        while fs::remove_dir_all(&path).is_err_and(|error| error.kind() == ErrorKind::DirectoryNotEmpty) {}
+        complain("lockstep: the export was interrupted, and its temporary files are removed");
+        std::process::exit(INTERRUPTED);
+    });
+    Ok(folder)
+}
+
+fn write(what: &ExportCommand, wanted: &ExportArguments, (copy, file): (&Path, File)) -> Result<(usize, u64), Failure> {
+    fs::create_dir(copy).map_err(ExportError::File)?;
+    let mut installer = copy_to(copy, &wanted.config)?;
     let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {
         channels.extend(list(&kv, true).map_err(StorageError::from)?);
     }
     let channels = chosen(channels, &wanted.channel)?;
+    let phase = Phase::of("exporting conversations", channels.len());
+    let done = || phase.advance(1);
     let messages = match what {
-        ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::operator()).write(&channels)?,
-        ExportCommand::Jsonl(_) => lines(&kv, file, &channels)?,
+        ExportCommand::Slack(_) => Writer::new(&kv, file, UserName::operator()).write(&channels, &done)?,
+        ExportCommand::Jsonl(_) => lines(&kv, file, &channels, &done)?,
     };
     Ok((channels.len(), messages))
 }
 
 fn copy_to(directory: &Path, config: &Path) -> Result<Installer, Failure> {
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
+    let phase = Phase::open("copying the store", "parts");
     let (end, _) = block_on(async {
         let source = Source::freeze(config).await?;
-        source.pairs(&mut |record| installer.put(record)).await
+        source.pairs(&mut |record| installer.put(record).inspect(|_| phase.advance(1))).await
     })?;
     installer.end(end)?;
     Ok(installer)

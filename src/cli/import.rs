@@ -1,47 +1,54 @@
-//! `lockstep import slack`: brings Slack's export archive into a running cluster.
+//! `lockstep import`: brings Slack's export archive into a running cluster, and removes it again.
 //!
-//! The cluster remembers each message by its channel and `ts` at Slack. So the command can run again after a crash, or
-//! with a newer archive, and adds only new messages. One thread reads the archive while another one writes.
+//! The cluster remembers people, conversations and messages by their ids at Slack. So the command can run again after a
+//! crash, or with another archive, and writes only the differences.
+//!
+//! Reading order: `cluster` (the calls), `prepare` and `plan` (all decisions, before the first write), `writer`, `undo`.
 //!
 //! Not here: the format of the archive (`crate::archive`).
 
 mod cluster;
+mod plan;
+mod prepare;
+pub(super) mod progress;
+mod undo;
+mod writer;
 
-use super::terminal::print;
+use super::terminal::{print, safe};
 use super::{Failure, block_on};
-use crate::api::caller;
-use crate::api::conversations::direct_name;
-use crate::archive::channels::{self, Kind, Source};
-use crate::archive::files::Files;
-use crate::archive::names::Names;
-use crate::archive::people::label;
-use crate::archive::report::Report;
-use crate::archive::walk::{Step, Walk};
+use crate::archive::report::{Mode, Report};
+use crate::archive::walk::Walk;
 use clap::{Args, Subcommand};
 use cluster::Cluster;
 use lockstep_lab::output::complain;
 use lockstep_lab::typed_path;
-use lockstep_protocol::operation::{BeginImport, ChannelName, Outcome, Refusal, UserName};
+use lockstep_protocol::operation::{ChannelName, DisableUser, IMPORT_ITEMS_MAX, RecordImport};
+use prepare::Prepared;
+use progress::Phase;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
+use writer::Writer;
 
 /// The most steps that wait for the cluster.
 const STEPS_MAX: usize = 4;
-/// The shortest pause between two lines about the progress.
-const PROGRESS: Duration = Duration::from_secs(5);
+/// The exit code of a command that stopped.
+const STOPPED: u8 = 2;
 
 #[derive(Debug, Args)]
 pub struct Import {
     #[command(subcommand)]
-    format: Format,
+    command: ImportCommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Format {
+enum ImportCommand {
     /// An export of Slack, as JSON: the zip, or the folder where it was unpacked
     Slack(Slack),
+    /// Show the imports of the cluster
+    List(undo::List),
+    /// Remove the messages that an import brought. Accounts, and messages written here, stay
+    Undo(undo::Undo),
 }
 
 #[derive(Debug, Args)]
@@ -52,103 +59,133 @@ struct Slack {
     /// The settings file of any node or gateway, for the seeds and the secret
     #[arg(long, value_name = "FILE", required_unless_present = "dry_run", value_parser = typed_path())]
     config: Option<PathBuf>,
-    /// Show a preview, without a cluster
+    /// Show a preview, and write nothing. With --config, it compares the archive with the cluster
     #[arg(long)]
     dry_run: bool,
     /// The user who made the export, and gets its stars
     #[arg(long, value_name = "HANDLE")]
     stars_of: Option<String>,
+    /// Give a person, named by handle or id at Slack, this new or existing account. May be repeated
+    #[arg(long, value_name = "SLACK=HANDLE", value_parser = pair)]
+    user: Vec<(String, String)>,
+    /// Confirm that the accounts here belong to the people with the same handles at Slack. Admins need --user
+    #[arg(long)]
+    match_handles: bool,
+    /// Import a public channel into this new or existing public channel. May be repeated
+    #[arg(long, value_name = "SLACK=CHANNEL", value_parser = pair)]
+    channel: Vec<(String, String)>,
+    /// Follow the members and the privacy in this archive, even if an earlier one has later messages
+    #[arg(long)]
+    newest: bool,
     /// Print the report as JSON
     #[arg(long)]
     json: bool,
 }
 
-/// Imports an archive. The exit code is 0 if everything came, 1 with losses, and 2 if the import stopped.
-pub fn run(Import { format: Format::Slack(arguments) }: &Import) -> Result<ExitCode, Failure> {
-    let report = match block_on(import(arguments)) {
-        Ok(report) => report,
-        Err(failure) => {
-            complain(format_args!("lockstep: {failure}"));
-            return Ok(ExitCode::from(2));
-        }
+fn pair(text: &str) -> Result<(String, String), &'static str> {
+    let (theirs, ours) = text.rsplit_once('=').ok_or("write the name at Slack, `=` and the name here")?;
+    let bare = |name: &str| name.trim().trim_start_matches(['@', '#']).to_owned();
+    Ok((bare(theirs), bare(ours)))
+}
+
+/// The exit code is 0 if everything came, 1 with losses, and 2 if the command stopped.
+pub fn run(Import { command }: &Import) -> Result<ExitCode, Failure> {
+    let ended = match command {
+        ImportCommand::Slack(arguments) => block_on(import(arguments)).map(|report| show(arguments, &report)),
+        ImportCommand::List(arguments) => undo::list(arguments).map(|()| ExitCode::SUCCESS),
+        ImportCommand::Undo(arguments) => undo::undo(arguments).map(|()| ExitCode::SUCCESS),
     };
-    print(arguments.json, &serde_json::to_value(&report).unwrap_or_default(), report.lines(arguments.dry_run));
-    Ok(if report.is_complete() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(ended.unwrap_or_else(|failure| {
+        complain(format_args!("lockstep: {failure}"));
+        ExitCode::from(STOPPED)
+    }))
 }
 
-async fn import(Slack { archive, config, dry_run, stars_of, .. }: &Slack) -> Result<Report, Failure> {
-    let files = Files::open(archive).map_err(|error| Failure::new(format!("{} {error}", archive.display())))?;
-    let (mut walk, mut names) = (Walk::new(files), Names::default());
-    let sources = channels::read(&mut walk);
-    walk.stars_of = stars_of.as_deref().map(|handle| listed_user(&walk, handle)).transpose()?;
-    let mut cluster = Cluster::new(config.as_deref().filter(|_| !dry_run))?;
-    cluster.take(Step::People(std::mem::take(&mut walk.people.new))).await?;
-    let mut channels = Vec::new();
-    for source in sources {
-        if let Some(channel) = begin(&cluster, &source, &mut names, &mut walk.report).await? {
-            walk.report.channels += 1;
-            walk.report.private += u64::from(channel.is_private());
-            walk.ids.channels.insert(source.id, channel.clone());
-            channels.push((source.folder, channel));
-        }
+fn show(arguments: &Slack, report: &Report) -> ExitCode {
+    let mode = match (arguments.dry_run, &arguments.config) {
+        (false, _) => Mode::Import,
+        (true, Some(_)) => Mode::Preview,
+        (true, None) => Mode::PreviewWithoutCluster,
+    };
+    print(arguments.json, &serde_json::to_value(report).unwrap_or_default(), report.lines(mode));
+    if report.needs_confirmation() {
+        complain("lockstep: some handles have accounts here. Confirm or change them with --user or --match-handles");
+        return ExitCode::from(STOPPED);
     }
-    let (sender, mut steps) = mpsc::channel(STEPS_MAX);
-    let reading = std::thread::spawn(move || walk.run(&channels, &sender));
-    let mut reported_at = Instant::now();
-    while let Some(step) = steps.recv().await {
-        cluster.take(step).await?;
-        if reported_at.elapsed() > PROGRESS {
-            complain(format_args!("{} messages so far", cluster.messages()));
-            reported_at = Instant::now();
-        }
+    if report.is_complete() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+async fn import(arguments: &Slack) -> Result<Report, Failure> {
+    let mut walk = prepare::open(arguments)?;
+    let cluster = Cluster::new(arguments.config.as_deref(), arguments.dry_run)?;
+    let prepared = prepare::prepare(&cluster, &mut walk, arguments).await?;
+    let mut writer = Writer::new(&cluster);
+    if arguments.dry_run {
+        let moves = prepared.targets.iter().filter_map(|to| Some((to.channel.clone(), to.former.first()?.clone())));
+        writer.unmoved = moves.collect();
+        return messages(writer, walk, prepared.folders, "comparing day files").await;
     }
-    let report = reading.join().ok().flatten().map(|report| cluster.complete(report));
-    report.filter(Report::adds_up).ok_or_else(|| Failure::new("the import missed some messages; run it again"))
+    if walk.report.needs_confirmation() {
+        return Ok(walk.report);
+    }
+    walk.report.taken_channel_lines().for_each(|line| complain(format_args!("lockstep: {}", safe(&line))));
+    people_and_conversations(&cluster, &writer, &mut walk, &prepared).await?;
+    let report = messages(writer, walk, prepared.folders, "importing day files").await?;
+    let (writer, phase) = (Writer::new(&cluster), Phase::of("marking conversations as read", prepared.targets.len()));
+    for target in &prepared.targets {
+        writer.mark_read(&target.channel).await?;
+        phase.advance(1);
+    }
+    Ok(report)
 }
 
-fn listed_user(walk: &Walk, handle: &str) -> Result<UserName, Failure> {
-    let user = walk.ids.users.values().find(|user| user.as_str() == handle.trim_start_matches('@'));
-    let unknown = || Failure::new(format!("--stars-of: the archive has no user {handle}; take a name from users.json"));
-    user.cloned().ok_or_else(unknown)
-}
-
-/// A random name for a private channel.
-fn private_name() -> Result<ChannelName, Failure> {
-    Ok(ChannelName::of_private(caller::random().map_err(|error| Failure::new(error.to_string()))?))
-}
-
-/// Finds or creates the cluster's conversation for `source`. None if it is left out.
-async fn begin(
+/// Runs before the first new message, so that a removed member cannot read it.
+async fn people_and_conversations(
     cluster: &Cluster,
-    source: &Source,
-    names: &mut Names,
-    report: &mut Report,
-) -> Result<Option<ChannelName>, Failure> {
-    let mut origin = source.origin.clone();
-    let mut channel = match source.kind {
-        Kind::Public => names.channel(&source.folder, &source.id)?,
-        Kind::Direct => direct_name(&origin.members),
-        Kind::Private => private_name()?,
-    };
-    let channel = loop {
-        if !channel.is_direct() && channel.as_str() != source.folder && origin.details.title.is_none() {
-            origin.details.title = label(&source.title);
-        }
-        match cluster.write(BeginImport { channel: channel.clone(), origin: origin.clone().into() }).await? {
-            Ok(Some(Outcome::Channel { channel, .. })) => break channel.name,
-            Ok(_) => break channel,
-            Err(Refusal::ChannelTaken(_)) if channel.is_private() => channel = private_name()?,
-            Err(Refusal::ChannelTaken(_)) => channel = names.channel(&source.folder, &source.id)?,
-            Err(refusal) => {
-                report.lose(&format!("conversation that is left out: {refusal}"), &source.folder);
-                return Ok(None);
-            }
-        }
-    };
-    if source.kind == Kind::Public && channel.as_str() != source.folder {
-        report.renamed.insert(format!("#{}", source.folder), format!("#{channel}"));
-    } else if source.kind == Kind::Direct && !channel.is_direct() {
-        report.renamed.insert(source.folder.clone(), format!("the private channel \"{}\"", source.title));
+    writer: &Writer<'_>,
+    walk: &mut Walk,
+    Prepared { record, targets, .. }: &Prepared,
+) -> Result<(), Failure> {
+    if let Some(archive) = record {
+        cluster.write(RecordImport { archive: archive.clone().into() }).await?;
     }
-    Ok(Some(channel))
+    let (leavers, people) = (std::mem::take(&mut walk.people.leavers), std::mem::take(&mut walk.people.new));
+    let phase = Phase::of("importing people", leavers.len() + people.len());
+    // The record of a person says that the account was disabled, so it comes second.
+    for user in leavers {
+        cluster.write(DisableUser { user }).await?;
+        phase.advance(1);
+    }
+    for people in people.chunks(IMPORT_ITEMS_MAX) {
+        writer.people(people).await?;
+        phase.advance(people.len());
+    }
+    drop(phase);
+    let phase = Phase::of("importing conversations", targets.len());
+    for target in targets {
+        writer.conversation(target, walk.as_of).await?;
+        for former in &target.former {
+            writer.move_messages(former, &target.channel).await?;
+        }
+        phase.advance(1);
+    }
+    Ok(())
+}
+
+/// One thread reads the archive while this one writes.
+async fn messages(
+    mut writer: Writer<'_>,
+    mut walk: Walk,
+    folders: Vec<(String, Option<ChannelName>)>,
+    phase: &'static str,
+) -> Result<Report, Failure> {
+    let phase = Phase::of(phase, walk.day_count());
+    walk.days_read = phase.done.clone();
+    let (sender, mut steps) = mpsc::channel(STEPS_MAX);
+    let reading = std::thread::spawn(move || walk.run(&folders, &mut |step| sender.blocking_send(step).ok()));
+    while let Some(step) = steps.recv().await {
+        writer.take(step).await?;
+    }
+    let report = reading.join().ok().flatten().map(|report| writer.complete(report));
+    report.filter(Report::adds_up).ok_or_else(|| Failure::new("the import missed some messages; run it again"))
 }

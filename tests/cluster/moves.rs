@@ -193,7 +193,7 @@ fn moves_private_conversations_come_into_a_closed_cluster_only() {
     assert_eq!((code, &report["new"], &report["left_out"]), (Some(1), &json!(5), &json!(2)), "{report}");
 
     let (cluster, tokens) = closed(SMALL);
-    let (code, report) = lockstep(&cluster, &["import", "slack", &path, "--stars-of", "bob"]);
+    let (code, report) = lockstep(&cluster, &["import", "slack", &path, "--stars-of", "bob", "--match-handles"]);
     assert_eq!((code, &report["new"], &report["known_users"]), (Some(0), &json!(7), &json!(["bob"])), "{report}");
     for (path, token, count) in [("/v1/stars", "member", 2), ("/v1/search?q=secret", "admin", 0)] {
         let page = cluster.insist(&Request::new("GET", path).with("Authorization", &tokens[token])).json;
@@ -235,19 +235,16 @@ fn large_archive(folder: PathBuf, days: u64, messages_a_day: u64) -> String {
 
 #[test]
 fn moves_an_import_completes_the_accounts_of_a_killed_command() {
-    const USERS: usize = 500;
+    const USERS: usize = 3_000;
     let cluster = Cluster::ready(SMALL);
     let user = |n| json!({ "id": format!("U{n:08}"), "name": format!("u{n}"), "real_name": "Gone", "deleted": true });
     let channels = json!([{ "id": "C00000001", "name": "general" }]);
     let files = [("users.json", (0..USERS).map(user).collect()), ("channels.json", channels)];
     let path = archive(&cluster.path("archive"), &files);
     let config = cluster.path("node-1.toml").to_string_lossy().into_owned();
-    let accounts = || {
-        let page = cluster.client(0).get("/v1/users?limit=1000").expect("an answer");
-        page.json["users"].as_array().expect("users").clone()
-    };
-    // An account takes three writes, so most kills interrupt one.
-    for _ in 0..6 {
+    let accounts = || operator(&cluster, &["user", "list"])["users"].as_array().expect("users").clone();
+    // The accounts take several writes.
+    for _ in 0..2 {
         let next = USERS.min(accounts().len() + 1);
         let mut command = Process::new("import", &cluster.path(""), &["import", "slack", &path, "--config", &config]);
         command.start();

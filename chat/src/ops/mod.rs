@@ -14,9 +14,11 @@ mod mark_read;
 mod member;
 mod post;
 mod record_act;
+mod reimport;
 mod rich_post;
 mod star;
 mod token;
+mod undo_import;
 mod upload;
 mod user;
 
@@ -29,9 +31,14 @@ pub use mark_read::MarkRead;
 pub use member::{AddMember, AddMemberAsOperator, RemoveMember};
 pub use post::Post;
 pub use record_act::RecordAct;
+pub use reimport::{
+    IMPORT_ITEMS_MAX, ImportConversation, ImportPeople, ImportReading, MarkImportRead, RecordImport, SourceChange,
+    UpdateImported,
+};
 pub use rich_post::{PostPart, RichPost};
 pub use star::{ChangeStar, Star, Unstar};
 pub use token::{CreateToken, RecordTokenUse, RevokeToken};
+pub use undo_import::{ReleaseImport, UndoImport};
 pub use upload::{AddPart, BeginFile};
 pub use user::{AddUser, ChangeUser, CloseCluster, CreatePasswordLink, DisableUser, SetPassword, UsePasswordLink};
 
@@ -190,6 +197,13 @@ operations! {
     UsePasswordLink since 9,
     ExpireAt since 10,
     RecordAct since 10,
+    RecordImport since 10,
+    ImportPeople since 10,
+    ImportConversation since 10,
+    UpdateImported since 10,
+    MarkImportRead since 10,
+    UndoImport since 10,
+    ReleaseImport since 10,
 }
 
 impl Action {
@@ -261,6 +275,13 @@ mod tests {
             (31, "UsePasswordLink"),
             (32, "ExpireAt"),
             (33, "RecordAct"),
+            (34, "RecordImport"),
+            (35, "ImportPeople"),
+            (36, "ImportConversation"),
+            (37, "UpdateImported"),
+            (38, "MarkImportRead"),
+            (39, "UndoImport"),
+            (40, "ReleaseImport"),
         ];
         assert_eq!(Vec::from_iter(NAMES.iter().copied().enumerate()), pinned);
         let first_release = [post("hi", true), Star { id: Timestamp(1) }.into(), Unstar { id: Timestamp(1) }.into()];

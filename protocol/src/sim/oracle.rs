@@ -236,6 +236,13 @@ impl Oracle {
             | Action::Import(_)
             | Action::ImportFile(_)
             | Action::RecordAct(_)
+            | Action::RecordImport(_)
+            | Action::ImportPeople(_)
+            | Action::ImportConversation(_)
+            | Action::UpdateImported(_)
+            | Action::MarkImportRead(_)
+            | Action::UndoImport(_)
+            | Action::ReleaseImport(_)
             | Action::RecordTokenUse(_) => None,
             Action::ChangeUser(ChangeUser { user, .. }) => {
                 self.change = self.access.has_account(user, index).then(|| Change::UserChanged { user: user.clone() });

@@ -23,6 +23,7 @@ mod files;
 mod guards;
 mod imports;
 mod periods;
+mod reimports;
 mod retention;
 mod search;
 mod threads;

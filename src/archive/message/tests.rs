@@ -7,13 +7,19 @@ use crate::archive::report::Report;
 
 const T: [&str; 3] = ["1700000000.000100", "1700000001.000200", "1700000002.000300"];
 
+fn open(path: &std::path::Path) -> Walk {
+    let mut walk = Files::open(path).and_then(Walk::new).expect("an archive");
+    walk.read_users(Default::default());
+    walk
+}
+
 /// Reads one day file. U1 is ann, and U2 is bob.
 fn read(records: &str) -> (Vec<ImportedMessage>, Report) {
     let (folder, day) = (tempfile::tempdir().expect("a folder"), "general/2024-01-02.json");
     let users = br#"[{"id":"U1","name":"ann"},{"id":"U2","name":"bob","real_name":"half \ud83d"}]"#;
     let records = records.replace("T1", T[0]).replace("T2", T[1]).replace("T3", T[2]);
     let path = packed(folder.path(), &[("users.json", users), ("channels.json", b"[]"), (day, records.as_bytes())]);
-    let mut walk = Walk::new(Files::open(&path).expect("an archive"));
+    let mut walk = open(&path);
     (Reader::new(&mut walk).read(day), walk.report)
 }
 
@@ -129,7 +135,7 @@ fn a_first_message_in_a_later_file_than_its_reply_is_reported() {
     let start = json!([{ "ts": T[0], "username": "ci", "text": "start" }]).to_string();
     let days = [("general/2024-01-02.json", reply.as_bytes()), ("general/2024-01-05.json", start.as_bytes())];
     let path = packed(folder.path(), &[&[("users.json", &b"[]"[..]), ("channels.json", b"[]")], &days[..]].concat());
-    let mut walk = Walk::new(Files::open(&path).expect("an archive"));
+    let mut walk = open(&path);
     let mut reader = Reader::new(&mut walk);
     assert_eq!(days.map(|(day, _)| reader.read(day).len()), [2, 0]);
     assert_eq!(walk.report.left_out, 1);

@@ -1,21 +1,17 @@
-//! Writes the steps of an import to the cluster, and counts its answers. A dry run only counts.
+//! The import's client of the cluster. A dry run reads but never writes. Without settings, the cluster counts as empty
+//! and closed.
 
-use crate::api::caller;
-use crate::api::files::kind_of;
-use crate::api::media_type::MediaType;
 use crate::api::names::fresh_key;
-use crate::archive::message::Upload;
-use crate::archive::people::Person;
-use crate::archive::report::Report;
-use crate::archive::walk::Step;
 use crate::cli::Failure;
 use crate::cli::operator::Operator;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Action, AddUser, Answer, ChangeUser, ChannelName, DisableUser, FileInfo, ImportFile, ImportedPart, Operation,
-    OperationError, Outcome, PART_BYTES_MAX, Proof, Query, Refusal, ScopedKey, TokenHash, UserChange, UserName,
+    Account, Action, Answer, Caller, ChannelName, EMPTIED, Found, ImportAnswer, ImportLink, ImportQuery,
+    ImportedArchive, ImportedPerson, Operation, OperationError, Outcome, PAGE_MAX, Proof, Query, Refusal, ScopedKey,
+    UserName,
 };
-use lockstep_protocol::packed::Packed;
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
@@ -25,126 +21,177 @@ const TRIES_MAX: u32 = 5;
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct Cluster {
-    /// None in a dry run.
     operator: Option<Operator>,
-    answers: Report,
+    is_dry_run: bool,
 }
 
-fn stopped(reason: impl Display) -> Failure {
-    Failure::new(format!("the import stopped: {reason}. Run it again: it continues where it was"))
+/// An imported message that a conversation holds.
+#[derive(Clone, Copy)]
+pub struct Held {
+    pub id: Timestamp,
+    /// Its id at the source.
+    pub posted_at: Timestamp,
+    /// The time of its import.
+    pub brought_at: Timestamp,
+}
+
+pub fn stopped(reason: impl Display) -> Failure {
+    Failure::new(format!("the command stopped: {reason}. Run it again: it continues where it was"))
+}
+
+fn failed(error: OperationError) -> Failure {
+    match error {
+        OperationError::UpgradeUnfinished => Failure::new(
+            "an import needs cluster version 10, and nothing was written. Upgrade every process, finish the upgrade \
+             with `lockstep upgrade --config FILE`, and run this command again",
+        ),
+        error => stopped(error),
+    }
+}
+
+pub fn unexpected() -> Failure {
+    stopped("the cluster gave an answer of the wrong kind")
+}
+
+/// All items of a paged `ImportQuery`, whose answer is this variant of `ImportAnswer`.
+macro_rules! all {
+    ($cluster:expr, $variant:ident, $query:expr) => {
+        $cluster
+            .pages(|answer| if let ImportAnswer::$variant(items) = answer { Some(items) } else { None }, $query)
+            .await
+    };
 }
 
 impl Cluster {
-    pub fn new(config: Option<&Path>) -> Result<Self, Failure> {
-        let operator = config.map(|config| Operator::new(config, TIMEOUT)).transpose()?;
-        Ok(Self { operator, answers: Report::default() })
+    pub fn new(config: Option<&Path>, is_dry_run: bool) -> Result<Self, Failure> {
+        Ok(Self { operator: config.map(|config| Operator::new(config, TIMEOUT)).transpose()?, is_dry_run })
+    }
+
+    pub fn files_bytes_max(&self) -> u64 {
+        self.operator.as_ref().map_or(0, |operator| operator.files_bytes_max)
+    }
+
+    /// Like `try_write`, for a write that must not be refused.
+    pub async fn write(&self, action: impl Into<Action>) -> Result<Option<Outcome>, Failure> {
+        self.try_write(action).await?.map_err(stopped)
     }
 
     /// The outcome is None in a dry run.
-    pub async fn write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
-        self.write_with_key(&fresh_key(), action.into()).await
-    }
-
-    async fn write_with_key(&self, key: &str, action: Action) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
-        let Some(operator) = &self.operator else { return Ok(Ok(None)) };
-        for attempt in 0..TRIES_MAX {
+    pub async fn try_write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
+        let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) else { return Ok(Ok(None)) };
+        let action = action.into();
+        for _ in 0..TRIES_MAX {
             // The same key would get the stored outcome `Aborted` again.
-            let operation = Operation::new(
-                ScopedKey::new(UserName::operator().as_str(), &format!("{key}-{attempt}"))?,
-                action.clone(),
-            );
+            let operation =
+                Operation::new(ScopedKey::new(UserName::operator().as_str(), &fresh_key())?, action.clone());
             match operator.gateway.call(ClientCall::write(operation.with_proof(Proof::Operator))).await {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
                 Answer::Failed(OperationError::Refused(refusal)) => return Ok(Err(refusal)),
-                Answer::Failed(error) => return Err(stopped(error)),
-                Answer::Read(..) | Answer::Operator(_) => break,
+                Answer::Failed(error) => return Err(failed(error)),
+                Answer::Read(..) | Answer::Operator(_) => return Err(unexpected()),
             }
         }
         Err(stopped(OperationError::Aborted))
     }
 
-    pub async fn take(&mut self, step: Step) -> Result<(), Failure> {
-        match step {
-            Step::People(people) => {
-                for person in people {
-                    self.add(person).await?;
-                }
+    /// None without a cluster, and for a missing part of a file.
+    pub async fn read(&self, query: Query) -> Result<Option<Found>, Failure> {
+        let Some(operator) = &self.operator else { return Ok(None) };
+        let query = Query::By(Caller { user: UserName::operator(), proof: Proof::Operator }, query.into());
+        match operator.gateway.call(ClientCall::Read(query)).await {
+            Answer::Read(found, _) => Ok(Some(found)),
+            Answer::Failed(OperationError::Refused(Refusal::FileNotFound(_))) => Ok(None),
+            Answer::Failed(error) => Err(failed(error)),
+            Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
+        }
+    }
+
+    /// None without a cluster.
+    pub async fn ask(&self, query: ImportQuery) -> Result<Option<ImportAnswer>, Failure> {
+        match self.read(Query::Imports(query.into())).await? {
+            Some(Found::Imports(answer)) => Ok(Some(*answer)),
+            Some(_) => Err(unexpected()),
+            None => Ok(None),
+        }
+    }
+
+    /// `query` gets the last item so far.
+    async fn pages<T>(
+        &self,
+        items: impl Fn(ImportAnswer) -> Option<Vec<T>>,
+        query: impl Fn(Option<&T>) -> ImportQuery,
+    ) -> Result<Vec<T>, Failure> {
+        let mut all = Vec::new();
+        while let Some(answer) = self.ask(query(all.last())).await? {
+            let page = items(answer).ok_or_else(unexpected)?;
+            let is_last = page.len() < PAGE_MAX as usize;
+            all.extend(page);
+            if is_last {
+                break;
             }
-            Step::Messages(import) => {
-                let count = import.messages.len() as u64;
-                let outcome = self.write(import).await?.map_err(stopped)?;
-                let new = if let Some(Outcome::Imported(new)) = outcome { new.into() } else { count };
-                self.answers.new += new;
-                self.answers.known += count.saturating_sub(new);
+        }
+        Ok(all)
+    }
+
+    pub async fn is_closed(&self) -> Result<bool, Failure> {
+        Ok(!matches!(self.read(Query::Access).await?, Some(Found::Access { is_closed: false, .. })))
+    }
+
+    pub async fn accounts(&self) -> Result<BTreeMap<UserName, Account>, Failure> {
+        let mut all = BTreeMap::<UserName, Account>::new();
+        loop {
+            let query = Query::Accounts { limit: PAGE_MAX, after: all.keys().next_back().cloned() };
+            let Some(Found::Accounts { accounts, has_more }) = self.read(query).await? else { return Ok(all) };
+            all.extend(accounts.into_iter().map(|account| (account.user.clone(), account)));
+            if !has_more {
+                return Ok(all);
             }
-            Step::File(channel, upload, content) => self.upload(&channel, upload, &content).await?,
         }
-        Ok(())
     }
 
-    /// Adds an account. Its password link is thrown away, so nobody can sign in until an admin makes a new one.
-    ///
-    /// Each run uses the same idempotency keys for the same person. Until these keys expire, the next run completes the
-    /// account after a crash. It leaves all other accounts unchanged.
-    async fn add(&mut self, Person { user, name, has_left }: Person) -> Result<(), Failure> {
-        let key = blake3::hash(format!("{user} {name:?} {has_left}").as_bytes());
-        let link = caller::hash(&caller::generate_token().map_err(stopped)?);
-        let add = AddUser { user: user.clone(), is_admin: false, link: link.into() };
-        let added = self.write_with_key(&format!("add-{key}"), add.into()).await?;
-        if self.lacks_link(link).await {
-            self.answers.known_users.push(user.to_string());
-        }
-        if let Err(Refusal::UserExists(_)) = added {
-            return Ok(());
-        }
-        added.map_err(stopped)?;
-        // These writes are refused only if an admin has changed the account since a crash. That change stays.
-        if name.is_some() {
-            let change = ChangeUser { user: user.clone(), change: UserChange::DisplayName(name).into() };
-            let _ = self.write_with_key(&format!("name-{key}"), change.into()).await?;
-        }
-        if has_left {
-            let _ = self.write_with_key(&format!("disable-{key}"), DisableUser { user }.into()).await?;
-        }
-        Ok(())
+    /// All imports since cluster version 10, oldest first, each with its start.
+    pub async fn archives(&self) -> Result<Vec<(Timestamp, ImportedArchive)>, Failure> {
+        all!(self, Archives, |last| ImportQuery::Archives { after: last.map(|(at, _)| *at) })
     }
 
-    /// True if the account existed before this run, because the cluster then ignores the new link.
-    async fn lacks_link(&self, link: TokenHash) -> bool {
-        let Some(operator) = &self.operator else { return false };
-        let answer = operator.gateway.call(ClientCall::Read(Query::Token(link))).await;
-        matches!(answer, Answer::Failed(OperationError::Refused(_)))
+    pub async fn people(&self) -> Result<Vec<ImportedPerson>, Failure> {
+        all!(self, People, |last| ImportQuery::People { after: last.map(|person| person.source.clone()) })
     }
 
-    async fn upload(&mut self, channel: &ChannelName, upload: Upload, content: &[u8]) -> Result<(), Failure> {
-        let Upload { posted_at, position, name, media_type, path } = upload;
-        let (kind, pixels) = kind_of(content, MediaType(&media_type)).map_err(stopped)?;
-        let info = FileInfo { name, kind, bytes: u32::try_from(content.len()).map_err(stopped)?, pixels };
-        let bytes_max = self.operator.as_ref().map_or(0, |operator| operator.files_bytes_max);
-        for (number, content) in (0..).zip(content.chunks(PART_BYTES_MAX as usize)) {
-            let (offset, content) = (number * PART_BYTES_MAX, Packed(content.to_vec()));
-            let part = ImportedPart { posted_at, position, info: info.clone(), offset, content, bytes_max }.into();
-            let reason = match self.write(ImportFile { channel: channel.clone(), part }).await? {
-                Ok(_) | Err(Refusal::NothingToChange(_)) => continue,
-                Err(Refusal::FilesFull) => "file without room: raise files.max_bytes, and import again",
-                Err(_) => "file that differs from the one of an earlier import",
-            };
-            self.answers.lose(reason, &path);
-            return Ok(());
-        }
-        self.answers.files += 1;
-        Ok(())
+    pub async fn links(&self) -> Result<Vec<ImportLink>, Failure> {
+        all!(self, Links, |last| ImportQuery::Links { after: last.map(|link| link.channel.clone()) })
     }
 
-    pub fn messages(&self) -> u64 {
-        self.answers.new + self.answers.known
+    /// The members of a conversation, sorted. With `is_listed`, those that its source has listed.
+    pub async fn members(&self, channel: &ChannelName, is_listed: bool) -> Result<Vec<UserName>, Failure> {
+        all!(self, Members, |last| ImportQuery::Members { channel: channel.clone(), is_listed, after: last.cloned() })
     }
 
-    /// Adds the cluster's answers to the report of the reader.
-    pub fn complete(self, mut report: Report) -> Report {
-        let Report { new, known, files, known_users, losses, .. } = self.answers;
-        report.losses.extend(losses);
-        Report { new, known, files, known_users, ..report }
+    pub async fn has_messages(&self, channel: &ChannelName) -> Result<bool, Failure> {
+        let answer = self.ask(ImportQuery::Ids { channel: channel.clone(), after: None }).await?;
+        Ok(matches!(answer, Some(ImportAnswer::Ids(ids)) if !ids.is_empty()))
+    }
+
+    /// The ids of all messages of a conversation, oldest first. An imported one comes with its time at the source.
+    pub async fn messages(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Option<Timestamp>)>, Failure> {
+        let name = || channel.clone();
+        let ids = all!(self, Ids, |last| ImportQuery::Ids { channel: name(), after: last.copied() })?;
+        let mut pairs =
+            all!(self, Pairs, |last| ImportQuery::Imported { channel: name(), after: last.map(|one| one.0) })?;
+        pairs.sort_unstable_by_key(|(_, id)| *id);
+        let posted_at = |id| pairs.binary_search_by_key(&id, |(_, id)| *id).ok().map(|index| pairs[index].0);
+        Ok(ids.into_iter().map(|id| (id, posted_at(id))).collect())
+    }
+
+    /// The imported messages of a conversation, oldest first, without the placeholders of an undo.
+    pub async fn held(&self, channel: &ChannelName) -> Result<Vec<Held>, Failure> {
+        let name = || channel.clone();
+        let undone = all!(self, Pairs, |last| ImportQuery::Undone { channel: name(), after: last.map(|one| one.0) })?;
+        let undone = BTreeMap::from_iter(undone);
+        let held = self.messages(channel).await?.into_iter().filter_map(|(id, posted_at)| {
+            Some(Held { id, posted_at: posted_at?, brought_at: undone.get(&id).copied().unwrap_or(id) })
+        });
+        Ok(held.filter(|held| held.brought_at != EMPTIED).collect())
     }
 }

@@ -107,6 +107,7 @@ impl Oracle {
             Query::Expired(_) | Query::Due(_) => Ok(Found::ChannelsToExpire(Vec::new())),
             Query::PrivateChannels { .. } => Ok(Found::Conversations(Vec::new())),
             Query::During(_, query) => self.answer(query, sees, at),
+            Query::Imports(_) => Err(Refusal::AdminNeeded.into()),
         }
     }
 

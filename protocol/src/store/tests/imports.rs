@@ -23,16 +23,16 @@ fn begin(to: &ChannelName, source: &str, members: &[&str]) -> BeginImport {
     BeginImport { channel: to.clone(), origin: origin.into() }
 }
 
-fn message(posted_at: u64, with: Vec<ImportedDetail>) -> ImportedMessage {
+pub(super) fn message(posted_at: u64, with: Vec<ImportedDetail>) -> ImportedMessage {
     ImportedMessage { posted_at: Timestamp(posted_at), user: user("bob"), text: Text::new("hi").expect("a text"), with }
 }
 
-fn reply_to(first: u64) -> Vec<ImportedDetail> {
+pub(super) fn reply_to(first: u64) -> Vec<ImportedDetail> {
     vec![ImportedDetail::Reply { first: Timestamp(first), is_shown: false }]
 }
 
 impl Cluster {
-    fn begun(&mut self, to: &str, source: &str) -> (ChannelName, bool) {
+    pub(super) fn begun(&mut self, to: &str, source: &str) -> (ChannelName, bool) {
         match self.try_it("operator", Proof::Operator, begin(&channel(to), source, &[])) {
             Ok(Outcome::Channel { channel, created }) => (channel.name, created),
             other => panic!("{other:?}"),
@@ -40,13 +40,13 @@ impl Cluster {
     }
 
     /// Logs an import as the coordinator does: its timestamp is the id of its last message.
-    fn imported(&mut self, to: &str, messages: Vec<ImportedMessage>) -> Outcome {
+    pub(super) fn imported(&mut self, to: &str, messages: Vec<ImportedMessage>) -> Outcome {
         let operation = self.operation("operator", Proof::Operator, Import { channel: channel(to), messages });
         self.at += 10 + operation.action.id_count();
         self.bench.run(self.at, vec![operation]).remove(0)
     }
 
-    fn general(&self) -> Vec<u64> {
+    pub(super) fn general(&self) -> Vec<u64> {
         self.bench.ids(Query::History { channel: channel("general"), page: page(10) }).0
     }
 

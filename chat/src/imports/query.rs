@@ -1,0 +1,178 @@
+//! The questions of an import: the people, conversations and messages that earlier imports have brought.
+//!
+//! Only operators may ask. A list comes in pages. A page with fewer than [`PAGE_MAX`] items is the last one.
+
+use super::records::{self, ImportProgress, ImportedArchive, ImportedPerson, range};
+use super::update::{Difference, difference};
+use crate::files::File;
+use crate::kv::{Direction, KeyRange};
+use crate::model::PAGE_MAX;
+use crate::ops::{IMPORT_ITEMS_MAX, ImportedDetail, ImportedMessage};
+use crate::overlay::decode;
+use crate::query::Reader;
+use crate::scan::stop_if;
+use crate::{
+    ChannelName, Extras, Failure, Found, Label, MessageKey, Note, Overlay, Page, Result, Timestamp, UserName, channels,
+    export, files, history, keys, messages, notes, scan,
+};
+use serde::{Deserialize, Serialize};
+
+/// The most ids on one page.
+const IDS_MAX: usize = 10_000;
+/// A page of copies ends once it has this size.
+const COPIES_BYTES_MAX: usize = 256 << 10;
+
+/// Sent between processes: add new variants at the end. The bound `after` is exclusive.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ImportQuery {
+    /// The imports, oldest first.
+    Archives { after: Option<Timestamp> },
+    /// The imported people, by source.
+    People { after: Option<Label> },
+    /// The conversations that have a source, by name.
+    Links { after: Option<ChannelName> },
+    /// The members of a conversation, by name. With `is_listed`, the users whom its source lists instead.
+    Members { channel: ChannelName, is_listed: bool, after: Option<UserName> },
+    /// The ids of all messages of a conversation, oldest first.
+    Ids { channel: ChannelName, after: Option<Timestamp> },
+    /// The time at the source and the id of each message that was ever imported, also if it has expired.
+    Imported { channel: ChannelName, after: Option<Timestamp> },
+    /// The id of each placeholder that an undo has left, with [`records::EMPTIED`] or the time of its new import.
+    Undone { channel: ChannelName, after: Option<Timestamp> },
+    /// The effect that an import of each message would have. Texts and extras are not compared.
+    Differences { channel: ChannelName, messages: Vec<ImportedMessage> },
+    /// The first of these imported messages, as they are now. `None` stands for one that is gone.
+    Copies { channel: ChannelName, posted_at: Vec<Timestamp> },
+    /// Like `Query::FilePart`, for any conversation.
+    FilePart(Timestamp, u32),
+}
+
+/// A conversation that has a source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportLink {
+    pub channel: ChannelName,
+    pub source: Label,
+    /// False if the source has moved on to another conversation.
+    pub is_current: bool,
+    pub is_removed: bool,
+    pub progress: Option<ImportProgress>,
+    /// The time of its newest imported message.
+    pub newest: Option<Timestamp>,
+}
+
+/// Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ImportAnswer {
+    /// Each with the time at which its import began.
+    Archives(Vec<(Timestamp, ImportedArchive)>),
+    People(Vec<ImportedPerson>),
+    Links(Vec<ImportLink>),
+    Members(Vec<UserName>),
+    Ids(Vec<Timestamp>),
+    Pairs(Vec<(Timestamp, Timestamp)>),
+    Differences(Vec<Difference>),
+    Copies(Vec<Option<(ImportedMessage, Vec<File>)>>),
+}
+
+pub(crate) fn answer(store: &Overlay<'_>, query: &ImportQuery) -> Result<Found, Failure> {
+    let (kv, page) = (store.kv(), (PAGE_MAX as usize, Direction::Forward));
+    let answer = match query {
+        ImportQuery::Archives { after } => {
+            let read = |key: &[u8], value: &[u8]| Ok((Timestamp(keys::number_of(key)?), decode(key, value)?));
+            ImportAnswer::Archives(scan::take(kv, &range(&["r"], after.map(records::archive)), page, read)?)
+        }
+        ImportQuery::People { after } => {
+            let people = range(&["p"], after.as_ref().map(records::person));
+            ImportAnswer::People(scan::take(kv, &people, page, |key, value| decode(key, value))?)
+        }
+        ImportQuery::Links { after } => {
+            let read = |key: &[u8], value: &[u8]| Ok((keys::name_of(key, 1, ChannelName::new)?, decode(key, value)?));
+            let found = scan::take(kv, &range(&["o"], after.as_ref().map(keys::origin)), page, read)?;
+            ImportAnswer::Links(found.into_iter().map(|found| link(store, found)).collect::<Result<_>>()?)
+        }
+        ImportQuery::Members { channel, is_listed, after } => {
+            let members = match is_listed {
+                true => range(&["b", channel.as_str()], after.as_ref().map(|user| records::listed(channel, user))),
+                false => keys::members(channel, after.as_ref()),
+            };
+            ImportAnswer::Members(scan::take(kv, &members, page, |key, _| keys::member_of(key))?)
+        }
+        ImportQuery::Ids { channel, after } => {
+            let (mut ids, page) = (Vec::new(), Page { limit: PAGE_MAX, before: None, after: *after, ascending: true });
+            messages::walk(kv, channel, &page, &mut |(id, ..), _| {
+                ids.push(id);
+                stop_if(ids.len() == IDS_MAX)
+            })?;
+            ImportAnswer::Ids(ids)
+        }
+        ImportQuery::Imported { channel, after } => {
+            pairs(store, &range(&["m", channel.as_str()], after.map(|at| keys::imported(channel, at))))?
+        }
+        ImportQuery::Undone { channel, after } => {
+            pairs(store, &range(&["u", channel.as_str()], after.map(|id| records::undone(channel, id))))?
+        }
+        ImportQuery::Differences { channel, messages } => {
+            let all = messages.iter().take(IMPORT_ITEMS_MAX).map(|message| difference(store, channel, message));
+            ImportAnswer::Differences(all.collect::<Result<_>>()?)
+        }
+        ImportQuery::Copies { channel, posted_at } => copies(store, channel, posted_at)?,
+        ImportQuery::FilePart(id, offset) => return files::part(store, Reader::Unrestricted, *id, *offset),
+    };
+    Ok(Found::Imports(answer.into()))
+}
+
+fn pairs(store: &Overlay<'_>, range: &KeyRange) -> Result<ImportAnswer> {
+    let read = |key: &[u8], value: &[u8]| Ok((Timestamp(keys::number_of(key)?), decode(key, value)?));
+    Ok(ImportAnswer::Pairs(scan::take(store.kv(), range, (IDS_MAX, Direction::Forward), read)?))
+}
+
+fn link(store: &Overlay<'_>, (channel, source): (ChannelName, Label)) -> Result<ImportLink> {
+    let imported = range(&["m", channel.as_str()], None);
+    Ok(ImportLink {
+        is_current: store.read::<ChannelName>(&keys::import_of(&source))?.as_ref() == Some(&channel),
+        is_removed: channels::find(store, &channel)?.is_none(),
+        progress: store.read(&records::progress(&channel))?,
+        newest: scan::first(store.kv(), &imported, Direction::Reverse, |key, _| keys::number_of(key))?.map(Timestamp),
+        channel,
+        source,
+    })
+}
+
+fn copies(store: &Overlay<'_>, channel: &ChannelName, wanted: &[Timestamp]) -> Result<ImportAnswer> {
+    let (mut copies, mut bytes) = (Vec::new(), 0);
+    for posted_at in wanted.iter().take(IMPORT_ITEMS_MAX) {
+        let id = super::id_if_kept(store, channel, *posted_at)?;
+        let copy = id.map(|id| copy(store, (channel, id), *posted_at)).transpose()?;
+        bytes += copy.as_ref().map_or(0, |(message, _)| message.bytes());
+        copies.push(copy);
+        if bytes >= COPIES_BYTES_MAX {
+            break;
+        }
+    }
+    Ok(ImportAnswer::Copies(copies))
+}
+
+/// A message in the form that imports it into another conversation.
+fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Result<(ImportedMessage, Vec<File>)> {
+    let (channel, id) = key;
+    let (message, _) = history::with_stars(store, messages::read(store, channel, id)?)?;
+    let (all, mut with) = (notes::of(store, channel, id)?, Vec::new());
+    for note in &all {
+        match note {
+            Note::Thread { first, is_shown } => {
+                let first = export::source_id(store.kv(), (channel, *first), &notes::of(store, channel, *first)?)?;
+                with.extend(first.map(|first| ImportedDetail::Reply { first, is_shown: *is_shown }));
+            }
+            Note::EditedAt(at) => with.push(ImportedDetail::EditedAt(*at)),
+            Note::DeletedAt(at) => with.push(ImportedDetail::DeletedAt(*at)),
+            Note::HasExtras => with.push(ImportedDetail::Extras(store.text(&keys::extras(channel, id), Extras::new)?)),
+            Note::HasReactions => {
+                let reactions = export::reactions(store.kv(), key)?.into_iter();
+                with.extend(reactions.map(|reaction| ImportedDetail::Reaction(reaction.name, reaction.users)));
+            }
+            Note::PostedAt(_) | Note::Replies { .. } | Note::Files(_) | Note::Reactions(_) | Note::Extras(_) => {}
+        }
+    }
+    with.extend((!message.starred_by.is_empty()).then_some(ImportedDetail::Stars(message.starred_by)));
+    Ok((ImportedMessage { posted_at, user: message.user, text: message.text, with }, notes::files(&all).to_vec()))
+}

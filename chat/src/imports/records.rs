@@ -1,0 +1,99 @@
+//! The records that make an import repeatable: its people, its conversations, and the imports themselves.
+//!
+//! They exist from cluster version 10 on. A conversation of an earlier import has no [`ImportProgress`].
+
+use crate::keys::{compose, under};
+use crate::kv::KeyRange;
+use crate::{ChannelName, Label, MessageKey, Note, Overlay, Result, Timestamp, UserName};
+use serde::{Deserialize, Serialize};
+
+/// One import of an archive. It has brought the messages from its start up to the next import of its workspace.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ImportedArchive {
+    pub workspace: Label,
+    /// The name of the file or the folder.
+    pub name: Label,
+    /// The newest time that the archive mentions.
+    pub as_of: Timestamp,
+}
+
+/// A person of another program, as the latest import saw them.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ImportedPerson {
+    /// A unique name at the source. For Slack, it consists of the ids of the workspace and the user.
+    pub source: Label,
+    pub user: UserName,
+    pub name: Option<Label>,
+    /// Whether the person gets a disabled account.
+    pub is_disabled: bool,
+}
+
+/// How far a conversation follows its source.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportProgress {
+    /// The time of the newest archive whose members it has taken.
+    pub as_of: Timestamp,
+    /// When the conversation got its source. 0 before cluster version 10.
+    pub linked_at: Timestamp,
+    /// Whether an import has created the conversation.
+    pub is_created: bool,
+}
+
+impl ImportProgress {
+    /// Stands in for the missing record of a conversation from before cluster version 10.
+    pub const UNKNOWN: Self = Self { as_of: Timestamp(0), linked_at: Timestamp(0), is_created: true };
+}
+
+/// The value under [`undone`] while the message is an empty placeholder.
+pub const EMPTIED: Timestamp = Timestamp(0);
+
+/// All keys that begin with `I` and these names. With `after`, only the keys that follow it.
+pub(crate) fn range(names: &[&str], after: Option<Vec<u8>>) -> KeyRange {
+    under(&compose(b'I', names, None), after)
+}
+
+pub(crate) fn archive(at: Timestamp) -> Vec<u8> {
+    compose(b'I', &["r"], Some(at.0))
+}
+
+pub(crate) fn person(source: &Label) -> Vec<u8> {
+    compose(b'I', &["p", source.as_str()], None)
+}
+
+pub(crate) fn progress(channel: &ChannelName) -> Vec<u8> {
+    compose(b'I', &["s", channel.as_str()], None)
+}
+
+/// Marks a user whom the source lists as a member.
+pub(crate) fn listed(channel: &ChannelName, user: &UserName) -> Vec<u8> {
+    compose(b'I', &["b", channel.as_str(), user.as_str()], None)
+}
+
+/// Holds the time of an edit or a deletion that an import wrote into a known message.
+pub(crate) fn changed(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    compose(b'I', &["e", channel.as_str()], Some(id.0))
+}
+
+/// Holds [`EMPTIED`] for a placeholder that an undo has left, and later the time at which an import filled it again.
+pub(crate) fn undone(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    compose(b'I', &["u", channel.as_str()], Some(id.0))
+}
+
+pub(crate) fn is_emptied(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<bool> {
+    Ok(store.read(&undone(channel, id))? == Some(EMPTIED))
+}
+
+/// The time of a message's deletion, or else of its last edit.
+pub(crate) fn changed_at(notes: &[Note]) -> Option<Timestamp> {
+    // A deletion ranks after an edit.
+    notes
+        .iter()
+        .rev()
+        .find_map(|note| if let Note::EditedAt(at) | Note::DeletedAt(at) = note { Some(*at) } else { None })
+}
+
+/// Whether a user of this cluster has edited or deleted an imported message. The id is the time of its import.
+pub(crate) fn is_changed_here(store: &Overlay<'_>, (channel, id): MessageKey<'_>, notes: &[Note]) -> Result<bool> {
+    let Some(at) = changed_at(notes).filter(|at| *at > id) else { return Ok(false) };
+    Ok(store.read(&changed(channel, id))? != Some(at))
+}

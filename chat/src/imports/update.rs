@@ -1,0 +1,131 @@
+//! Brings the later edits, deletions and reactions of the source into messages that were imported before.
+//!
+//! An edit or a deletion that a user made here always stays. An older archive changes no text.
+
+use super::records;
+use crate::ops::{ImportedDetail, ImportedMessage};
+use crate::overlay::encode;
+use crate::{
+    Change, ChannelName, Context, Emoji, MessageKey, Note, Overlay, Result, Timestamp, UserName, files, keys, messages,
+    notes, reactions, stars,
+};
+use serde::{Deserialize, Serialize};
+
+/// The effect of importing a message. Sent between processes: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Difference {
+    New,
+    /// An undo has left a placeholder, which gets its content again.
+    Emptied,
+    Same,
+    /// `has_new_text` stands for an edit or a deletion. `reactions` counts the new ones.
+    Changed {
+        has_new_text: bool,
+        reactions: u32,
+    },
+}
+
+fn deleted_at(message: &ImportedMessage) -> Option<Timestamp> {
+    message.with.iter().find_map(|part| if let ImportedDetail::DeletedAt(at) = part { Some(*at) } else { None })
+}
+
+fn edited_at(message: &ImportedMessage) -> Option<Timestamp> {
+    message.with.iter().find_map(|part| if let ImportedDetail::EditedAt(at) = part { Some(*at) } else { None })
+}
+
+/// The reactions that the stored message lacks. Users who have taken back their reactions here get none again.
+fn new_reactions<'m>(
+    store: &Overlay<'_>,
+    key: MessageKey<'_>,
+    message: &'m ImportedMessage,
+) -> Result<Vec<(&'m UserName, &'m Emoji)>> {
+    let mut new = Vec::new();
+    for part in message.with.iter().filter(|_| deleted_at(message).is_none()) {
+        if let ImportedDetail::Reaction(name, users) = part {
+            new.extend(reactions::lacking(store, key, name, users)?.into_iter().map(|user| (user, name)));
+        }
+    }
+    Ok(new)
+}
+
+pub(crate) fn difference(store: &Overlay<'_>, channel: &ChannelName, message: &ImportedMessage) -> Result<Difference> {
+    let Some(id) = super::id_of(store, channel, message.posted_at)? else { return Ok(Difference::New) };
+    let notes = notes::of(store, channel, id)?;
+    // Only a message that is gone has no notes.
+    if notes.is_empty() {
+        return Ok(Difference::Same);
+    }
+    if notes::is_deleted(&notes) {
+        return Ok(if records::is_emptied(store, (channel, id))? { Difference::Emptied } else { Difference::Same });
+    }
+    let is_later = deleted_at(message).is_some() || edited_at(message) > records::changed_at(&notes);
+    let has_new_text = is_later && !records::is_changed_here(store, (channel, id), &notes)?;
+    let reactions = u32::try_from(new_reactions(store, (channel, id), message)?.len()).unwrap_or(u32::MAX);
+    Ok(if has_new_text || reactions > 0 { Difference::Changed { has_new_text, reactions } } else { Difference::Same })
+}
+
+/// Applies the [`difference`] of a known message. Returns whether there was one.
+pub(crate) fn apply(
+    context: &mut Context<'_, '_, '_>,
+    channel: &ChannelName,
+    message: &ImportedMessage,
+) -> Result<bool> {
+    let (is_emptied, has_new_text) = match difference(context.store, channel, message)? {
+        Difference::New | Difference::Same => return Ok(false),
+        Difference::Emptied => (true, true),
+        Difference::Changed { has_new_text, .. } => (false, has_new_text),
+    };
+    let Some(id) = super::id_of(context.store, channel, message.posted_at)? else { return Ok(false) };
+    // The message is missing if an earlier operation of this entry has imported it.
+    let Some(block) = messages::find_block(context.store, id)? else { return Ok(false) };
+    let (key, mut notes) = ((channel, id), notes::of(context.store, channel, id)?);
+    if is_emptied {
+        messages::set_author(context.store, &block, id, &message.user)?;
+        context.store.put(records::undone(channel, id), encode(&context.at));
+        for part in &message.with {
+            let ImportedDetail::Stars(users) = part else { continue };
+            users.iter().try_for_each(|user| stars::set(context.store, key, user, true).map(drop))?;
+        }
+    }
+    if let Some(at) = deleted_at(message).filter(|_| has_new_text) {
+        empty(context.store, (&block, id), &mut notes, at)?;
+        context.emit(Change::MessageDeleted { channel: channel.clone(), id });
+    } else if has_new_text {
+        messages::set_text(context.store, &block, id, Some(&message.text))?;
+        replace_notes(context.store, key, &mut notes, message);
+        context.emit(Change::MessageEdited { channel: channel.clone(), id });
+    }
+    for (user, name) in new_reactions(context.store, key, message)? {
+        if reactions::set(context.store, key, (user, name, true))?.is_some() && !notes.contains(&Note::HasReactions) {
+            notes.push(Note::HasReactions);
+        }
+    }
+    notes::put(context.store, channel, id, notes);
+    Ok(true)
+}
+
+/// Takes the extras and the time of the last edit from the source.
+fn replace_notes(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, notes: &mut Vec<Note>, new: &ImportedMessage) {
+    let extras = new.with.iter().find_map(|part| if let ImportedDetail::Extras(all) = part { Some(all) } else { None });
+    store.set(keys::extras(channel, id), extras.map(|extras| extras.as_str().into()));
+    store.set(records::changed(channel, id), edited_at(new).map(|at| encode(&at)));
+    notes.retain(|note| !matches!(note, Note::EditedAt(_) | Note::DeletedAt(_) | Note::HasExtras));
+    notes.extend(edited_at(new).map(Note::EditedAt).into_iter().chain(extras.map(|_| Note::HasExtras)));
+}
+
+/// Turns a message into the placeholder of a deleted one. The caller stores the notes.
+pub(super) fn empty(
+    store: &mut Overlay<'_>,
+    (block, id): (&messages::BlockRef, Timestamp),
+    notes: &mut Vec<Note>,
+    at: Timestamp,
+) -> Result<()> {
+    messages::set_text(store, block, id, None)?;
+    notes::files(notes).iter().try_for_each(|file| files::remove(store, file.id))?;
+    store.delete(keys::extras(&block.channel, id));
+    reactions::clear(store, (&block.channel, id))?;
+    store.put(records::changed(&block.channel, id), encode(&at));
+    notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_) | Note::DeletedAt(_)));
+    notes.push(Note::DeletedAt(at));
+    Ok(())
+}

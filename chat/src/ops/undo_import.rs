@@ -1,0 +1,96 @@
+//! Remove imported messages, and separate a conversation from its source. The rules are in `imports/undo.rs`.
+
+use super::reimport::{IMPORT_ITEMS_MAX, require_imported, whole_request};
+use super::{Operation, Validated};
+use crate::imports::records::{self, ImportProgress};
+use crate::imports::undo;
+use crate::{
+    Change, ChannelName, Context, Details, Failure, Label, Outcome, Overlay, Refusal, Result, Right, Timestamp,
+    UserName, channels, conversations, keys, memberships,
+};
+use serde::{Deserialize, Serialize};
+
+/// Removes imported messages. The outcome `Imported` has their number.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct UndoImport {
+    pub channel: ChannelName,
+    /// The times of the messages at their source. Replies come before the first message of their thread.
+    pub posted_at: Box<[Timestamp]>,
+    /// Whether another conversation has copies of the messages, with the edits that were made here.
+    pub is_copied: bool,
+}
+
+impl Operation for UndoImport {
+    /// The work is in the stored messages, so they count with an assumed size.
+    fn text_bytes(&self) -> usize {
+        self.posted_at.len() * 256
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"I", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        require_imported(store, &self.channel)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let (channel, mut count) = (self.validate(context.store, context.user)?, 0);
+        for at in self.posted_at.iter().take(IMPORT_ITEMS_MAX) {
+            count += u32::from(undo::message(context, &channel, *at, self.is_copied)?);
+        }
+        if count > 0 {
+            context.emit(Change::MessagesImported { channel });
+        }
+        Ok(Outcome::Imported(count))
+    }
+}
+
+/// Separates a conversation from its source. Removes it if an import has created it, and it has no messages now.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReleaseImport {
+    pub channel: ChannelName,
+}
+
+impl ReleaseImport {
+    fn source(&self, store: &Overlay<'_>) -> Result<Label, Failure> {
+        store.read(&keys::origin(&self.channel))?.ok_or_else(|| Refusal::ChannelNotFound(self.channel.clone()).into())
+    }
+}
+
+impl Operation for ReleaseImport {
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"J", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        self.source(store).map(|_| self.channel.clone())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+        let (channel, target) = (&self.channel, keys::import_of(&self.source(context.store)?));
+        if context.store.read::<ChannelName>(&target)?.as_ref() == Some(channel) {
+            context.store.delete(target);
+        }
+        let progress = context.store.read(&records::progress(channel))?.unwrap_or(ImportProgress::UNKNOWN);
+        context.store.delete(records::progress(channel));
+        context.store.delete(keys::origin(channel));
+        let is_empty = context.last_message(channel)?.is_none();
+        if progress.is_created && is_empty && channels::find(context.store, channel)?.is_some() {
+            context.store.put(keys::removed(channel), Vec::new());
+            memberships::set_listed_for_all(context.store, channel, false)?;
+            conversations::reset_details(context.store, channel, Details::default())?;
+            context.hints.forget_channel(channel);
+            context.emit(Change::ChannelRemoved { channel: channel.clone() });
+        }
+        Ok(Outcome::Done(context.at))
+    }
+}

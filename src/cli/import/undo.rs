@@ -1,0 +1,173 @@
+//! `lockstep import list` and `lockstep import undo`: the imports of a cluster, and the removal of their messages.
+//!
+//! An import owns the messages of its workspace that arrived from its start up to the next import of that workspace.
+//! The imports from before cluster version 10 have no records, so they count as one for each workspace.
+
+use super::cluster::{Cluster, Held};
+use super::plan::split;
+use super::progress::Phase;
+use crate::api::json::instant;
+use crate::cli::terminal::{moment, print, safe};
+use crate::cli::{Failure, block_on};
+use clap::Args;
+use lockstep_lab::typed_path;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,
+};
+use serde_json::json;
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub struct List {
+    /// The settings file of any node or gateway, for the seeds and the secret
+    #[arg(long, value_name = "FILE", value_parser = typed_path())]
+    config: PathBuf,
+    /// Print the answer as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct Undo {
+    /// The import, as `lockstep import list` names it. The default is the latest one
+    import: Option<String>,
+    /// Only count the messages
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    common: List,
+}
+
+/// One import.
+struct Run {
+    name: String,
+    workspace: String,
+    /// None before cluster version 10.
+    archive: Option<String>,
+    time: Range<Timestamp>,
+}
+
+impl Run {
+    fn has(&self, link: &ImportLink, at: Timestamp) -> bool {
+        self.workspace == split(&link.source).0 && self.time.contains(&at)
+    }
+}
+
+fn linked_at(link: &ImportLink) -> Timestamp {
+    link.progress.map_or(Timestamp(0), |progress| progress.linked_at)
+}
+
+/// All imports, oldest first.
+fn runs(archives: &[(Timestamp, ImportedArchive)], links: &[ImportLink]) -> Vec<Run> {
+    let next = |workspace: &str, after: Timestamp| {
+        let mut later = archives.iter().filter(|(at, archive)| *at > after && archive.workspace.as_str() == workspace);
+        later.next().map_or(Timestamp(u64::MAX), |(at, _)| *at)
+    };
+    let earlier = links.iter().filter(|link| linked_at(link) == Timestamp(0)).map(|link| split(&link.source).0);
+    let earlier = BTreeSet::from_iter(earlier).into_iter().map(|workspace| Run {
+        name: format!("earlier-{workspace}"),
+        workspace: workspace.to_owned(),
+        archive: None,
+        time: Timestamp(0)..next(workspace, Timestamp(0)),
+    });
+    let recorded = archives.iter().enumerate().map(|(index, (at, archive))| Run {
+        name: (index + 1).to_string(),
+        workspace: archive.workspace.to_string(),
+        archive: Some(archive.name.to_string()),
+        time: *at..next(archive.workspace.as_str(), *at),
+    });
+    earlier.chain(recorded).collect()
+}
+
+pub fn list(List { config, json }: &List) -> Result<(), Failure> {
+    let runs = block_on(async {
+        let cluster = Cluster::new(Some(config), true)?;
+        let links = cluster.links().await?;
+        let mut runs: Vec<_> = runs(&cluster.archives().await?, &links).into_iter().map(|run| (run, 0)).collect();
+        for link in &links {
+            let held = cluster.held(&link.channel).await?;
+            for (run, count) in &mut runs {
+                *count += held.iter().filter(|held| run.has(link, held.brought_at)).count();
+            }
+        }
+        Ok::<_, Failure>(runs)
+    })?;
+    let began = |run: &Run| run.archive.as_ref().map(|_| instant(run.time.start));
+    let rows = runs.iter().map(|(run, messages)| {
+        let Run { name, workspace, archive, .. } = run;
+        json!({ "import": name, "workspace": workspace, "archive": archive, "at": began(run), "messages": messages })
+    });
+    let lines = runs.iter().map(|(run, messages)| {
+        let source = run.archive.as_ref().zip(began(run)).map(|(archive, at)| format!("{archive}, {}", moment(&at)));
+        let source = source.unwrap_or_else(|| "imported by an earlier release".to_owned());
+        safe(&format!("{}: {messages} messages of workspace {} ({source})", run.name, run.workspace))
+    });
+    let none = runs.is_empty().then(|| "This cluster has no imports.".to_owned());
+    print(*json, &json!({ "imports": rows.collect::<Vec<_>>() }), lines.chain(none));
+    Ok(())
+}
+
+fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, Failure> {
+    // The order of the imports without records is unknown.
+    let is_clear = runs.len() == 1 || runs.last().is_some_and(|run| run.archive.is_some());
+    let (found, problem) = match name {
+        Some(name) => (runs.into_iter().find(|run| run.name == name), format!("there is no import {name}")),
+        None if runs.is_empty() => return Err(Failure::new("this cluster has no imports")),
+        None => (runs.pop().filter(|_| is_clear), "name the import to undo".to_owned()),
+    };
+    found.ok_or_else(|| Failure::new(format!("{problem}; `lockstep import list` shows all")))
+}
+
+pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> Result<(), Failure> {
+    let (name, found, removed) = block_on(async {
+        let cluster = Cluster::new(Some(config), *dry_run)?;
+        let links = cluster.links().await?;
+        let run = choose(runs(&cluster.archives().await?, &links), import.as_deref())?;
+        let links: Vec<_> = links.iter().filter(|link| split(&link.source).0 == run.workspace).collect();
+        let (phase, mut found, mut removed) = (Phase::of("undoing conversations", links.len()), 0, 0);
+        for link in links {
+            let mut held = cluster.held(&link.channel).await?;
+            held.retain(|held| run.has(link, held.brought_at));
+            found += held.len();
+            removed += remove(&cluster, &link.channel, &held, false).await?;
+            // A conversation with messages keeps its source, so that the next import finds it again.
+            if (!held.is_empty() || run.has(link, linked_at(link))) && !cluster.has_messages(&link.channel).await? {
+                cluster.write(ReleaseImport { channel: link.channel.clone() }).await?;
+            }
+            phase.advance(1);
+        }
+        Ok::<_, Failure>((run.name, found, removed))
+    })?;
+    let kept = found.saturating_sub(removed);
+    let mut lines = vec![safe(&match dry_run {
+        true => format!("Nothing was written. Import {name} has {found} messages."),
+        false => format!("Removed {removed} messages of import {name}. Accounts and messages written here stay."),
+    })];
+    lines.extend((kept > 0).then(|| format!("{kept} messages stay, because their authors have edited them here.")));
+    lines.extend((found == 0).then(|| "`lockstep import list` shows the other imports.".to_owned()));
+    print(*json, &json!({ "import": name, "removed": removed, "kept": kept }), lines);
+    Ok(())
+}
+
+/// Removes imported messages, and returns their number. It takes the newest first, so that replies go before the first
+/// message of their thread.
+pub async fn remove(
+    cluster: &Cluster,
+    channel: &ChannelName,
+    held: &[Held],
+    is_copied: bool,
+) -> Result<usize, Failure> {
+    debug_assert!(held.is_sorted_by_key(|held| held.id), "the messages are sorted, oldest first");
+    let mut removed = 0;
+    for part in held.rchunks(IMPORT_ITEMS_MAX) {
+        let posted_at = part.iter().rev().map(|held| held.posted_at).collect();
+        removed += match cluster.write(UndoImport { channel: channel.clone(), posted_at, is_copied }).await? {
+            Some(Outcome::Imported(count)) => count as usize,
+            _ => part.len(),
+        };
+    }
+    Ok(removed)
+}

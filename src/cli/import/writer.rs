@@ -1,0 +1,206 @@
+//! Carries out the plan of an import, and counts what the cluster has taken. Every write is safe to repeat.
+
+use super::cluster::{Cluster, stopped, unexpected};
+use super::plan::Target;
+use super::undo;
+use crate::api::files::kind_of;
+use crate::api::media_type::MediaType;
+use crate::archive::message::Upload;
+use crate::archive::report::Report;
+use crate::archive::walk::Step;
+use crate::cli::Failure;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    ChannelName, Difference, File, FileInfo, Found, IMPORT_ITEMS_MAX, Import, ImportAnswer, ImportConversation,
+    ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage, ImportedPart,
+    ImportedPerson, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Query, Refusal, ReleaseImport, SourceChange, Text,
+    UpdateImported,
+};
+use lockstep_protocol::packed::Packed;
+use std::collections::BTreeMap;
+
+pub struct Writer<'c> {
+    cluster: &'c Cluster,
+    answers: Report,
+    /// In a dry run, the conversations that have the earlier messages of a target that is about to move.
+    pub unmoved: BTreeMap<ChannelName, ChannelName>,
+}
+
+/// A message without the long parts, which `ImportQuery::Differences` ignores.
+fn outline(message: &ImportedMessage) -> ImportedMessage {
+    let with = message.with.iter().filter(|part| !matches!(part, ImportedDetail::Extras(_) | ImportedDetail::Stars(_)));
+    let (posted_at, user) = (message.posted_at, message.user.clone());
+    ImportedMessage { posted_at, user, text: Text::deleted(), with: with.cloned().collect() }
+}
+
+/// The stretches of consecutive imported messages, as `ImportReading` takes them.
+fn stretches(messages: &[(Timestamp, Option<Timestamp>)]) -> Vec<(Timestamp, Timestamp)> {
+    let (mut stretches, mut before) = (Vec::new(), Timestamp(0));
+    for group in messages.chunk_by(|one, next| one.1.is_some() == next.1.is_some()) {
+        let Some(&(last, posted_at)) = group.last() else { continue };
+        stretches.extend(posted_at.map(|_| (before, last)));
+        before = last;
+    }
+    stretches.split_off(stretches.len().saturating_sub(IMPORT_ITEMS_MAX))
+}
+
+impl<'c> Writer<'c> {
+    pub fn new(cluster: &'c Cluster) -> Self {
+        Self { cluster, answers: Report::default(), unmoved: BTreeMap::new() }
+    }
+
+    pub async fn people(&self, people: &[ImportedPerson]) -> Result<(), Failure> {
+        for people in people.chunks(IMPORT_ITEMS_MAX) {
+            self.cluster.write(ImportPeople { people: people.to_vec() }).await?;
+        }
+        Ok(())
+    }
+
+    /// Creates the conversation, and changes its members.
+    pub async fn conversation(&self, target: &Target, as_of: Timestamp) -> Result<(), Failure> {
+        let Target { channel, origin, leaving, .. } = target;
+        if target.is_taken_over {
+            self.cluster.write(ReleaseImport { channel: channel.clone() }).await?;
+        }
+        let (mut joining, mut leaving) = (origin.members.chunks(IMPORT_ITEMS_MAX), leaving.chunks(IMPORT_ITEMS_MAX));
+        let writes = joining.len().max(leaving.len()).max(1) * usize::from(target.needs_write);
+        for rest in (0..writes).rev() {
+            let origin = Origin { members: joining.next().unwrap_or_default().to_vec(), ..origin.clone() };
+            // Until the last write, the archive must count as newer for a run that continues after a crash.
+            let as_of = Timestamp(as_of.0.saturating_sub(u64::from(rest > 0)));
+            let change = SourceChange { origin, leaving: leaving.next().unwrap_or_default().to_vec(), as_of };
+            self.cluster.write(ImportConversation { channel: channel.clone(), change: change.into() }).await?;
+        }
+        Ok(())
+    }
+
+    /// Copies the imported messages of one conversation into another, and only then removes them. The archive alone
+    /// may lack some of them.
+    pub async fn move_messages(&self, from: &ChannelName, to: &ChannelName) -> Result<(), Failure> {
+        let held = self.cluster.held(from).await?;
+        let mut rest = held.as_slice();
+        while !rest.is_empty() {
+            let posted_at = rest.iter().take(IMPORT_ITEMS_MAX).map(|held| held.posted_at).collect();
+            let answer = self.cluster.ask(ImportQuery::Copies { channel: from.clone(), posted_at }).await?;
+            let Some(ImportAnswer::Copies(copies)) = answer else { return Err(unexpected()) };
+            rest = rest.get(copies.len().max(1)..).unwrap_or_default();
+            let (messages, files): (Vec<_>, Vec<_>) = copies.into_iter().flatten().unzip();
+            // The messages may return to a conversation that has kept placeholders of them.
+            self.cluster.write(UpdateImported { channel: to.clone(), messages: messages.clone() }).await?;
+            self.cluster.write(Import { channel: to.clone(), messages: messages.clone() }).await?;
+            for (message, files) in messages.iter().zip(files) {
+                for (position, file) in files.into_iter().enumerate() {
+                    self.copy_file(to, (message.posted_at, position), file).await?;
+                }
+            }
+        }
+        undo::remove(self.cluster, from, &held, true).await?;
+        self.cluster.write(ReleaseImport { channel: from.clone() }).await.map(drop)
+    }
+
+    async fn copy_file(&self, to: &ChannelName, place: (Timestamp, usize), file: File) -> Result<(), Failure> {
+        let mut content = Vec::new();
+        loop {
+            let query = ImportQuery::FilePart(file.id, u32::try_from(content.len()).map_err(stopped)?);
+            match self.cluster.read(Query::Imports(query.into())).await? {
+                Some(Found::FilePart(part)) if !part.0.is_empty() => content.extend(part.0),
+                _ => break,
+            }
+        }
+        // The original goes soon, so the copy needs no room of its own.
+        self.put_file(to, place, (file.info, &content), u64::MAX).await?.map_err(stopped)
+    }
+
+    pub async fn take(&mut self, step: Step) -> Result<(), Failure> {
+        match step {
+            Step::People(people) => self.people(&people).await,
+            Step::Messages(import) => self.messages(import).await,
+            Step::File(channel, upload, content) => self.upload(&channel, upload, &content).await,
+        }
+    }
+
+    /// Writes only the messages that are new or have changed.
+    async fn messages(&mut self, Import { channel, messages }: Import) -> Result<(), Failure> {
+        let compared = self.unmoved.get(&channel).unwrap_or(&channel).clone();
+        let query = ImportQuery::Differences { channel: compared, messages: messages.iter().map(outline).collect() };
+        let differences = match self.cluster.ask(query).await? {
+            Some(ImportAnswer::Differences(all)) => all,
+            Some(_) => return Err(unexpected()),
+            None => vec![Difference::New; messages.len()],
+        };
+        let (mut new, mut changed) = (Vec::new(), Vec::new());
+        for (message, difference) in messages.into_iter().zip(differences) {
+            self.answers.count(&message, difference);
+            match difference {
+                Difference::New => new.push(message),
+                Difference::Emptied | Difference::Changed { .. } => changed.push(message),
+                Difference::Same => {}
+            }
+        }
+        if !changed.is_empty() {
+            self.cluster.write(UpdateImported { channel: channel.clone(), messages: changed }).await?;
+        }
+        let count = new.len() as u64;
+        if count > 0
+            && let Some(Outcome::Imported(written)) = self.cluster.write(Import { channel, messages: new }).await?
+        {
+            // Another import can bring the same messages at the same time.
+            let known = count.saturating_sub(written.into());
+            (self.answers.new, self.answers.known) = (self.answers.new - known, self.answers.known + known);
+        }
+        Ok(())
+    }
+
+    async fn upload(&mut self, channel: &ChannelName, upload: Upload, content: &[u8]) -> Result<(), Failure> {
+        let Upload { posted_at, position, name, media_type, path } = upload;
+        let (kind, pixels) = kind_of(content, MediaType(&media_type)).map_err(stopped)?;
+        let info = FileInfo { name, kind, bytes: u32::try_from(content.len()).map_err(stopped)?, pixels };
+        match self.put_file(channel, (posted_at, position), (info, content), self.cluster.files_bytes_max()).await? {
+            Ok(()) => self.answers.files += 1,
+            Err(Refusal::FilesFull) => {
+                self.answers.lose("file without room: raise files.max_bytes, and import again", &path);
+            }
+            Err(_) => self.answers.lose("file that differs from the one of an earlier import", &path),
+        }
+        Ok(())
+    }
+
+    async fn put_file(
+        &self,
+        channel: &ChannelName,
+        (posted_at, position): (Timestamp, usize),
+        (info, content): (FileInfo, &[u8]),
+        bytes_max: u64,
+    ) -> Result<Result<(), Refusal>, Failure> {
+        for (number, content) in (0..).zip(content.chunks(PART_BYTES_MAX as usize)) {
+            let (offset, content) = (number * PART_BYTES_MAX, Packed(content.to_vec()));
+            let part = ImportedPart { posted_at, position, info: info.clone(), offset, content, bytes_max }.into();
+            match self.cluster.try_write(ImportFile { channel: channel.clone(), part }).await? {
+                Ok(_) | Err(Refusal::NothingToChange(_)) => {}
+                Err(refusal) => return Ok(Err(refusal)),
+            }
+        }
+        Ok(Ok(()))
+    }
+
+    /// Marks the imported messages as read for all members, up to their first unread message that was written here.
+    pub async fn mark_read(&self, channel: &ChannelName) -> Result<(), Failure> {
+        let members = self.cluster.members(channel, false).await?;
+        let stretches = if members.is_empty() { Vec::new() } else { stretches(&self.cluster.messages(channel).await?) };
+        for members in members.chunks(IMPORT_ITEMS_MAX).filter(|_| !stretches.is_empty()) {
+            let reading = ImportReading { members: members.to_vec(), stretches: stretches.clone() }.into();
+            match self.cluster.try_write(MarkImportRead { channel: channel.clone(), reading }).await? {
+                Ok(_) | Err(Refusal::NothingToChange(_)) => {}
+                Err(refusal) => return Err(stopped(refusal)),
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the cluster's answers to the report of the reader.
+    pub fn complete(self, mut report: Report) -> Report {
+        let Report { new, known, replies, edits, deletions, reactions, stars, files, losses, .. } = self.answers;
+        report.losses.extend(losses);
+        Report { new, known: known + report.known, replies, edits, deletions, reactions, stars, files, ..report }
+    }
+}
