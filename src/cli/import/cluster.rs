@@ -4,7 +4,7 @@
 use crate::api::names::fresh_key;
 use crate::cli::Failure;
 use crate::cli::operator::Operator;
-use lockstep_actors::gateway::{ClientCall, GatewayHandle};
+use lockstep_actors::gateway::ClientCall;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Action, Answer, Caller, ChannelName, EMPTIED, Found, ImportAnswer, ImportLink, ImportQuery,
@@ -84,7 +84,7 @@ impl Cluster {
             // The same key would get the stored outcome `Aborted` again.
             let operation =
                 Operation::new(ScopedKey::new(UserName::operator().as_str(), &fresh_key())?, action.clone());
-            match operator.gateway.call(ClientCall::write(operation.with_proof(Proof::Operator))).await {
+            match operator.call(ClientCall::write(operation.with_proof(Proof::Operator))).await.map_err(stopped)? {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
                 Answer::Failed(OperationError::Refused(refusal)) => return Ok(Err(refusal)),
@@ -99,7 +99,7 @@ impl Cluster {
     pub async fn read(&self, query: Query) -> Result<Option<Found>, Failure> {
         let Some(operator) = &self.operator else { return Ok(None) };
         let query = Query::By(Caller { user: UserName::operator(), proof: Proof::Operator }, query.into());
-        match operator.gateway.call(ClientCall::Read(query)).await {
+        match operator.call(ClientCall::Read(query)).await? {
             Answer::Read(found, _) => Ok(Some(found)),
             Answer::Failed(OperationError::Refused(Refusal::FileNotFound(_))) => Ok(None),
             Answer::Failed(error) => Err(failed(error)),
