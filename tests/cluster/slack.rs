@@ -8,11 +8,11 @@ use awc::ws::{Codec, Frame, Message};
 use futures_util::{SinkExt, StreamExt};
 use serde_json::{Value, json};
 
-const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, settings: "[channels]\nedit = true\n", ..DEMO };
-const ANN: &str = "Bearer open-ann";
+pub const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, settings: "[channels]\nedit = true\n", ..DEMO };
+pub const ANN: &str = "Bearer open-ann";
 
 /// Sends a request as `@slack/web-api` does: a form, with lists and objects as JSON text.
-fn send(cluster: &Cluster, bearer: &str, method: &str, fields: &Value) -> Reply {
+pub fn send(cluster: &Cluster, bearer: &str, method: &str, fields: &Value) -> Reply {
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let fields = fields.as_object().expect("an object").iter().map(|(name, value)| (name, text(value)));
     let form = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish();
@@ -21,19 +21,19 @@ fn send(cluster: &Cluster, bearer: &str, method: &str, fields: &Value) -> Reply 
     cluster.client(0).send(&request.with("Authorization", bearer)).expect("an answer")
 }
 
-fn call(cluster: &Cluster, bearer: &str, method: &str, fields: Value) -> Value {
+pub fn call(cluster: &Cluster, bearer: &str, method: &str, fields: Value) -> Value {
     let reply = send(cluster, bearer, method, &fields);
     assert_eq!((reply.status, &reply.json["ok"]), (200, &json!(true)), "{method}: {}", reply.json);
     reply.json
 }
 
-fn history(cluster: &Cluster, bearer: &str, channel: &str) -> Vec<Value> {
+pub fn history(cluster: &Cluster, bearer: &str, channel: &str) -> Vec<Value> {
     let page = call(cluster, bearer, "conversations.history", json!({ "channel": channel, "latest": 0 }));
     page["messages"].as_array().expect("messages").clone()
 }
 
 /// Creates a webhook, and returns its path.
-fn webhook(cluster: &Cluster, arguments: &[&str]) -> String {
+pub fn webhook(cluster: &Cluster, arguments: &[&str]) -> String {
     let made = operator(cluster, &[&["webhook", "create"], arguments].concat());
     url::Url::parse(made["url"].as_str().expect("an address")).expect("an address").path().to_owned()
 }
@@ -251,14 +251,14 @@ async fn a_private_channel_shows_to_its_members_alone() {
     let post = json!({ "channel": "#hr", "text": "secret" });
     let ts = call(&cluster, ada, "chat.postMessage", post.clone())["ts"].clone();
     call(&cluster, bob, "conversations.create", json!({ "name": "hr" }));
-    assert_eq!(send(&cluster, ada, "chat.postMessage", &post).json["error"], "invalid_arguments");
+    assert_eq!(call(&cluster, ada, "chat.postMessage", post.clone())["channel"], private);
     let poster = operator(&cluster, &["token", "create", "ada", "alerts", "--scope", "post"]);
     let poster = format!("Bearer {}", poster["token"].as_str().expect("a token"));
     assert_eq!(send(&cluster, &poster, "chat.postMessage", &post).json["error"], "invalid_arguments");
     assert_eq!(send(&cluster, &poster, "conversations.create", &create).json["error"], "missing_scope");
     let path = webhook(&cluster, &[private, "--user", "ada"]);
     assert_eq!(cluster.insist(&Request::with_body("POST", &path, &post)).status, 200);
-    assert_eq!((history(&cluster, ada, private).len(), history(&cluster, bob, "hr").len()), (2, 0));
+    assert_eq!((history(&cluster, ada, private).len(), history(&cluster, bob, "hr").len()), (3, 0));
 
     let methods = "conversations.history conversations.replies conversations.info conversations.members conversations.join \
                    chat.postMessage chat.update chat.delete stars.add reactions.add reactions.get";

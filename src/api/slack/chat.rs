@@ -84,7 +84,7 @@ impl SlackRequest<'_> {
                 _ => {}
             }
         }
-        let extras = extras.map(|extras| current(extras, message.text.as_str(), edited_at.is_some()));
+        let extras = extras.map(|extras| current(extras, message.text.as_str()));
         let content = Content::changed(&self.parameters, message.text.as_str(), extras.unwrap_or_default())?;
         let (text, extras) = (content.text.into(), Some(content.extras.into()));
         let edit = EditMessage { id, text, known_edit: Some(edited_at), extras };

@@ -4,15 +4,17 @@
 //! one. So programs get back what they sent. If the extras would exceed 32 KiB, these three fields are dropped.
 
 use super::parameters::Parameters;
-use super::plain::shown;
+use super::plain::{shown, with_strings};
 use super::refused::SlackError;
 use crate::api::post_options;
-use lockstep_protocol::operation::{Extras, TEXT_CHARS_MAX, Text};
+use lockstep_protocol::operation::{Extras, TEXT_CHARS_MAX, Text, mentioned};
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 
 const BLOCKS_MAX: usize = 50;
 const ATTACHMENTS_MAX: usize = 100;
+/// The mark at the end of a webhook's text that was cut.
+const CUT: &str = " […]";
 
 /// The types of blocks that Slack knows. Some clients cannot read a page with any other.
 const BLOCKS: &[&str] = &[
@@ -55,10 +57,31 @@ fn cut(text: &str) -> &str {
     text.char_indices().nth(TEXT_CHARS_MAX).map_or(text, |(end, _)| &text[..end])
 }
 
+/// The text for people. Slack takes the mentions from `text`, also where blocks replace it. So a `text` that mentions
+/// further users stands above the blocks.
+fn for_people(text: &str, blocks: &[Value], attachments: &[Value]) -> String {
+    let readable = |all: &[Value]| all.iter().map(|one| with_strings("", one)).collect::<Vec<_>>();
+    let shown = shown(text, &readable(blocks), &readable(attachments));
+    let told = mentioned(&shown);
+    if mentioned(text).iter().all(|user| told.contains(user)) { shown } else { format!("{text}\n{shown}") }
+}
+
 impl Content {
     /// The content of a new message.
     pub fn of(parameters: &Parameters) -> Result<Self, SlackError> {
         Self::changed(parameters, "", Map::new())
+    }
+
+    /// Like `of`, but cuts a text that is too long. Senders of alerts do not retry a refusal.
+    pub fn of_webhook(parameters: &Parameters) -> Result<Self, SlackError> {
+        let mut fitting = Parameters(parameters.0.clone());
+        for name in ["text", "markdown_text"] {
+            if let Some(text) = parameters.text(name).filter(|text| cut(text).len() < text.len()) {
+                let kept = text.chars().take(TEXT_CHARS_MAX - CUT.chars().count());
+                fitting.0.insert(name.to_owned(), kept.chain(CUT.chars()).collect::<String>().into());
+            }
+        }
+        Self::of(&fitting)
     }
 
     /// The content of a message after an edit. Omitted fields keep their values, but a new text without blocks removes
@@ -90,7 +113,7 @@ impl Content {
         if attachments.len() > ATTACHMENTS_MAX {
             return Err(SlackError::because("too_many_attachments", format!("at most {ATTACHMENTS_MAX}")));
         }
-        let shown = shown(&text, blocks, attachments);
+        let shown = for_people(&text, blocks, attachments);
         let shown = Text::new(cut(&shown)).ok().filter(|shown| !shown.as_str().trim().is_empty());
         let shown = shown.ok_or_else(|| SlackError::because("no_text", "send a text, or blocks that have one"))?;
         extras.retain(|_, value| value.as_array().is_none_or(|all| !all.is_empty()));
@@ -123,13 +146,21 @@ fn beside_text(parameters: &Parameters) -> Map<String, Value> {
 /// The fields of the extras from which the text is made.
 const CONTENT: [&str; 3] = ["text", "blocks", "attachments"];
 
-/// The extras of a message. Drops their text, blocks and attachments if an edit through `/v1` made them stale.
-pub fn current(extras: &Extras, text: &str, is_edited: bool) -> Map<String, Value> {
+/// The extras of a message, for Slack's clients and for the export. Their text, blocks and attachments are dropped
+/// unless they give the stored text. A post through `/v1` can hold any extras, and an edit can make them stale.
+pub fn current(extras: &Extras, text: &str) -> Map<String, Value> {
     let mut extras: Map<String, Value> = serde_json::from_str(extras.as_str()).unwrap_or_default();
     let part = |name: &str| extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
     let sent = extras.get("text").and_then(Value::as_str).unwrap_or(text);
-    if is_edited && cut(&shown(sent, part("blocks"), part("attachments"))) != text {
+    let (blocks, attachments) = (part("blocks"), part("attachments"));
+    // Release 0.2.0 stored the result of `shown`.
+    let gives_text =
+        cut(&shown(sent, blocks, attachments)) == text || cut(&for_people(sent, blocks, attachments)) == text;
+    if !gives_text || !blocks.iter().all(has_known_type) {
         extras.retain(|name, _| !CONTENT.contains(&name.as_str()));
+    }
+    if let Some(Value::Array(attachments)) = extras.get_mut("attachments") {
+        attachments.retain(Value::is_object);
     }
     extras
 }

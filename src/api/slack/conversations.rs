@@ -10,8 +10,8 @@ use super::request::{SlackRequest, unexpected_answer};
 use crate::api::conversations::open_operation;
 use crate::api::names;
 use lockstep_protocol::operation::{
-    CHANNEL_BYTES_MAX, Caller, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
-    DIRECT_MEMBERS_MAX, Details, Found, Label, Opening, Outcome, PAGE_MAX, Proof, Query, Topic, UserName, slack,
+    CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
+    DIRECT_MEMBERS_MAX, Details, Found, Label, Opening, Outcome, PAGE_MAX, Query, Topic, UserName, slack,
 };
 use serde_json::{Value, json};
 
@@ -55,43 +55,6 @@ impl SlackRequest<'_> {
         Ok((channel.clone(), details.unwrap_or_default()))
     }
 
-    /// The caller's private channels with this title, in upper or lower case. The read uses `Proof::Gateway`, because
-    /// the caller's token may lack the right to read.
-    async fn titled(&self, title: &str) -> Result<Vec<ChannelName>, SlackError> {
-        if self.caller.proof == Proof::Claimed {
-            return Ok(Vec::new());
-        }
-        let caller = Caller { user: self.me.clone(), proof: Proof::Gateway };
-        let reading = self.api.service.read(Query::By(caller, Query::Joined(self.me.clone()).into())).await?;
-        let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
-        let title = title.to_lowercase();
-        let is_title = |own: &Label| own.as_str().to_lowercase() == title;
-        let titled = all.iter().filter(|one| one.details.title.as_ref().is_some_and(is_title));
-        Ok(titled.map(|one| one.channel.name.clone()).filter(ChannelName::is_private).collect())
-    }
-
-    /// The channel for a post. `to` is an id, a name, or the title of one of the caller's private channels.
-    /// An ambiguous title is refused, because a guess could publish a private text.
-    pub async fn destination(&self, to: &str) -> Result<ChannelName, SlackError> {
-        let (named, to) = (super::request::channel(to), to.trim());
-        if slack::channel_of(to).is_some() {
-            return named;
-        }
-        let ambiguous =
-            || SlackError::because("invalid_arguments", "a private channel has this title; send the id of the channel");
-        match (&self.titled(to.strip_prefix('#').unwrap_or(to)).await?[..], named) {
-            ([], named) => named,
-            ([private], Err(_)) => Ok(private.clone()),
-            ([private], Ok(named)) => match self.described(named).await {
-                Err(refused) if refused.code == "channel_not_found" => Ok(private.clone()),
-                // A token that may not read cannot rule out a public channel, so it must send the id.
-                Err(refused) if refused.code != "missing_scope" => Err(refused),
-                _ => Err(ambiguous()),
-            },
-            _ => Err(ambiguous()),
-        }
-    }
-
     async fn members_of(&self, channel: &ChannelName, limit: u32) -> Result<Vec<UserName>, SlackError> {
         let query = Query::Members { channel: channel.clone(), limit, after: None };
         match &self.read(query).await?.found {
@@ -119,8 +82,7 @@ impl SlackRequest<'_> {
         let name = self.parameters.text("name").unwrap_or_default().trim().trim_start_matches('#');
         check_name(name)?;
         let outcome = if self.parameters.is_true("is_private") {
-            if !self.titled(name).await?.is_empty() {
-                self.read(Query::Joined(self.me.clone())).await?; // Only a token that may read learns of the title.
+            if !self.titled(self.caller.proof, name).await?.is_empty() {
                 return Err(SlackError::because("name_taken", "you are in a private channel of this name"));
             }
             let opening = Opening { title: Some(Label::new(name)?), members: vec![self.me.clone()] };

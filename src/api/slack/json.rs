@@ -66,10 +66,7 @@ impl Renderer<'_> {
                 }
                 Note::Reactions(all) => json["reactions"] = all.iter().map(reaction).collect(),
                 Note::Files(files) => json["files"] = files.iter().map(|one| self.file(one)).collect(),
-                Note::Extras(extras) => {
-                    let is_edited = notes.iter().any(|note| matches!(note, Note::EditedAt(_)));
-                    add_extras(&mut json, current(extras, text, is_edited));
-                }
+                Note::Extras(extras) => add_extras(&mut json, current(extras, text)),
                 Note::PostedAt(_) | Note::HasReactions | Note::HasExtras => {}
             }
         }
@@ -155,7 +152,7 @@ fn add_extras(json: &mut Value, mut extras: Map<String, Value>) {
         ("attachments", Value::is_array),
         ("metadata", Value::is_object),
         ("username", Value::is_string),
-        ("icons", Value::is_object),
+        ("icons", |icons| icons.as_object().is_some_and(|all| all.values().all(Value::is_string))),
         ("client_msg_id", Value::is_string),
     ];
     for (name, is_right) in known {

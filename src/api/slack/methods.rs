@@ -64,7 +64,7 @@ impl SlackRequest<'_> {
             "team.info" => self.team().await,
             "rtm.connect" | "rtm.start" => self.connect(Kind::Rtm).await,
             "apps.connections.open" => self.connect(Kind::App).await,
-            "emoji.list" => Ok(json!({ "emoji": {} })),
+            "emoji.list" => self.check_token().await.map(|()| json!({ "emoji": {} })),
             _ => Err(SlackError::because(
                 "unknown_method",
                 "docs/integrations.md lists the methods of Slack that this server has",
@@ -73,11 +73,15 @@ impl SlackRequest<'_> {
     }
 
     /// Asks the primary, because a token may be revoked.
-    async fn who_am_i(&self) -> Answer {
+    async fn check_token(&self) -> Result<(), SlackError> {
         match self.read_own(Query::Access).await {
-            Err(refused) if refused.code != "missing_scope" => return Err(refused),
-            _ => {} // A token that may only post is valid, too.
+            Err(refused) if refused.code != "missing_scope" => Err(refused),
+            _ => Ok(()), // A token that may only post is valid, too.
         }
+    }
+
+    async fn who_am_i(&self) -> Answer {
+        self.check_token().await?;
         Ok(json!({
             "url": format!("{}/", self.api.url),
             "team": TEAM_NAME,

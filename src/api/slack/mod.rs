@@ -10,12 +10,14 @@
 //! - Channels and users have ids (`lockstep_chat::slack`).
 //!
 //! Reading order: `request` (one request), `methods` (the table of methods), then a file for each group of methods.
-//! `content` splits a post into a text and extras; `plain` turns blocks and attachments into text. `webhook` is for
-//! programs that only post. `tickets` let a client open a `socket`, which carries `events`.
+//! `destination` finds the channel of a post. `content` splits a post into a text and extras; `plain` turns blocks and
+//! attachments into text. `webhook` is for programs that only post. `tickets` let a client open a `socket`, which
+//! carries `events`.
 
 mod chat;
 pub mod content;
 mod conversations;
+mod destination;
 mod discord;
 mod envelopes;
 mod events;

@@ -11,10 +11,31 @@ use actix_web::{HttpRequest, web};
 use bytes::Bytes;
 use futures_util::stream::once;
 use multer::Multipart;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 use std::borrow::Cow;
+use std::fmt::Write as _;
 use std::future::ready;
 use url::form_urlencoded;
+
+/// Parses JSON whose strings may hold raw line breaks and other control characters. Shell scripts send such JSON.
+fn parse<T: DeserializeOwned>(json: &str) -> serde_json::Result<T> {
+    serde_json::from_str(json).or_else(|_| serde_json::from_str(&with_controls_escaped(json)))
+}
+
+fn with_controls_escaped(json: &str) -> String {
+    let (mut escaped, mut is_in_string, mut follows_backslash) = (String::with_capacity(json.len()), false, false);
+    for character in json.chars() {
+        if is_in_string && !follows_backslash && character < ' ' {
+            let _ = write!(escaped, "\\u{:04x}", u32::from(character)); // A `String` takes every write.
+        } else {
+            escaped.push(character);
+        }
+        is_in_string ^= character == '"' && !follows_backslash;
+        follows_backslash = character == '\\' && !follows_backslash;
+    }
+    escaped
+}
 
 /// The parameters by name. Numbers and booleans are strings, as in a form.
 #[derive(Debug, Default, PartialEq)]
@@ -49,7 +70,7 @@ impl Parameters {
 
     pub fn of_json(text: &str) -> Result<Self, SlackError> {
         let all: Map<String, Value> =
-            serde_json::from_str(text).map_err(|error| SlackError::because("invalid_json", error.to_string()))?;
+            parse(text).map_err(|error| SlackError::because("invalid_json", format!("invalid JSON: {error}")))?;
         let plain = all.into_iter().filter_map(|(name, value)| match value {
             Value::Null => None,
             Value::Bool(_) | Value::Number(_) => Some((name, Value::String(value.to_string()))),
@@ -95,7 +116,7 @@ impl Parameters {
     pub fn json(&self, name: &str) -> Option<Option<Cow<'_, Value>>> {
         match self.0.get(name)? {
             Value::String(text) if text.is_empty() => None,
-            Value::String(text) => Some(serde_json::from_str(text).ok().map(Cow::Owned)),
+            Value::String(text) => Some(parse(text).ok().map(Cow::Owned)),
             value => Some(Some(Cow::Borrowed(value))),
         }
     }

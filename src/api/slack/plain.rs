@@ -164,6 +164,24 @@ fn blocks<'v>(all: impl Iterator<Item = &'v Value>) -> String {
     lines(all.map(block))
 }
 
+/// The fields that hold a text for people, or a list of such texts.
+const TEXTS: [&str; 9] =
+    ["alt_text", "author_name", "fallback", "fields", "footer", "pretext", "text", "title", "value"];
+
+/// A copy of `value` with strings in the places of texts. Senders put numbers there, and anything into the `value` of
+/// a field. Elsewhere, `false` means that a part is missing. `name` is the field that holds `value`.
+pub fn with_strings(name: &str, value: &Value) -> Value {
+    match value {
+        Value::Number(_) if TEXTS.contains(&name) => value.to_string().into(),
+        Value::Bool(_) | Value::Array(_) | Value::Object(_) if name == "value" && value["text"].is_null() => {
+            escaped(&value.to_string()).into()
+        }
+        Value::Array(all) => all.iter().map(|one| with_strings(name, one)).collect(),
+        Value::Object(all) => all.iter().map(|(name, one)| (name.clone(), with_strings(name, one))).collect(),
+        Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => value.clone(),
+    }
+}
+
 /// The text that people see. Blocks replace a non-empty `text` only if they have text and are not all `rich_text`.
 pub fn shown(text: &str, all: &[Value], attachments: &[Value]) -> String {
     let are_shown = text.trim().is_empty() || all.iter().any(|block| string(block, "type") != "rich_text");

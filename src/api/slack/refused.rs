@@ -12,7 +12,7 @@ pub struct SlackError {
     /// Slack's code, or else the code of Lockstep's own refusal.
     pub code: &'static str,
     /// The reason, for people.
-    detail: Option<String>,
+    pub detail: Option<String>,
     retry_after_s: Option<u64>,
 }
 

@@ -21,6 +21,10 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_protocol::operation::{Proof, TokenKind};
 
 const PLAIN: &str = "text/plain; charset=utf-8";
+/// The header with the cause of a refusal. The body cannot hold it, because senders compare the whole body.
+const DETAIL_HEADER: &str = "Lockstep-Detail";
+/// A cause may quote the request, and proxies limit the size of headers.
+const DETAIL_CHARS_MAX: usize = 300;
 
 pub async fn answer(api: &ClientApi, found: &Match<'_>, request: &HttpRequest, payload: web::Payload) -> HttpResponse {
     match post(api, &found.subject, request, payload).await {
@@ -42,7 +46,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
     let to = sent.text("channel").filter(|_| !own.is_private()).map_or_else(|| Ok(own.clone()), channel)?;
-    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), Content::of(&sent)?)?;
+    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), Content::of_webhook(&sent)?)?;
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
     let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
     write(&api.service, (&token.user, Proof::Token(hash)), key.as_deref(), post).await.map(drop)
@@ -58,11 +62,24 @@ pub fn refusal(refused: &SlackError) -> HttpResponse {
         "missing_scope" | "restricted_action" => (StatusCode::FORBIDDEN, "action_prohibited"),
         "is_archived" => (StatusCode::GONE, "channel_is_archived"),
         "service_unavailable" | "ratelimited" | "fatal_error" => {
-            let mut response = HttpResponse::ServiceUnavailable();
-            return response.insert_header((RETRY_AFTER, 1)).content_type(PLAIN).body("service_unavailable");
+            (StatusCode::SERVICE_UNAVAILABLE, "service_unavailable")
         }
         "internal_error" => (StatusCode::INTERNAL_SERVER_ERROR, "rollup_error"),
         code => (StatusCode::BAD_REQUEST, code),
     };
-    HttpResponse::build(status).content_type(PLAIN).body(text)
+    let mut response = HttpResponse::build(status);
+    if status == StatusCode::SERVICE_UNAVAILABLE {
+        response.insert_header((RETRY_AFTER, 1));
+    }
+    response.insert_header((DETAIL_HEADER, cause(refused))).content_type(PLAIN).body(text)
+}
+
+/// The cause of a refusal, in the characters that a header allows.
+fn cause(refused: &SlackError) -> String {
+    let detail = match refused.code {
+        "invalid_auth" => "no webhook has this address; create one with `lockstep webhook create`",
+        code => refused.detail.as_deref().unwrap_or(code),
+    };
+    let visible = |character: char| if character.is_ascii_graphic() || character == ' ' { character } else { '?' };
+    detail.chars().take(DETAIL_CHARS_MAX).map(visible).collect()
 }
