@@ -38,6 +38,7 @@ pub struct Look {
 }
 
 pub const LAPTOP: Look = Look { width: 1_280, height: 800, is_dark: false };
+pub const PHONE: Look = Look { width: 390, height: 800, is_dark: false };
 
 /// A browser with its own profile. It is closed on drop.
 pub struct Browser {
@@ -69,7 +70,6 @@ impl Browser {
         let folder = format!("--user-data-dir={}", browser._profile.path().display());
         let mut arguments: Vec<_> = ARGUMENTS.iter().map(|argument| (*argument).to_owned()).collect();
         arguments.extend([size, folder]);
-        let scheme = if look.is_dark { "dark" } else { "light" };
         let capabilities = json!({ "capabilities": { "alwaysMatch": {
             "browserName": "chrome",
             "goog:chromeOptions": { "args": arguments },
@@ -77,13 +77,18 @@ impl Browser {
         }}});
         let session = browser.ask("POST", "", &capabilities);
         browser.session = format!("/{}", session["sessionId"].as_str().expect("a session"));
-        // A headless window has no size below 500 pixels, and no colour scheme: both are emulated.
+        browser.look_like(look);
+        browser
+    }
+
+    /// A headless window has no size below 500 pixels, and no colour scheme: both are emulated.
+    pub fn look_like(&mut self, look: Look) {
         let metrics =
             json!({ "width": look.width, "height": look.height, "deviceScaleFactor": 1, "mobile": look.width < 500 });
-        browser.devtools("Emulation.setDeviceMetricsOverride", &metrics);
+        self.devtools("Emulation.setDeviceMetricsOverride", &metrics);
+        let scheme = if look.is_dark { "dark" } else { "light" };
         let feature = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
-        browser.devtools("Emulation.setEmulatedMedia", &feature);
-        browser
+        self.devtools("Emulation.setEmulatedMedia", &feature);
     }
 
     fn ask(&mut self, method: &str, path: &str, body: &Value) -> Value {

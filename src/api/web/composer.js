@@ -26,7 +26,7 @@ export class Composer {
     this.note = h("span", { class: "note", role: "status" });
     this.button = h("button", { type: "submit", class: "send" }, "Send");
     this.suggestions = h("ul", { class: "suggestions", role: "listbox", hidden: true });
-    this.files = new Attachments(app, channel, () => this.changed());
+    this.files = Attachments.of(app, channel, `${name}:files`, () => this.changed());
     this.broadcast = h("input", { type: "checkbox", name: "broadcast" });
     const also = thread && h("label", { class: "check also" }, this.broadcast, "Show in the channel, too");
     this.element = h(

@@ -3,18 +3,18 @@
 // The scroller begins at its end (`column-reverse`), so older messages load above without any correction. A change below the reader's
 // first visible message is corrected once (`steady`).
 
+import { isPrivate } from "./channels.js";
 import { Composer } from "./composer.js";
 import { archivedNote, menu } from "./details.js";
 import { arrange, h, showDay } from "./dom.js";
 import { Editor } from "./editor.js";
 import { alias, pending, stored } from "./message.js";
 import { pick } from "./reactions.js";
+import { NOTHING_READ } from "./unread.js";
 
 export const PAGE = 100;
 const MESSAGES_MAX = 400;
 const SAME_AUTHOR_MS = 5 * 60_000;
-// An id before all others.
-const NOTHING_READ = "0000000000.000000";
 const SEEN_AFTER_MS = 500;
 
 // The gateway omits empty fields, so their earlier values must be cleared.
@@ -22,11 +22,17 @@ const whole = (message) => ({ starred_by: [], reactions: [], ...message });
 
 const byId = (a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0);
 
+/**
+ * The id that is one microsecond later.
+ * @param {string} id
+ * @returns {string}
+ */
+const nextId = (id) => String(BigInt(id.replace(".", "")) + 1n).padStart(16, "0").replace(/\d{6}$/, ".$&");
+
 export class Conversation {
-  // `thread`: the first message, if this is a thread (`thread.js`).
+  // `target`: the message at which it opens. `thread`: the first message, if this is a thread (`thread.js`).
   constructor(app, channel, target, thread = null) {
     Object.assign(this, { app, channel, target, thread, side: null, messages: [], isAtStart: false, isAtEnd: false, rows: new Map(), heard: [], missed: 0 });
-    this.newFrom = thread ? null : app.unread.upTo(channel);
     this.list = h("div", { class: "list", role: "feed", "aria-label": `Messages in ${channel}` });
     this.scroller = h("div", { class: "scroller", "data-testid": "messages", tabindex: "0" }, this.list);
     this.above = h("div", { class: "bar", hidden: true }, [
@@ -106,29 +112,43 @@ export class Conversation {
     return status === 200 && !this.isClosed ? body : null;
   }
 
+  /**
+   * Loads a page up to and with this id, and the page after it. The id need not be that of a shown message.
+   * @param {string} id
+   * @param {object[]} [also] messages to show among them
+   * @returns {Promise<boolean>} whether both pages came
+   */
+  async loadAround(id, also = []) {
+    const [before, after] = await Promise.all([this.read(`before=${nextId(id)}`), this.read(`order=asc&after=${id}`)]);
+    if (!before || !after) return false;
+    this.replace([...before.messages, ...also, ...after.messages]);
+    this.reach(!before.has_more, !after.has_more);
+    return true;
+  }
+
   async load() {
-    const unread = this.newFrom;
-    if (this.target) {
-      const [before, after] = await Promise.all([this.read(`before=${this.target}`), this.read(`order=asc&after=${this.target}`)]);
-      const itself = await this.app.server.read(`/v1/messages/${this.target}`);
-      if (!before || !after || itself.status !== 200) return this.isClosed ? null : this.app.missing(false);
-      const { thread } = itself.body.message;
+    const { channels, server } = this.app;
+    // The read position comes with the list of conversations.
+    if (isPrivate(this.channel) && !channels.known.has(this.channel)) await channels.loading;
+    const unread = (this.newFrom = this.thread ? null : this.app.unread.upTo(this.channel));
+    if (this.target && this.thread) {
+      if (!(await this.loadAround(this.target))) return;
+    } else if (this.target) {
+      const { status, body } = await server.read(`/v1/messages/${this.target}`);
+      if (status !== 200) return this.isClosed ? null : this.app.missing(false);
+      const { id, thread } = body.message;
       // A reply is shown in the channel if retention has removed the first message of its thread.
-      const isInThread = !this.shows(itself.body.message) && (await this.app.server.read(`/v1/messages/${thread}`)).status === 200;
+      const isInThread = !this.shows(body.message) && (await server.read(`/v1/messages/${thread}`)).status === 200;
       if (this.isClosed) return;
-      if (isInThread) return this.app.replace(`${location.pathname.replace(this.target, thread)}?thread=${thread}`);
-      this.take([...before.messages, itself.body.message, ...after.messages]);
-      this.reach(!before.has_more, !after.has_more);
+      if (isInThread) return this.app.replace(`${location.pathname.replace(this.target, thread)}?thread=${thread}&reply=${id}`);
+      if (!(await this.loadAround(id, [body.message]))) return;
     } else {
       const page = await this.read("order=desc");
       if (!page) return;
       const oldest = page.messages.at(-1)?.id;
       if (unread && oldest > unread && page.has_more) {
         // The unread messages exceed one page, so begin at the read position.
-        const [before, after] = await Promise.all([this.read(`before=${unread}`), this.read(`order=asc&after=${unread}`)]);
-        if (!before || !after) return;
-        this.take([...before.messages, ...after.messages]);
-        this.reach(!before.has_more, !after.has_more);
+        if (!(await this.loadAround(unread))) return;
       } else {
         this.take(page.messages);
         this.reach(!page.has_more, true);
@@ -233,9 +253,9 @@ export class Conversation {
       }
       const editor = this.editor?.message.id === message.id ? this.editor : null;
       const edit = () => this.edit(message);
-      const row = { isCompact: isCompact(message.user, at, alias(message)), isTarget: message.id === this.target, isInThread: Boolean(this.thread), editor, edit };
+      const row = { isCompact: isCompact(message.user, at, alias(message)), isTarget: message.id === this.target && !this.side?.target, isInThread: Boolean(this.thread), editor, edit };
       const isFresh = message.storedAt && Date.now() - message.storedAt < 4_000;
-      const version = [row.isCompact, this.app.people.name(message.user), message.starred_by, message.copies, isFresh, message.edited_at, message.deleted_at, message.reply_count, JSON.stringify(message.reactions)].join(" ");
+      const version = [row.isCompact, row.isTarget, this.app.people.name(message.user), message.starred_by, message.copies, isFresh, message.edited_at, message.deleted_at, message.reply_count, JSON.stringify(message.reactions)].join(" ");
       // Rebuilding a row would take the focus from its editor.
       next(message.id, editor ? "editor" : version, () => stored(this.app, message, row));
       before = { user: message.user, alias: alias(message), at };
@@ -433,21 +453,21 @@ export class Conversation {
     this.changed();
   }
 
-  markRead() {
+  async markRead() {
     this.isHeld = false;
     const last = this.messages.at(-1);
     if (last) this.app.unread.set(this.channel, last.id);
     this.newFrom = null;
     this.above.hidden = true;
     this.changed();
+    // The loaded messages may end before the newest one.
+    if (!this.isAtEnd) await this.app.findNewest(this.channel);
+    this.app.unread.all(this.channel);
   }
 
   async goToUnread() {
     const read = this.app.unread.upTo(this.channel);
-    const [before, after] = await Promise.all([this.read(`before=${read}`), this.read(`order=asc&after=${read}`)]);
-    if (!before || !after) return;
-    this.replace([...before.messages, ...after.messages]);
-    this.reach(!before.has_more, !after.has_more);
+    if (!(await this.loadAround(read))) return;
     this.newFrom = read;
     this.above.hidden = true;
     this.draw();

@@ -1,6 +1,7 @@
 // The usual emoji by the names that Slack gives them. Any other name stays as it was typed.
 
 export const EMOJI = {
+  __proto__: null, // `constructor` is no emoji.
   smile: "😄", grinning: "😀", laughing: "😆", joy: "😂", rofl: "🤣", slightly_smiling_face: "🙂", wink: "😉", blush: "😊",
   heart_eyes: "😍", sunglasses: "😎", thinking_face: "🤔", neutral_face: "😐", expressionless: "😑", unamused: "😒",
   roll_eyes: "🙄", grimacing: "😬", relieved: "😌", pensive: "😔", sleeping: "😴", mask: "😷", confused: "😕", worried: "😟",
@@ -28,4 +29,17 @@ export const EMOJI = {
   arrow_up: "⬆️", arrow_down: "⬇️", information_source: "ℹ️", red_circle: "🔴", large_blue_circle: "🔵",
   checkered_flag: "🏁", speech_balloon: "💬", thought_balloon: "💭", shrug: "🤷", facepalm: "🤦", raising_hand: "🙋",
   bow: "🙇", handshake: "🤝", writing_hand: "✍️", popcorn: "🍿",
+  smiley: "😃", simple_smile: "🙂", grin: "😁", rolling_on_the_floor_laughing: "🤣", innocent: "😇", smirk: "😏",
+  yum: "😋", stuck_out_tongue: "😛", stuck_out_tongue_winking_eye: "😜", kissing_heart: "😘",
+  smiling_face_with_3_hearts: "🥰", "star-struck": "🤩", nerd_face: "🤓", face_with_rolling_eyes: "🙄",
+  face_with_monocle: "🧐", face_with_raised_eyebrow: "🤨", slightly_frowning_face: "🙁", white_frowning_face: "☹️",
+  anguished: "😧", confounded: "😖", weary: "😩", tired_face: "😫", pleading_face: "🥺", hushed: "😯", see_no_evil: "🙈",
+  hankey: "💩", poop: "💩", smiley_cat: "😺", face_palm: "🤦", "man-facepalming": "🤦‍♂️", "woman-facepalming": "🤦‍♀️",
+  "man-shrugging": "🤷‍♂️", "woman-shrugging": "🤷‍♀️", raised_hand: "✋", facepunch: "👊", the_horns: "🤘",
+  point_up_2: "👆", dancer: "💃", heavy_plus_sign: "➕", heavy_multiplication_x: "✖️", no_entry_sign: "🚫", bangbang: "‼️",
+  sos: "🆘", ok: "🆗", cool: "🆒", new: "🆕", one: "1️⃣", two: "2️⃣", three: "3️⃣", large_green_circle: "🟢",
+  large_yellow_circle: "🟡", large_orange_circle: "🟠", white_circle: "⚪", black_circle: "⚫", small_red_triangle: "🔺",
+  bar_chart: "📊", clipboard: "📋", hourglass_flowing_sand: "⏳", alarm_clock: "⏰", stopwatch: "⏱️",
+  hammer_and_wrench: "🛠️", arrows_counterclockwise: "🔄", fire_engine: "🚒", thread: "🧵", moneybag: "💰",
+  palm_tree: "🌴",
 };

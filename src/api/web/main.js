@@ -10,7 +10,7 @@ import { Notices } from "./notices.js";
 import { Outbox } from "./outbox.js";
 import { invitation, signIn } from "./people.js";
 import * as screens from "./screens.js";
-import { Server } from "./server.js";
+import { bodyOf, Server } from "./server.js";
 import { openKeys, openSwitcher } from "./switcher.js";
 import { typed } from "./text.js";
 import { Thread } from "./thread.js";
@@ -89,7 +89,7 @@ class App {
       if (location.pathname === "/invite") history.replaceState(null, "", "/");
       this.begin();
     }
-    return { status: answer.status, body: await answer.json() };
+    return { status: answer.status, body: bodyOf(answer.status, await answer.text()) };
   }
 
   // The token was revoked, or the cluster was closed. Unsent text stays in the browser.
@@ -133,7 +133,8 @@ class App {
     if ((view.side?.thread ?? null) === id) return view.side?.composer.input.focus();
     view.side?.close();
     view.side?.main.remove();
-    view.side = id ? new Thread(this, view.channel, null, id) : null;
+    const reply = new URLSearchParams(location.search).get("reply")?.match(/^\d{10}\.\d{6}$/)?.[0];
+    view.side = id ? new Thread(this, view.channel, reply, id) : null;
     if (id) view.main.after(view.side.main);
     else view.composer.input.focus();
   }
@@ -246,7 +247,8 @@ class App {
         h("a", { href: path, "aria-current": here === path || here.startsWith(`${path}/`) ? "page" : null, ...attributes }, label);
       const conversation = (channel) => {
         const { sign, name, address, note } = this.channels.title(channel);
-        const hasDraft = Boolean(read(`draft:${this.user}:${channel}`, "")) && this.view?.channel !== channel;
+        const draft = `draft:${this.user}:${channel}`;
+        const hasDraft = Boolean(read(draft, "") || read(`${draft}:files`, null)) && this.view?.channel !== channel;
         const mentions = this.unread.mentions(channel);
         const label = [
           h("span", { class: "name", title: address }, sign, h("bdi", null, name)),

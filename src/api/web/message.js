@@ -21,7 +21,8 @@ export const alias = ({ extras, user }) => (typeof extras?.username === "string"
 // A program can choose any name, so its user stands beside it.
 function header(app, message, at) {
   const name = alias(message);
-  const icon = name && EMOJI[String(message.extras.icons?.emoji).replaceAll(":", "")];
+  const emoji = message.extras?.icons?.emoji;
+  const icon = name && typeof emoji === "string" && EMOJI[emoji.replaceAll(":", "")];
   return h(
     "header",
     null,
@@ -77,6 +78,29 @@ function deleted(app, message, row, at) {
 
 // A stored message. `row` has the editor if the message is being edited. It also says whether the author's name stands before it already, and whether the page was opened at it.
 export function stored(app, message, row) {
+  try {
+    return whole(app, message, row);
+  } catch (error) {
+    // One message must not hide the others, and an admin must be able to delete it.
+    console.error(error);
+    return h(
+      "article",
+      { class: "message", "data-testid": "message", "data-id": message.id, "data-state": "stored", tabindex: "-1" },
+      h("header", null, h("bdi", { class: "author", "data-testid": "author" }, message.user)),
+      row.editor?.element ?? h("div", { class: "text", "data-testid": "text", dir: "auto" }, message.text),
+      app.canDelete(message) && h("div", { class: "toolbar" }, button("Delete", () => app.remove(message))),
+    );
+  }
+}
+
+/**
+ * A stored message with all its parts.
+ * @param {object} app
+ * @param {object} message
+ * @param {object} row
+ * @returns {HTMLElement}
+ */
+function whole(app, message, row) {
   const at = new Date(message.posted_at);
   if (message.deleted_at) return deleted(app, message, row, at);
   const isStarred = message.starred_by.includes(app.user);

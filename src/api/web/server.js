@@ -8,6 +8,24 @@ const PAUSE_MIN_MS = 500;
 const PAUSE_MAX_MS = 10_000;
 const POLL_MS = 5_000;
 
+/**
+ * The JSON of an answer. Every refusal of Lockstep has a `code` and a `detail`, so any other one comes from a proxy.
+ * @param {number} status
+ * @param {string} text
+ * @returns {object}
+ */
+export function bodyOf(status, text) {
+  let body = {};
+  try {
+    body = JSON.parse(text) ?? {};
+  } catch {
+    // The answer is empty, or the page of a proxy.
+  }
+  if (status < 400 || status >= 500 || (body.code && body.detail)) return body;
+  const advice = status === 413 ? "It is too large for the proxy: ask your admin to raise the limit." : "Ask your admin.";
+  return { detail: `A proxy in front of Lockstep refused it (${status}). ${advice}` };
+}
+
 export class Server {
   // `on` has one function for each kind of news: event, reset, state, poll, hello, signedOut.
   constructor(user, on) {
@@ -167,7 +185,7 @@ export class Server {
       status: answer.status,
       copies: number("Lockstep-Copies"),
       retryAfter: number("Retry-After"),
-      body: await answer.json().catch(() => ({})),
+      body: bodyOf(answer.status, await answer.text().catch(() => "")),
     };
   }
 

@@ -11,6 +11,7 @@ const ADDRESS = /https?:\/\/[^\s<>"]+/;
 const PIECES = new RegExp(`(\`[^\`\\n]+\`)|(${SLACK.source})|(${ADDRESS.source})|(:[a-z0-9_+-]+:)`, "g");
 
 const MARKS = { "*": "strong", _: "em", "~": "s" };
+const CLOSING = Object.fromEntries(Object.keys(MARKS).map((sign) => [sign, new RegExp(`(?<=\\S)[${sign}](?![\\p{L}\\p{N}])`, "gu")]));
 const unescape = (text) => text.replace(/&(lt|gt|amp);/g, (_, name) => ({ lt: "<", gt: ">", amp: "&" })[name]);
 
 // The text as it was typed into the composer.
@@ -22,11 +23,24 @@ export function escape(text) {
   return text.replace(/&(?=(?:lt|gt|amp);)/g, "&amp;").replace(all, (found) => `&lt;${found.slice(1, -1)}&gt;`);
 }
 
+/**
+ * The host that a browser would contact. Empty if the address has none.
+ * @param {string} address
+ * @returns {string}
+ */
+function hostOf(address) {
+  try {
+    return new URL(address).hostname;
+  } catch {
+    return "";
+  }
+}
+
 function link(href, label) {
   const parts = [h("a", { href, target: "_blank", rel: "noopener noreferrer" }, label)];
-  const host = (text) => text.match(/^(?:https?:\/\/)?([a-z0-9-]+(?:\.[a-z0-9-]+)+)/i)?.[1].toLowerCase();
-  const [shown, real] = [host(label), host(href)];
-  if (shown && real && shown !== real) parts.push(` (${real})`);
+  const shown = label.replace(/\p{Cf}/gu, "").match(/^\s*(?:https?:\/\/)?([\p{L}\p{M}\p{N}_-]+(?:\.[\p{L}\p{M}\p{N}_-]+)+)/iu)?.[1];
+  const real = hostOf(href);
+  if (shown && real && hostOf(`https://${shown}`) !== real) parts.push(` (${real})`);
   return parts;
 }
 
@@ -53,12 +67,22 @@ function slack(target, label) {
 }
 
 // *bold*, _italic_ and ~struck~. A sign counts at the edge of a word only: snake_case and 2*3*4 stay.
+// A sign cannot close within its own kind, so the recursion is at most three deep.
 function marked(text) {
-  const found = text.match(/(^|[^\p{L}\p{N}*_~])([*_~])(?=\S)(.*?\S)\2(?![\p{L}\p{N}])/u);
-  if (!found) return text ? [unescape(text)] : [];
-  const [whole, before, sign, inner] = found;
-  const begin = text.slice(0, found.index) + before;
-  return [unescape(begin), h(MARKS[sign], null, marked(inner)), marked(text.slice(found.index + whole.length))].flat();
+  const parts = [];
+  const unclosed = new Set(); // Each further search for these signs would read the whole rest in vain.
+  let end = 0;
+  for (const { 0: sign, index } of text.matchAll(/[*_~](?=\S)/g)) {
+    if (index < end || unclosed.has(sign) || /[\p{L}\p{N}*_~]$/u.test(text.slice(Math.max(end, index - 2), index))) continue;
+    CLOSING[sign].lastIndex = index + 2;
+    const close = CLOSING[sign].exec(text)?.index;
+    if (close === undefined) unclosed.add(sign);
+    else {
+      parts.push(unescape(text.slice(end, index)), h(MARKS[sign], null, marked(text.slice(index + 1, close))));
+      end = close + 1;
+    }
+  }
+  return [...parts, unescape(text.slice(end))];
 }
 
 function pieces(text) {
@@ -71,7 +95,8 @@ function pieces(text) {
     if (code) part = h("code", null, unescape(code.slice(1, -1)));
     else if (isSlack) part = slack(target, label);
     else if (address) {
-      const bare = address.replace(/[.,;:!?'*_~]+$/, "").replace(/\)+$/, (closing) => (address.includes("(") ? closing : ""));
+      // Without the lookbehinds, a long row of these signs takes quadratic time.
+      const bare = address.replace(/(?<![.,;:!?'*_~])[.,;:!?'*_~]+$/, "").replace(/(?<!\))\)+$/, (closing) => (address.includes("(") ? closing : ""));
       length = bare.length;
       part = link(unescape(bare), unescape(bare));
     } else if (emoji && EMOJI[emoji.slice(1, -1)]) part = EMOJI[emoji.slice(1, -1)];
@@ -125,9 +150,15 @@ function paragraphs(text) {
   return parts;
 }
 
+// A text that fails to draw is shown as it is stored.
 function whole(text) {
-  const parts = text.replaceAll("\u0000", "\uFFFD").split(/```\n?([\s\S]+?)\n?```\n?/);
-  return parts.flatMap((part, i) => (i % 2 ? [h("pre", null, h("code", null, unescape(part)))] : part ? paragraphs(part) : []));
+  try {
+    const parts = text.replaceAll("\u0000", "\uFFFD").split(/```\n?([\s\S]+?)\n?```\n?/);
+    return parts.flatMap((part, i) => (i % 2 ? [h("pre", null, h("code", null, unescape(part)))] : part ? paragraphs(part) : []));
+  } catch (error) {
+    console.error(error);
+    return [text];
+  }
 }
 
 // The elements of a message's text. A long one is folded.

@@ -2,18 +2,27 @@
 //
 // A closed cluster keeps the positions, so every browser of a user shows the same. It gets them with a delay, so this browser keeps them, too.
 
-import { path } from "./channels.js";
+import { isDirect, path } from "./channels.js";
 import { read, write } from "./keep.js";
 import { slackName } from "./text.js";
 
 const TELL_AFTER_MS = 1_000;
 // The time for which the cluster's read position may lag behind this browser's.
 const DELAY_MS = 20_000;
+// An id before all others.
+export const NOTHING_READ = "0000000000.000000";
+
+/**
+ * A table by channel. It has no prototype, because a channel may have the name `constructor`.
+ * @param {...object} parts
+ * @returns {object}
+ */
+const table = (...parts) => Object.assign(Object.create(null), ...parts);
 
 // Whether a text has the sign @ and the user's handle, and not within a word.
 export function mentions(text, user) {
   const name = user.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
-  const plain = text.replace(/<@(U[A-Z0-9]+)(?:\|[^>]*)?>/g, (_, id) => ` @${slackName(id)} `);
+  const plain = text.replace(/<@(U[A-Z0-9]+)(?:\|[^<>]*)?>/g, (_, id) => ` @${slackName(id)} `);
   return new RegExp(`(?<![\\p{L}\\p{N}])@${name}(?![.-]*[a-z0-9_])`, "iu").test(plain);
 }
 
@@ -21,17 +30,18 @@ export class Unread {
   constructor(app) {
     this.app = app;
     this.key = `read:${app.user}`;
-    this.reads = read(this.key, {});
-    this.newest = {};
-    this.counts = {};
-    this.movedAt = {};
+    this.reads = table(read(this.key, {}));
+    this.newest = table();
+    this.counts = table();
+    this.movedAt = table();
     this.waiting = new Set();
     // Without this, other browsers would never hear of the positions that still wait.
     addEventListener("pagehide", () => this.waiting.forEach((channel) => fetch(this.address(channel), { method: "PUT", keepalive: true }).catch(() => null)));
   }
 
+  // Without a position, all of a direct conversation is new. The history of a channel is not.
   upTo(channel) {
-    return this.reads[channel] ?? null;
+    return this.reads[channel] ?? (isDirect(channel) ? NOTHING_READ : null);
   }
 
   has(channel) {
@@ -73,7 +83,7 @@ export class Unread {
   }
 
   put(channel, id) {
-    this.reads = { ...this.reads, ...read(this.key, {}), [channel]: id };
+    this.reads = table(this.reads, read(this.key, {}), { [channel]: id });
     write(this.key, this.reads);
     this.app.drawSidebar();
   }
