@@ -1,6 +1,6 @@
 // Screens about people: sign-in, invitation, users and the audit trail, and the user's own password and tokens.
 
-import { confirmed, h, sentence, showDay, showWhole } from "./dom.js";
+import { confirmed, dialog, h, sentence, showDay, showWhole } from "./dom.js";
 
 export const SILENT = "The gateway does not answer. Try again.";
 
@@ -38,6 +38,85 @@ export function form(testid, button, children, send) {
   return h("form", { "data-testid": testid, onsubmit: submit }, children, error, h("button", { type: "submit", class: "primary" }, button));
 }
 
+/**
+ * Sends a request that creates a token or a link. Asks for the password if the gateway wants it.
+ * @param {{ user: string, server: { askOverHttp: Function } }} app
+ * @param {string} path
+ * @param {object} [body]
+ * @returns {Promise<{ status: number, body: any }>} the last answer
+ */
+async function postWithPassword(app, path, body) {
+  let answer = await app.server.askOverHttp("POST", path, { body });
+  if (answer.body.code !== "password_needed") return answer;
+  const cancelled = { status: answer.status, body: { detail: "Nothing was created, because this needs your password." } };
+  return new Promise((done) => {
+    /** @param {{ password: string }} typed */
+    const send = async ({ password }) => {
+      answer = await app.server.askOverHttp("POST", path, { body: { ...body, password } });
+      if (["wrong_password", "too_many_tries"].includes(answer.body.code)) return answer;
+      done(answer);
+      element.close();
+      return answer;
+    };
+    const fields = [username(app.user), password("Your password", "password", "current-password")];
+    const element = dialog("password-needed", "Confirm that it is you", h("h2", null, "Confirm that it is you"), form("own-password", "Confirm", fields, send));
+    element.addEventListener("close", () => done(cancelled));
+  });
+}
+
+/** @typedef {{ id: string, kind: string, name: string }} Token */
+
+/** @returns {Promise<Token[]>} the user's tokens that outlive a change of the password */
+async function lastingTokens() {
+  const answer = await fetch("/v1/tokens");
+  if (!answer.ok) throw new Error(SILENT);
+  return (await answer.json()).tokens.filter((/** @type {Token} */ token) => ["program", "webhook"].includes(token.kind));
+}
+
+// A token can create further tokens while the page revokes it.
+const REVOKE_ROUNDS_MAX = 5;
+
+/** @returns {Promise<boolean>} whether no such token is left */
+async function revokeLastingTokens() {
+  for (let round = 0; round < REVOKE_ROUNDS_MAX; round += 1) {
+    const tokens = await lastingTokens();
+    if (!tokens.length) return true;
+    await Promise.all(tokens.map(({ id }) => fetch(`/v1/tokens/${id}`, { method: "DELETE" })));
+  }
+  return false;
+}
+
+/**
+ * After a new password: lists the tokens that still work, and offers to revoke them all.
+ * @param {() => void} [onRevoked]
+ * @returns {Promise<void>}
+ */
+async function offerToRevoke(onRevoked) {
+  const tokens = await lastingTokens().catch(() => []);
+  if (!tokens.length) return;
+  const revoke = async () => {
+    if (!(await revokeLastingTokens())) return { status: 500, body: { detail: "Some tokens are left. Try again." } };
+    element.close();
+    onRevoked?.();
+    return { status: 200 };
+  };
+  const title = "These programs still act in your name";
+  const keep = h("button", { type: "button", autofocus: true, onclick: () => element.close() }, "Keep them");
+  const element = dialog("lasting-tokens", title, [
+    h("h2", null, title),
+    h("ul", null, tokens.map((token) => h("li", null, h("bdi", null, tokenName(token))))),
+    h("p", null, "A new password does not end their tokens. If somebody else had your password or your browser, revoke them all."),
+    form("revoke-all", "Revoke all", [], revoke),
+    keep,
+  ]);
+}
+
+/**
+ * @param {Token} token
+ * @returns {string}
+ */
+const tokenName = ({ kind, name }) => ({ program: name, webhook: `The webhook for ${name}`, browser: "A browser" })[kind] ?? "A link for a new password";
+
 function alone(title, element, ...notes) {
   requestAnimationFrame(() => element.querySelector("input:not([hidden])")?.focus());
   element.prepend(h("h1", null, title));
@@ -63,7 +142,11 @@ export function invitation(app) {
   if (!secret) {
     return alone("Invitation", h("div", null), "This link is not complete. Copy all of it, or ask an admin for a new one.");
   }
-  const send = ({ password }) => app.signIn("/v1/password", { secret, password });
+  const send = async ({ password }) => {
+    const answer = await app.signIn("/v1/password", { secret, password });
+    if (answer.status === 200) offerToRevoke();
+    return answer;
+  };
   const name = decodeURIComponent(handle);
   const fields = [username(name), password("Choose a password", "password", "new-password")];
   return alone(`Welcome, ${name}`, form("signin", "Go in", fields, send), "It has at least 10 characters. Several words are easy to remember.");
@@ -101,7 +184,7 @@ function userRow(app, user, { reload, place }) {
   const signs = [user.admin && "admin", user.disabled && "removed", isInvited && "invited", lastUse("last seen", user.seen_at)].filter(Boolean);
   const path = `/v1/users/${encodeURIComponent(user.handle)}`;
   const change = async (method, rest, body) => {
-    const answer = await app.server.askOverHttp(method, path + rest, { body }).catch(() => null);
+    const answer = await (rest === "/link" ? postWithPassword(app, path + rest) : app.server.askOverHttp(method, path, { body })).catch(() => null);
     if (!isDone(app, answer)) return;
     if (answer.body.link) shown(place, `${user.handle} sets a new password here, within a week:`, answer.body.link);
     reload();
@@ -164,7 +247,7 @@ export function users(app) {
   };
   const add = async ({ handle, admin }, element) => {
     const body = { handle, admin: admin === "on" };
-    const answer = await app.server.askOverHttp("POST", "/v1/users", { body });
+    const answer = await postWithPassword(app, "/v1/users", body);
     if (answer.status === 201) {
       shown(place, `Send this link to ${answer.body.handle}. It works once, within a week:`, answer.body.link);
       element.reset();
@@ -192,7 +275,7 @@ function tokenRow(app, token, reload) {
     isDone(app, answer);
     reload();
   };
-  const name = token.kind === "program" ? token.name : token.kind === "browser" ? "A browser" : "A link for a new password";
+  const name = tokenName(token);
   const scope = { read: "only reads", post: "only posts" }[token.scope];
   return h("li", null, [
     h("span", { class: "name" }, h("bdi", null, name)),
@@ -211,7 +294,7 @@ export function account(app) {
     list.replaceChildren(...rows);
   };
   const create = async (body, element) => {
-    const answer = await app.server.askOverHttp("POST", "/v1/tokens", { body });
+    const answer = await postWithPassword(app, "/v1/tokens", body);
     if (answer.status === 201) {
       shown(place, "This token is shown once. Try it:", `curl ${location.origin}/v1/channels -H 'Authorization: Bearer ${answer.body.token}'`);
       element.reset();
@@ -224,6 +307,7 @@ export function account(app) {
     if (answer.status === 200) {
       element.reset();
       app.notice("The password is changed. Your other browsers are signed out.");
+      offerToRevoke(reload);
       reload();
     }
     return answer;
