@@ -4,8 +4,9 @@
 
 use crate::acceptor::tls::{Plain, Tls};
 use crate::api::listener as client_server;
-use crate::api::retention;
+use crate::api::service::ClientService;
 use crate::api::v1::ClientApi;
+use crate::api::{hosts, retention};
 use crate::metrics::sources::Sources;
 use crate::node::{self, NodePlan, Running, Signals, Stopped};
 use crate::peer::calls::CallClient;
@@ -57,6 +58,7 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     let certificates = Certificates::new(tls.clone(), &key);
     let reported_certificates = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
+    let is_exposed = !listen.ip().is_loopback() || hosts::public_name(&url).is_some();
     let on_thread = move || {
         let port = Box::new(CallClient::new(&key, &name, Some(&url)).with_certificates(reported_certificates));
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
@@ -65,9 +67,10 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
     let api = api(handle).with_metrics(gateway_metrics, Sources { node, gateway: None, certificates, started_at });
     node::serve_metrics(metrics, api.sources())?;
     let service = api.service();
+    api.proxies().log();
     let server = client_server::serve(listener, api, tls, on_thread).map_err(|error| format!("{listen}: {error}"))?;
     actix_rt::spawn(retention::run(service.clone()));
-    actix_rt::spawn(async move { service.learn_access().await });
+    actix_rt::spawn(warn_if_open(service, is_exposed));
     log::info!("the client port is {listen}");
     let stopped = tokio::select! {
         why = signals.next() => {
@@ -88,6 +91,17 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         why = signals.next() => log::warn!("{why} again: stopping at once"),
     }
     Ok(stopped)
+}
+
+/// Learns whether the cluster is closed. `is_exposed` says that other machines may reach the client port.
+async fn warn_if_open(service: ClientService, is_exposed: bool) {
+    service.learn_access().await;
+    if is_exposed && !service.is_closed() {
+        log::warn!(
+            "the cluster is open: everybody who reaches this gateway can read, and post under any name. \
+             Add an admin with `lockstep user add`, and close the cluster with `lockstep auth on`"
+        );
+    }
 }
 
 async fn wait_until_removed(witness: Option<&mut Running>) {

@@ -9,9 +9,9 @@ use crate::api::error::ApiError;
 use crate::api::json::instant;
 use crate::api::media_type::MediaType;
 use crate::api::names::{self, KEY_HEADER, single};
-use crate::api::query;
 use crate::api::routes::{Call, Match};
 use crate::api::v1::ClientApi;
+use crate::api::{query, session};
 use actix_web::http::Method;
 use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpRequest, HttpResponse, web};
@@ -33,6 +33,16 @@ struct NewUser {
     /// A user name is 1 to 80 visible ASCII characters. A new handle is stricter: 1 to 40 of a-z, 0-9, dot, _ and -.
     #[serde(default)]
     earlier: bool,
+    /// The caller's own password.
+    #[serde(default)]
+    password: Option<String>,
+}
+
+#[derive(Default, Deserialize)]
+struct NewLink {
+    /// The caller's own password.
+    #[serde(default)]
+    password: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -47,6 +57,8 @@ struct NewToken {
     name: String,
     #[serde(default)]
     scope: Option<String>,
+    #[serde(default)]
+    password: Option<String>,
 }
 
 pub async fn body<T: DeserializeOwned>(
@@ -60,7 +72,11 @@ pub async fn body<T: DeserializeOwned>(
         return Err(ApiError::UnsupportedMediaType("send JSON, as application/json"));
     }
     let body = crate::api::body::read(payload, &api.limits).await?;
-    serde_json::from_slice(&body).map_err(|error| ApiError::Malformed(format!("send JSON such as {expected}: {error}")))
+    parse(&body, expected)
+}
+
+fn parse<T: DeserializeOwned>(body: &[u8], expected: &str) -> Result<T, ApiError> {
+    serde_json::from_slice(body).map_err(|error| ApiError::Malformed(format!("send JSON such as {expected}: {error}")))
 }
 
 /// Executes a write, with the idempotency key if there is one. Returns the timestamp of the write.
@@ -98,7 +114,7 @@ pub async fn answer(
     let asked = UserRequest::of(api, found, request).await?;
     match found.route.call {
         Call::AddUser => asked.add_user(payload).await,
-        Call::CreatePasswordLink => asked.link_user().await,
+        Call::CreatePasswordLink => asked.link_user(payload).await,
         Call::DisableUser => asked.disable_user().await,
         Call::ChangeUser => asked.change_user(&UserName::new(asked.subject)?, payload).await,
         Call::ChangeMe => asked.change_user(&asked.me, payload).await,
@@ -133,24 +149,35 @@ impl UserRequest<'_> {
             _ => Query::Tokens(self.me.clone()),
         };
         let reading = self.api.service.read(self.caller.attach_if_authenticated(query)?).await?;
-        let json = json_of(&reading.found).ok_or(ApiError::Internal("unexpected answer type for a query"))?;
-        Ok(HttpResponse::Ok().json(json))
+        let mut found = reading.found.clone();
+        if let Found::Tokens(tokens) = &mut found {
+            tokens.retain(|token| !self.api.service.tokens.has_ended(token));
+        }
+        Ok(HttpResponse::Ok().json(json_of(&found).ok_or(ApiError::Internal("unexpected answer type for a query"))?))
     }
 
     pub(super) async fn write(&self, action: impl Into<Action>) -> Result<Timestamp, ApiError> {
         write(self.api, single(self.request.headers(), KEY_HEADER)?, (self.me.clone(), self.caller.proof), action).await
     }
 
+    async fn confirm(&self, password: Option<String>) -> Result<(), ApiError> {
+        session::confirm(self.api, self.request, self.caller.proof, password).await
+    }
+
     async fn add_user(&self, payload: web::Payload) -> Result<HttpResponse, ApiError> {
         let asked: NewUser = body(self.api, self.request, payload, r#"{"handle": "ada"}"#).await?;
         let handle = asked.handle.trim().trim_start_matches('@');
         let user = if asked.earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
+        self.confirm(asked.password).await?;
         self.with_link(&user, |link| AddUser { user: user.clone(), is_admin: asked.admin, link: link.into() }.into())
             .await
     }
 
-    async fn link_user(&self) -> Result<HttpResponse, ApiError> {
+    async fn link_user(&self, payload: web::Payload) -> Result<HttpResponse, ApiError> {
         let user = UserName::new(self.subject)?;
+        let sent = crate::api::body::read(payload, &self.api.limits).await?;
+        let asked = if sent.is_empty() { NewLink::default() } else { parse(&sent, r#"{"password": "..."}"#)? };
+        self.confirm(asked.password).await?;
         self.with_link(&user, |link| CreatePasswordLink { user: user.clone(), link: link.into() }.into()).await
     }
 
@@ -161,7 +188,7 @@ impl UserRequest<'_> {
         user: &UserName,
         action: impl FnOnce(TokenHash) -> Action,
     ) -> Result<HttpResponse, ApiError> {
-        let secret = caller::generate_token()?;
+        let secret = caller::generate_link_secret()?;
         self.write(action(caller::hash(&secret))).await?;
         let link = is_stored(self.api, caller::hash(&secret)).await;
         let link = link.then(|| caller::link(&self.api.url, user, &secret));
@@ -190,6 +217,7 @@ impl UserRequest<'_> {
         let expected = r#"{"name": "backup", "scope": "read"}"#;
         let asked: NewToken = body(self.api, self.request, payload, expected).await?;
         let kind = TokenKind::Program { name: Label::new(asked.name.trim())?, scope: scope(asked.scope.as_deref())? };
+        self.confirm(asked.password).await?;
         let secret = caller::generate_token()?;
         let token = caller::hash(&secret);
         let id = self.write(CreateToken { user: self.me.clone(), token: token.into(), kind: kind.into() }).await?;

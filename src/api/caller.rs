@@ -1,26 +1,24 @@
-//! Identifies the caller of a request: the owner of its token, a user that a trusted proxy names, or a claimed name.
+//! Identifies the caller of a request: the owner of its token, a user that a sign-in proxy names, or a claimed name.
 //!
 //! The gateway caches the owner of a token, because the owner never changes. The primary decides whether the token is
 //! still valid: each call carries the token's hash. So every gateway refuses a revoked token at once. `may_see_cluster`
 //! has an exception.
 
+use crate::api::cookies;
 use crate::api::error::ApiError;
+use crate::api::instants::now;
 use crate::api::names::{self, USER_HEADER, single};
 use crate::api::service::{ClientService, Failure};
 use crate::api::v1::ClientApi;
 use actix_web::HttpRequest;
-use actix_web::http::header::{AUTHORIZATION, COOKIE, HeaderMap};
+use actix_web::http::header::{AUTHORIZATION, HeaderMap};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Caller as QueryCaller, Invalid, OperationError, Proof, Query, Refusal, TokenHash, UserName,
+    Caller as QueryCaller, Invalid, OperationError, Proof, Query, Refusal, TokenHash, TokenKind, UserName,
 };
-use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::borrow::Cow;
 use std::time::Duration;
-
-/// The cookie with the name of a browser's user, in an open cluster.
-pub const USER_COOKIE: &str = "lockstep_user";
-/// The cookie with the token of a browser.
-pub const TOKEN_COOKIE: &str = "lockstep_token";
 
 /// Every token begins with this prefix. `/v1` ignores other text in `Authorization`, which may be meant for a proxy.
 pub(crate) const TOKEN_PREFIX: &str = "lst_";
@@ -31,7 +29,7 @@ pub struct Caller<'a> {
     /// Without a name, the caller is `anonymous`.
     pub user: Option<Cow<'a, str>>,
     pub proof: Proof,
-    /// Whether the identity comes from a cookie or a trusted proxy. Both also accompany requests that the user did not
+    /// Whether the identity comes from a cookie or a sign-in proxy. Both also accompany requests that the user did not
     /// intend.
     pub needs_origin_check: bool,
 }
@@ -70,6 +68,18 @@ pub fn generate_token() -> Result<String, ApiError> {
     Ok(random::<TOKEN_BYTES>()?.iter().fold(TOKEN_PREFIX.to_owned(), |token, byte| format!("{token}{byte:02x}")))
 }
 
+/// The secret of a password link ends with the time of its creation. The link's id cannot tell its age, because ids
+/// stay ahead after a wrong clock. The stored hash covers the time, so nobody can change it.
+pub fn generate_link_secret() -> Result<String, ApiError> {
+    Ok(format!("{}{:016x}", generate_token()?, now().0))
+}
+
+/// The time in the secret of a link. None for a link of version 0.2.0.
+pub fn link_created_at(secret: &str) -> Option<Timestamp> {
+    let time = secret.trim().get(TOKEN_PREFIX.len() + 2 * TOKEN_BYTES..)?;
+    u64::from_str_radix(time, 16).ok().map(Timestamp)
+}
+
 /// The page on which a user sets a password. No server or proxy sees the part after `#`.
 pub fn link(gateway_url: &str, user: &UserName, secret: &str) -> String {
     let handle = utf8_percent_encode(user.as_str(), NON_ALPHANUMERIC);
@@ -82,10 +92,14 @@ pub fn hash(token: &str) -> TokenHash {
 }
 
 /// The token of a request, and whether it is in a cookie.
-pub fn token(headers: &HeaderMap) -> Option<(TokenHash, bool)> {
+pub fn token(api: &ClientApi, headers: &HeaderMap) -> Option<(TokenHash, bool)> {
     let ours = bearers(headers).find(|token| token.starts_with(TOKEN_PREFIX));
-    let in_cookie = || cookie(headers, TOKEN_COOKIE).map(|token| (hash(&token), true));
-    ours.map(|token| (hash(token), false)).or_else(in_cookie)
+    ours.map(|token| (hash(token), false)).or_else(|| Some((cookie_token(api, headers)?, true)))
+}
+
+/// The token in the cookie, unless a page of a listed website sent the request.
+pub fn cookie_token(api: &ClientApi, headers: &HeaderMap) -> Option<TokenHash> {
+    cookies::token(headers).filter(|_| !api.origins.is_listed_website(headers)).map(|token| hash(&token))
 }
 
 /// The tokens of the header `Authorization`, also those that are not ours.
@@ -97,34 +111,48 @@ pub(super) fn bearers(headers: &HeaderMap) -> impl Iterator<Item = &str> {
 }
 
 /// The caller of a request. Fails if the request names two users, or if its token is unknown.
+///
+/// Browsers and sign-in proxies add the user's identity to requests of other websites, too. It does not count for a
+/// listed website, which must send a token. `origins.rs` refuses all other websites.
 pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<'a>, ApiError> {
     let (service, headers) = (&api.service, request.headers());
     let named = single(headers, USER_HEADER)?;
-    let is_by_proxy = named.is_some() && api.proxies.trusts(request.peer_addr()) && service.learn_closed().await;
+    let is_listed = api.origins.is_listed_website(headers);
+    let is_by_proxy =
+        named.is_some() && !is_listed && api.proxies.signs_in(request) && Box::pin(service.learn_closed()).await;
     // A browser may still have the cookie of an earlier sign-in. The name from the proxy takes precedence.
-    let token = token(headers).filter(|(_, is_from_cookie)| !(is_by_proxy && *is_from_cookie));
+    let token = token(api, headers).filter(|(_, is_from_cookie)| !(is_by_proxy && *is_from_cookie));
     let Some((hash, needs_origin_check)) = token else {
         if is_by_proxy {
             // The proxy adds the name to each request of a browser, as the browser adds a cookie.
             return Ok(Caller { user: named.map(Cow::Borrowed), proof: Proof::Gateway, needs_origin_check: true });
         }
-        let in_cookie = if named.is_none() { cookie(headers, USER_COOKIE) } else { None };
+        let in_cookie = if named.is_none() && !is_listed { cookies::user(headers) } else { None };
         let needs_origin_check = in_cookie.is_some();
         let user = named.map(Cow::Borrowed).or(in_cookie.map(Cow::Owned));
         return Ok(Caller { user, proof: Proof::Claimed, needs_origin_check });
     };
-    let user = service.resolve_token(hash).await?.user;
+    let user = user_of_token(service, hash).await?;
     if named.is_some_and(|named| named != user.as_str()) {
         return Err(Invalid::new(USER_HEADER, "names another user than the token does; leave this header out").into());
     }
     Ok(Caller { user: Some(Cow::Owned(user.as_str().to_owned())), proof: Proof::Token(hash), needs_origin_check })
 }
 
+/// The user of a token for the API. The token of a webhook is refused: it works only at the webhook's own addresses.
+pub async fn user_of_token(service: &ClientService, hash: TokenHash) -> Result<UserName, Failure> {
+    let token = service.resolve_token(hash).await?;
+    match token.kind {
+        TokenKind::Webhook { .. } => Err(Failure::Operation(Refusal::TokenTooWeak.into())),
+        TokenKind::Link | TokenKind::Browser | TokenKind::Program { .. } => Ok(token.user),
+    }
+}
+
 /// How long `may_see_cluster` waits for the primary's answer. The cluster page must work without a primary.
 const TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Checks that the caller may see the cluster's state. A closed cluster requires a proof. If no primary answers
-/// within `TIMEOUT`, a trusted proxy's user or any cached token is enough, even a revoked token.
+/// within `TIMEOUT`, a sign-in proxy's user or any cached token is enough, even a revoked token.
 pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
     let asked = tokio::time::timeout(TIMEOUT, service.read(caller.attach_or_anonymous(Query::Access)?)).await;
     let is_known = match asked {
@@ -139,10 +167,13 @@ pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Re
     if is_known { Ok(()) } else { Err(Failure::Operation(Refusal::Unauthenticated.into()).into()) }
 }
 
-/// The value of a cookie, if it is not empty.
-fn cookie(headers: &HeaderMap, name: &str) -> Option<String> {
-    let cookies = headers.get_all(COOKIE).filter_map(|cookies| cookies.to_str().ok()).flat_map(|all| all.split(';'));
-    let mut named = cookies.filter_map(|cookie| cookie.trim().strip_prefix(name)?.strip_prefix('='));
-    let value = percent_decode_str(named.next()?).decode_utf8().ok()?;
-    Some(value.into_owned()).filter(|value| !value.is_empty())
+/// Checks that the cluster knows the caller, whatever the scope of the token. This does not count as a use.
+pub async fn may_enter(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
+    let Proof::Token(hash) = caller.proof else {
+        return Ok(service.read(caller.attach_or_anonymous(Query::Access)?).await.map(drop)?);
+    };
+    match service.valid_token(hash).await?.kind {
+        TokenKind::Link => Err(Failure::Operation(Refusal::Unauthenticated.into()).into()),
+        TokenKind::Browser | TokenKind::Program { .. } | TokenKind::Webhook { .. } => Ok(()),
+    }
 }

@@ -39,12 +39,16 @@ pub enum ApiError {
     UnsupportedMediaType(&'static str),
     /// A page of another website sent the request.
     ForeignOrigin,
+    /// A browser reached an open cluster under a host name that the settings do not know.
+    ForeignHost,
     /// The gateway has reached its limit of event streams.
     TooManyStreams {
         streams_max: usize,
     },
     /// The password is wrong, or the user is unknown or has no password.
     WrongPassword,
+    /// A browser's session asked for a token or a link without the password.
+    PasswordNeeded,
     /// There were too many wrong passwords recently. The caller must wait for `seconds`.
     TooManyTries {
         seconds: u64,
@@ -103,6 +107,8 @@ impl ApiError {
             Self::ForeignOrigin => {
                 row(StatusCode::FORBIDDEN, "foreign_origin", "A page of another website may not do this")
             }
+            Self::ForeignHost => row(StatusCode::FORBIDDEN, "foreign_host", "This gateway has another name"),
+            Self::PasswordNeeded => row(StatusCode::FORBIDDEN, "password_needed", "This needs your password"),
             Self::TooManyStreams { .. } => {
                 row(StatusCode::SERVICE_UNAVAILABLE, "too_many_streams", "Too many clients follow events here")
             }
@@ -133,11 +139,15 @@ impl ApiError {
             Self::MethodNotAllowed { allow } => format!("allowed here: {allow}"),
             Self::BodyTooLarge { bytes_max } => format!("a body has at most {bytes_max} bytes"),
             Self::HeaderTooLarge { bytes_max } => format!("a header has at most {bytes_max} bytes"),
-Self::JoinForOther => "users join a public channel themselves; ask this user to join".to_owned(),
+            Self::JoinForOther => "users join a public channel themselves; ask this user to join".to_owned(),
             Self::BodyTimeout => "the connection is closed; send the request again".to_owned(),
             Self::ForeignOrigin => {
                 "to allow it, add the website's origin to the setting gateway.allowed_origins".to_owned()
             }
+            Self::ForeignHost => "an open cluster answers browsers only at an IP address, at localhost, and at the host of the \
+                                  setting gateway.url; use one of them, or set gateway.url to this address"
+                .to_owned(),
+            Self::PasswordNeeded => "a browser's session creates tokens and links only with the field `password`".to_owned(),
             Self::TooManyStreams { streams_max } => {
                 format!("this gateway follows events for {streams_max} clients at most; try another gateway")
             }

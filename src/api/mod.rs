@@ -11,15 +11,16 @@
 //! - Request parsing: [`names`], [`query`], [`search_terms`], [`instants`].
 //! - Answers: [`json`], [`cluster_json`], [`change_json`], [`plain_json`], [`error`].
 //! - HTTP: [`v1`] (the handler), [`limits`], [`rates`], [`body`], [`media_type`], [`plain_bytes`] and [`posted`] (from
-//!   bytes to a post's text), [`origins`] (other websites), [`caller`] (authentication), [`ignored`], [`listener`] (the
-//!   port).
+//!   bytes to a post's text), [`origins`] and [`hosts`] (other websites), [`proxies`], [`caller`] (authentication),
+//!   [`cookies`], [`ignored`], [`listener`] (the port).
 //! - Users: [`accounts`] (users, tokens, the audit trail), [`conversations`] (private ones, and members), [`session`]
-//!   (sign-in), [`passwords`].
+//!   (sign-in), [`tokens`] (their cache, and the end of sessions), [`passwords`], [`tries`] (pauses after wrong ones).
 //! - Slack's Web API and webhooks: [`slack`].
-//! - Events: [`events`] (the feed and the streams), [`socket`] (a web socket, for requests too).
+//! - Events: [`events`] (the feed and the streams), [`socket`] (a web socket, for requests too), [`websocket`] (its
+//!   frames), [`queue`].
 //! - The web page: [`web`].
-//! - Others: `files` (uploads and downloads), [`post_options`] (the fields beside a post's text), [`proxies`] (single
-//!   sign-on), [`retention`] (expired messages), [`hex`].
+//! - Others: `files` (uploads and downloads), [`post_options`] (the fields beside a post's text), [`retention`]
+//!   (expired messages), [`hex`].
 
 pub mod accounts;
 pub mod audit;
@@ -29,10 +30,12 @@ pub mod calls;
 pub mod change_json;
 pub mod cluster_json;
 pub mod conversations;
+pub mod cookies;
 pub mod error;
 pub mod events;
 pub(crate) mod files;
 pub mod hex;
+pub mod hosts;
 pub mod ignored;
 pub mod instants;
 pub mod json;
@@ -50,6 +53,7 @@ pub mod post_options;
 pub mod posted;
 pub mod proxies;
 pub mod query;
+pub mod queue;
 pub mod rates;
 pub mod retention;
 pub mod routes;
@@ -58,5 +62,8 @@ pub mod service;
 pub mod session;
 pub mod slack;
 pub mod socket;
+pub mod tokens;
+pub mod tries;
 pub mod v1;
 pub mod web;
+pub mod websocket;

@@ -5,9 +5,10 @@
 //! Slack's methods with a real token, skip this check.
 //!
 //! A page needs CORS permission to send JSON or to read an answer. Only `gateway.allowed_origins` and `gateway.url` get
-//! it, and never with cookies.
+//! it. A listed website never acts as the browser's user: `caller.rs` ignores the cookies of its requests.
 
 use crate::api::error::ApiError;
+use crate::api::hosts::public_name;
 use crate::api::media_type::MediaType;
 use crate::api::names::{KEY_HEADER, USER_HEADER};
 use actix_web::HttpResponse;
@@ -20,7 +21,7 @@ use std::sync::Arc;
 use url::Url;
 
 /// Set by browsers alone; no page can change it.
-const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
+pub(super) const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 /// The headers of answers that a page may read.
 const EXPOSED: &str = "Lockstep-View, Lockstep-Index, Lockstep-Copies, Lockstep-Ignored, Retry-After, Allow";
@@ -33,7 +34,12 @@ const ANOTHER_SITE: &str = "a page of another website sent this, and may only se
 
 /// The origins whose pages may use the API, such as `https://chat.example.com`.
 #[derive(Clone, Debug, Default)]
-pub struct Origins(Arc<[String]>);
+pub struct Origins {
+    /// The origin of `gateway.url`. Behind a proxy, it may differ from `Host`.
+    own: Option<Arc<str>>,
+    /// The own origin, and those of `gateway.allowed_origins`.
+    all: Arc<[String]>,
+}
 
 /// An origin as browsers write it: in lower case, without the usual port. None when the text is no origin, or has a
 /// path.
@@ -44,14 +50,26 @@ pub fn origin(text: &str) -> Option<String> {
 }
 
 impl Origins {
-    /// `allowed` comes from the settings. A text that is no origin, such as an empty `gateway.url`, is skipped.
-    pub fn new<'a>(allowed: impl IntoIterator<Item = &'a String>) -> Self {
-        Self(allowed.into_iter().filter_map(|text| origin(text)).collect())
+    /// Both come from the settings. A text that is no origin, such as an empty `gateway.url`, is skipped.
+    pub fn new(url: &str, listed: &[String]) -> Self {
+        let all = listed.iter().map(String::as_str).chain([url]).filter_map(origin).collect();
+        Self { own: origin(url).map(Arc::from), all }
+    }
+
+    /// Whether the settings know this host name, with any port.
+    pub fn has_host(&self, name: &str) -> bool {
+        self.all.iter().any(|origin| public_name(origin).is_some_and(|known| known == name))
+    }
+
+    /// Whether a page of `gateway.allowed_origins` sent the request, and not the gateway's own page.
+    pub fn is_listed_website(&self, headers: &HeaderMap) -> bool {
+        let is_own = |origin: &HeaderValue| self.own.as_deref().is_some_and(|own| origin == own);
+        self.allowed(headers).is_some_and(|origin| !is_own(origin) && is_from_another_site(headers))
     }
 
     /// The request's origin, if its pages may use the API.
     fn allowed<'a>(&self, headers: &'a HeaderMap) -> Option<&'a HeaderValue> {
-        headers.get(ORIGIN).filter(|origin| self.0.iter().any(|allowed| origin.as_bytes() == allowed.as_bytes()))
+        headers.get(ORIGIN).filter(|origin| self.all.iter().any(|allowed| origin.as_bytes() == allowed.as_bytes()))
     }
 
     /// Refuses a cross-site body that is not `application/json`, unless its origin is allowed. Such a body may come
@@ -74,7 +92,7 @@ impl Origins {
 
     /// Tells the browser whether the page may read this answer.
     pub fn add_cors_headers(&self, asked: &HeaderMap, answer: &mut HeaderMap) {
-        if self.0.is_empty() {
+        if self.all.is_empty() {
             return;
         }
         answer.append(VARY, HeaderValue::from_static("Origin"));
@@ -143,7 +161,7 @@ mod tests {
 
     #[test]
     fn only_requests_marked_as_cross_site_are_refused() {
-        let origins = Origins::new(&["https://friend.example/".to_owned()]);
+        let origins = Origins::new("", &["https://friend.example/".to_owned()]);
         let host = (HOST, "chat.example:8080");
         for (marks, is_refused) in [
             (vec![], false),

@@ -1,173 +1,168 @@
-//! Passwords: their argon2id hashes, and the back-off after wrong ones.
+//! Passwords: which ones are accepted, their argon2id hashes, and the log line for a wrong one.
 //!
 //! A hash takes 19 MiB and about 30 ms of a core, so that stolen hashes are slow to crack. Only a few are computed at a
 //! time, on separate threads. Otherwise sign-ins would starve all other requests.
+//!
+//! Not here: the pauses after wrong passwords (`tries.rs`).
 
 use crate::api::error::ApiError;
+use crate::api::proxies::subscriber;
+use crate::api::tries::{Guesser, Tries};
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
-use lockstep_protocol::operation::{Invalid, Password};
-use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
+use lockstep_protocol::operation::{Invalid, Password, UserName};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 use tokio::sync::Semaphore;
 
 const CHARS_MIN: usize = 10;
 const CHARS_MAX: usize = 200;
+/// No spelling of a password is longer. A longer text is not normalised.
+const TYPED_BYTES_MAX: usize = 16 * CHARS_MAX;
+/// A password that contains the handle or the program's name needs this many other characters.
+const OTHER_CHARS_MIN: usize = 8;
+/// A shorter handle appears in many passwords by chance.
+const HANDLE_CHARS_MIN: usize = 3;
+
+/// Frequent passwords in lower case, one a line. `passwords/NOTICE` has their sources and licences.
+const COMMON: &str = include_str!("passwords/common.txt");
 
 /// How many hashes are computed at a time.
 const AT_ONCE: usize = 2;
 
-/// The number of wrong passwords that cause no pause for a user. The pause then starts at 2 s, and doubles.
-const FREE_TRIES: u32 = 5;
-/// The limit for an address is higher, because a whole company may share one.
-const FREE_TRIES_OF_ADDRESS: u32 = 100;
-const PAUSE_MAX: Duration = Duration::from_secs(60);
-/// The count of a name or an address is reset after this time without a checked password, right or wrong.
-const FORGET: Duration = Duration::from_secs(900);
-/// At this many names and addresses, those without a try within `PAUSE_MAX` are forgotten.
-const KNOWN_MAX: usize = 10_000;
-
-#[derive(Clone, Copy, Debug)]
-struct FailedAttempts {
-    count: u32,
-    last: Instant,
-}
-
-impl FailedAttempts {
-    fn pause(self, free: u32) -> Duration {
-        let doublings = self.count.saturating_sub(free);
-        if doublings == 0 { Duration::ZERO } else { Duration::from_secs(1 << doublings.min(6)).min(PAUSE_MAX) }
-    }
-}
+const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
 
 /// Hashes and checks passwords for one gateway. Clones share the state.
 #[derive(Clone, Debug)]
 pub struct Passwords {
     threads: Arc<Semaphore>,
-    wrong: Arc<Mutex<HashMap<String, FailedAttempts>>>,
+    tries: Arc<Mutex<Tries>>,
+}
+
+/// A password that a client has typed.
+#[derive(Clone, Debug)]
+pub struct Attempt {
+    pub user: UserName,
+    pub address: Option<IpAddr>,
+    pub typed: String,
+    /// None if the user is unknown, or has no password.
+    pub stored: Option<Password>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    Right,
+    /// `begins_pauses` marks the first wrong password that causes a pause.
+    Wrong {
+        begins_pauses: bool,
+    },
 }
 
 impl Default for Passwords {
     fn default() -> Self {
-        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), wrong: Arc::default() }
+        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), tries: Arc::default() }
     }
 }
 
 impl Passwords {
-    pub async fn hash(&self, password: String) -> Result<Password, ApiError> {
-        if !(CHARS_MIN..=CHARS_MAX).contains(&password.chars().count()) {
-            let reason =
-                format!("a password has {CHARS_MIN} to {CHARS_MAX} characters; several words are easy to remember");
-            return Err(Invalid::new("password", reason).into());
+    /// Hashes a new password in its composed form (NFC), as RFC 8265 recommends.
+    pub async fn hash(&self, user: &UserName, typed: &str) -> Result<Password, ApiError> {
+        let password = if typed.len() > TYPED_BYTES_MAX { typed.into() } else { composed(typed) }.into_owned();
+        if let Some(reason) = weakness(user, &password) {
+            return Err(Invalid::new("password", format!("{reason}; several words are easy to remember")).into());
         }
-        const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
         let mut salt = [0; 16];
         getrandom::fill(&mut salt).map_err(|_| FAILED)?;
-        let hashed = self.compute(move || {
-            let salt = SaltString::encode_b64(&salt).ok()?;
-            Argon2::default().hash_password(password.as_bytes(), &salt).ok().map(|hash| hash.to_string())
-        });
-        let hashed = hashed.await.flatten().ok_or(FAILED)?;
+        let hashed = self.compute(move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
         Password::new(&hashed).map_err(|_| FAILED)
     }
 
-    /// Checks a password, unless the user or the address must still pause. An unknown user takes as long as a known
-    /// one.
-    pub async fn check(
-        &self,
-        (user, address): (&str, &str),
-        password: String,
-        stored: Option<Password>,
-    ) -> Result<(), ApiError> {
-        // At most `AT_ONCE` tries run together, so a burst cannot outrun the count of wrong tries.
-        let _permit = self.threads.acquire().await.map_err(|_| ApiError::Internal("no thread for passwords"))?;
-        // A name and an address cannot be mixed up: a name has no space.
-        let keys = [(user.to_owned(), FREE_TRIES), (format!("from {address}"), FREE_TRIES_OF_ADDRESS)];
-        let pause = self.pause(&keys);
-        if !pause.is_zero() {
-            return Err(ApiError::TooManyTries { seconds: pause.as_secs() + 1 });
+    /// Checks a password, unless the client must still pause. An unknown user takes as long as a known one.
+    pub async fn check(&self, attempt: Attempt) -> Result<Verdict, ApiError> {
+        let guesser =
+            Guesser { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
+        self.refuse_during_pause(&guesser)?;
+        let passwords = self.clone();
+        // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
+        self.compute(move || passwords.judge(&guesser, &attempt)).await?
+    }
+
+    fn judge(&self, guesser: &Guesser, attempt: &Attempt) -> Result<Verdict, ApiError> {
+        self.refuse_during_pause(guesser)?;
+        if spellings(&attempt.typed).iter().any(|password| is_right(password, attempt.stored.as_ref())) {
+            self.tries().right(guesser, Instant::now());
+            return Ok(Verdict::Right);
         }
-        self.count(&keys);
-        let is_right = tokio::task::spawn_blocking(move || {
-            let Some(stored) = stored else {
-                let _ = Argon2::default().hash_password(password.as_bytes(), &SaltString::encode_b64(&[0; 16]).ok()?);
-                return Some(false);
-            };
-            let stored = PasswordHash::new(stored.as_str()).ok()?;
-            Some(Argon2::default().verify_password(password.as_bytes(), &stored).is_ok())
+        // `docs/proxy.md` has a filter for this line. An unknown handle is left out, because it may be a password.
+        let user = if attempt.stored.is_some() { attempt.user.as_str() } else { "an unknown user" };
+        let address = attempt.address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
+        log::warn!("wrong password from {address} for {user}");
+        Ok(Verdict::Wrong { begins_pauses: self.tries().wrong(guesser, Instant::now()) })
+    }
+
+    fn refuse_during_pause(&self, guesser: &Guesser) -> Result<(), ApiError> {
+        let pause = self.tries().pause(guesser, Instant::now());
+        if pause.is_zero() { Ok(()) } else { Err(ApiError::TooManyTries { seconds: pause.as_secs() + 1 }) }
+    }
+
+    fn tries(&self) -> MutexGuard<'_, Tries> {
+        self.tries.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The thread keeps its permit until the work is done, even if the request is cancelled.
+    async fn compute<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, ApiError> {
+        let permit = self.threads.clone().acquire_owned().await.map_err(|_| FAILED)?;
+        let done = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            work()
         });
-        if !matches!(is_right.await, Ok(Some(true))) {
-            return Err(ApiError::WrongPassword);
-        }
-        let mut wrong = self.wrong.lock().unwrap_or_else(PoisonError::into_inner);
-        wrong.remove(user);
-        if let Some(address) = wrong.get_mut(&keys[1].0) {
-            address.count = address.count.saturating_sub(1);
-        }
-        Ok(())
-    }
-
-    /// Counts a try as wrong in advance. After a right password, `check` undoes this and resets the user's count.
-    fn count(&self, keys: &[(String, u32)]) {
-        let mut wrong = self.wrong.lock().unwrap_or_else(PoisonError::into_inner);
-        if wrong.len() >= KNOWN_MAX {
-            wrong.retain(|_, wrong| wrong.last.elapsed() < PAUSE_MAX);
-        }
-        for (key, _) in keys {
-            let known = wrong.entry(key.clone()).or_insert(FailedAttempts { count: 0, last: Instant::now() });
-            *known = FailedAttempts { count: known.count + 1, last: Instant::now() };
-        }
-    }
-
-    /// How long the next try must wait.
-    fn pause(&self, keys: &[(String, u32)]) -> Duration {
-        let mut wrong = self.wrong.lock().unwrap_or_else(PoisonError::into_inner);
-        let left = |(key, free): &(String, u32)| {
-            let known = *wrong.get(key)?;
-            if known.last.elapsed() > FORGET {
-                wrong.remove(key);
-            }
-            Some(known.pause(*free).saturating_sub(known.last.elapsed()))
-        };
-        keys.iter().filter_map(left).max().unwrap_or_default()
-    }
-
-    async fn compute<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
-        let _permit = self.threads.acquire().await.ok()?;
-        tokio::task::spawn_blocking(work).await.ok()
+        done.await.map_err(|_| FAILED)
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn composed(text: &str) -> Cow<'_, str> {
+    ComposingNormalizerBorrowed::new_nfc().normalize(text)
+}
 
-    #[tokio::test]
-    async fn a_password_is_checked_and_wrong_ones_are_slowed_down() {
-        let passwords = Passwords::default();
-        assert!(passwords.hash("too short".to_owned()).await.is_err());
-        let stored = passwords.hash("correct horse".to_owned()).await.expect("a hash");
-        let check = |user: &'static str, address: &'static str, password: &str, stored: &Password| {
-            let (passwords, password, stored) = (passwords.clone(), password.to_owned(), Some(stored.clone()));
-            async move { passwords.check((user, address), password, stored).await }
-        };
-        assert_eq!(check("ada", "10.0.0.1", "correct horse", &stored).await, Ok(()));
-        for _ in 0..=FREE_TRIES {
-            assert_eq!(check("ada", "10.0.0.2", "wrong", &stored).await, Err(ApiError::WrongPassword));
-        }
-        let refused = check("ada", "10.0.0.1", "correct horse", &stored).await;
-        assert!(matches!(refused, Err(ApiError::TooManyTries { .. })), "{refused:?}");
-        assert_eq!(check("eve", "10.0.0.2", "correct horse", &stored).await, Ok(()), "others are not held up");
+/// The forms in which this password may have been hashed. Version 0.2.0 hashed passwords as they were typed.
+fn spellings(typed: &str) -> BTreeSet<Cow<'_, str>> {
+    if typed.len() > TYPED_BYTES_MAX {
+        return BTreeSet::from([typed.into()]);
     }
+    BTreeSet::from([typed.into(), composed(typed), DecomposingNormalizerBorrowed::new_nfd().normalize(typed)])
+}
 
-    #[tokio::test]
-    async fn tries_that_come_together_are_counted_one_by_one() {
-        let passwords = Passwords::default();
-        let stored = passwords.hash("correct horse".to_owned()).await.expect("a hash");
-        let tries = (0..20).map(|_| passwords.check(("ada", "10.0.0.1"), "wrong".to_owned(), Some(stored.clone())));
-        let answers = futures_util::future::join_all(tries).await;
-        let tested = answers.iter().filter(|answer| **answer == Err(ApiError::WrongPassword)).count();
-        assert!(tested <= FREE_TRIES as usize + AT_ONCE, "{tested} of 20 were tested");
+fn hashed(password: &str, salt: &[u8]) -> Option<String> {
+    let salt = SaltString::encode_b64(salt).ok()?;
+    Argon2::default().hash_password(password.as_bytes(), &salt).ok().map(|hash| hash.to_string())
+}
+
+fn is_right(password: &str, stored: Option<&Password>) -> bool {
+    let Some(stored) = stored.and_then(|stored| PasswordHash::new(stored.as_str()).ok()) else {
+        std::hint::black_box(hashed(password, &[0; 16]));
+        return false;
+    };
+    Argon2::default().verify_password(password.as_bytes(), &stored).is_ok()
+}
+
+/// The rule that a new password breaks.
+fn weakness(user: &UserName, password: &str) -> Option<String> {
+    if !(CHARS_MIN..=CHARS_MAX).contains(&password.chars().count()) {
+        return Some(format!("a password has {CHARS_MIN} to {CHARS_MAX} characters"));
     }
+    let (password, handle) = (password.to_lowercase(), user.as_str().to_lowercase());
+    if COMMON.lines().any(|common| common == password) {
+        return Some("this password is one of the most common ones, so choose another".to_owned());
+    }
+    let chars: Vec<char> = password.chars().collect();
+    if (1..CHARS_MIN.min(chars.len() / 2 + 1)).any(|period| chars[period..] == chars[..chars.len() - period]) {
+        return Some("this password only repeats a few characters, so choose another".to_owned());
+    }
+    let rest = if handle.len() < HANDLE_CHARS_MIN { password } else { password.replace(&handle, "") };
+    let is_obvious = rest.replace("lockstep", "").chars().count() < OTHER_CHARS_MIN;
+    is_obvious.then(|| format!("a password needs {OTHER_CHARS_MIN} characters beside your handle and \"lockstep\""))
 }

@@ -4,7 +4,7 @@
 use crate::api::names;
 use crate::api::service::{ClientService, Failure};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChannelName, MarkRead, Operation, OperationError, Proof, UserName};
+use lockstep_protocol::operation::{Caller, ChannelName, MarkRead, Operation, OperationError, Proof, Query, UserName};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -13,6 +13,8 @@ use tokio::time::sleep;
 
 /// The pause between two rounds of writes of one caller. A round has one write for each queued channel.
 const PAUSE: Duration = Duration::from_secs(10);
+/// The most channels with a queued position of one caller.
+const QUEUED_MAX: usize = 1_000;
 
 /// A user, with the proof of the name.
 type Reader = (UserName, Proof);
@@ -24,6 +26,11 @@ pub struct Positions(Arc<Mutex<HashMap<Reader, BTreeMap<ChannelName, Timestamp>>
 impl Positions {
     fn all(&self) -> MutexGuard<'_, HashMap<Reader, BTreeMap<ChannelName, Timestamp>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The number of queued positions. None if the reader has not written recently.
+    fn queued(&self, reader: &Reader) -> Option<usize> {
+        self.all().get(reader).map(BTreeMap::len)
     }
 
     /// Queues the position if the reader has written recently. Returns whether it was queued.
@@ -50,9 +57,18 @@ impl Positions {
 }
 
 impl ClientService {
-    /// Stores a read position now, or queues it for the next write. Only an immediate write reports errors. Needs an
-    /// actix thread.
+    /// Stores a read position now, or queues it for the next write. A queued position is refused only for its
+    /// caller, not for its channel. Needs an actix thread.
     pub async fn mark_read(&self, reader: Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
+        match self.positions.queued(&reader) {
+            Some(QUEUED_MAX..) => return Err(Failure::Operation(OperationError::Overloaded)),
+            // The caller's token may have been revoked since the last write.
+            Some(_) => {
+                let caller = Caller { user: reader.0.clone(), proof: reader.1 };
+                self.read(Query::By(caller, Query::Access.into())).await?;
+            }
+            None => {}
+        }
         if self.positions.keep(&reader, &channel, id) {
             return Ok(());
         }

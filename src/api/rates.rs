@@ -1,16 +1,17 @@
 //! Limits the request rate of each client, so that one client cannot starve the others.
 //!
-//! A client is a known token in a header or a cookie, a user behind a trusted proxy, or else an address. By default
-//! only closed clusters have a limit. In an open cluster, all clients behind a proxy look like one.
+//! A client is a known token in a header or a cookie, a user behind a sign-in proxy, or else an address. By default
+//! only closed clusters have a limit. Clients behind a proxy look like one, unless it is a forwarding proxy.
 
 use crate::api::caller;
 use crate::api::error::ApiError;
 use crate::api::names::USER_HEADER;
+use crate::api::proxies::subscriber;
 use crate::api::v1::ClientApi;
 use actix_web::HttpRequest;
+use ipnet::IpNet;
 use lockstep_protocol::operation::TokenHash;
 use std::collections::HashMap;
-use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
@@ -27,20 +28,20 @@ pub enum Sender {
     Token(TokenHash),
     /// A user whom a proxy has signed in. All users behind the proxy have its address.
     User(String),
-    Address(Option<IpAddr>),
+    Address(Option<IpNet>),
 }
 
 impl Sender {
     pub fn of(api: &ClientApi, request: &HttpRequest) -> Self {
         // An unknown token counts for its address. Else each made-up token would have a limit of its own.
-        if let Some((token, _)) = caller::token(request.headers()).filter(|(token, _)| api.service.has_seen(token)) {
+        if let Some((token, _)) = caller::token(api, request.headers()).filter(|(token, _)| api.service.has_seen(token))
+        {
             return Self::Token(token);
         }
-        let address = request.peer_addr();
-        let named = request.headers().get(USER_HEADER).filter(|_| api.proxies.trusts(address));
+        let named = request.headers().get(USER_HEADER).filter(|_| api.proxies.signs_in(request));
         match named.and_then(|name| name.to_str().ok()) {
             Some(name) => Self::User(name.to_owned()),
-            None => Self::Address(address.map(|address| address.ip())),
+            None => Self::Address(api.proxies.client(request).map(subscriber)),
         }
     }
 }

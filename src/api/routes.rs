@@ -84,6 +84,7 @@ impl Call {
                 | Self::SignIn
                 | Self::SetPassword
                 | Self::AddUser
+                | Self::CreatePasswordLink
                 | Self::ChangeUser
                 | Self::ChangeMe
                 | Self::CreateToken

@@ -3,28 +3,25 @@
 //! In an open cluster the cookie holds an unverified handle. After a sign-in with a password, in any cluster, it holds
 //! a token for this browser.
 //!
-//! Not here: which websites may use a cookie (`origins.rs`), and identifying the caller (`caller.rs`).
+//! Not here: the cookies (`cookies.rs`), the end of a session (`tokens.rs`), and identifying the caller (`caller.rs`).
 
 use crate::api::accounts;
-use crate::api::caller::{self, Caller, TOKEN_COOKIE, USER_COOKIE};
+use crate::api::caller::{self, Caller};
+use crate::api::cookies::{self, Identity};
 use crate::api::error::ApiError;
 use crate::api::instants::now;
 use crate::api::names;
+use crate::api::passwords::{Attempt, Verdict};
 use crate::api::routes::Call;
 use crate::api::v1::ClientApi;
-use actix_web::http::header::SET_COOKIE;
-use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, web};
+use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_protocol::operation::{
-    Account, CreateToken, Found, Invalid, OperationError, Password, Proof, Query, RevokeToken, SetPassword, TokenHash,
-    TokenKind, UsePasswordLink, UserName,
+    Account, CreateToken, Found, Invalid, OperationError, Password, Proof, Query, RevokeToken, SetPassword, TokenKind,
+    UsePasswordLink, UserName,
 };
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::time::Duration;
-
-/// How long a browser keeps the cookie.
-const MAX_AGE_S: u64 = 365 * 24 * 3_600;
 
 /// The timeout for `Query::Access`. The page must also open while there is no primary.
 const TIMEOUT: Duration = Duration::from_secs(1);
@@ -120,20 +117,29 @@ async fn known<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<(Caller<
 }
 
 async fn sign_out(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
-    if let Some((hash, true)) = caller::token(request.headers()) {
-        match api.service.token(hash).await {
-            Ok(token) => {
-                let revoke = RevokeToken { user: token.user.clone(), id: token.id };
-                accounts::write(api, None, (token.user, Proof::Token(hash)), revoke).await?;
-            }
-            Err(failure) if failure.is_unauthenticated() => {} // The token is revoked already.
-            Err(failure) => return Err(failure.into()),
+    revoke_session(api, request).await?;
+    Ok(signed_in(api, None, Identity::Nobody))
+}
+
+/// Revokes the session in the request's cookie. An ended session is revoked, too: the clock may be wrong.
+async fn revoke_session(api: &ClientApi, request: &HttpRequest) -> Result<(), ApiError> {
+    let Some(hash) = caller::cookie_token(api, request.headers()) else { return Ok(()) };
+    let revoked = async {
+        let token = api.service.stored_token(hash).await?;
+        if token.kind == TokenKind::Browser {
+            let revoke = RevokeToken { user: token.user.clone(), id: token.id };
+            accounts::write(api, None, (token.user, Proof::Token(hash)), revoke).await?;
         }
-    }
+        Ok::<(), ApiError>(())
+    };
+    // An unauthenticated token is revoked already.
+    revoked.await.or_else(|error| if error.is_unauthenticated() { Ok(()) } else { Err(error) })
+}
+
+fn signed_in(api: &ClientApi, user: Option<&UserName>, identity: Identity<'_>) -> HttpResponse {
     let mut response = HttpResponse::Ok();
-    with_cookie(api, &mut response, TOKEN_COOKIE, "", 0);
-    with_cookie(api, &mut response, USER_COOKIE, "", 0);
-    Ok(response.json(json!({ "user": null })))
+    cookies::set(api, &mut response, identity);
+    response.json(json!({ "user": user.map(UserName::as_str) }))
 }
 
 async fn sign_in(api: &ClientApi, request: &HttpRequest, asked: SignIn) -> Result<HttpResponse, ApiError> {
@@ -142,14 +148,35 @@ async fn sign_in(api: &ClientApi, request: &HttpRequest, asked: SignIn) -> Resul
         if access(api, &Caller::default()).await?.is_some_and(|(is_closed, _)| is_closed) {
             return Err(Invalid::new("password", "is missing, and this cluster asks for it").into());
         }
-        let value = utf8_percent_encode(user.as_str(), NON_ALPHANUMERIC).to_string();
-        let mut response = HttpResponse::Ok();
-        with_cookie(api, &mut response, TOKEN_COOKIE, "", 0); // A token would override the name.
-        with_cookie(api, &mut response, USER_COOKIE, &value, MAX_AGE_S);
-        return Ok(response.json(json!({ "user": user.as_str() })));
+        revoke_session(api, request).await?;
+        return Ok(signed_in(api, Some(&user), Identity::User(user.as_str())));
     };
+    let user = account_meant(api, user).await?;
     let checked = check(api, request, &user, password).await?;
-    begin(api, user, checked).await
+    begin(api, request, user, checked).await
+}
+
+/// `Ada` means `ada`, unless `Ada` has a password. Such an account keeps a name from the time of the open cluster.
+async fn account_meant(api: &ClientApi, typed: UserName) -> Result<UserName, ApiError> {
+    let lower = UserName::new(&typed.as_str().to_ascii_lowercase())?;
+    Ok(if lower != typed && stored(api, &typed).await?.is_some() { typed } else { lower })
+}
+
+/// Requires the password if the caller is a browser's session. Otherwise a minute at somebody's browser would be enough
+/// for lasting access. Programs and the users of a sign-in proxy have no password to give.
+pub(super) async fn confirm(
+    api: &ClientApi,
+    request: &HttpRequest,
+    proof: Proof,
+    password: Option<String>,
+) -> Result<(), ApiError> {
+    let Proof::Token(hash) = proof else { return Ok(()) };
+    if api.service.resolve_token(hash).await?.kind != TokenKind::Browser {
+        return Ok(());
+    }
+    // The cache may have a revoked session, which must not test passwords.
+    let user = api.service.valid_token(hash).await?.user;
+    check(api, request, &user, password.ok_or(ApiError::PasswordNeeded)?).await.map(drop)
 }
 
 async fn stored(api: &ClientApi, user: &UserName) -> Result<Option<Password>, ApiError> {
@@ -168,14 +195,23 @@ async fn check(
     password: String,
 ) -> Result<Password, ApiError> {
     let stored = stored(api, user).await?;
-    let address = request.peer_addr().map(|address| address.ip().to_string()).unwrap_or_default();
-    api.passwords.check((user.as_str(), &address), password, stored.clone()).await?;
-    stored.ok_or(ApiError::WrongPassword)
+    let attempt =
+        Attempt { user: user.clone(), address: api.proxies.client(request), typed: password, stored: stored.clone() };
+    match api.passwords.check(attempt).await? {
+        Verdict::Right => stored.ok_or(ApiError::WrongPassword),
+        Verdict::Wrong { .. } => Err(ApiError::WrongPassword),
+    }
 }
 
 /// Begins the session of a user whose password was checked. The password is read again after the token is created, so a
 /// concurrent password change also ends this session.
-async fn begin(api: &ClientApi, user: UserName, checked: Password) -> Result<HttpResponse, ApiError> {
+async fn begin(
+    api: &ClientApi,
+    request: &HttpRequest,
+    user: UserName,
+    checked: Password,
+) -> Result<HttpResponse, ApiError> {
+    revoke_session(api, request).await?;
     let token = caller::generate_token()?;
     let create =
         CreateToken { user: user.clone(), token: caller::hash(&token).into(), kind: TokenKind::Browser.into() };
@@ -185,40 +221,42 @@ async fn begin(api: &ClientApi, user: UserName, checked: Password) -> Result<Htt
         accounts::write(api, None, (user, Proof::Gateway), revoke).await?;
         return Err(ApiError::WrongPassword);
     }
-    let mut response = HttpResponse::Ok();
-    with_cookie(api, &mut response, TOKEN_COOKIE, &token, MAX_AGE_S);
-    with_cookie(api, &mut response, USER_COOKIE, "", 0);
-    Ok(response.json(json!({ "user": user.as_str() })))
+    Ok(signed_in(api, Some(&user), Identity::Token(&token)))
 }
 
 async fn set_password(api: &ClientApi, request: &HttpRequest, asked: NewPassword) -> Result<HttpResponse, ApiError> {
     let old = match (asked.secret, asked.old) {
-        (Some(secret), _) => return use_link(api, caller::hash(&secret), asked.password).await,
+        (Some(secret), _) => return use_link(api, request, &secret, &asked.password).await,
         (None, Some(old)) => old,
         (None, None) => return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into()),
     };
     let user = names::user(caller::of(api, request).await?.user.as_deref())?;
     let old = check(api, request, &user, old).await?;
-    let password = api.passwords.hash(asked.password).await?;
+    let password = api.passwords.hash(&user, &asked.password).await?;
     let action = SetPassword { old: old.clone(), password: password.clone() };
     if let Err(error) = accounts::write(api, None, (user.clone(), Proof::Gateway), action).await {
         let is_replaced = may_have_lost_race(&error) && stored(api, &user).await? != Some(old);
         return Err(if is_replaced { ApiError::WrongPassword } else { error });
     }
-    begin(api, user, password).await
+    begin(api, request, user, password).await
 }
 
-async fn use_link(api: &ClientApi, link: TokenHash, password: String) -> Result<HttpResponse, ApiError> {
-    let user = user_of_link(api, link).await?;
-    let password = api.passwords.hash(password).await?;
+async fn use_link(
+    api: &ClientApi,
+    request: &HttpRequest,
+    secret: &str,
+    password: &str,
+) -> Result<HttpResponse, ApiError> {
+    let (link, user) = (caller::hash(secret), user_of_link(api, secret).await?);
+    let password = api.passwords.hash(&user, password).await?;
     let action = UsePasswordLink { link: link.into(), password: password.clone() };
     if let Err(error) = accounts::write(api, None, (user.clone(), Proof::Token(link)), action).await {
         if may_have_lost_race(&error) {
-            user_of_link(api, link).await?;
+            user_of_link(api, secret).await?;
         }
         return Err(error);
     }
-    begin(api, user, password).await
+    begin(api, request, user, password).await
 }
 
 /// Whether another request may have used the link, or replaced the old password. A failed vote aborts a write too, so
@@ -227,17 +265,12 @@ fn may_have_lost_race(error: &ApiError) -> bool {
     error.is_unauthenticated() || matches!(error, ApiError::Operation { error: OperationError::Aborted, .. })
 }
 
-async fn user_of_link(api: &ClientApi, link: TokenHash) -> Result<UserName, ApiError> {
-    let token = api.service.token(link).await.map_err(|failure| match ApiError::from(failure) {
+async fn user_of_link(api: &ClientApi, secret: &str) -> Result<UserName, ApiError> {
+    let mut token = api.service.token(caller::hash(secret)).await.map_err(|failure| match ApiError::from(failure) {
         error if error.is_unauthenticated() => ApiError::DeadLink,
         error => error,
     })?;
+    token.id = caller::link_created_at(secret).unwrap_or(token.id);
     let is_usable = token.kind == TokenKind::Link && !token.is_expired(now());
     if is_usable { Ok(token.user) } else { Err(ApiError::DeadLink) }
-}
-
-fn with_cookie(api: &ClientApi, response: &mut HttpResponseBuilder, name: &str, value: &str, max_age_s: u64) {
-    let secure = if api.url.starts_with("https:") { "; Secure" } else { "" };
-    let cookie = format!("{name}={value}; Path=/v1; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}");
-    response.append_header((SET_COOKIE, cookie));
 }

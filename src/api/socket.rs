@@ -5,20 +5,23 @@
 //!
 //! A socket with `events=false` gets no keep-alives. The acceptor closes it if its client sends no requests or pings.
 //!
-//! Not here: what a call does (`calls.rs`) and which events come next (`events`).
+//! A client that does not read holds little memory. Both its waiting requests and their answers have a limit in bytes.
+//!
+//! Not here: frames (`websocket.rs`), what a call does (`calls.rs`), and which events come next (`events`).
 
-use crate::acceptor;
 use crate::api::caller::{self, Caller};
 use crate::api::calls::{self, CallResult, Request};
 use crate::api::error::ApiError;
-use crate::api::events::{StreamItem, Subscription};
+use crate::api::events::{SocketSlot, StreamItem, Subscription};
 use crate::api::media_type::MediaType;
+use crate::api::queue::Closed;
 use crate::api::rates::Sender;
-use crate::api::routes;
+use crate::api::routes::{self, Call};
 use crate::api::v1::ClientApi;
+use crate::api::websocket::{self, Incoming, Reader, Writer};
 use crate::api::{ignored, posted, query, web as page};
+use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
-use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, CloseReason, Closed, Session};
 use bytes::Bytes;
 use bytestring::ByteString;
 use futures_util::StreamExt;
@@ -31,11 +34,21 @@ use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use std::pin::pin;
-use std::time::Instant;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+use tokio::sync::Semaphore;
 
 /// How many requests of one socket may be in flight. At this limit, the socket is not read.
 const REQUESTS_MAX: usize = 1_000;
+/// The same limit, in bytes of requests.
+const REQUESTS_BYTES_MAX: usize = 2 << 20;
+/// The room for the answers that the cluster prepares for one socket. Further requests wait for their turn.
+const ANSWERS_BYTES_MAX: usize = 8 << 20;
+/// About the largest page, and the largest message with its stars and reactions.
+const PAGE_BYTES: u32 = 1 << 20;
+const MESSAGE_BYTES: u32 = 256 << 10;
+/// How often a socket without events checks its caller. Each of its requests is checked anyway.
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// A request as the client sends it.
 #[derive(Deserialize)]
@@ -53,71 +66,125 @@ struct SocketRequest<'a> {
 
 type Api = web::Data<ClientApi>;
 
-struct Socket {
+/// The state that the requests of one socket share.
+struct Client {
     api: Api,
     caller: Caller<'static>,
     sender: Sender,
-    session: Session,
-    events: Option<Subscription>,
-    in_flight: FuturesUnordered<LocalBoxFuture<'static, ByteString>>,
+    /// The free bytes of `ANSWERS_BYTES_MAX`.
+    room: Semaphore,
+}
+
+/// The source of the messages that are no answers.
+enum News {
+    Events(Box<Subscription>),
+    /// A socket without events hears only of its end.
+    End {
+        last: LocalBoxFuture<'static, StreamItem>,
+        _slot: SocketSlot,
+    },
+}
+
+struct Socket {
+    client: Rc<Client>,
+    writer: Writer,
+    news: News,
+    /// Each request gives its answer, and its own size.
+    in_flight: FuturesUnordered<LocalBoxFuture<'static, (ByteString, usize)>>,
+    in_flight_bytes: usize,
 }
 
 pub async fn open(api: &Api, request: &HttpRequest, body: web::Payload) -> Result<HttpResponse, ApiError> {
     api.origins.refuse_cross_site(request.headers())?;
     let caller = caller::of(api, request).await?.into_owned();
-    let wanted = query::events(request.query_string(), None)?;
-    let events = match wanted.has_events {
-        true => Some(api.events.follow(caller.clone(), wanted.after, wanted.channels).await?),
-        false => None,
+    let news = News::of(api, &caller, request.query_string()).await?;
+    let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max)?;
+    let (sender, room) = (Sender::of(api, request), Semaphore::new(ANSWERS_BYTES_MAX));
+    let client = Rc::new(Client { api: api.clone(), caller, sender, room });
+    let socket = Socket { client, writer, news, in_flight: FuturesUnordered::new(), in_flight_bytes: 0 };
+    actix_rt::spawn(socket.serve(reader));
+    Ok(response)
+}
+
+impl News {
+    /// Takes a slot, and checks the caller.
+    async fn of(api: &Api, caller: &Caller<'static>, query: &str) -> Result<Self, ApiError> {
+        let wanted = query::events(query, None)?;
+        if wanted.has_events {
+            return Ok(Self::Events(api.events.follow(caller.clone(), wanted.after, wanted.channels).await?.into()));
+        }
+        let _slot = api.events.socket_slot()?;
+        caller::may_enter(&api.service, caller).await?;
+        Ok(Self::End { last: Box::pin(last_item(api.clone(), caller.clone())), _slot })
+    }
+
+    /// Cancel-safe. It must not be called after an item that ends the stream.
+    async fn next(&mut self, items: &mut Vec<StreamItem>) {
+        match self {
+            Self::Events(events) => events.next(items).await,
+            Self::End { last, .. } => items.push(last.await),
+        }
+    }
+
+    fn position(&self) -> Option<String> {
+        match self {
+            Self::Events(events) => Some(events.position().to_string()),
+            Self::End { .. } => None,
+        }
+    }
+}
+
+/// Polls instead of following the feed, because the feed would cost the gateway work for every write of the cluster.
+async fn last_item(api: Api, caller: Caller<'static>) -> StreamItem {
+    let signed_out = async {
+        loop {
+            tokio::time::sleep(CHECK_INTERVAL).await;
+            if caller::may_enter(&api.service, &caller).await.is_err_and(|error| error.is_unauthenticated()) {
+                return;
+            }
+        }
     };
-    let sender = Sender::of(api, request);
-    let (response, session, frames) = actix_ws::handle(request, body)
-        .map_err(|error| ApiError::Malformed(format!("this path is for web sockets: {error}")))?;
-    let bytes_max = api.limits.body_bytes_max;
-    let frames = frames.max_frame_size(bytes_max).aggregate_continuations().max_continuation_size(bytes_max);
-    let socket = Socket { api: api.clone(), caller, sender, session, events, in_flight: FuturesUnordered::new() };
-    actix_rt::spawn(socket.serve(frames));
-    Ok(response.map_body(|_, body| acceptor::keep_alive(body)).map_into_boxed_body())
+    tokio::select! {
+        () = api.events.until_stopping() => StreamItem::Stopping,
+        () = signed_out => StreamItem::SignedOut,
+    }
 }
 
 impl Socket {
-    async fn serve(mut self, frames: AggregatedMessageStream) {
-        let reason = self.serve_until_closed(frames).await.unwrap_or_default();
-        let _ = self.session.close(reason).await; // The client may have gone.
+    async fn serve(mut self, reader: Reader) {
+        let code = self.serve_until_closed(reader).await.unwrap_or_default();
+        self.writer.close(code).await;
     }
 
-    /// Returns the close reason, or an error if the client has disconnected.
-    async fn serve_until_closed(&mut self, mut frames: AggregatedMessageStream) -> Result<Option<CloseReason>, Closed> {
-        let hello = json!({
-            "type": "hello",
-            "position": self.events.as_ref().map(|events| events.position().to_string()),
-            "user": self.caller.user,
-            "page": page::version(),
-        });
-        self.session.text(hello.to_string()).await?;
+    /// Returns the close code, or an error if the client has disconnected.
+    async fn serve_until_closed(&mut self, mut reader: Reader) -> Result<Option<CloseCode>, Closed> {
+        let (position, user) = (self.news.position(), &self.client.caller.user);
+        let hello = json!({ "type": "hello", "position": position, "user": user, "page": page::version() });
+        self.writer.text(hello.to_string()).await?;
         let mut items = Vec::new();
-        let api = self.api.clone();
-        let mut stopping = pin!(api.events.until_stopping());
         loop {
+            let has_room = self.in_flight.len() < REQUESTS_MAX && self.in_flight_bytes < REQUESTS_BYTES_MAX;
             tokio::select! {
-                frame = frames.next(), if self.in_flight.len() < REQUESTS_MAX => match frame {
-                    Some(Ok(AggregatedMessage::Text(text))) => self.in_flight.push(self.ask(text)),
-                    Some(Ok(AggregatedMessage::Binary(bytes))) => match ByteString::try_from(bytes) {
-                        Ok(text) => self.in_flight.push(self.ask(text)),
-                        Err(_) => return Ok(Some(CloseCode::Invalid.into())),
+                incoming = reader.next(), if has_room => match incoming {
+                    Ok(Incoming::Text(text)) => self.ask(text),
+                    Ok(Incoming::Binary(bytes)) => match String::from_utf8(bytes) {
+                        Ok(text) => self.ask(text),
+                        Err(_) => return Ok(Some(CloseCode::Invalid)),
                     },
-                    Some(Ok(AggregatedMessage::Ping(asked))) => self.session.pong(&asked).await?,
-                    Some(Ok(AggregatedMessage::Pong(_))) => {}
-                    Some(Ok(AggregatedMessage::Close(_))) | None => return Ok(None),
-                    Some(Err(_)) => return Ok(Some(CloseCode::Protocol.into())),
+                    Ok(Incoming::Ping(asked)) => self.writer.pong(asked).await?,
+                    Ok(Incoming::Close) => return Ok(None),
+                    Err(code) => return Ok(Some(code)),
                 },
-                Some(answer) = self.in_flight.next() => self.session.text(answer).await?,
-                () = next(&mut self.events, &mut stopping, &mut items) => {
+                Some((answer, request_bytes)) = self.in_flight.next() => {
+                    self.in_flight_bytes -= request_bytes;
+                    self.writer.text(answer).await?;
+                }
+                () = self.news.next(&mut items) => {
                     for item in items.drain(..) {
-                        self.session.text(item.message()).await?;
+                        self.writer.text(item.message()).await?;
                         match item {
                             StreamItem::Stopping => return self.drain().await,
-                            StreamItem::SignedOut => return Ok(Some(CloseCode::Policy.into())),
+                            StreamItem::SignedOut => return Ok(Some(CloseCode::Policy)),
                             StreamItem::Event(_) | StreamItem::Position(_) | StreamItem::Reset(_) => {}
                         }
                     }
@@ -127,30 +194,43 @@ impl Socket {
     }
 
     /// Answers the requests in flight, and reads no new ones.
-    async fn drain(&mut self) -> Result<Option<CloseReason>, Closed> {
-        while let Some(answer) = self.in_flight.next().await {
-            self.session.text(answer).await?;
+    async fn drain(&mut self) -> Result<Option<CloseCode>, Closed> {
+        while let Some((answer, _)) = self.in_flight.next().await {
+            self.writer.text(answer).await?;
         }
-        Ok(Some(CloseCode::Away.into()))
+        Ok(Some(CloseCode::Away))
     }
 
-    fn ask(&self, text: ByteString) -> LocalBoxFuture<'static, ByteString> {
-        let (api, caller, sender) = (self.api.clone(), self.caller.clone(), self.sender.clone());
-        Box::pin(async move { answer(&api, &caller, sender, &text).await })
+    fn ask(&mut self, text: String) {
+        let client = self.client.clone();
+        self.in_flight_bytes += text.len();
+        self.in_flight.push(Box::pin(async move { (answer(&client, &text).await, text.len()) }));
     }
 }
 
-async fn next(events: &mut Option<Subscription>, stopping: impl Future<Output = ()>, items: &mut Vec<StreamItem>) {
-    match events {
-        Some(events) => events.next(items).await,
-        None => {
-            stopping.await;
-            items.push(StreamItem::Stopping);
-        }
+/// How much larger than its request an answer can be.
+fn answer_bytes(call: Call) -> u32 {
+    match call {
+        Call::Post
+        | Call::MarkRead
+        | Call::CreateChannel
+        | Call::RemoveChannel
+        | Call::Channel
+        | Call::Healthz
+        | Call::Readyz => 0,
+        Call::Message
+        | Call::Star
+        | Call::Unstar
+        | Call::React
+        | Call::Unreact
+        | Call::EditMessage
+        | Call::DeleteMessage => MESSAGE_BYTES,
+        _ => PAGE_BYTES,
     }
 }
 
-async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str) -> ByteString {
+async fn answer(client: &Client, text: &str) -> ByteString {
+    let Client { api, sender, .. } = client;
     let begun = Instant::now();
     let asked: SocketRequest<'_> = match serde_json::from_str(text) {
         Ok(asked) => asked,
@@ -162,9 +242,10 @@ async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str
         }
     };
     let mut ignored = BTreeSet::new();
-    let counted = if api.rates.is_on(api.service.is_closed()) { api.rates.count(sender, begun) } else { Ok(()) };
+    let counted =
+        if api.rates.is_on(api.service.is_closed()) { api.rates.count(sender.clone(), begun) } else { Ok(()) };
     let (route, answered) = match counted {
-        Ok(()) => execute(api, caller, &asked, &mut ignored).await,
+        Ok(()) => execute(client, &asked, &mut ignored).await,
         Err(error) => (None, Err(error)),
     };
     let status = answered.as_ref().map_or_else(ApiError::status, |reply| reply.status);
@@ -174,11 +255,13 @@ async fn answer(api: &ClientApi, caller: &Caller<'_>, sender: Sender, text: &str
 
 /// Executes the request. Also returns its index in the table of routes.
 async fn execute(
-    api: &ClientApi,
-    caller: &Caller<'_>,
+    Client { api, caller, room, .. }: &Client,
     asked: &SocketRequest<'_>,
     ignored: &mut BTreeSet<String>,
 ) -> (Option<usize>, CallResult) {
+    if asked.path.len() > api.limits.header_bytes_max {
+        return (None, Err(ApiError::HeaderTooLarge { bytes_max: api.limits.header_bytes_max }));
+    }
     let (path, query) = asked.path.split_once('?').unwrap_or((&asked.path, ""));
     let mut method = Cow::Borrowed(asked.method.as_deref().unwrap_or("GET"));
     if method.bytes().any(|byte| byte.is_ascii_lowercase()) {
@@ -195,6 +278,13 @@ async fn execute(
     match ignored::unused_parameters(found.route, query, asked.body.is_some()) {
         Ok(mut names) => ignored.append(&mut names),
         Err(invalid) => return (index, Err(invalid.into())),
+    }
+    let _room = match answer_bytes(found.route.call) {
+        0 => None,
+        bytes => room.acquire_many(bytes).await.ok(),
+    };
+    if let Err(failure) = api.service.note_use(caller.proof).await {
+        return (index, Err(failure.into()));
     }
     let body = asked.body.map_or(Bytes::new(), |body| Bytes::copy_from_slice(body.get().as_bytes()));
     let text = async {

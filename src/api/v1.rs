@@ -24,16 +24,17 @@ use crate::api::service::ClientService;
 use crate::api::slack::refused::SlackError;
 use crate::api::slack::tickets::Tickets;
 use crate::api::slack::{self, webhook};
-use crate::api::{accounts, body, files, posted, session, socket, web as page};
+use crate::api::{accounts, body, files, hosts, posted, session, socket, web as page};
 use crate::metrics::calls::CallMetrics;
 use crate::metrics::server as metrics_server;
 use crate::metrics::sources::{Connections, GatewaySource, Sources};
 use crate::settings::Settings;
+use actix_web::body::{BodySize, MessageBody};
 use actix_web::http::header::{
     CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, ContentType, HeaderMap, HeaderName, HeaderValue,
-    X_CONTENT_TYPE_OPTIONS,
+    STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS,
 };
-use actix_web::http::{ConnectionType, Method};
+use actix_web::http::{ConnectionType, Method, Version};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
 use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
 use lockstep_protocol::operation::Receipt;
@@ -72,25 +73,25 @@ impl ClientApi {
     pub fn new(gateway: Arc<dyn GatewayHandle>, settings: &Settings) -> Self {
         // Event subscriptions leave a quarter of the connections to other requests, above all to health checks.
         let streams_max = (settings.gateway.connections_max / 4 * 3).max(1);
+        let service = ClientService::new(gateway.clone(), settings.sessions);
         Self {
-            service: ClientService::new(gateway.clone()),
             limits: ClientLimits::from(&settings.gateway),
             stop_delay: Duration::from_millis(settings.gateway.stop_delay_ms),
             is_port_closed: Arc::default(),
             clients: Connections::default(),
-            events: Events::new(gateway.clone(), streams_max),
+            events: Events::new(gateway.clone(), service.clone(), streams_max),
+            service,
             passwords: Passwords::default(),
             rates: Rates::new(settings.gateway.requests_per_second_max),
             // The secret signs the tickets of Slack's web sockets. A gateway cannot start without a secret, so the
             // random fallback is for tests.
             tickets: Tickets::new(&settings.secret().map_or_else(|_| fresh_key(), |secret| secret.as_str().to_owned())),
-            proxies: Proxies::new(&settings.gateway.trusted_proxies),
+            proxies: Proxies::new(&settings.gateway),
             url: settings.gateway_url().trim_end_matches('/').into(),
             gateway,
             files_bytes_max: settings.files.max_bytes,
             rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },
-            // Behind a proxy, the origin of the gateway's own page may differ from `Host`. An empty URL is skipped.
-            origins: Origins::new(settings.gateway.allowed_origins.iter().chain([&settings.gateway.url])),
+            origins: Origins::new(&settings.gateway.url, &settings.gateway.allowed_origins),
             calls: Arc::default(),
             sources: Sources::default(),
         }
@@ -108,6 +109,15 @@ impl ClientApi {
 
     pub fn service(&self) -> ClientService {
         self.service.clone()
+    }
+
+    pub fn proxies(&self) -> &Proxies {
+        &self.proxies
+    }
+
+    /// Whether browsers reach this gateway with TLS, its own or a proxy's.
+    pub(super) fn is_https(&self) -> bool {
+        self.url.starts_with("https:")
     }
 
     /// The sources of `/metrics`.
@@ -131,7 +141,7 @@ async fn serve(api: Api, request: HttpRequest, body: web::Payload) -> HttpRespon
     let call = found.as_ref().map(|found| found.route.call);
     // The route's own path, because a request can spell it in several ways.
     let path = found.as_ref().map_or(request.path(), |found| found.route.path);
-    let answered = match api.limits.check(&request, call).and_then(|()| check_rate_limit(&api, &request, path)) {
+    let answered = match admit(&api, &request, call, path).await {
         Ok(()) => answer(&api, &request, found, body).await,
         Err(error) => Err(error),
     };
@@ -141,9 +151,21 @@ async fn serve(api: Api, request: HttpRequest, body: web::Payload) -> HttpRespon
     response
 }
 
+/// The checks that come before any work for a request.
+async fn admit(api: &ClientApi, request: &HttpRequest, call: Option<Call>, path: &str) -> Result<(), ApiError> {
+    api.limits.check(request, call)?;
+    check_rate_limit(api, request, path)?;
+    // The page's files are the same for everybody.
+    let Some(call) = call else { return Ok(()) };
+    hosts::check(api, request, call).await
+}
+
 /// An error in the form that the client of this call knows.
 fn refusal(call: Option<Call>, error: ApiError) -> HttpResponse {
     match call {
+        Some(Call::Slack) if error == ApiError::ForeignHost => {
+            SlackError::because("access_denied", error.detail()).response()
+        }
         Some(Call::Slack) => SlackError::from(error).response(),
         Some(Call::Webhook) => webhook::refusal(&error.into()),
         _ => error.error_response(),
@@ -161,6 +183,9 @@ fn check_rate_limit(api: &ClientApi, request: &HttpRequest, path: &str) -> Resul
     api.rates.count(Sender::of(api, request), Instant::now())
 }
 
+/// Browsers use only HTTPS for this host for a year. Subdomains are not included: they may belong to others.
+const HTTPS_ONLY: HeaderValue = HeaderValue::from_static("max-age=31536000");
+
 fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpResponse) {
     let headers = response.headers_mut();
     // A cache between client and gateway would break linearizable reads. Page files and downloads set their own.
@@ -169,7 +194,15 @@ fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpRespon
     }
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     api.origins.add_cors_headers(request.headers(), headers);
-    if api.is_port_closed.load(Ordering::Relaxed) {
+    if api.is_https() && hosts::asked_name(request.headers()).is_some() {
+        headers.insert(STRICT_TRANSPORT_SECURITY, HTTPS_ONLY);
+    }
+    // HTTP/1.0 has no chunks (RFC 9112, section 6.1), so a stream ends with its connection.
+    let is_unframed = request.version() < Version::HTTP_11 && response.body().size() == BodySize::Stream;
+    if is_unframed {
+        response.head_mut().no_chunking(true);
+    }
+    if is_unframed || api.is_port_closed.load(Ordering::Relaxed) {
         response.head_mut().set_connection_type(ConnectionType::Close);
     }
 }
@@ -235,12 +268,12 @@ fn no_route(api: &ClientApi, request: &HttpRequest) -> Result<HttpResponse, ApiE
     Err(ApiError::MethodNotAllowed { allow })
 }
 
-/// The caller of a request. A read without a token is anonymous, except for `/v1/stars` and requests from a trusted
+/// The caller of a request. A read without a token is anonymous, except for `/v1/stars` and requests from a sign-in
 /// proxy.
 async fn caller<'a>(api: &ClientApi, request: &'a HttpRequest, found: &Match<'_>) -> Result<Caller<'a>, ApiError> {
     let (headers, is_read) = (request.headers(), found.route.method == Method::GET);
-    let is_named = found.route.call == Call::OwnStars || api.proxies.trusts(request.peer_addr());
-    if is_read && !is_named && caller::token(headers).is_none() {
+    let is_named = found.route.call == Call::OwnStars || api.proxies.signs_in(request);
+    if is_read && !is_named && caller::token(api, headers).is_none() {
         return Ok(Caller::default());
     }
     let caller = caller::of(api, request).await?;

@@ -71,6 +71,9 @@ pub const BOUNDS: &[Bound] = &[
     bound("gateway.connections_per_address_max", 0, 1_000_000, "connections; 0 for no limit"),
     bound("gateway.requests_per_second_max", 0, 1_000_000, "requests; 0 for the usual limit"),
     bound("gateway.stop_delay_ms", 0, 10 * MINUTE_MS, MS),
+    // The last use of a session is recorded only about once an hour.
+    bound("sessions.idle_hours", 2, 100 * 365 * 24, "hours"),
+    bound("sessions.lifetime_hours", 1, 100 * 365 * 24, "hours"),
 ];
 
 /// The longest name of a gateway.

@@ -41,6 +41,8 @@ const FORMS: &[(&str, Form)] = &[
     ("cluster.seeds", Form::Addresses),
     ("gateway.data_nodes", Form::Addresses),
     ("gateway.allowed_origins", Form::Origins),
+    ("gateway.forwarding_proxies", Form::Networks),
+    ("gateway.sign_in_proxies", Form::Networks),
     ("gateway.trusted_proxies", Form::Networks),
     ("*.tls_certificate", Form::Path),
     ("*.tls_key", Form::Path),

@@ -30,7 +30,7 @@ pub use secret::{SECRET_BYTES_MAX, SECRET_BYTES_MIN, Secret};
 pub use tables::{
     BatchSettings, ChannelSettings, ClusterSettings, ElectionSettings, GatewaySettings, HeartbeatSettings,
     IdempotencySettings, LockSettings, LogSettings, LoggerSettings, MetricsSettings, NodeSettings, QueueSettings,
-    ReplicationSettings, Settings, SlowReplicaSettings, SyncSettings, WitnessSettings,
+    ReplicationSettings, SessionSettings, Settings, SlowReplicaSettings, SyncSettings, WitnessSettings,
 };
 
 use std::io::Write;
@@ -38,6 +38,10 @@ use std::path::Path;
 
 /// The text of `config/default.toml`: every key, with its unit and reason.
 pub const DEFAULT_TOML: &str = include_str!("../../config/default.toml");
+
+/// In other servers, a setting of this name is only about `X-Forwarded-For`.
+const TRUSTED_PROXIES: &str = "`gateway.trusted_proxies` lets these proxies sign in as any user. If you want that, \
+    rename it to `gateway.sign_in_proxies`. For X-Forwarded-For, set `gateway.forwarding_proxies` instead.";
 
 /// The kind of process, which decides the required keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,6 +83,9 @@ impl Settings {
         bounds::check(&layers, role)?;
         let mut settings = layers.into_settings()?;
         settings.warnings.extend(secret::permission_warning(&settings.cluster.secret_file));
+        if !settings.gateway.trusted_proxies.is_empty() {
+            settings.warnings.push(TRUSTED_PROXIES.to_owned());
+        }
         Ok(settings)
     }
 }

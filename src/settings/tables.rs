@@ -187,7 +187,7 @@ pub struct GatewaySettings {
     pub connections_max: usize,
     /// 0 means no limit.
     pub connections_per_address_max: usize,
-    /// The limit for one token, one address, or one user of a trusted proxy. 0 means 1,000 in a closed cluster, and no
+    /// The limit for one token, one address, or one user of a sign-in proxy. 0 means 1,000 in a closed cluster, and no
     /// limit in an open one.
     pub requests_per_second_max: u32,
     /// How long the gateway keeps serving after it is told to stop, while `/readyz` says 503.
@@ -198,7 +198,21 @@ pub struct GatewaySettings {
     /// The origins whose pages may call the API from a browser, in addition to `url`.
     pub allowed_origins: Vec<String>,
     /// The addresses of proxies that sign users in. In a closed cluster, the gateway believes their user names.
+    pub sign_in_proxies: Vec<String>,
+    /// The name of `sign_in_proxies` in version 0.2.0. Both lists count.
     pub trusted_proxies: Vec<String>,
+    /// The addresses of proxies whose `X-Forwarded-For` is believed.
+    pub forwarding_proxies: Vec<String>,
+}
+
+/// The `[sessions]` table: when a gateway no longer accepts the session of a browser.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SessionSettings {
+    /// The time since the session's last request.
+    pub idle_hours: u64,
+    /// The time since the sign-in.
+    pub lifetime_hours: u64,
 }
 
 /// The `[witness]` table: a gateway's vote.
@@ -249,6 +263,7 @@ pub struct Settings {
     pub channels: ChannelSettings,
     pub files: FileSettings,
     pub gateway: GatewaySettings,
+    pub sessions: SessionSettings,
     pub witness: WitnessSettings,
     pub metrics: MetricsSettings,
     pub logger: LoggerSettings,

@@ -269,6 +269,7 @@ fn people_are_invited_talk_and_are_removed() {
 
     ada.open(&format!("{first}/users"));
     fill(&mut ada, "invite", "handle", "bob");
+    fill(&mut ada, "own-password", "password", PASSWORD);
     let link = text(&mut ada, "secret");
     ada.until("bob", r#"return document.querySelector("[data-testid=user][data-handle=bob]")?.innerText"#);
     picture(&mut ada, "users");
@@ -311,4 +312,35 @@ fn people_are_invited_talk_and_are_removed() {
     picture(&mut bob, "signed-out");
     let faults: Vec<_> = ada.console().into_iter().filter(|entry| !entry.contains("Failed to load resource")).collect();
     assert!(faults.is_empty(), "{faults:?}");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_token_needs_the_password_and_a_new_password_offers_to_revoke_it() {
+    let cluster = Cluster::ready(Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO });
+    let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
+    operator(&cluster, &["auth", "on"]);
+    let mut ada = Browser::start(LAPTOP);
+    accept(&mut ada, &link, "ada");
+    ada.open(&format!("http://{}/settings", cluster.client_ports[0]));
+    fill(&mut ada, "token", "name", "backup");
+    fill(&mut ada, "own-password", "password", "wrong");
+    ada.until("a refusal", r#"return document.querySelector("dialog [role=alert]:not([hidden])")?.innerText"#);
+    picture(&mut ada, "own-password");
+    ada.run(r#"document.querySelector("dialog [name=password]").value = """#);
+    fill(&mut ada, "own-password", "password", PASSWORD);
+    assert!(text(&mut ada, "secret").contains("Bearer lst_"));
+
+    let programs = || operator(&cluster, &["token", "list", "ada"]).to_string().matches(r#""program""#).count();
+    ada.run(&format!(r#"document.querySelector("[name=old]").value = "{PASSWORD}""#));
+    fill(&mut ada, "password", "password", "another horse battery");
+    assert!(text(&mut ada, "lasting-tokens").contains("backup"));
+    picture(&mut ada, "lasting-tokens");
+    click(&mut ada, "the way to keep them", &button("Keep them"));
+    assert_eq!(programs(), 1);
+
+    accept(&mut ada, &operator(&cluster, &["user", "reset", "ada"]), "ada");
+    click(&mut ada, "the offer", &button("Revoke all"));
+    ada.until("no dialog", r#"return !document.querySelector("dialog")"#);
+    assert_eq!(programs(), 0);
 }

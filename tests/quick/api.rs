@@ -6,6 +6,7 @@ pub mod failures;
 pub mod fake;
 pub mod habits;
 pub mod proxies;
+pub mod sessions;
 
 use fake::{ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, page, stored, stored_channel, written};
 use lockstep::api::routes::ROUTES;

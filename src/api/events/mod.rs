@@ -20,6 +20,7 @@ pub use subscription::{StreamItem, Subscription};
 use crate::api::caller::Caller;
 use crate::api::error::ApiError;
 use crate::api::names;
+use crate::api::service::ClientService;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Memberships, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
@@ -51,6 +52,7 @@ pub struct Events(Arc<Shared>);
 
 struct Shared {
     gateway: Arc<dyn GatewayHandle>,
+    service: ClientService,
     state: Mutex<State>,
     news: watch::Sender<Wakeup>,
     begun: Instant,
@@ -69,6 +71,8 @@ struct State {
     groups: HashMap<BTreeSet<ChannelName>, watch::Sender<Wakeup>>,
     is_followed: bool,
     streams: usize,
+    /// The web sockets without events. They share `streams_max` with `streams`, but need no feed.
+    sockets: usize,
     /// When a client last left. It matters only while `streams` is 0.
     idle_since: Instant,
 }
@@ -81,7 +85,7 @@ struct Wakeup {
 }
 
 impl Events {
-    pub fn new(gateway: Arc<dyn GatewayHandle>, streams_max: usize) -> Self {
+    pub fn new(gateway: Arc<dyn GatewayHandle>, service: ClientService, streams_max: usize) -> Self {
         let begun = Instant::now();
         let buffer = Buffer::new(BufferLimits::default());
         let newest = HashMap::new();
@@ -92,9 +96,11 @@ impl Events {
             has_events: None,
             is_followed: false,
             streams: 0,
+            sockets: 0,
             idle_since: begun,
         };
-        let shared = Shared { gateway, state: Mutex::new(state), news: watch::Sender::default(), begun, streams_max };
+        let shared =
+            Shared { gateway, service, state: Mutex::new(state), news: watch::Sender::default(), begun, streams_max };
         Self(Arc::new(shared))
     }
 
@@ -137,6 +143,12 @@ impl Events {
         }
     }
 
+    /// Takes a slot for a web socket without events.
+    pub fn socket_slot(&self) -> Result<SocketSlot, ApiError> {
+        self.0.state_with_free_slot()?.sockets += 1;
+        Ok(SocketSlot(self.0.clone()))
+    }
+
     /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
     pub fn stop(&self) {
         self.0.news.send_modify(|news| news.is_stopping = true);
@@ -156,6 +168,15 @@ fn operation_error(error: OperationError) -> ApiError {
 impl Shared {
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn state_with_free_slot(&self) -> Result<MutexGuard<'_, State>, ApiError> {
+        let (state, streams_max) = (self.state(), self.streams_max);
+        if state.streams + state.sockets < streams_max {
+            Ok(state)
+        } else {
+            Err(ApiError::TooManyStreams { streams_max })
+        }
     }
 
     fn now(&self) -> Millis {
@@ -309,10 +330,7 @@ struct StreamSlot(Arc<Shared>);
 
 impl StreamSlot {
     fn take(shared: &Arc<Shared>) -> Result<Self, ApiError> {
-        let mut state = shared.state();
-        if state.streams >= shared.streams_max {
-            return Err(ApiError::TooManyStreams { streams_max: shared.streams_max });
-        }
+        let mut state = shared.state_with_free_slot()?;
         state.streams += 1;
         if !std::mem::replace(&mut state.is_followed, true) {
             actix_rt::spawn(shared.clone().run());
@@ -327,5 +345,14 @@ impl Drop for StreamSlot {
         let mut state = self.0.state();
         state.streams -= 1;
         state.idle_since = Instant::now();
+    }
+}
+
+/// One of the gateway's `streams_max` slots, for a web socket without events.
+pub struct SocketSlot(Arc<Shared>);
+
+impl Drop for SocketSlot {
+    fn drop(&mut self) {
+        self.0.state().sockets -= 1;
     }
 }

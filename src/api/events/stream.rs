@@ -8,7 +8,8 @@ use crate::api::caller;
 use crate::api::error::ApiError;
 use crate::api::query;
 use crate::api::v1::ClientApi;
-use actix_web::body::BodyStream;
+use actix_web::body::{self, BodyStream};
+use actix_web::http::Method;
 use actix_web::http::header::{CONTENT_TYPE, HeaderName};
 use actix_web::{HttpRequest, HttpResponse};
 use bytes::{Bytes, BytesMut};
@@ -28,11 +29,12 @@ pub async fn answer(api: &ClientApi, request: &HttpRequest) -> Result<HttpRespon
     let wanted = query::events(request.query_string(), last)?;
     let caller = caller::of(api, request).await?.into_owned();
     let subscription = api.events.follow(caller, wanted.after, wanted.channels).await?;
-    let response = HttpResponse::Ok()
-        .insert_header((CONTENT_TYPE, "text/event-stream"))
-        .insert_header((X_ACCEL_BUFFERING, "no"))
-        .body(acceptor::keep_alive(BodyStream::new(body(subscription))));
-    Ok(response)
+    let mut response = HttpResponse::Ok();
+    response.insert_header((CONTENT_TYPE, "text/event-stream")).insert_header((X_ACCEL_BUFFERING, "no"));
+    if request.method() == Method::HEAD {
+        return Ok(response.body(body::None::new()));
+    }
+    Ok(response.body(acceptor::keep_alive(BodyStream::new(body(subscription)))))
 }
 
 fn body(subscription: Subscription) -> impl Stream<Item = Result<Bytes, Infallible>> {

@@ -3,7 +3,7 @@
 use super::{StreamSlot, Wakeup};
 use crate::api::caller::Caller;
 use crate::api::events::Frame;
-use futures_util::future::{BoxFuture, FutureExt, Shared};
+use futures_util::future::{BoxFuture, FutureExt, LocalBoxFuture, Shared};
 use lockstep_protocol::feed::{ACCOUNTS, Feed, Follower, Memberships, Position, Step};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::operation::{AccountChange, ChannelName};
@@ -48,6 +48,8 @@ pub struct Subscription {
     checked: Option<oneshot::Receiver<Option<Memberships>>>,
     /// The fetch of `read`, until its events are passed on. A busy socket cancels `read` often, and must not restart it.
     fetch: Option<Shared<BoxFuture<'static, Option<Feed>>>>,
+    /// Completes when the caller's session has ended. No event announces that.
+    session_end: Shared<LocalBoxFuture<'static, ()>>,
     /// Empty for all channels.
     channels: BTreeSet<ChannelName>,
     news: watch::Receiver<Wakeup>,
@@ -71,6 +73,7 @@ impl Subscription {
         news: watch::Receiver<Wakeup>,
     ) -> Self {
         Self {
+            session_end: slot.0.service.clone().until_session_ends(caller.proof).boxed_local().shared(),
             slot,
             follower,
             caller,
@@ -92,6 +95,15 @@ impl Subscription {
 
     /// Waits for the next items, and appends them to `items`. Cancel-safe.
     pub async fn next(&mut self, items: &mut Vec<StreamItem>) {
+        let session_end = self.session_end.clone();
+        tokio::select! {
+            biased;
+            () = session_end => items.push(StreamItem::SignedOut),
+            () = self.next_of_feed(items) => {}
+        }
+    }
+
+    async fn next_of_feed(&mut self, items: &mut Vec<StreamItem>) {
         loop {
             if self.news.borrow_and_update().is_stopping {
                 let share = Duration::from_millis(fastrand::u64(0..LEAVING_MAX_MS));

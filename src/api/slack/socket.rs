@@ -11,28 +11,30 @@ use super::methods::Answer;
 use super::parameters::Parameters;
 use super::request::SlackRequest;
 use super::tickets::Kind;
-use crate::acceptor;
 use crate::api::caller::Caller;
 use crate::api::error::ApiError;
 use crate::api::events::{StreamItem, Subscription};
 use crate::api::instants::now;
+use crate::api::queue::{self, Closed};
 use crate::api::rates::Sender;
 use crate::api::v1::ClientApi;
+use crate::api::websocket::{self, Incoming, Reader, Writer};
+use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
-use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, CloseReason, Closed, Session};
-use futures_util::StreamExt;
 use lockstep_protocol::operation::{
     Caller as QueryCaller, ChannelName, Found, OperationError, Proof, Query, Refusal, UserName, slack,
 };
+use serde::Deserialize;
 use serde_json::{Value, json};
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};
 use std::time::{Duration, Instant};
-use tokio::sync::mpsc;
 use tokio::time::{interval, interval_at};
 
-/// How many posts of one client may be queued.
-const POSTS_MAX: usize = 100;
+/// How many bytes of one client's posts may be queued.
+const POSTS_BYTES_MAX: u32 = 256 * 1_024;
+/// A longer ping is ignored. Its pong repeats it, and parsed JSON takes many times the memory of its text.
+const PING_BYTES_MAX: usize = 16 * 1_024;
 /// The interval of the check for unacknowledged events.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The client port closes a silent connection. Slack's Node.js clients expect the next ping within 30 s.
@@ -40,14 +42,21 @@ const PING: Duration = Duration::from_secs(10);
 
 type Api = web::Data<ClientApi>;
 
+/// The fields that tell the messages of a client apart.
+#[derive(Deserialize)]
+struct Head {
+    r#type: Option<String>,
+    envelope_id: Option<String>,
+}
+
 struct Socket {
     api: Api,
     me: UserName,
-    session: Session,
+    writer: Writer,
     events: Subscription,
     /// The envelopes of Socket Mode. None marks a socket of Real Time Messaging.
     envelopes: Option<Envelopes>,
-    posts: mpsc::Sender<Value>,
+    posts: queue::Sender<String>,
     /// Caches `is_group`. The members of a direct conversation never change.
     groups: HashMap<ChannelName, bool>,
 }
@@ -60,17 +69,14 @@ pub async fn open(
 ) -> Result<HttpResponse, ApiError> {
     let (me, caller, kind) = caller_of(api, ticket)?;
     let events = api.events.follow(caller.clone(), None, BTreeSet::new()).await?;
-    let (response, session, frames) = actix_ws::handle(request, body)
-        .map_err(|error| ApiError::Malformed(format!("this path is for web sockets: {error}")))?;
+    let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max)?;
     let sender = if let Proof::Token(hash) = caller.proof { Sender::Token(hash) } else { Sender::of(api, request) };
-    let (posts, queue) = mpsc::channel(POSTS_MAX);
-    actix_rt::spawn(post_all(api.clone(), (caller, me.clone(), sender), queue, session.clone()));
+    let (posts, queue) = queue::channel(POSTS_BYTES_MAX);
+    actix_rt::spawn(post_all(api.clone(), (caller, me.clone(), sender), queue, writer.clone()));
     let envelopes = (kind == Kind::App).then(Envelopes::default);
-    let socket = Socket { api: api.clone(), me, session, events, envelopes, posts, groups: HashMap::new() };
-    let bytes_max = api.limits.body_bytes_max;
-    let frames = frames.max_frame_size(bytes_max).aggregate_continuations().max_continuation_size(bytes_max);
-    actix_rt::spawn(socket.serve(frames));
-    Ok(response.map_body(|_, body| acceptor::keep_alive(body)).map_into_boxed_body())
+    let socket = Socket { api: api.clone(), me, writer, events, envelopes, posts, groups: HashMap::new() };
+    actix_rt::spawn(socket.serve(reader));
+    Ok(response)
 }
 
 fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>, Kind), ApiError> {
@@ -84,62 +90,62 @@ fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>
 async fn post_all(
     api: Api,
     (caller, me, sender): (Caller<'static>, UserName, Sender),
-    mut queue: mpsc::Receiver<Value>,
-    mut session: Session,
+    mut queue: queue::Receiver<String>,
+    writer: Writer,
 ) {
-    while let Some(sent) = queue.recv().await {
-        let posted = post(&api, (&caller, &me, &sender), &sent).await;
+    while let Some(text) = queue.recv().await {
+        let Ok(sent) = serde_json::from_str::<Value>(&text) else { continue };
+        let posted = post(&api, (&caller, &me, &sender), &text).await;
         let answer = match posted {
             Ok(json) => {
                 json!({ "ok": true, "reply_to": sent["id"], "ts": json["ts"], "text": json["message"]["text"] })
             }
             Err(refused) => json!({ "ok": false, "reply_to": sent["id"], "error": { "code": 2, "msg": refused.code } }),
         };
-        if session.text(answer.to_string()).await.is_err() {
+        if writer.text(answer.to_string()).await.is_err() {
             return;
         }
     }
 }
 
-async fn post(api: &Api, (caller, me, sender): (&Caller<'static>, &UserName, &Sender), sent: &Value) -> Answer {
+async fn post(api: &Api, (caller, me, sender): (&Caller<'static>, &UserName, &Sender), text: &str) -> Answer {
     if api.rates.is_on(api.service.is_closed()) {
         api.rates.count(sender.clone(), Instant::now())?;
     }
-    let parameters = Parameters::of_json(&sent.to_string())?;
+    api.service.note_use(caller.proof).await?;
+    let parameters = Parameters::of_json(text)?;
     SlackRequest { api, parameters, caller: caller.clone(), me: me.clone(), key: None, host: None }.post().await
 }
 
 impl Socket {
-    async fn serve(mut self, frames: AggregatedMessageStream) {
-        let reason = self.serve_until_closed(frames).await.unwrap_or_default();
-        let _ = self.session.close(reason).await; // The client may have gone.
+    async fn serve(mut self, reader: Reader) {
+        let code = self.serve_until_closed(reader).await.unwrap_or_default();
+        self.writer.close(code).await;
     }
 
-    /// Returns the close reason, or an error if the client has disconnected.
-    async fn serve_until_closed(&mut self, mut frames: AggregatedMessageStream) -> Result<Option<CloseReason>, Closed> {
+    /// Returns the close code, or an error if the client has disconnected.
+    async fn serve_until_closed(&mut self, mut reader: Reader) -> Result<Option<CloseCode>, Closed> {
         let (mut items, mut look) = (Vec::new(), interval(POLL_INTERVAL));
         let mut ping = interval_at((Instant::now() + PING).into(), PING);
         let info = json!({ "app_id": "ALOCKSTEP" });
-        self.session
-            .text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string())
-            .await?;
+        self.writer.text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string()).await?;
         loop {
             tokio::select! {
-                frame = frames.next() => match frame {
-                    Some(Ok(AggregatedMessage::Text(text))) => self.hear(&text).await?,
-                    Some(Ok(AggregatedMessage::Ping(asked))) => self.session.pong(&asked).await?,
-                    Some(Ok(AggregatedMessage::Binary(_) | AggregatedMessage::Pong(_))) => {}
-                    Some(Ok(AggregatedMessage::Close(_))) | None => return Ok(None),
-                    Some(Err(_)) => return Ok(Some(CloseCode::Protocol.into())),
+                incoming = reader.next() => match incoming {
+                    Ok(Incoming::Text(text)) => self.hear(text).await?,
+                    Ok(Incoming::Ping(asked)) => self.writer.pong(asked).await?,
+                    Ok(Incoming::Binary(_)) => {}
+                    Ok(Incoming::Close) => return Ok(None),
+                    Err(code) => return Ok(Some(code)),
                 },
                 () = self.events.next(&mut items) => for item in items.drain(..) {
-                    if let Some(reason) = self.tell(item).await? {
-                        return Ok(Some(reason));
+                    if let Some(code) = self.tell(item).await? {
+                        return Ok(Some(code));
                     }
                 },
-                _ = ping.tick() => self.session.ping(b"").await?,
+                _ = ping.tick() => self.writer.ping().await?,
                 _ = look.tick() => for again in self.overdue() {
-                    self.session.text(again).await?;
+                    self.writer.text(again).await?;
                 },
             }
         }
@@ -150,16 +156,20 @@ impl Socket {
     }
 
     /// Handles a ping, a message or an acknowledgement. Ignores the rest, such as typing notices.
-    async fn hear(&mut self, text: &str) -> Result<(), Closed> {
-        let Ok(mut sent) = serde_json::from_str::<Value>(text) else { return Ok(()) };
-        if let (Some(id), Some(envelopes)) = (sent["envelope_id"].as_str(), &mut self.envelopes) {
+    async fn hear(&mut self, text: String) -> Result<(), Closed> {
+        let Ok(head) = serde_json::from_str::<Head>(&text) else { return Ok(()) };
+        let (kind, bytes) = (head.r#type.as_deref(), text.len());
+        if let (Some(id), Some(envelopes)) = (&head.envelope_id, &mut self.envelopes) {
             envelopes.acknowledge(id);
-        } else if sent["type"] == "ping" {
+        } else if kind == Some("message") {
+            self.posts.send(text, bytes).await?;
+        } else if kind == Some("ping")
+            && bytes <= PING_BYTES_MAX
+            && let Ok(mut sent @ Value::Object(_)) = serde_json::from_str(&text)
+        {
             sent["type"] = json!("pong");
             sent["reply_to"] = sent["id"].take();
-            self.session.text(sent.to_string()).await?;
-        } else if sent["type"] == "message" {
-            self.posts.send(sent).await.map_err(|_| Closed)?;
+            self.writer.text(sent.to_string()).await?;
         }
         Ok(())
     }
@@ -176,18 +186,18 @@ impl Socket {
         self.groups.get(channel) == Some(&true)
     }
 
-    /// Sends one item of the event stream. Returns a close reason if the stream ends. The client then reconnects at any
+    /// Sends one item of the event stream. Returns a close code if the stream ends. The client then reconnects at any
     /// gateway.
-    async fn tell(&mut self, item: StreamItem) -> Result<Option<CloseReason>, Closed> {
+    async fn tell(&mut self, item: StreamItem) -> Result<Option<CloseCode>, Closed> {
         match item {
             StreamItem::Position(_) => {}
-            StreamItem::SignedOut => return Ok(Some(CloseCode::Policy.into())),
+            StreamItem::SignedOut => return Ok(Some(CloseCode::Policy)),
             StreamItem::Stopping | StreamItem::Reset(_) => {
                 let is_app = self.envelopes.is_some();
                 let last =
                     json!({ "type": if is_app { "disconnect" } else { "goodbye" }, "reason": "refresh_requested" });
-                self.session.text(last.to_string()).await?;
-                return Ok(Some(CloseCode::Away.into()));
+                self.writer.text(last.to_string()).await?;
+                return Ok(Some(CloseCode::Away));
             }
             StreamItem::Event(frame) => {
                 let is_group = self.is_group(frame.feed_event().event.change.channel()).await;
@@ -197,7 +207,7 @@ impl Socket {
                         Some(envelopes) => envelopes.wrap(&event, &slack::user_id(self.me.as_str()), Instant::now()),
                         None => event.to_string(),
                     };
-                    self.session.text(text).await?;
+                    self.writer.text(text).await?;
                 }
             }
         }

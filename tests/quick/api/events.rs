@@ -291,7 +291,7 @@ async fn only_the_gateways_own_page_opens_a_socket_or_uses_the_cookie() {
     let foreign = [("Cookie", "lockstep_user=ada"), ("Sec-Fetch-Site", "same-site"), ("Origin", "http://other.test")];
     let star = "/v1/messages/1700000000.000123/star";
     server.send("PUT", star, &foreign, b"").await.is_problem(403, "foreign_origin");
-    let own = [("Cookie", "lockstep_user=ada"), ("Sec-Fetch-Site", "same-origin"), ("Origin", "http://test")];
+    let own = [("Cookie", "lockstep_user=ada"), ("Sec-Fetch-Site", "same-origin"), ("Origin", "http://localhost")];
     assert_eq!(server.will_answer(written()).send("PUT", star, &own, b"").await.status, 200);
     assert_eq!(operation(&server.calls()[0]).owner.user.as_str(), "ada");
 }

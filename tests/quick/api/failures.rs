@@ -1,7 +1,9 @@
 //! Requests of which one step fails in the cluster: the client learns the true reason, and can retry.
 
 use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, stored_channel};
+use lockstep::api::instants::now;
 use lockstep::api::service::ClientService;
+use lockstep::settings::SessionSettings;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Answer, Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, OperationError, Outcome, Proof, Query,
@@ -10,6 +12,7 @@ use lockstep_protocol::operation::{
 use std::sync::Arc;
 
 const JSON: (&str, &str) = ("Content-Type", "application/json");
+const SESSIONS: SessionSettings = SessionSettings { idle_hours: 720, lifetime_hours: 8_760 };
 const PRIVATE: &str = "GAAAAAAAAAAAAAAAAAAAA";
 
 fn ada() -> UserName {
@@ -30,7 +33,7 @@ async fn adding_another_user_to_a_public_channel_explains_the_rule() {
 #[actix_rt::test]
 async fn sign_out_succeeds_only_if_the_token_is_no_longer_valid() {
     let server = Server::start();
-    let headers = [("Cookie", "lockstep_token=lst_1"), ("Origin", "http://test")];
+    let headers = [("Cookie", "lockstep_token=lst_1"), ("Origin", "http://localhost")];
     let revoked = OperationError::Refused(Refusal::Unauthenticated);
     for (error, status) in [(OperationError::Overloaded, 503), (revoked, 200)] {
         let reply = server.will_answer(Answer::Failed(error)).send("DELETE", "/v1/session", &headers, b"").await;
@@ -54,7 +57,7 @@ async fn an_upload_in_doubt_names_the_key_that_resumes_it() {
 async fn a_slack_post_to_a_title_reports_an_outage_as_temporary() {
     let server = Server::start();
     // The use of this token is recorded already, so the gateway writes nothing.
-    let token = Token { used_at: Some(Timestamp(u64::MAX)), ..Token::new(ada(), ID, TokenKind::Browser) };
+    let token = Token { used_at: Some(Timestamp(u64::MAX)), ..Token::new(ada(), now(), TokenKind::Browser) };
     let channel = Channel { name: ChannelName::new(PRIVATE).expect("a name"), ..stored_channel() };
     let details = Details { title: Some(Label::new("plans").expect("a title")), ..Details::default() };
     let joined = Conversation { channel, details, members: Vec::new(), newest: None, read: None, mentions: 0 };
@@ -72,7 +75,7 @@ async fn a_read_position_is_written_although_the_one_before_it_failed() {
     let fake = Arc::new(Fake::default());
     let answers = [Answer::Failed(OperationError::Overloaded), Answer::Written(Outcome::Done(ID), RECEIPT)];
     fake.answers.lock().expect("answers").extend(answers);
-    let service = ClientService::new(fake.clone());
+    let service = ClientService::new(fake.clone(), SESSIONS);
     let mark = |id| service.mark_read((ada(), Proof::Claimed), channel_name(), id);
     let (first, queued) = futures_util::future::join(mark(Timestamp(1)), mark(ID)).await;
     assert!(first.is_err() && queued.is_ok());
@@ -84,7 +87,7 @@ async fn a_read_position_is_written_although_the_one_before_it_failed() {
 #[actix_rt::test]
 async fn a_query_that_always_needs_a_token_does_not_make_the_cluster_count_as_closed() {
     let fake = Arc::new(Fake::default());
-    let service = ClientService::new(fake.clone());
+    let service = ClientService::new(fake.clone(), SESSIONS);
     for (query, is_closed) in [(Query::Tokens(ada()), false), (Query::Message { id: ID }, true)] {
         let refused = Answer::Failed(OperationError::Refused(Refusal::Unauthenticated));
         fake.answers.lock().expect("answers").push_back(refused);

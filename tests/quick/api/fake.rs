@@ -10,7 +10,7 @@ use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
-    Answer, Channel, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, Text, UserName,
+    Action, Answer, Channel, ChannelName, Found, Message, Operation, Outcome, Query, Receipt, Text, Token, UserName,
 };
 use lockstep_protocol::page::Messages;
 use serde_json::Value;
@@ -37,6 +37,8 @@ pub struct Fake {
     /// The answer to one fetch of a client that is behind the buffer.
     pub older_feed: Mutex<Option<Feed>>,
     pub is_closed: Mutex<bool>,
+    /// If this is set, every secret stands for this token, and records of its use succeed.
+    pub token: Mutex<Option<Token>>,
     /// Prepared answers wait while a test holds this lock.
     pub gate: Arc<tokio::sync::Mutex<()>>,
 }
@@ -52,8 +54,14 @@ impl GatewayHandle for Fake {
             let receipt = Receipt { index: Index(u64::MAX), ..READ_RECEIPT };
             return async move { Answer::Read(found, receipt) }.boxed();
         }
+        let token = self.token.lock().expect("token").clone();
+        if let (ClientCall::Read(Query::Token(_)), Some(token)) = (&call, token.clone()) {
+            return async move { Answer::Read(Found::Token(token), READ_RECEIPT) }.boxed();
+        }
+        let is_use = call.operation().is_some_and(|operation| matches!(operation.action, Action::RecordTokenUse(_)));
         self.calls.lock().expect("calls").push(call);
-        let answer = self.answers.lock().expect("answers").pop_front();
+        let recorded = (is_use && token.is_some()).then_some(Answer::Written(Outcome::Done(ID), RECEIPT));
+        let answer = recorded.or_else(|| self.answers.lock().expect("answers").pop_front());
         self.gate.clone().lock_owned().map(|_| answer.expect("the test expected no call")).boxed()
     }
 
@@ -163,7 +171,7 @@ impl Server {
     }
 
     pub async fn send(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &[u8]) -> Reply {
-        let mut request = format!("{method} {path} HTTP/1.1\r\nHost: test\r\nConnection: close\r\n");
+        let mut request = format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n");
         for (name, value) in headers {
             request += &format!("{name}: {value}\r\n");
         }

@@ -138,7 +138,7 @@ async fn only_cross_site_requests_without_a_preflight_are_refused() {
         (("Sec-Fetch-Site", "cross-site"), "text/plain", true),
         (("Origin", "https://other.example"), FORM, true),
         (("Origin", "https://friend.example"), FORM, false),
-        (("Origin", "http://test"), FORM, false),
+        (("Origin", "http://localhost"), FORM, false),
         (("Sec-Fetch-Site", "same-origin"), "text/plain", false),
         (("Sec-Fetch-Site", "cross-site"), "application/json", false),
     ] {

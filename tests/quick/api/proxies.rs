@@ -6,7 +6,7 @@ use lockstep_protocol::operation::{Answer, Caller, Found, Proof, Query, Refusal,
 
 /// A gateway of a closed cluster, which has heard that it is closed.
 async fn closed(trusted: &str) -> Server {
-    let server = Server::with(&[("LOCKSTEP__GATEWAY__TRUSTED_PROXIES", trusted)]);
+    let server = Server::with(&[("LOCKSTEP__GATEWAY__SIGN_IN_PROXIES", trusted)]);
     *server.fake.is_closed.lock().expect("access") = true;
     assert_eq!(server.get("/v1/session").await.body["cluster"], "closed");
     server
@@ -52,4 +52,18 @@ async fn rights_a_page_of_another_website_cannot_write_through_a_trusted_proxy()
     let headers = [("Lockstep-User", "ada"), ("Sec-Fetch-Site", "cross-site"), ("Content-Type", "application/json")];
     let refused = server.send("POST", "/v1/channels/general/messages", &headers, br#"{"text": "hi"}"#).await;
     assert_eq!((refused.status, &refused.body["code"]), (403, &"foreign_origin".into()), "{refused:?}");
+}
+
+#[actix_rt::test]
+async fn the_rate_limit_counts_the_address_that_a_forwarding_proxy_names() {
+    for (proxies, is_shared) in [("127.0.0.1", false), ("10.0.0.0/8", true)] {
+        let limit = ("LOCKSTEP__GATEWAY__REQUESTS_PER_SECOND_MAX", "1");
+        let server = Server::with(&[("LOCKSTEP__GATEWAY__FORWARDING_PROXIES", proxies), limit]);
+        let mut is_limited = false;
+        for client in 0..50 {
+            let named = format!("192.0.2.{client}");
+            is_limited |= server.send("GET", "/v1/session", &[("X-Forwarded-For", &named)], b"").await.status == 429;
+        }
+        assert_eq!(is_limited, is_shared, "{proxies}");
+    }
 }

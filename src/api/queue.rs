@@ -1,0 +1,52 @@
+//! A queue whose limit is in bytes. A limit in items would let a few large items take much memory.
+
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+
+/// The bytes that each item counts in addition to its content, so that empty items fill the queue, too.
+const ITEM_BYTES: usize = 64;
+
+/// The receiver is gone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Closed;
+
+pub struct Sender<T> {
+    items: mpsc::UnboundedSender<(T, OwnedSemaphorePermit)>,
+    room: Arc<Semaphore>,
+    bytes_max: u32,
+}
+
+pub struct Receiver<T>(mpsc::UnboundedReceiver<(T, OwnedSemaphorePermit)>);
+
+/// A queue that holds `bytes_max`, or one larger item.
+pub fn channel<T>(bytes_max: u32) -> (Sender<T>, Receiver<T>) {
+    let (items, receiver) = mpsc::unbounded_channel();
+    (Sender { items, room: Arc::new(Semaphore::new(bytes_max as usize)), bytes_max }, Receiver(receiver))
+}
+
+impl<T> Sender<T> {
+    /// Waits until there is room for an item of this size.
+    pub async fn send(&self, item: T, bytes: usize) -> Result<(), Closed> {
+        let bytes = u32::try_from(bytes + ITEM_BYTES).unwrap_or(u32::MAX).min(self.bytes_max);
+        let room = self.room.clone().acquire_many_owned(bytes).await.map_err(|_| Closed)?;
+        self.items.send((item, room)).map_err(|_| Closed)
+    }
+}
+
+impl<T> Clone for Sender<T> {
+    fn clone(&self) -> Self {
+        Self { items: self.items.clone(), room: self.room.clone(), bytes_max: self.bytes_max }
+    }
+}
+
+impl<T> Receiver<T> {
+    /// None after all senders are gone.
+    pub async fn recv(&mut self) -> Option<T> {
+        self.0.recv().await.map(|(item, _room)| item)
+    }
+
+    pub fn poll_recv(&mut self, context: &mut Context<'_>) -> Poll<Option<T>> {
+        self.0.poll_recv(context).map(|next| next.map(|(item, _room)| item))
+    }
+}
