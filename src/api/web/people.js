@@ -1,6 +1,7 @@
 // Screens about people: sign-in, invitation, users and the audit trail, and the user's own password and tokens.
 
 import { confirmed, dialog, h, sentence, showDay, showWhole } from "./dom.js";
+import { read, write } from "./keep.js";
 
 export const SILENT = "The gateway does not answer. Try again.";
 
@@ -284,6 +285,28 @@ function tokenRow(app, token, reload) {
   ]);
 }
 
+// Tells the reloaded page that it follows a change of the password.
+const PASSWORD_CHANGED = "password-changed";
+
+/**
+ * A new password also ends the session of this page's socket. The page must not reload before it has the new cookie.
+ * @param {{ server: { askOverHttp: Function, on: { signedOut: () => void } } }} app
+ * @param {{ old: string, password: string }} body
+ * @returns {Promise<{ status: number, body: any } | null>} null if the gateway did not answer
+ */
+async function changePassword({ server }, body) {
+  const { signedOut } = server.on;
+  server.on.signedOut = () => {};
+  const answer = await server.askOverHttp("POST", "/v1/password", { body }).catch(() => null);
+  if (answer?.status === 200) {
+    write(PASSWORD_CHANGED, true);
+    location.reload();
+  } else {
+    server.on.signedOut = signedOut;
+  }
+  return answer;
+}
+
 // For the settings: the user's own password and tokens.
 export function account(app) {
   if (!app.hasAccount) return [];
@@ -302,16 +325,12 @@ export function account(app) {
     }
     return answer;
   };
-  const change = async (body, element) => {
-    const answer = await app.server.askOverHttp("POST", "/v1/password", { body });
-    if (answer.status === 200) {
-      element.reset();
-      app.notice("The password is changed. Your other browsers are signed out.");
-      offerToRevoke(reload);
-      reload();
-    }
-    return answer;
-  };
+  const change = (body) => changePassword(app, body);
+  if (read(PASSWORD_CHANGED, false)) {
+    write(PASSWORD_CHANGED, undefined);
+    app.notice("The password is changed. Your other browsers are signed out.");
+    offerToRevoke(reload);
+  }
   const rename = async ({ display_name }) => {
     const answer = await app.server.askOverHttp("PATCH", "/v1/me", { body: { display_name: display_name.trim() || null } });
     if (answer.status < 300) {
