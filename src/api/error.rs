@@ -151,7 +151,7 @@ impl ApiError {
             Self::TooManyStreams { streams_max } => {
                 format!("this gateway follows events for {streams_max} clients at most; try another gateway")
             }
-            Self::WrongPassword => "try again; an admin can make a link for a new password".to_owned(),
+            Self::WrongPassword => "the handle or the password is wrong; an admin can make a link for a new password".to_owned(),
             Self::TooManyTries { seconds } => format!("try again in {seconds} s"),
             Self::TooManyRequests { max } => {
                 format!("at most {max} a second are answered; the setting gateway.requests_per_second_max changes that")
