@@ -164,11 +164,20 @@ impl UserRequest<'_> {
         session::confirm(self.api, self.request, self.caller.proof, password).await
     }
 
+    /// Like `confirm`, but does not ask for a password that would not help. Only admins may read the audit trail.
+    async fn confirm_admin(&self, password: Option<String>) -> Result<(), ApiError> {
+        let confirmed = self.confirm(password).await;
+        if confirmed == Err(ApiError::PasswordNeeded) {
+            self.api.service.read(self.caller.asks_as(&self.me, Query::Audit { limit: 1, before: None })).await?;
+        }
+        confirmed
+    }
+
     async fn add_user(&self, payload: web::Payload) -> Result<HttpResponse, ApiError> {
         let asked: NewUser = body(self.api, self.request, payload, r#"{"handle": "ada"}"#).await?;
         let handle = asked.handle.trim().trim_start_matches('@');
         let user = if asked.earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
-        self.confirm(asked.password).await?;
+        self.confirm_admin(asked.password).await?;
         self.with_link(&user, |link| AddUser { user: user.clone(), is_admin: asked.admin, link: link.into() }.into())
             .await
     }
@@ -177,7 +186,7 @@ impl UserRequest<'_> {
         let user = UserName::new(self.subject)?;
         let sent = crate::api::body::read(payload, &self.api.limits).await?;
         let asked = if sent.is_empty() { NewLink::default() } else { parse(&sent, r#"{"password": "..."}"#)? };
-        self.confirm(asked.password).await?;
+        self.confirm_admin(asked.password).await?;
         self.with_link(&user, |link| CreatePasswordLink { user: user.clone(), link: link.into() }.into()).await
     }
 
