@@ -27,11 +27,16 @@ fn a_closed_cluster_that_lost_two_machines_names_the_missing_voters() {
 #[test]
 fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     let _turn = gate::enter();
-    // The view has room for one witness. The other gateway is known only by its probes.
-    let mut site = Site::new(&[1, 2], &[1, 2]);
+    // The view has room for one witness. The other gateways are known only by their probes.
+    let mut site = Site::new(&[1, 2], &[1, 2, 3]);
     site.start(&["node-1", "node-2", "gateway-1"]);
     let gateway = |site: &Site, machine| format!("http://{}:8080", site.host(machine));
     site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 0, &["witnesses gateway-1"]);
+    site.wait_for(STATUS, 0, &[&format!("Machines: the cluster stops without {}.", site.host(1))]);
+    // This gateway is silent for longer than the killed one, but has announced that.
+    site.edit("gateway-3", |settings| settings.replace("[gateway]\n", "[gateway]\nrefresh_ms = 600000\n"));
+    site.start(&["gateway-3"]);
+    site.wait_for(&["channels", "--gateway", &gateway(&site, 3)], 0, &[]);
     site.start(&["gateway-2"]);
     site.wait_for(&["channels", "--gateway", &gateway(&site, 2)], 0, &[]);
     site.kill(&["gateway-2"]);
@@ -39,9 +44,10 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     assert!(status.lines().any(|line| line.starts_with("gateway-2 ") && line.contains("offline")), "{status}");
     site.operate(&["remove", "gateway-2"]).is(0, &["had no vote"]);
     site.wait_for(STATUS, 0, &["healthy"]);
+    site.operate(&["remove", "gateway-3"]).is(1, &["still runs"]);
 
     // The cluster expects a gateway that has voted even after the data nodes have forgotten its probes.
-    site.kill(&["gateway-1"]);
+    site.kill(&["gateway-3", "gateway-1"]);
     site.wait_for(STATUS, 1, &["witnesses -", "silent for"]);
     site.kill(&["node-1", "node-2"]);
     site.start(&["node-1", "node-2"]);
