@@ -1,7 +1,7 @@
 //! Backups as a timer makes them, their age, and the words of `backup check` and `restore`.
 
 use super::site::{STATUS, Site};
-use crate::gate::{self, eventually};
+use crate::gate::eventually;
 use crate::http::Client;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;
@@ -17,7 +17,6 @@ fn last_backup_s(site: &Site) -> i64 {
 
 #[test]
 fn a_backup_waits_for_the_data_node_and_its_age_survives_a_restart() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[1]);
     let begun = jiff::Timestamp::now().as_second();
     // The node starts only after the command has tried in vain.
@@ -37,7 +36,6 @@ fn a_backup_waits_for_the_data_node_and_its_age_survives_a_restart() {
 
 #[test]
 fn an_export_or_a_failed_backup_does_not_count_as_a_backup() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[1]);
     site.start(&["node-1"]);
     site.operate(&["auth", "on"]).is(0, &[]);
@@ -51,7 +49,6 @@ fn an_export_or_a_failed_backup_does_not_count_as_a_backup() {
 
 #[test]
 fn a_chain_of_backups_is_checked_and_restored_as_a_whole_with_a_warning() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[1]);
     site.start(&["node-1"]);
     site.operate(&["auth", "on"]).is(0, &[]);
@@ -70,7 +67,6 @@ fn a_chain_of_backups_is_checked_and_restored_as_a_whole_with_a_warning() {
 
 #[test]
 fn only_the_owner_can_read_a_new_or_an_earlier_data_directory() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[1]);
     let (data, engine) = (site.path("cluster/node-1/data"), site.path("cluster/node-1/data/engine"));
     let mode = |path: &std::path::Path| path.metadata().expect("it exists").permissions().mode() & 0o777;

@@ -1,7 +1,7 @@
 //! Peers with a wrong certificate or identity: the logs name the mistake, and the secret stays secret.
 
 use super::site::{STATUS, Site};
-use crate::gate::{self, WIDE, eventually};
+use crate::gate::{WIDE, eventually};
 use lockstep::peer::calls::CallClient;
 use lockstep::peer::http::{self as peer_http, RequestFailed};
 use lockstep_actors::gateway::NodePort;
@@ -21,7 +21,6 @@ fn without_tls(settings: String) -> String {
 
 #[test]
 fn both_sides_log_a_certificate_for_another_host_or_of_another_authority() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1, 2, 3], &[1]);
     site.init("other", &[1, 2, 3], &[1]);
     give_certificate(&site, "cluster/node-1", "node-2");
@@ -38,7 +37,6 @@ fn both_sides_log_a_certificate_for_another_host_or_of_another_authority() {
 
 #[test]
 fn optional_tls_falls_back_only_for_a_peer_without_tls_and_is_warned_of() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1, 2], &[1]);
     site.init("other", &[1, 2], &[1]);
     for process in ["node-1", "node-2", "gateway-1"] {
@@ -60,7 +58,6 @@ fn optional_tls_falls_back_only_for_a_peer_without_tls_and_is_warned_of() {
 
 #[test]
 fn a_node_refuses_and_logs_a_peer_message_with_its_own_identity() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[1]);
     site.edit("node-1", without_tls);
     site.start(&["node-1"]);

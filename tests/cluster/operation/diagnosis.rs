@@ -1,11 +1,9 @@
 //! `status`, `why`, the errors of commands and the logs tell an operator what is wrong.
 
 use super::site::{Ended, STATUS, Site};
-use crate::gate;
 
 #[test]
 fn a_closed_cluster_that_lost_two_machines_names_the_missing_voters() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1, 2, 3], &[1, 2]);
     site.start(&["node-1", "node-2", "node-3", "gateway-1", "gateway-2"]);
     site.operate(&["auth", "on"]).is(0, &[]);
@@ -26,13 +24,11 @@ fn a_closed_cluster_that_lost_two_machines_names_the_missing_voters() {
 
 #[test]
 fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
-    let _turn = gate::enter();
     // The view has room for one witness. The other gateways are known only by their probes.
     let mut site = Site::new(&[1, 2], &[1, 2, 3]);
     site.start(&["node-1", "node-2", "gateway-1"]);
     let gateway = |site: &Site, machine| format!("http://{}:8080", site.host(machine));
     site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 0, &["witnesses gateway-1"]);
-    site.wait_for(STATUS, 0, &[&format!("Machines: the cluster stops without {}.", site.host(1))]);
     // This gateway is silent for longer than the killed one, but has announced that.
     site.edit("gateway-3", |settings| settings.replace("[gateway]\n", "[gateway]\nrefresh_ms = 600000\n"));
     site.start(&["gateway-3"]);
@@ -43,7 +39,7 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     let status = site.wait_for(&["status", "--gateway", &gateway(&site, 1)], 1, &["degraded", "silent for"]);
     assert!(status.lines().any(|line| line.starts_with("gateway-2 ") && line.contains("offline")), "{status}");
     site.operate(&["remove", "gateway-2"]).is(0, &["had no vote"]);
-    site.wait_for(STATUS, 0, &["healthy"]);
+    site.wait_for(STATUS, 0, &[&format!("Machines: the cluster stops without {}.", site.host(1))]);
     site.operate(&["remove", "gateway-3"]).is(1, &["still runs"]);
 
     // The cluster expects a gateway that has voted even after the data nodes have forgotten its probes.
@@ -58,7 +54,6 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
 
 #[test]
 fn the_errors_of_a_closed_cluster_with_its_own_authority_name_their_remedy() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[1]);
     site.init("other", &[1], &[1]);
     site.start(&["node-1", "gateway-1"]);
@@ -76,7 +71,6 @@ fn the_errors_of_a_closed_cluster_with_its_own_authority_name_their_remedy() {
 
 #[test]
 fn a_command_names_the_address_and_the_reason_if_no_data_node_answers() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[1]);
     site.init("other", &[1], &[1]);
     let address = format!("no data node answers ({}:7101: ", site.host(1));

@@ -42,7 +42,7 @@ fn steps(command: &str) -> String {
 #[test]
 #[ignore = "needs root, namespaces, and the packages sudo, openssl, curl, iproute2 and systemd"]
 fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
-    let _turn = gate::enter();
+    let _turn = gate::enter_with(5);
     let config = "--config /var/lib/lockstep/node-1/lockstep.toml";
     let mut all = commands("## Start a cluster");
     let close = all.iter().position(|command| command.contains("auth on")).expect("the page closes the cluster");
@@ -85,7 +85,6 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
 #[test]
 #[ignore = "needs the packages openssl and python3"]
 fn strict_programs_accept_the_certificates_of_init() {
-    let _turn = gate::enter();
     let mut site = Site::new(&[1], &[2]);
     site.start(&["gateway-1"]);
     eventually("the gateway listens", || std::net::TcpStream::connect((site.host(2), 8080)).ok());

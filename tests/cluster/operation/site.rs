@@ -1,6 +1,6 @@
 //! A cluster that `lockstep init` wrote, with its usual ports. Each machine is a loopback address of its own.
 
-use crate::gate::eventually;
+use crate::gate::{self, Turn, eventually};
 use crate::process::{BINARY, Process};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -40,6 +40,7 @@ pub struct Site {
     folder: TempDir,
     /// The first three numbers of each address.
     network: String,
+    _turn: Turn,
 }
 
 impl Site {
@@ -51,6 +52,7 @@ impl Site {
             processes: BTreeMap::new(),
             folder: TempDir::with_prefix("lockstep-site-").expect("a folder"),
             network,
+            _turn: gate::enter_with(nodes.len() + gateways.len()),
         };
         site.init("cluster", nodes, gateways);
         site
