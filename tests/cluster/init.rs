@@ -27,7 +27,9 @@ fn a_new_cluster_has_tls_and_is_closed_by_the_commands_that_init_prints() {
         places.join(",")
     });
     let nodes = nodes.replacen("127.0.0.1", "localhost", 1); // Its certificate then has no IP address.
-    let authority = dir.join("authority/authority.pem");
+    // `init` puts witnesses and metrics 100 ports higher. On 127.0.0.1, those ports may belong to other tests.
+    let gateways = gateways.replace("127.0.0.1", "127.0.0.2");
+    let authority = dir.join("authority-for-clients.pem");
     let text = dir.to_string_lossy().into_owned();
     let init = ["init", &text, "--nodes", &nodes, "--gateways", &gateways];
     let steps = said(&lockstep(&init, "", &authority));
@@ -43,6 +45,7 @@ fn a_new_cluster_has_tls_and_is_closed_by_the_commands_that_init_prints() {
     for command in &commands {
         if ["node", "gateway"].contains(&command[0]) {
             let mut process = Process::new(&format!("p{}", processes.len()), folder.path(), command);
+            process.set_variable("LOCKSTEP__METRICS__LISTEN", &gate::free_address().to_string());
             process.start();
             processes.push(process);
         } else {
