@@ -74,6 +74,7 @@ pub enum Act {
         with_private: bool,
     },
     Import,
+    ImportUndo,
     /// Also ends all browser sessions and password links, because some may have ended after the backup.
     Restore,
     /// A browser signed in from this network address.
@@ -109,6 +110,7 @@ impl AccountChange {
             Self::Reported(Act::Export { with_private: false }) => "export_started",
             Self::Reported(Act::Export { with_private: true }) => "private_export_started",
             Self::Reported(Act::Import) => "import_started",
+            Self::Reported(Act::ImportUndo) => "import_undo_started",
             Self::Reported(Act::Restore) => "backup_restored",
             Self::Reported(Act::SignIn { .. }) => "sign_in_address",
             Self::Reported(Act::SignInPause { .. }) => "sign_in_paused",
@@ -120,7 +122,7 @@ impl AccountChange {
         match self {
             Self::Closed
             | Self::RetentionSet { .. }
-            | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::Restore) => None,
+            | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
             Self::Reported(Act::SignInPause { user, .. }) => user.as_ref(),
             Self::Added { user, .. }
             | Self::Linked { user }

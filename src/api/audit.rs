@@ -5,9 +5,15 @@ use crate::api::names::fresh_key;
 use crate::api::retention::DAY_US;
 use crate::api::service::{ClientService, Failure};
 use lockstep_protocol::operation::{
-    AccountChange, Act, Action, AuditEntry, Operation, Outcome, Proof, ScopedKey, TokenKind, UserName,
+    AccountChange, Act, Action, AuditEntry, Label, Operation, Outcome, Proof, RecordAct, ScopedKey, TokenKind, UserName,
 };
 use serde_json::{Value, json};
+use std::net::IpAddr;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+/// Strangers cause pauses, and must not fill the store. The gateway's log has every wrong password.
+const PAUSE_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClientService {
     pub async fn write_as_operator(&self, action: impl Into<Action>) -> Result<Outcome, Failure> {
@@ -15,6 +21,30 @@ impl ClientService {
         let owner = owner.map_err(|_| Failure::Internal("the generated idempotency key is invalid"))?;
         Ok(self.write(Operation::new(owner, action).with_proof(Proof::Operator)).await?.0)
     }
+
+    /// The store has recorded the sign-in itself. So a failure loses only the address.
+    pub async fn report_sign_in(&self, user: &UserName, address: Option<IpAddr>) {
+        if let Some(address) = label(address) {
+            let _ = self.write_as_operator(RecordAct { act: Act::SignIn { user: user.clone(), address }.into() }).await;
+        }
+    }
+
+    /// Reports in the background that wrong passwords began a pause. Needs an actix thread.
+    pub fn report_pause(&self, user: &UserName, address: Option<IpAddr>) {
+        static LAST: Mutex<Option<Instant>> = Mutex::new(None);
+        let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(address) = label(address).filter(|_| last.is_none_or(|at| at.elapsed() >= PAUSE_REPORT_INTERVAL))
+        else {
+            return;
+        };
+        *last = Some(Instant::now());
+        let (service, act) = (self.clone(), Act::SignInPause { user: Some(user.clone()), address }.into());
+        actix_rt::spawn(async move { service.write_as_operator(RecordAct { act }).await });
+    }
+}
+
+fn label(address: Option<IpAddr>) -> Option<Label> {
+    Label::new(&address?.to_string()).ok()
 }
 
 pub fn entry_json(entry: &AuditEntry) -> Value {
@@ -52,7 +82,7 @@ fn details(change: &AccountChange) -> Vec<(&'static str, Value)> {
         AccountChange::Reported(Act::SignIn { address, .. } | Act::SignInPause { address, .. }) => {
             vec![("address", json!(address.as_str()))]
         }
-        AccountChange::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::Restore)
+        AccountChange::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore)
         | AccountChange::Closed
         | AccountChange::Added { .. }
         | AccountChange::Linked { .. }

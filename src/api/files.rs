@@ -182,12 +182,7 @@ impl UserRequest<'_> {
             return Err(ApiError::Operation { error, key: None });
         }
         let tag = EntityTag::new_strong(id.to_string());
-        let is_cached = match IfNoneMatch::parse(self.request) {
-            Ok(IfNoneMatch::Items(known)) => known.iter().any(|known| known.weak_eq(&tag)),
-            Ok(IfNoneMatch::Any) => true,
-            Err(_) => false,
-        };
-        if is_cached {
+        if is_cached(self.request, &tag) {
             return Ok(head(StatusCode::NOT_MODIFIED, tag, &info).finish());
         }
         let first = self.caller.attach_if_authenticated(Query::FilePart(id, 0))?;
@@ -196,6 +191,15 @@ impl UserRequest<'_> {
         });
         let body = SizedStream::new(received.into(), Box::pin(parts));
         Ok(head(StatusCode::OK, tag, &info).body(acceptor::keep_alive(body)))
+    }
+}
+
+/// Proxies that compress an answer make its tag weak, so a weak tag counts, too.
+fn is_cached(request: &HttpRequest, tag: &EntityTag) -> bool {
+    match IfNoneMatch::parse(request) {
+        Ok(IfNoneMatch::Items(known)) => known.iter().any(|known| known.weak_eq(tag)),
+        Ok(IfNoneMatch::Any) => true,
+        Err(_) => false,
     }
 }
 

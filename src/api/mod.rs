@@ -13,7 +13,7 @@
 //! - HTTP: [`v1`] (the handler), [`limits`], [`rates`], [`body`], [`media_type`], [`plain_bytes`] and [`posted`] (from
 //!   bytes to a post's text), [`origins`] and [`hosts`] (other websites), [`proxies`], [`caller`] (authentication),
 //!   [`cookies`], [`ignored`], [`listener`] (the port).
-//! - Users: [`accounts`] (users, tokens, the audit trail), [`conversations`] (private ones, and members), [`session`]
+//! - Users: [`accounts`] (users, tokens), [`audit`], [`conversations`] (private ones, and members), [`session`]
 //!   (sign-in), [`tokens`] (their cache, and the end of sessions), [`passwords`], [`tries`] (pauses after wrong ones).
 //! - Slack's Web API and webhooks: [`slack`].
 //! - Events: [`events`] (the feed and the streams), [`socket`] (a web socket, for requests too), [`websocket`] (its

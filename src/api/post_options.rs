@@ -114,14 +114,32 @@ pub(crate) fn extras(text: &str) -> Result<Extras, ApiError> {
     // Parsers reject JSON that is nested too deeply, and an answer or an event adds more levels.
     let is_readable = serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
         && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
-    // A line break would end the line of an event. Between JSON tokens, a space means the same.
-    let extras = Extras::new(text.trim().replace(char::is_control, " ").as_str()).ok().filter(|_| is_readable);
+    let extras = Extras::new(&on_one_line(text.trim())).ok().filter(|_| is_readable);
     let invalid = || Invalid::new(EXTRAS, "must be one JSON object, at most 32 KiB long and not deeply nested");
     Ok(extras.ok_or_else(invalid)?)
 }
 
+/// The same JSON without control characters, because a line break would end the line of an event.
+fn on_one_line(json: &str) -> String {
+    let mut line = String::with_capacity(json.len());
+    for letter in json.chars() {
+        match letter {
+            // Valid JSON has these only between tokens, and the other control characters only inside strings.
+            ..' ' => line.push(' '),
+            _ if letter.is_control() => line.push_str(&format!("\\u{:04x}", u32::from(letter))),
+            _ => line.push(letter),
+        }
+    }
+    line
+}
+
 #[cfg(test)]
 mod tests {
+    #[test]
+    fn control_characters_in_strings_keep_their_meaning() {
+        assert_eq!(super::extras("{\"a\":\n\"\u{7f}\u{85}\"}").expect("JSON").as_str(), r#"{"a": "\u007f\u0085"}"#);
+    }
+
     #[test]
     fn extras_are_exactly_one_object() {
         assert!(super::extras("{}").is_ok() && super::extras("{},{}").is_err());

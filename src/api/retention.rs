@@ -12,8 +12,7 @@ use lockstep_protocol::operation::{
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-/// How many checks have failed since the start, for the metrics.
-pub static FAILURES: AtomicU64 = AtomicU64::new(0);
+static FAILURES: AtomicU64 = AtomicU64::new(0);
 
 pub const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 /// The pause between two checks.
@@ -27,6 +26,11 @@ const JUMP_US: u64 = 3_600 * 1_000_000;
 /// How many days a channel keeps its messages. None means forever.
 pub fn days(details: &Details) -> Option<u64> {
     details.retention_us.map(|us| us / DAY_US)
+}
+
+/// How many checks have failed since the start of this process.
+pub fn failures() -> u64 {
+    FAILURES.load(Ordering::Relaxed)
 }
 
 /// A wall clock that believes a jump forward only after a day. Removed messages do not come back when it is set right.

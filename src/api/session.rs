@@ -199,7 +199,12 @@ async fn check(
         Attempt { user: user.clone(), address: api.proxies.client(request), typed: password, stored: stored.clone() };
     match api.passwords.check(attempt).await? {
         Verdict::Right => stored.ok_or(ApiError::WrongPassword),
-        Verdict::Wrong { .. } => Err(ApiError::WrongPassword),
+        Verdict::Wrong { begins_pauses } => {
+            if begins_pauses {
+                api.service.report_pause(user, api.proxies.client(request));
+            }
+            Err(ApiError::WrongPassword)
+        }
     }
 }
 
@@ -221,6 +226,7 @@ async fn begin(
         accounts::write(api, None, (user, Proof::Gateway), revoke).await?;
         return Err(ApiError::WrongPassword);
     }
+    api.service.report_sign_in(&user, api.proxies.client(request)).await;
     Ok(signed_in(api, Some(&user), Identity::Token(&token)))
 }
 

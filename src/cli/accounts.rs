@@ -197,13 +197,19 @@ pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
 
 pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     let User { what, target } = arguments;
+    let name = match what {
+        UserCommand::Add { display_name, .. } | UserCommand::Change { display_name, .. } => {
+            label(display_name.as_deref())?
+        }
+        _ => None,
+    };
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
         match what {
-            UserCommand::Add { handle, admin, earlier, display_name } => {
+            UserCommand::Add { handle, admin, earlier, .. } => {
                 let handle = handle.trim_start_matches('@');
                 let user = if *earlier { UserName::new(handle) } else { UserName::handle(handle) }?;
-                add_user(operator, user, *admin, label(display_name.as_deref())?).await
+                add_user(operator, user, *admin, name).await
             }
             UserCommand::Reset { handle } => {
                 let user = account(operator, handle).await?.user;
@@ -211,14 +217,14 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
                 Ok(link_output(&user, &link(operator, &user, create).await?))
             }
             UserCommand::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
-            UserCommand::Change { handle, display_name, admin } => {
+            UserCommand::Change { handle, admin, .. } => {
                 // A disabled user can lose the admin role, because the account may be enabled again.
                 let user = if *admin == Some(false) {
                     account(operator, handle).await?.user
                 } else {
                     active(operator, handle).await?
                 };
-                let name = UserChange::DisplayName(label(display_name.as_deref())?);
+                let name = UserChange::DisplayName(name);
                 write(
                     operator,
                     ChangeUser { user: user.clone(), change: admin.map_or(name, UserChange::Admin).into() },
@@ -482,7 +488,7 @@ pub async fn is_closed(operator: &Operator) -> Result<bool, Failure> {
 pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Result<Timestamp, Failure> {
     let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key())?;
     let operation = Operation::new(owner, action).with_proof(Proof::Operator);
-    match operator.gateway.call(ClientCall::write(operation)).await {
+    match operator.call(ClientCall::write(operation)).await? {
         Answer::Written(Outcome::Done(at), _) => Ok(at),
         Answer::Written(Outcome::Channel { channel, .. }, _) => Ok(channel.created_at),
         answer => Err(refusal(answer)),
@@ -491,7 +497,7 @@ pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Res
 
 async fn ask(operator: &Operator, query: Query) -> Result<Answer, Failure> {
     let caller = Caller { user: UserName::operator(), proof: Proof::Operator };
-    Ok(operator.gateway.call(ClientCall::Read(Query::By(caller, Box::new(query)))).await)
+    operator.call(ClientCall::Read(Query::By(caller, Box::new(query)))).await
 }
 
 pub(super) async fn read(operator: &Operator, query: Query) -> Result<Found, Failure> {
@@ -516,16 +522,17 @@ async fn link(
     user: &UserName,
     action: impl FnOnce(TokenHash) -> Action,
 ) -> Result<String, Failure> {
-    let secret = caller::generate_token().map_err(|error| Failure::new(error.to_string()))?;
+    let secret = caller::generate_link_secret().map_err(|error| Failure::new(error.to_string()))?;
     write(operator, action(caller::hash(&secret))).await?;
     Ok(caller::link(&gateway_url(operator).await, user, &secret))
 }
 
-/// The URL of any gateway that the primary knows, or else the placeholder `http://GATEWAY`.
+/// The URL of a gateway that runs, or else a placeholder.
 pub(super) async fn gateway_url(operator: &Operator) -> String {
-    let report = operator.gateway.cluster().await;
-    let gateway = report.primary().and_then(|primary| primary.gateways.first());
-    gateway.map_or("http://GATEWAY", |gateway| gateway.url.trim_end_matches('/')).to_owned()
+    operator.gateway_url().await.unwrap_or_else(|| {
+        complain("lockstep: no gateway runs; start one, and put its address in the place of http://GATEWAY");
+        "http://GATEWAY".to_owned()
+    })
 }
 
 fn refusal(answer: Answer) -> Failure {

@@ -18,6 +18,7 @@ use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_lab::typed_path;
 use lockstep_protocol::backup::{Copied, CopyFrom, Head, Record};
 use lockstep_protocol::ids::{Address, Hash, Index};
+use lockstep_protocol::operation::Act;
 use lockstep_protocol::storage::scan::Content;
 use lockstep_protocol::store::last_applied_in;
 use lockstep_protocol::verify::FreezeAnswer;
@@ -97,7 +98,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     }
     let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
     let (summary, bytes) = block_on(async {
-        let source = Source::freeze_within(config, Duration::from_secs(*patience)).await?;
+        let source = Source::freeze_within(config, Duration::from_secs(*patience), Act::Backup).await?;
         let (summary, bytes) = source.copy_to(file, *level, since.as_ref()).await?;
         let operator = &source.operator;
         operator.notify(&operator.gateway.cluster().await, &Notice::BackupMade(summary.head.made_at)).await;
@@ -171,13 +172,18 @@ pub struct Source {
 }
 
 impl Source {
-    pub async fn freeze(config: &Path) -> Result<Self, Failure> {
-        Self::freeze_within(config, Duration::from_secs(PATIENCE_S)).await
+    /// Reports `act` to the audit trail first.
+    pub async fn freeze(config: &Path, act: Act) -> Result<Self, Failure> {
+        Self::freeze_within(config, Duration::from_secs(PATIENCE_S), act).await
     }
 
-    async fn freeze_within(config: &Path, patience: Duration) -> Result<Self, Failure> {
+    async fn freeze_within(config: &Path, patience: Duration, act: Act) -> Result<Self, Failure> {
         let operator = Operator::new(config, patience)?;
-        let cluster = operator.report_when(|cluster| source_of(cluster).is_some()).await;
+        let mut cluster = operator.report_when(|cluster| source_of(cluster).is_some()).await;
+        if source_of(&cluster).is_some() {
+            super::accounts::record(&operator, act).await;
+            cluster = operator.report_when(|cluster| source_of(cluster).is_some()).await;
+        }
         let (view, address) = source_of(&cluster).ok_or_else(|| Failure::unavailable(&cluster))?;
         // The second try names an index that no node can have passed, so the node freezes at its current entry.
         for (at, wait) in [(last_applied(&cluster), FREEZE_WAIT), (Index(u64::MAX), Duration::ZERO)] {

@@ -18,7 +18,7 @@ use lockstep_lab::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::export::{ExportedConversation, list};
-use lockstep_protocol::operation::{ChannelName, UserName};
+use lockstep_protocol::operation::{Act, ChannelName, UserName};
 use lockstep_protocol::storage::StorageError;
 use serde_json::json;
 use std::fs::{self, File};
@@ -112,7 +112,7 @@ fn work_folder(file: &Path) -> Result<TempDir, Failure> {
 
 fn write(what: &ExportCommand, wanted: &ExportArguments, (copy, file): (&Path, File)) -> Result<(usize, u64), Failure> {
     fs::create_dir(copy).map_err(ExportError::File)?;
-    let mut installer = copy_to(copy, &wanted.config)?;
+    let mut installer = copy_to(copy, &wanted.config, Act::Export { with_private: wanted.private })?;
     let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {
@@ -128,11 +128,11 @@ fn write(what: &ExportCommand, wanted: &ExportArguments, (copy, file): (&Path, F
     Ok((channels.len(), messages))
 }
 
-fn copy_to(directory: &Path, config: &Path) -> Result<Installer, Failure> {
+fn copy_to(directory: &Path, config: &Path, act: Act) -> Result<Installer, Failure> {
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
     let phase = Phase::open("copying the store", "parts");
     let (end, _) = block_on(async {
-        let source = Source::freeze(config).await?;
+        let source = Source::freeze(config, act).await?;
         source.pairs(&mut |record| installer.put(record).inspect(|_| phase.advance(1))).await
     })?;
     installer.end(end)?;

@@ -22,7 +22,7 @@ use clap::{Args, Subcommand};
 use cluster::Cluster;
 use lockstep_lab::output::complain;
 use lockstep_lab::typed_path;
-use lockstep_protocol::operation::{ChannelName, DisableUser, IMPORT_ITEMS_MAX, RecordImport};
+use lockstep_protocol::operation::{Act, ChannelName, DisableUser, IMPORT_ITEMS_MAX, RecordImport};
 use prepare::Prepared;
 use progress::Phase;
 use std::path::PathBuf;
@@ -129,6 +129,7 @@ async fn import(arguments: &Slack) -> Result<Report, Failure> {
         return Ok(walk.report);
     }
     walk.report.taken_channel_lines().for_each(|line| complain(format_args!("lockstep: {}", safe(&line))));
+    cluster.record(Act::Import).await;
     people_and_conversations(&cluster, &writer, &mut walk, &prepared).await?;
     let report = messages(writer, walk, prepared.folders, "importing day files").await?;
     let (writer, phase) = (Writer::new(&cluster), Phase::of("marking conversations as read", prepared.targets.len()));

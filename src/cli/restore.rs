@@ -6,6 +6,8 @@ use super::Failure;
 use super::backup::{check_chain, describe};
 use super::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
 use super::terminal::print;
+use crate::api::instants;
+use crate::api::names::fresh_key;
 use crate::backup::{Summary, read};
 use crate::settings::{Role, Settings};
 use clap::Args;
@@ -13,8 +15,12 @@ use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_lab::{random_hex, typed_path};
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::change::{Cause, Reason};
-use lockstep_protocol::ids::{ClusterId, Hash, Incarnation, Index, NodeId, ViewNumber, Voter, WriteId};
+use lockstep_protocol::ids::{
+    ClusterId, Hash, Incarnation, Index, NodeId, TIMESTAMP_MAX, Timestamp, ViewNumber, Voter, WriteId,
+};
+use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
+use lockstep_protocol::operation::{Act, ChannelName, LoggedOperation, Operation, RecordAct, ScopedKey, UserName};
 use lockstep_protocol::storage::{PaxosState, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
 use lockstep_protocol::view::{Seat, View};
@@ -38,29 +44,42 @@ pub struct Restore {
     /// The settings of the new cluster's first data node. Its data directory must be empty
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: PathBuf,
+    /// End all browser sessions and password links, and add the restore to the audit trail
+    #[arg(long)]
+    sign_out: bool,
     /// Print the answer as JSON
     #[arg(long)]
     json: bool,
 }
 
 pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
-    let Restore { files, config, json } = arguments;
+    let Restore { files, config, sign_out, json } = arguments;
     let settings = Settings::load(Some(config), Role::Node)?;
     let last = check_chain(files)?;
     let directory = &settings.node.data_dir;
     refuse_used(directory)?;
     let draft = directory.join(DRAFT);
     remove(&draft)?;
-    let cluster = install(&settings, &draft, files, &last)?;
+    let (cluster, is_signed_out) = install(&settings, &draft, files, &last, *sign_out)?;
     Engine::relocate(&draft, directory).map_err(StorageError::from)?;
     remove(&draft)?;
+    let sessions = match (sign_out, is_signed_out) {
+        (_, true) => "All browser sessions and password links are ended.",
+        (true, false) => "Browser sessions and password links of the backup work again: it is too old for --sign-out.",
+        (false, false) => "Browser sessions and password links of the backup work again. --sign-out would end them.",
+    };
     let lines = [
         format!("{} has {}.", directory.display(), describe(&last)),
         format!("WARNING: {WARNING}"),
+        sessions.to_owned(),
         format!("Start the data node (`lockstep node --config {}`), then the gateways.", config.display()),
         "Then start the other data nodes, each with an empty data directory.".to_owned(),
     ];
-    print(*json, &json!({ "cluster": cluster.to_string(), "index": last.end.index.0, "warning": WARNING }), lines);
+    print(
+        *json,
+        &json!({ "cluster": cluster.to_string(), "index": last.end.index.0, "warning": WARNING, "signed_out": is_signed_out }),
+        lines,
+    );
     Ok(ExitCode::SUCCESS)
 }
 
@@ -132,7 +151,14 @@ impl Installer {
     }
 }
 
-fn install(settings: &Settings, directory: &Path, files: &[PathBuf], last: &Summary) -> Result<ClusterId, Failure> {
+/// Returns the new cluster, and whether everybody was signed out.
+fn install(
+    settings: &Settings,
+    directory: &Path,
+    files: &[PathBuf],
+    last: &Summary,
+    sign_out: bool,
+) -> Result<(ClusterId, bool), Failure> {
     let (voter, incarnation) = (settings.node_voter(), fresh_incarnation()?);
     let mut installer = Installer::begin(directory, voter.clone(), incarnation, &settings.limits())?;
     for file in files {
@@ -144,10 +170,28 @@ fn install(settings: &Settings, directory: &Path, files: &[PathBuf], last: &Summ
     if store::members(installer.storage.kv_mut()).map_err(StorageError::from)?.has_left(&voter) {
         return Err(Failure::new(format!("{voter} was removed from that cluster for good; choose another node.id")));
     }
+    let is_signed_out = sign_out && record_restore(&mut installer)?;
     let view = first_view(settings, incarnation, last)?;
     let cluster = view.cluster;
     write_vote(&mut installer.storage, PaxosState { view, promised: None, accepted: None })?;
-    Ok(cluster)
+    Ok((cluster, is_signed_out))
+}
+
+/// Appends the entry that ends all sessions, so that none works even for a moment. Returns false if the cluster version
+/// of the backup has no such entry.
+fn record_restore(installer: &mut Installer) -> Result<bool, Failure> {
+    let kv = installer.storage.kv_mut();
+    if store::version(kv).map_err(StorageError::from)? < RecordAct::SINCE {
+        return Ok(false);
+    }
+    let state = store::state(kv).map_err(StorageError::from)?;
+    let owner = ScopedKey::new(UserName::operator().as_str(), &fresh_key())?;
+    let operation = Operation::new(owner, RecordAct { act: Act::Restore.into() });
+    let at = instants::now().max(Timestamp(state.last_timestamp.0.saturating_add(1))).min(TIMESTAMP_MAX);
+    let operations = vec![LoggedOperation { operation, channel: ChannelName::accounts(), at }];
+    let batch = Batch::Operations { operations, keys_at: state.keys_at, expire_keys_before: Timestamp(0) };
+    installer.put(Record::Entries(vec![Entry::new(state.index.next(), state.hash, batch).into()]))?;
+    Ok(true)
 }
 
 fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> Result<View, Failure> {
@@ -172,7 +216,6 @@ mod tests {
     use super::*;
     use crate::backup::Writer;
     use lockstep_protocol::backup::Head;
-    use lockstep_protocol::log::{Batch, Entry};
 
     #[test]
     fn r25_a_node_that_an_incremental_backup_removes_is_not_restored() {
@@ -186,7 +229,8 @@ mod tests {
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
         let last = check_chain(&files).expect("the backups follow each other");
-        let refused = install(&settings, &folder.path().join(DRAFT), &files, &last).expect_err("node 1 was removed");
+        let refused =
+            install(&settings, &folder.path().join(DRAFT), &files, &last, false).expect_err("node 1 was removed");
         assert!(refused.to_string().contains("choose another node.id"), "{refused}");
     }
 }

@@ -90,6 +90,7 @@ families! {
     LAST_BACKUP = gauge("lockstep_last_backup_seconds", "When the last backup that this data node heard of was made, in seconds since 1970; 0 if none");
     LETTERS = counter("lockstep_letters_total", "Peer messages, by lane and outcome");
 
+    RETENTION_FAILURES = counter("lockstep_retention_failures_total", "Checks for expired messages that failed at this gateway");
     STREAMS = gauge("lockstep_event_streams", "Clients that follow events at this gateway");
     READY = gauge("lockstep_ready", "1 when this gateway knows a primary that serves, else 0");
     REQUESTS = histogram("lockstep_request_seconds", "Clients' requests, by call and class of the answer's status, and how long each took");

@@ -242,6 +242,7 @@ fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {
 fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
     let metrics = &source.metrics;
     page.one(names::READY, flag(is_ready));
+    page.one(names::RETENTION_FAILURES, crate::api::retention::failures() as f64);
     page.one(names::STREAMS, source.events.streams() as f64);
     page.distributions(names::REQUESTS, 1e6, source.calls.read());
     page.one(names::UNDER_WAY, metrics.under_way.get() as f64);

@@ -1,6 +1,7 @@
 //! Guards of the store, through a gateway and the operator's commands: files, dates, accounts and the audit trail.
 
 use crate::accounts::{closed, operator};
+use crate::gate::eventually;
 use crate::harness::{Cluster, DEMO, Plan};
 use crate::http::{Reply, Request};
 use crate::process::BINARY;
@@ -121,4 +122,65 @@ fn an_operator_finds_people_and_channels_by_the_names_that_people_use() {
     let of_type = |kind: &str| entries.iter().find(|entry| entry["type"] == kind).expect(kind);
     assert_eq!(of_type("retention_set")["retention_days"], 30);
     assert!(of_type("token_created")["token"].is_string() && of_type("token_created")["channel"] == "alerts");
+}
+
+#[test]
+fn the_secret_of_a_webhook_is_no_token_elsewhere() {
+    let (cluster, _) = closed(SMALL);
+    let made = operator(&cluster, &["webhook", "create", "alerts"]);
+    let secret = made["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("an address");
+    let (token, message) = (format!("Bearer lst_{secret}"), json!({ "channel": "alerts", "text": "hi" }));
+    assert_eq!(ask(&cluster, "", ("POST", &format!("/hooks/{secret}")), &message).status, 200);
+    for path in ["/v1/channels/new/messages", "/v1/channels/alerts/files?name=a"] {
+        assert_eq!(ask(&cluster, &token, ("POST", path), &message).code(), "token_too_weak", "{path}");
+    }
+    assert_eq!(ask(&cluster, &token, ("POST", "/api/chat.postMessage"), &message).json["error"], "missing_scope");
+}
+
+#[test]
+fn links_name_a_gateway_that_runs() {
+    let (mut cluster, _) = closed(Plan { gateways: 2, ..SMALL });
+    cluster.gateways[0].kill();
+    let alive = format!(":{}/", cluster.client_ports[1].port());
+    eventually("a link to the other gateway", || {
+        operator(&cluster, &["user", "reset", "bob"])["link"].as_str()?.contains(&alive).then_some(())
+    });
+}
+
+#[test]
+fn the_audit_trail_has_sign_ins_backups_exports_and_a_restore_that_ends_sessions() {
+    let (mut cluster, tokens) = closed(SMALL);
+    let link = operator(&cluster, &["user", "reset", "bob"]);
+    let secret = link["link"].as_str().and_then(|link| link.rsplit('/').next()).expect("a link");
+    let signed_in =
+        ask(&cluster, "", ("POST", "/v1/password"), &json!({ "secret": secret, "password": "plum kettle orbit" }));
+    let cookie = signed_in.header("set-cookie").and_then(|cookie| cookie.split(';').next()).expect("a cookie");
+    let entry = |cluster: &Cluster, kind: &str| {
+        eventually(kind, || {
+            operator(cluster, &["audit"])["entries"].as_array()?.iter().find(|entry| entry["type"] == kind).cloned()
+        })
+    };
+    assert_eq!(entry(&cluster, "sign_in_address")["address"], "127.0.0.1");
+    let wrong = json!({ "handle": "typed-in-the-wrong-field", "password": "wrong" });
+    eventually("a pause", || (ask(&cluster, "", ("POST", "/v1/session"), &wrong).status == 429).then_some(()));
+    let paused = entry(&cluster, "sign_in_paused");
+    assert_eq!(
+        (&paused["address"], &paused["user"]),
+        (&json!("127.0.0.1"), &Value::Null),
+        "an unknown name is not kept"
+    );
+
+    let [backup, zip] = ["a.backup", "a.zip"].map(|name| cluster.path(name).to_string_lossy().into_owned());
+    operator(&cluster, &["export", "slack", &zip, "--private"]);
+    operator(&cluster, &["backup", &backup]);
+    cluster.kill_all();
+    cluster.wipe(1);
+    assert_eq!(operator(&cluster, &["restore", &backup, "--sign-out"])["signed_out"], true);
+    cluster.node(1).start();
+    cluster.gateways[0].start();
+    for kind in ["private_export_started", "backup_started", "backup_restored"] {
+        assert_eq!(entry(&cluster, kind)["by"], "operator");
+    }
+    let status = |name, value| cluster.insist(&Request::new("GET", "/v1/me").with(name, value)).status;
+    assert_eq!([status("Cookie", cookie), status("Authorization", &tokens["member"])], [401, 200]);
 }

@@ -36,7 +36,7 @@ impl Operation for RecordAct {
                     *user = None;
                 }
             }
-            Act::Backup | Act::Export { .. } | Act::Import | Act::SignIn { .. } => {}
+            Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::SignIn { .. } => {}
         }
         audit::add(context, AccountChange::Reported(act))?;
         Ok(Outcome::Done(context.at))

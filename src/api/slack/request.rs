@@ -79,7 +79,7 @@ async fn caller_of(
         token.ok_or_else(|| SlackError::because("not_authed", "send a token as `Authorization: Bearer TOKEN`"))?;
     if token.starts_with(TOKEN_PREFIX) {
         let hash = caller::hash(token);
-        let user = api.service.resolve_token(hash).await?.user;
+        let user = caller::user_of_token(&api.service, hash).await?;
         let user = Some(Cow::Owned(user.as_str().to_owned()));
         return Ok(Caller { user, proof: Proof::Token(hash), needs_origin_check: false });
     }

@@ -7,7 +7,7 @@ use crate::cli::operator::Operator;
 use lockstep_actors::gateway::ClientCall;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Action, Answer, Caller, ChannelName, EMPTIED, Found, ImportAnswer, ImportLink, ImportQuery,
+    Account, Act, Action, Answer, Caller, ChannelName, EMPTIED, Found, ImportAnswer, ImportLink, ImportQuery,
     ImportedArchive, ImportedPerson, Operation, OperationError, Outcome, PAGE_MAX, Proof, Query, Refusal, ScopedKey,
     UserName,
 };
@@ -65,6 +65,13 @@ macro_rules! all {
 impl Cluster {
     pub fn new(config: Option<&Path>, is_dry_run: bool) -> Result<Self, Failure> {
         Ok(Self { operator: config.map(|config| Operator::new(config, TIMEOUT)).transpose()?, is_dry_run })
+    }
+
+    /// Adds an entry to the audit trail, unless this is a dry run.
+    pub async fn record(&self, act: Act) {
+        if let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) {
+            crate::cli::accounts::record(operator, act).await;
+        }
     }
 
     pub fn files_bytes_max(&self) -> u64 {

@@ -13,7 +13,7 @@ use clap::Args;
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,
+    Act, ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,
 };
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -127,6 +127,7 @@ pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> R
         let links = cluster.links().await?;
         let run = choose(runs(&cluster.archives().await?, &links), import.as_deref())?;
         let links: Vec<_> = links.iter().filter(|link| split(&link.source).0 == run.workspace).collect();
+        cluster.record(Act::ImportUndo).await;
         let (phase, mut found, mut removed) = (Phase::of("undoing conversations", links.len()), 0, 0);
         for link in links {
             let mut held = cluster.held(&link.channel).await?;

@@ -74,7 +74,7 @@ fn a_command_names_the_address_and_the_reason_if_no_data_node_answers() {
     let mut site = Site::new(&[1], &[1]);
     site.init("other", &[1], &[1]);
     let address = format!("no data node answers ({}:7101: ", site.host(1));
-    let commands = [&["upgrade"][..], &["drain", "1"], &["verify"], &["backup", "never.backup"]];
+    let commands = [&["upgrade"][..], &["drain", "1"], &["verify"], &["user", "list"], &["backup", "never.backup"]];
     for command in commands {
         site.operate(&[command, &["--patience", "0"]].concat()).is(1, &[&address, "cannot be reached"]);
     }
