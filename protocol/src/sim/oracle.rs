@@ -185,19 +185,11 @@ impl Oracle {
             Action::RichPost(RichPost { post, with }) => self.post(index, logged, post, with),
             Action::Star(Star { id }) => self.star(index, *id, user, true),
             Action::Unstar(Unstar { id }) => self.star(index, *id, user, false),
-            Action::ChangeStar(ChangeStar { id, on }) => {
-                let is_change = self.messages.get(id)?.is_starred_by(user, index) != *on;
-                if is_change { self.star(index, *id, user, *on) } else { Some(Outcome::Aborted) }
-            }
+            Action::ChangeStar(change) => self.change_star(index, user, change),
             Action::EditMessage(edit) => self.edit((index, logged), edit.id, Some(edit)),
             Action::React(react) => self.react(index, user, react),
             Action::DeleteMessage(DeleteMessage { id }) => self.edit((index, logged), *id, None),
-            Action::CreateChannel(CreateChannel { channel }) => {
-                let created = self.create(index, channel, logged);
-                self.change = created.then(|| Change::ChannelCreated { channel: channel.clone() });
-                let channel = self.channels.get(channel)?.channel.clone();
-                Some(Outcome::Channel { channel, created })
-            }
+            Action::CreateChannel(CreateChannel { channel }) => self.create_channel(index, logged, channel),
             Action::RemoveChannel(RemoveChannel { channel }) => Some(self.remove_channel(index, channel, user)),
             Action::CloseCluster(_) => {
                 self.change = self.access.close(index).then_some(Change::Account(AccountChange::Closed));
@@ -253,6 +245,17 @@ impl Oracle {
                 done_if(may && self.set_member(index, channel, member, true))
             }
         }
+    }
+
+    fn change_star(&mut self, index: Index, user: &UserName, ChangeStar { id, on }: &ChangeStar) -> Option<Outcome> {
+        let is_change = self.messages.get(id)?.is_starred_by(user, index) != *on;
+        if is_change { self.star(index, *id, user, *on) } else { Some(Outcome::Aborted) }
+    }
+
+    fn create_channel(&mut self, index: Index, logged: &LoggedOperation, channel: &ChannelName) -> Option<Outcome> {
+        let created = self.create(index, channel, logged);
+        self.change = created.then(|| Change::ChannelCreated { channel: channel.clone() });
+        Some(Outcome::Channel { channel: self.channels.get(channel)?.channel.clone(), created })
     }
 
     fn remove_channel(&mut self, index: Index, channel: &ChannelName, user: &UserName) -> Outcome {
