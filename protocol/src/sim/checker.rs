@@ -239,7 +239,8 @@ impl Checker {
                 })
             }
             (Asked::Operator(OperatorCall::Upgrade), Answer::Operator(OperatorAnswer::Upgraded { version })) => {
-                require(self.version == *version, Invariant::Lost, || {
+                // A later upgrade may be decided before this answer arrives.
+                require(self.version >= *version, Invariant::Lost, || {
                     format!("the answer reports cluster version {version}, but the log has {}", self.version)
                 })
             }
