@@ -93,7 +93,7 @@ impl Report {
     pub fn lose_many(&mut self, reason: &str, place: &str, count: u64) {
         if count > 0 {
             let loss = self.losses.entry(reason.to_owned()).or_default();
-            loss.count += count;
+            loss.count = loss.count.saturating_add(count); // The archive can claim any number.
             loss.places.extend((loss.places.len() < PLACES_MAX).then(|| place.to_owned()));
         }
     }

@@ -8,6 +8,7 @@ use super::channels::LISTS;
 use super::markup::escaped;
 use super::{OURS, UPLOADS};
 use crate::api::json::notes_about;
+use crate::api::slack::content::current;
 use crate::api::slack::json::{Renderer, unwrap_found, user};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, ExportedConversation};
@@ -201,6 +202,11 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 }
                 Note::Reactions(all) => self.users.extend(all.iter().flat_map(|reaction| reaction.users.clone())),
                 Note::DeletedAt(at) => json[OURS]["deleted_at"] = json!(at.to_string()),
+                // An edit by release 2 left the old text in the extras.
+                Note::Extras(extras) if notes.iter().any(|note| matches!(note, Note::EditedAt(_))) => {
+                    let kept = Some(current(extras, message.text)).filter(|kept| !kept.is_empty());
+                    json[OURS]["extras"] = json!(kept.map(|kept| Value::Object(kept).to_string()));
+                }
                 Note::Extras(extras) => json[OURS]["extras"] = json!(extras),
                 Note::Files(files) => self.contents(files, &json["files"])?,
                 Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}

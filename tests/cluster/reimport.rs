@@ -417,6 +417,10 @@ fn an_import_of_release_2_is_confirmed_once_and_then_corrected() {
             .expect("it runs");
     }
     assert_eq!(team.finds("ben", "secret").len(), 4, "release 2 shows everything");
+    let extras = json!({ "text": "before the edit", "build": 7 });
+    let posted = team.post("bob", "notes", &json!({ "text": "before the edit", "extras": extras }));
+    let posted = format!("/v1/messages/{}", posted.as_str().expect("an id"));
+    team.send("bob", Request::with_body("PATCH", &posted, &json!({ "text": "after it" })));
     let refused = team.run(&["import", "slack", &second]);
     assert!(
         refused.status.code() == Some(2) && String::from_utf8_lossy(&refused.stderr).contains("lockstep upgrade"),
@@ -433,5 +437,11 @@ fn an_import_of_release_2_is_confirmed_once_and_then_corrected() {
     team.import(&first, &[], 0);
     assert_readers_of_the_second_export(&mut team);
     assert_eq!(operator(&team.cluster, &["import", "undo", "earlier-slack"])["removed"], 1);
-    assert_eq!(team.get("bob", "/v1/channels")["channels"], json!([]));
+    assert_eq!(team.get("bob", "/v1/channels")["channels"].as_array().map(Vec::len), Some(1), "only notes is left");
+
+    let out = team.cluster.path("out.zip");
+    operator(&team.cluster, &["export", "slack", &out.to_string_lossy(), "--channel", "notes"]);
+    let mut zip = zip::ZipArchive::new(std::fs::File::open(out).expect("a file")).expect("a zip");
+    let day = std::io::read_to_string(zip.by_index(0).expect("the day file")).expect("a text");
+    assert!(day.contains("build") && !day.contains("before the edit"), "{day}");
 }

@@ -4,7 +4,7 @@ use super::super::gate::{WIDE, eventually};
 use super::super::harness::Cluster;
 use super::super::moves::{archive, lockstep};
 use super::super::process::{BINARY, Process};
-use super::{SMALL, channel, said, users};
+use super::{SMALL, channel, said, users, with};
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use std::io::{Cursor, Write};
@@ -62,6 +62,15 @@ fn every_file_of_a_channel_is_read_or_reported() {
     assert_eq!((code, &report["new"], &report["known"]), (Some(1), &json!(3), &json!(1)), "{report}");
     let places: Vec<_> = report["losses"].as_object().expect("losses").values().map(|loss| &loss["places"]).collect();
     assert_eq!(json!(places), json!([["general/2023-11-16.json"], ["general/monday.json"]]));
+}
+
+#[test]
+fn a_huge_count_of_reactions_does_not_overflow() {
+    let (folder, reaction) = (tempfile::tempdir().expect("a folder"), json!({ "name": "a", "count": u64::MAX }));
+    small_archive(folder.path());
+    let message = with(said("ann", 1, "one"), "reactions", json!([reaction, reaction]));
+    archive(folder.path(), &[("general/2023-11-14.json", json!([message]))]);
+    assert_eq!(preview(folder.path()).1["losses"]["reaction whose user is unknown"]["count"], u64::MAX);
 }
 
 #[test]
