@@ -1,0 +1,142 @@
+//! The client of the peer ports that all commands with `--config` use. It finds the nodes, and explains why a cluster
+//! does not answer.
+
+use crate::cli::Failure;
+use crate::cli::process::peer_key;
+use crate::cli::terminal::safe;
+use crate::peer::calls::CallClient;
+use crate::peer::upkeep::Notice;
+use crate::settings::Settings;
+use futures_util::future::join_all;
+use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
+use lockstep_lab::output::complain;
+use lockstep_protocol::operation::{Answer, OperationError};
+use lockstep_protocol::outlook::FaultTolerance;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// The pause between two reports while a command waits for a change.
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// How long one process may take to answer, or to make itself known.
+pub(super) const NODE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// After this time without a primary, a command says why it waits.
+const NOTICE_AFTER: Duration = Duration::from_secs(3);
+
+/// An operator's client for the peer ports.
+pub struct Operator {
+    /// A `GatewayActor` inside this command's process. It finds the nodes, and sends calls to the primary.
+    pub gateway: Gateway,
+    /// Calls one specific node.
+    pub port: CallClient,
+    pub files_bytes_max: u64,
+    pub(super) patience: Duration,
+}
+
+impl Operator {
+    /// Takes the data nodes, the credentials and `files.max_bytes` from the settings of any process.
+    pub fn new(config: &Path, patience: Duration) -> Result<Self, Failure> {
+        let (settings, _) = Settings::load_any(config)?;
+        let key = peer_key(&settings)?;
+        let config = GatewayConfig {
+            data_nodes: settings.data_nodes(),
+            cluster: None,
+            request_timeout: patience,
+            refresh: Duration::from_secs(1),
+            requests_max: 16,
+        };
+        let seed = getrandom::u64().map_err(|error| Failure::new(format!("cannot get random numbers: {error}")))?;
+        let gateway = Gateway::default();
+        let shown = key.clone();
+        gateway.start_here(move || {
+            GatewayActor::new(config, Box::new(CallClient::new(&shown, "operator", None)), seed, Arc::default())
+        });
+        Ok(Self {
+            gateway,
+            port: CallClient::new(&key, "operator", None),
+            files_bytes_max: settings.files.max_bytes,
+            patience,
+        })
+    }
+
+    /// Sends a call to the primary. If there is none until the patience ends, the error names the cause.
+    pub async fn call(&self, call: ClientCall) -> Result<Answer, Failure> {
+        let notice = async {
+            tokio::time::sleep(NOTICE_AFTER).await;
+            if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER {
+                let cause = Failure::unavailable(&self.gateway.cluster().await);
+                complain(format_args!("lockstep: {cause}; retrying for {} s", self.patience.as_secs()));
+            }
+            std::future::pending().await
+        };
+        let answer = tokio::select! {
+            answer = self.gateway.call(call) => answer,
+            never = notice => never,
+        };
+        if matches!(answer, Answer::Failed(OperationError::NotPrimary { .. })) {
+            return Err(Failure::unavailable(&self.gateway.cluster().await));
+        }
+        Ok(answer)
+    }
+
+    /// Asks all nodes until their report `is_enough`, or the patience ends. Returns the last report.
+    pub async fn report_when(&self, is_enough: impl Fn(&ClusterReport) -> bool) -> ClusterReport {
+        let begin = Instant::now();
+        loop {
+            let report = self.gateway.cluster().await;
+            if is_enough(&report) || begin.elapsed() >= self.patience {
+                return report;
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// The URL of a gateway that is not missing. Waits a few seconds for a gateway that is just starting.
+    pub async fn gateway_url(&self) -> Option<String> {
+        let begin = Instant::now();
+        loop {
+            let report = self.gateway.cluster().await;
+            let missing = report.missing_gateways();
+            let seen = report.reports().flat_map(|report| &report.gateways);
+            let live = seen.filter(|gateway| missing.iter().all(|missing| missing.name != gateway.name)).min();
+            if live.is_some() || begin.elapsed() >= NODE_TIMEOUT.min(self.patience) {
+                return live.map(|gateway| gateway.url.trim_end_matches('/').to_owned());
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Tells all data nodes that answer. Failures are ignored, because only `lockstep status` and the metrics are affected.
+    pub async fn notify(&self, report: &ClusterReport, notice: &Notice) {
+        let nodes = report.nodes.iter().filter(|node| node.voter.as_ref().is_none_or(|voter| voter.node().is_some()));
+        join_all(nodes.map(|node| self.port.notify(&node.address, notice))).await;
+    }
+}
+
+impl Failure {
+    /// Explains why a cluster with this report does not serve.
+    pub(in crate::cli) fn unavailable(report: &ClusterReport) -> Self {
+        let states = report.nodes.iter().filter_map(|node| match &node.report {
+            Err(reason) => Some(format!("{}: {reason}", node.address)),
+            Ok(own) if report.view.is_none() => Some(format!("{}: {}", node.address, own.status.waiting_for)),
+            Ok(_) => None,
+        });
+        let states = states.collect::<Vec<_>>().join("; ");
+        let outlook = report.view.as_deref().map(|view| {
+            let (live, copies_min) = report.live_voters(view);
+            FaultTolerance::new(view, &live, copies_min)
+        });
+        Self::new(safe(&match outlook {
+            _ if report.reports().next().is_none() => {
+                format!(
+                    "no data node answers ({states}). Check that the nodes run, and the table [cluster] of the settings"
+                )
+            }
+            None => format!("the cluster has not started yet ({states})"),
+            Some(outlook) if !outlook.can_serve => format!("no data node leads; {} ({states})", outlook.text()),
+            Some(_) => "no data node leads at the moment; it is safe to run the command again".to_owned(),
+        }))
+    }
+}
