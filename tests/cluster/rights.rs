@@ -4,7 +4,8 @@ use super::accounts::closed;
 use super::harness::{DEMO, Plan};
 use super::http::Request;
 use actix_rt::System;
-use actix_web::http::Method;
+use actix_web::http::{Method, StatusCode};
+use awc::error::WsClientError;
 use awc::ws::{Frame, Message};
 use futures_util::{SinkExt as _, StreamExt as _};
 use lockstep::api::routes::{Call, ROUTES, Route};
@@ -130,13 +131,32 @@ fn proof(tokens: &BTreeMap<&str, String>, role: &str) -> (&'static str, String) 
     tokens.get(role).map_or(("Lockstep-User", "ada".to_owned()), |token| ("Authorization", token.clone()))
 }
 
+/// Whether an answer lets the caller in. None if the server has failed, which shows nothing about rights.
+fn lets_in(status: u64, code: &str) -> Option<bool> {
+    const REFUSALS: [&str; 6] =
+        ["unauthenticated", "admin_needed", "token_too_weak", "not_authed", "invalid_auth", "missing_scope"];
+    // Slack's API reports these with status 200.
+    const FAILURES: [&str; 3] = ["internal_error", "fatal_error", "service_unavailable"];
+    match status {
+        429 | 500.. => None,
+        _ if FAILURES.contains(&code) => None,
+        _ => Some(!REFUSALS.contains(&code)),
+    }
+}
+
+#[test]
+fn rights_a_failure_of_the_server_is_neither_allowed_nor_refused() {
+    for (status, code) in [(500, "internal"), (503, "unauthenticated"), (429, ""), (200, "internal_error")] {
+        assert_eq!(lets_in(status, code), None, "{status} {code}");
+    }
+    assert_eq!([lets_in(404, "message_not_found"), lets_in(403, "admin_needed")], [Some(true), Some(false)]);
+}
+
 /// Compares the outcome of a call with the table.
-fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, code): (&str, &Value, &str)) {
+fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, code): (&str, u64, &str)) {
     let name = format!("{} {}", route.method, route.path);
     let row = TABLE.iter().find(|(known, _)| *known == name).unwrap_or_else(|| panic!("{name} needs a row"));
-    let refusals = ["unauthenticated", "admin_needed", "token_too_weak", "not_authed", "invalid_auth", "missing_scope"];
-    let is_in = !refusals.contains(&code);
-    if is_in != row.1.contains(&role) {
+    if lets_in(status, code) != Some(row.1.contains(&role)) {
         wrong.push(format!("{place}: {name} for {role}: {status} {code}"));
     }
 }
@@ -155,16 +175,21 @@ fn rights_every_route_of_a_closed_cluster_lets_in_whom_the_table_names() {
                 body.len()
             );
             let (status, code) = code(*address, &request);
-            judge(&mut wrong, route, role, (&format!("gateway {gateway}"), &json!(status), &code));
+            judge(&mut wrong, route, role, (&format!("gateway {gateway}"), status.into(), &code));
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// The answers to these frames, by their numbers.
+/// The answers to these frames, by their numbers. Empty if the socket is refused to a caller without a token.
 async fn answers(address: SocketAddr, (header, value): (&str, String), frames: Vec<Value>) -> BTreeMap<u64, Value> {
     let socket = awc::Client::new().ws(format!("http://{address}/v1/socket?events=false")).header(header, value);
-    let (_, mut socket) = socket.connect().await.expect("a socket");
+    let mut socket = match socket.connect().await {
+        Err(WsClientError::InvalidResponseStatus(StatusCode::UNAUTHORIZED)) if header != "Authorization" => {
+            return BTreeMap::new();
+        }
+        opened => opened.expect("a socket").1,
+    };
     let mut answered = BTreeMap::new();
     for frame in &frames {
         socket.send(Message::Text(frame.to_string().into())).await.expect("sent");
@@ -197,7 +222,8 @@ fn rights_every_call_on_a_socket_follows_the_same_table() {
             for (n, answer) in answered {
                 let route = on_socket[usize::try_from(n).expect("a small number")];
                 let code = answer["body"]["code"].as_str().unwrap_or_default();
-                judge(&mut wrong, route, role, (&format!("gateway {gateway}, socket"), &answer["status"], code));
+                let status = answer["status"].as_u64().expect("a status");
+                judge(&mut wrong, route, role, (&format!("gateway {gateway}, socket"), status, code));
             }
         }
     }
@@ -230,6 +256,7 @@ fn rights_no_route_shows_a_third_user_that_a_private_conversation_exists() {
             };
             let reply = cluster.client(gateway).send(&request.with("Authorization", &tokens["member"]));
             let reply = reply.expect("an answer");
+            assert!(reply.status < 500, "{} {}: {}", route.method, route.path, reply.json);
             format!("{} {}", reply.status, reply.json)
         };
         let is_stream = |route: &&Route| matches!(route.call, Call::Events | Call::Socket | Call::Metrics);
