@@ -18,7 +18,9 @@ use std::collections::BTreeMap;
 pub(super) struct Upgrade {
     /// The cluster version in the store.
     pub version: u16,
-    /// Version `NEWEST` is to be logged, or is in flight.
+    /// The version that an upgrade logs. Only the simulator lowers it, to act as an older release.
+    target: u16,
+    /// Version `target` is to be logged, or is in flight.
     pub wanted: bool,
     /// If this node founds a cluster, it raises the version to `NEWEST` before it serves.
     pub founding: bool,
@@ -27,7 +29,7 @@ pub(super) struct Upgrade {
 
 impl Default for Upgrade {
     fn default() -> Self {
-        Self { version: FIRST, wanted: false, founding: false, waiting: Vec::new() }
+        Self { version: FIRST, target: NEWEST, wanted: false, founding: false, waiting: Vec::new() }
     }
 }
 
@@ -48,6 +50,11 @@ impl Upgrade {
 }
 
 impl Coordinator {
+    #[cfg(feature = "sim")]
+    pub(crate) fn upgrade_to(&mut self, version: u16) {
+        self.upgrade.target = version;
+    }
+
     /// The processes that do not know version `NEWEST`, each with its own version. `None` means not heard from
     /// recently.
     pub(super) fn behind(&self, versions: &KnownVersions) -> BTreeMap<String, Option<u16>> {
@@ -67,7 +74,7 @@ impl Coordinator {
         }
         let behind = self.behind(versions);
         let known = match self.upgrade.version {
-            version if version >= NEWEST => Some(OperatorAnswer::Upgraded { version }),
+            version if version >= self.upgrade.target => Some(OperatorAnswer::Upgraded { version }),
             _ if behind.is_empty() => None,
             _ => Some(OperatorAnswer::Refused(OperatorRefusal::Behind { needed: NEWEST, processes: behind })),
         };
@@ -82,11 +89,11 @@ impl Coordinator {
     /// Sends the entry, once its lock is held.
     pub(super) fn form_upgrade(&mut self, now: Now, out: &mut Effects) {
         assert!(self.committing.is_empty(), "an upgrade waits until all earlier entries are acknowledged (R-27)");
-        if self.upgrade.version >= NEWEST {
+        if self.upgrade.version >= self.upgrade.target {
             // An entry from an earlier view has already raised the version.
-            self.upgrade.done(NEWEST, out);
+            self.upgrade.done(self.upgrade.version, out);
             return self.advance(now, out);
         }
-        self.lock_then_log(now, Batch::Upgrade(NEWEST), out)
+        self.lock_then_log(now, Batch::Upgrade(self.upgrade.target), out)
     }
 }

@@ -271,13 +271,26 @@ impl World {
         self.operate(primary, life, OperatorCall::Remove { voter });
     }
 
+    /// A sixth of the runs end with the cluster version of the release before this one.
+    fn last_version(&self) -> u16 {
+        if self.plan.seed % 6 == 4 { NEWEST - 1 } else { NEWEST }
+    }
+
+    /// Another sixth pass through that version, and leave it in the last quarter of the faults.
+    fn upgrade_target(&self) -> u16 {
+        let is_early = self.now < self.plan.faults_end_us / 4 * 3;
+        if self.plan.seed % 6 == 1 && is_early { NEWEST - 1 } else { self.last_version() }
+    }
+
     /// the operator asks the primary to raise the cluster version, until the log has the upgrade.
     pub(super) fn upgrade(&mut self, times: u8) {
-        if times == 0 || self.checker.version >= NEWEST {
+        let target = self.upgrade_target();
+        if times == 0 || self.checker.version >= self.last_version() {
             return;
         }
         self.after(self.plan.timeout_us(), Event::Upgrade { times: times - 1 });
-        let Some(primary) = self.primary() else { return };
+        let Some(primary) = self.primary().filter(|_| self.checker.version < target) else { return };
+        self.nodes[primary].process.iter_mut().for_each(|process| process.upgrade_to(target));
         let heard = self.nodes.iter().filter(|node| node.process.is_some());
         let versions = heard.map(|node| (node.me.voter.process_name(), NEWEST)).collect();
         let request = Request { call: None, asked: Asked::Operator(OperatorCall::Upgrade) };
