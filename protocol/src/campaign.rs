@@ -195,6 +195,9 @@ impl Campaign {
         let heard = |peer: &Peer| !self.is_awaited(run, &peer.voter);
         let all = view.voters().all(|peer| heard(&peer) || self.goals.offline.contains(&peer.voter));
         let quorum = view.is_quorum(&run.yes);
+        // a takeover fails without the next primary, and the next request comes much later.
+        let gathered =
+            gathered && self.goals.next_primary_of_takeover().is_none_or(|next| !self.is_awaited(run, &next));
         match run.stage {
             Stage::Trial if own && (quorum || self.goals.as_primary) => self.ask_own_promise(now, &view, out),
             Stage::PromiseSelf if own => self.enter(now, &view, Stage::Promise, out),

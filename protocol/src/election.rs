@@ -50,6 +50,8 @@ impl Phase {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TakeOver {
     at: Millis,
+    /// The pause after the next check, if that check leads to no request.
+    retry_ms: u64,
     /// This node and the voters that answered. `None` while no check runs.
     reached: Option<BTreeSet<Voter>>,
 }
@@ -250,38 +252,42 @@ impl Election {
         }
     }
 
-    /// Waits at least `election_victory_timeout_ms`, and `takeover_backoff_ms` after the join or the last attempt.
+    /// Waits at least `election_victory_timeout_ms`, and `takeover_backoff_ms` after the join or the last request.
     fn plan_take_over(&mut self, now: Now) {
         let settled = now.elapsed.plus(self.timing.election_victory_timeout_ms);
         let backoff_ms = self.timing.takeover_backoff_ms;
         let at = self.last_take_over.map_or(settled, |last| settled.max(last.plus(backoff_ms)));
-        self.take_over = Some(TakeOver { at, reached: None });
+        self.take_over = Some(TakeOver { at, retry_ms: self.timing.election_victory_timeout_ms, reached: None });
     }
 
     /// first checks that this node reaches all voters. Otherwise it would lead a smaller view.
+    ///
+    /// A failed check disturbs nobody, so it is repeated soon. The pause doubles, or else a node with bad links would
+    /// soon pass by luck.
     fn on_take_over_due(&mut self, now: Now, out: &mut Effects) {
         let Some((view, _)) = self.view_if_replica() else { return };
-        self.last_take_over = Some(now.elapsed);
-        self.plan_take_over(now);
+        let Some(take_over) = &mut self.take_over else { return };
+        let retry_ms_max = self.timing.takeover_backoff_ms.max(self.timing.election_victory_timeout_ms);
+        let (at, retry_ms) = (now.elapsed.plus(take_over.retry_ms), take_over.retry_ms.saturating_mul(2));
+        *take_over = TakeOver { at, retry_ms: retry_ms.min(retry_ms_max), reached: None };
         if self.suspected.is_some() || now.elapsed < self.cannot_lead_until {
             return;
         }
-        if let Some(take_over) = &mut self.take_over {
-            take_over.reached = Some(BTreeSet::from([self.me.voter.clone()]));
-        }
+        take_over.reached = Some(BTreeSet::from([self.me.voter.clone()]));
         for peer in view.others(&self.me.voter) {
             out.send(&peer.address, PeerMessage::AskView);
         }
     }
 
-    fn on_reached(&mut self, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
+    fn on_reached(&mut self, now: Now, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
         let Some((view, _)) = self.view_if_replica() else { return };
         let counts = view.number == theirs && view.lists(from) && self.suspected.is_none();
         let Some(take_over) = self.take_over.as_mut().filter(|_| counts) else { return };
         let Some(reached) = &mut take_over.reached else { return };
         reached.insert(from.voter.clone());
         if view.voters().all(|peer| reached.contains(&peer.voter)) {
-            take_over.reached = None;
+            self.last_take_over = Some(now.elapsed);
+            self.plan_take_over(now);
             if let Some(primary) = view.primary_peer() {
                 out.log(format!("asks node {} to hand over: the highest id leads", view.primary));
                 out.send(&primary.address, PeerMessage::TakeOver { view: view.number });
@@ -298,7 +304,7 @@ impl Machine for Election {
             Input::Peer(from, P::Election { view }) => self.on_election(now, &from, view.number, out),
             Input::Peer(from, P::Alive { view, can_lead }) => self.on_alive(now, &from, view, can_lead, out),
             Input::Peer(from, P::Victory { view, .. }) => self.on_victory(now, &from, &view),
-            Input::Peer(from, P::ViewIs { view }) => self.on_reached(&from, view.number, out),
+            Input::Peer(from, P::ViewIs { view }) => self.on_reached(now, &from, view.number, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, view),
             Input::Note(Note::Serving { view }) => self.on_trusted(view),

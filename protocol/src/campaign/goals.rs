@@ -106,6 +106,11 @@ impl Goals {
         self.reasons.iter().all(|reason| matches!(reason, Reason::WitnessJoined { .. }))
     }
 
+    /// The node that has asked to take over, unless it is to be set offline.
+    pub fn next_primary_of_takeover(&self) -> Option<Voter> {
+        self.primary.map(Voter::Replica).filter(|next| !self.leaves && !self.offline.contains(next))
+    }
+
     /// Only the latest hand-over counts and is recorded.
     pub fn hand_over(&mut self, now: Now, (from, to): (NodeId, NodeId), leaves: Option<Leave>, stopped_at: Millis) {
         self.reasons.retain(|known| !matches!(known, Reason::HandedOver { .. }));

@@ -277,6 +277,27 @@ fn r17_a_hand_over_names_the_other_or_fails() {
     assert!(matches!(notes(&effects)[..], [Note::CampaignFailed { cannot_lead: false, .. }]));
 }
 
+/// One slow flush would otherwise delay the takeover by `takeover_backoff_ms`.
+#[test]
+fn r13_a_takeover_waits_for_the_promise_of_the_next_primary_as_for_a_vote() {
+    let timing = setup(&node(3)).timing;
+    let waiting = |leaves| {
+        let mut campaign = machine();
+        let hand_over = Note::HandOverNow { view: V1, to: NodeId(2), leaves, since: Millis(0) };
+        let _ = campaign.step(at(0), Input::Note(hand_over));
+        let _ = trial_answer(&mut campaign, &node(3), true);
+        all_but_node_2_promise(&mut campaign);
+        campaign
+    };
+    let fails = |effects: Effects| matches!(notes(&effects)[..], [Note::CampaignFailed { cannot_lead: false, .. }]);
+    let late = at(2 * timing.gather_timeout_ms);
+    let mut campaign = waiting(None);
+    assert!(!fails(campaign.tick(late)));
+    assert_eq!(proposal(&promised(&mut campaign, &node(2), None)).primary, NodeId(2));
+    assert!(fails(waiting(None).tick(at(2 * timing.vote_timeout_ms))), "the wait has a limit");
+    assert!(fails(waiting(Some(Leave::Stops)).tick(late)), "a primary that stops cannot wait");
+}
+
 #[test]
 fn r17_a_stopping_primary_leaves_the_view() {
     let mut campaign = machine();

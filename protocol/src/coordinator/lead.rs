@@ -191,7 +191,8 @@ impl Coordinator {
             return self.step_down(reason, out);
         }
         // A failed campaign for a witness does not cancel a hand-over whose campaign has not begun.
-        if is_own && matches!(self.phase, Phase::HandingOver { .. }) {
+        if is_own && let Phase::HandingOver { to, .. } = self.phase {
+            out.log(format!("the hand-over to node {to} has failed, so this node serves again: {reason}"));
             self.phase = Phase::Serving;
         }
         self.advance(now, out)

@@ -130,6 +130,45 @@ fn r12_5_d13_a_higher_one_takes_over_only_when_it_reaches_everyone_and_once_per_
     assert_eq!(election.deadline(), Some(Millis(due + timing.takeover_backoff_ms)));
 }
 
+/// Node 3 under the primary 2, at the end of its wait after a join.
+fn about_to_take_over() -> (Election, u64) {
+    let mut election = Election::new(&setup(&node(3)));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 2, &[1, 2], 0)) }));
+    let _ = election.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(2, 2, &[1, 2, 3], 0)) }));
+    (election, setup(&node(3)).timing.takeover_backoff_ms)
+}
+
+#[test]
+fn r12_5_a_lost_answer_or_a_new_view_does_not_cost_another_backoff() {
+    for number in [2, 3] {
+        let (mut election, due) = about_to_take_over();
+        let reached = |from, number| Input::Peer(node(from), PeerMessage::ViewIs { view: view(number, 1, &[1], 0) });
+        let _ = election.tick(at(due));
+        let _ = election.step(at(due), reached(2, 2));
+        if number == 3 {
+            let next = Arc::new(view(3, 2, &[1, 2, 3], 0));
+            let _ = election.step(at(due), Input::Note(Note::ViewChanged { view: next }));
+        }
+        let again = due + setup(&node(3)).timing.election_victory_timeout_ms;
+        assert_eq!(sent_to(&election.tick(at(again)), &node(1)), [PeerMessage::AskView]);
+        assert!(election.step(at(again), reached(1, number)).as_slice().is_empty(), "an earlier check does not count");
+        let effects = election.step(at(again), reached(2, number));
+        assert_eq!(sent_to(&effects, &node(2)), [PeerMessage::TakeOver { view: ViewNumber(number) }]);
+        assert_eq!(election.deadline(), Some(Millis(again + due)), "a request does cost one");
+    }
+}
+
+#[test]
+fn r12_5_failed_checks_become_rare() {
+    let (mut election, mut now) = about_to_take_over();
+    let pauses = [(); 7].map(|()| {
+        let _ = election.tick(at(now));
+        let before = std::mem::replace(&mut now, election.deadline().expect("another check").0);
+        now - before
+    });
+    assert_eq!(pauses, [1_500, 3_000, 6_000, 12_000, 24_000, 30_000, 30_000]);
+}
+
 /// Otherwise a flapping node would lead at each return. It could list voters that the healthy nodes cannot reach, and
 /// leave them without a quorum (`lockstep sim --liveness --seed 39417`).
 #[test]
