@@ -43,9 +43,14 @@ const REST_BYTES: usize = 256;
 impl Batch {
     /// An estimate of the encoded size in bytes, to avoid growing the buffer.
     fn size_hint(&self) -> usize {
-        let operations = if let Self::Operations { operations, .. } = self { operations.as_slice() } else { &[] };
-        let bytes = operations.iter().map(|logged| OPERATION_BYTES + logged.operation.action.text_bytes());
-        bytes.sum::<usize>() + REST_BYTES
+        let bytes = match self {
+            Self::Operations { operations, .. } => {
+                operations.iter().map(|logged| OPERATION_BYTES + logged.operation.action.text_bytes()).sum()
+            }
+            Self::Abort { keys, .. } => keys.len() * OPERATION_BYTES,
+            Self::View(_) | Self::ViewStats(_) | Self::Remove(_) | Self::Upgrade(_) => 0,
+        };
+        bytes + REST_BYTES
     }
 }
 

@@ -11,6 +11,9 @@ use crate::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// Copies of an entry up to this size need 40 KiB/s at the default `resend_ms`, which even a slow link has.
+const SMALL_BYTES_MAX: usize = 4 << 10;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     /// Not sent in this view yet: the entry waits for its locks or for its turn.
@@ -80,6 +83,11 @@ impl Flight {
     /// Schedules the next retry.
     pub fn wait(&mut self, now: Now, resend_ms: u64) {
         (self.resend_ms, self.resend_at) = (resend_ms, now.elapsed.plus(resend_ms));
+    }
+
+    /// Whether copies of this stage's message could slow down a link.
+    pub fn is_large(&self) -> bool {
+        self.stage == Stage::Voting && self.entry.size_hint() > SMALL_BYTES_MAX
     }
 
     /// Whether all replicas of the view have answered at this stage.

@@ -226,8 +226,8 @@ impl Coordinator {
         }
     }
 
-    /// Repeats unanswered requests, and sets silent replicas offline. Retries back off, because copies make a
-    /// slow link slower.
+    /// Repeats unanswered requests, and sets silent replicas offline. Only a large entry backs off, because its
+    /// copies make a slow link slower. On a link that loses messages, each longer pause delays all writes.
     pub(super) fn on_flight_deadlines(&mut self, now: Now, out: &mut Effects) {
         let Some(view) = self.view.clone() else { return };
         let (ms, resend_ms) = (self.timing.vote_timeout_ms, self.timing.resend_ms);
@@ -245,7 +245,7 @@ impl Coordinator {
                     silent.extend(flight.missing(&view));
                 }
             } else if flight.resend_at <= now.elapsed {
-                let longer = if flight.stage == Stage::Unsent { 1 } else { 2 };
+                let longer = if flight.is_large() { 2 } else { 1 };
                 flight.wait(now, (longer * flight.resend_ms).min(resend_ms_max));
                 due.push(flight.clone());
             }

@@ -712,11 +712,37 @@ fn a_lost_prepare_is_sent_again_to_replicas_that_have_not_voted() {
 #[test]
 fn r4_a_prepare_that_may_be_on_its_way_is_not_sent_again_and_again() {
     let mut primary = Primary::new(&[1, 3]);
-    let _ = primary.submit(1, post("a"));
-    let timing = setup(&node(3)).timing;
-    let ticks = (1..timing.vote_timeout_ms / 10).map(|n| primary.machine.tick(at(10 + n * 10)));
-    let again: Vec<usize> = ticks.map(|effects| sent_to(&effects, &node(1)).len()).collect();
-    assert_eq!(again.iter().sum::<usize>(), 5, "{again:?}");
+    let _ = primary.submit(1, large_post());
+    assert_eq!(copies_until_the_timeout(&mut primary), 5);
+}
+
+/// A replica that loses half of its messages answers one request in four. With back-off, each vote and each
+/// acknowledgement would take a second. R-8 keeps such a replica if it holds the second copy.
+#[test]
+fn r4_a_small_prepare_and_every_commit_are_repeated_without_back_off() {
+    let mut voting = Primary::new(&[1, 3]);
+    let _ = voting.submit(1, post("a"));
+    assert_eq!(copies_until_the_timeout(&mut voting), 19);
+
+    let mut committing = Primary::new(&[1, 3]);
+    let _ = committing.submit(1, large_post());
+    let _ = committing.vote_all();
+    assert_eq!(copies_until_the_timeout(&mut committing), 19);
+}
+
+fn large_post() -> Operation {
+    let mut operation = post("a");
+    let Action::Post(Post { text, .. }) = &mut operation.action else { panic!("a post") };
+    *text = crate::operation::Text::new(&"a".repeat(5_000)).expect("a text");
+    operation
+}
+
+/// How often the silent node 1 gets the request for the client's entry again.
+fn copies_until_the_timeout(primary: &mut Primary) -> usize {
+    let (asked, _) = primary.flight();
+    let ticks = (1..setup(&node(3)).timing.vote_timeout_ms / 10).map(|n| primary.machine.tick(at(10 + n * 10)));
+    let is_copy = |message: &PeerMessage| matches!(message, PeerMessage::Prepare { attempt, .. } | PeerMessage::Commit { attempt, .. } if *attempt == asked);
+    ticks.flat_map(|effects| sent_to(&effects, &node(1))).filter(is_copy).count()
 }
 
 #[test]
