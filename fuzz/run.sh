@@ -27,7 +27,7 @@ fuzz() {
     cargo fuzz run --fuzz-dir . --sanitizer none --target "$(rustc -vV | sed -n 's/^host: //p')" "$@"
 }
 
-limits=(-rss_limit_mb=1024 -timeout=20 -max_len=4096 -print_final_stats=1)
+limits=(-rss_limit_mb=1024 -timeout=20 -max_len=8192 -print_final_stats=1)
 failed=0
 printf '| %s | %s | %s | %s | %s |\n' target seconds executions "covered edges" "inputs kept" --- ---: ---: ---: ---:
 for target in "${targets[@]}"; do

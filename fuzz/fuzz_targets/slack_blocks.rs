@@ -1,0 +1,60 @@
+//! Fuzzes blocks and attachments. The input is a JSON object with the parameters of `chat.postMessage`.
+//!
+//! A refused post stores nothing. An accepted post stores one message with a visible text, and both APIs can show it.
+//! Programs get back what they sent. An edit that names no field changes no text. Lists may also be sent as strings.
+
+#![no_main]
+
+use actix_web::test::TestRequest;
+use libfuzzer_sys::fuzz_target;
+use lockstep_fuzz::port::Port;
+use lockstep_fuzz::team::ADA;
+use serde_json::{Value, json};
+
+const LISTS: [&str; 2] = ["blocks", "attachments"];
+
+/// Whether the value has a number with a fraction or an exponent. The last digit of such a number may change.
+fn has_float(value: &Value) -> bool {
+    match value {
+        Value::Array(all) => all.iter().any(has_float),
+        Value::Object(all) => all.values().any(has_float),
+        other => other.is_f64(),
+    }
+}
+
+fn check_reads(port: &Port, sent: &Value, text: &str) {
+    let history = port.slack(ADA, "conversations.history", &json!({ "channel": "general" }));
+    for name in LISTS {
+        if sent[name].as_array().is_some_and(|list| !list.is_empty()) && !has_float(&sent[name]) {
+            assert_eq!(history["messages"][0][name], sent[name], "{name}");
+        }
+    }
+    let (status, page) = port.call(ADA, TestRequest::get().uri("/v1/channels/general/messages"));
+    assert_eq!((status, page["messages"][0]["text"].as_str()), (200, Some(text)));
+}
+
+fuzz_target!(|data: &[u8]| {
+    let Ok(mut sent @ Value::Object(_)) = serde_json::from_slice(data) else { return };
+    // The second post below must be a new message in the same place.
+    (sent["channel"], sent["client_msg_id"], sent["thread_ts"]) = (json!("general"), Value::Null, Value::Null);
+    let port = Port::default();
+    let answer = port.slack(ADA, "chat.postMessage", &sent);
+    let posted = port.team.posted();
+    assert_eq!(posted.len(), usize::from(answer["ok"] == true), "{answer}");
+    let Some(message) = posted.first() else { return };
+    let text = message.text.as_str();
+    assert!(!text.trim().is_empty(), "people see a text");
+    check_reads(&port, &sent, text);
+
+    let edited = port.slack(ADA, "chat.update", &json!({ "channel": "general", "ts": answer["ts"] }));
+    assert_eq!(edited["ok"], true, "{edited}");
+    check_reads(&port, &sent, text);
+
+    for name in LISTS {
+        if sent[name].is_array() {
+            sent[name] = sent[name].to_string().into();
+        }
+    }
+    let again = port.slack(ADA, "chat.postMessage", &sent);
+    assert_eq!(port.team.posted().get(1).map(|message| message.text.as_str()), Some(text), "{again}");
+});
