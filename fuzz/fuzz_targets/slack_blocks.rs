@@ -13,19 +13,25 @@ use serde_json::{Value, json};
 
 const LISTS: [&str; 2] = ["blocks", "attachments"];
 
-/// Whether the value has a number with a fraction or an exponent. The last digit of such a number may change.
-fn has_float(value: &Value) -> bool {
+/// A list that is deeper or longer may be kept as its text alone.
+const LEVELS_MAX: u32 = 20;
+const BYTES_MAX: usize = 4_096;
+
+/// Whether the value must come back exactly. The last digit of a floating-point number may change.
+fn is_exact(value: &Value, levels: u32) -> bool {
     match value {
-        Value::Array(all) => all.iter().any(has_float),
-        Value::Object(all) => all.values().any(has_float),
-        other => other.is_f64(),
+        _ if levels == 0 => false,
+        Value::Array(all) => all.iter().all(|inner| is_exact(inner, levels - 1)),
+        Value::Object(all) => all.values().all(|inner| is_exact(inner, levels - 1)),
+        other => !other.is_f64(),
     }
 }
 
 fn check_reads(port: &Port, sent: &Value, text: &str) {
     let history = port.slack(ADA, "conversations.history", &json!({ "channel": "general" }));
+    let is_kept = is_exact(sent, LEVELS_MAX) && sent.to_string().len() <= BYTES_MAX;
     for name in LISTS {
-        if sent[name].as_array().is_some_and(|list| !list.is_empty()) && !has_float(&sent[name]) {
+        if is_kept && sent[name].as_array().is_some_and(|list| !list.is_empty()) {
             assert_eq!(history["messages"][0][name], sent[name], "{name}");
         }
     }
