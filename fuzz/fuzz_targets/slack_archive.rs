@@ -8,7 +8,8 @@
 use libfuzzer_sys::fuzz_target;
 use lockstep::archive::channels;
 use lockstep::archive::files::Files;
-use lockstep::archive::report::Report;
+use lockstep::archive::people::Directory;
+use lockstep::archive::report::{Mode, Report};
 use lockstep::archive::walk::{Step, Walk};
 use lockstep_protocol::operation::{ChannelName, Import, ImportedDetail};
 use std::collections::{BTreeMap, HashSet};
@@ -31,17 +32,20 @@ fn packed(text: &str, folder: &str) -> Option<Vec<u8>> {
 fn walk(zip: &[u8]) -> Option<(Report, Vec<Step>)> {
     let mut file = tempfile::NamedTempFile::new().expect("a file");
     file.write_all(zip).expect("written");
-    let mut walk = Walk::new(Files::open(file.path()).ok()?);
+    let mut walk = Walk::new(Files::open(file.path()).ok()?).ok()?;
+    walk.read_users(Directory::default());
     let mut channels = Vec::new();
     for (number, source) in channels::read(&mut walk).into_iter().enumerate() {
         let channel = ChannelName::new(&format!("channel-{number}")).expect("a name");
         walk.ids.channels.insert(source.id, channel.clone());
-        channels.push((source.folder, channel));
+        channels.push((source.folder, Some(channel)));
     }
-    let (sender, mut sent) = tokio::sync::mpsc::channel(1 << 20);
-    let people = Step::People(std::mem::take(&mut walk.people.new));
-    let report = walk.run(&channels, &sender).expect("the receiver listens");
-    Some((report, std::iter::once(people).chain(std::iter::from_fn(|| sent.try_recv().ok())).collect()))
+    let mut steps = vec![Step::People(std::mem::take(&mut walk.people.new))];
+    let report = walk.run(&channels, &mut |step| {
+        steps.push(step);
+        Some(())
+    });
+    Some((report.expect("no step stops the walk"), steps))
 }
 
 /// Checks the import of an archive, and returns its writes. None if the archive is refused.
@@ -70,7 +74,7 @@ fn import(zip: &[u8]) -> Option<Vec<Import>> {
         }
     }
     assert!(report.adds_up(), "{report:?}");
-    assert!(!report.lines(false).concat().contains(char::is_control), "an archive cannot control the terminal");
+    assert!(!report.lines(Mode::Import).concat().contains(char::is_control), "an archive cannot control the terminal");
     Some(writes)
 }
 
