@@ -295,9 +295,11 @@ async fn a_page_begins_and_ends_at_instants_as_people_write_them() {
         assert_eq!(reply.status, 200, "{reply:?}");
     }
     for call in server.calls() {
-        let ClientCall::Read(Query::History { page, .. }) = call else { panic!("{call:?}") };
-        assert_eq!(page.after, Some(Timestamp(1_700_000_000_000_000)));
-        assert_eq!(page.before, Some(Timestamp(1_700_006_400_000_000)));
+        let ClientCall::Read(Query::During(period, query)) = &call else { panic!("{call:?}") };
+        let Query::History { page, .. } = &**query else { panic!("{call:?}") };
+        // Numbers select by id, and dates by the time of posting.
+        assert_eq!(page.after.xor(period.after), Some(Timestamp(1_700_000_000_000_000)));
+        assert_eq!((page.before, period.before), (None, Some(Timestamp(1_700_006_400_000_000))));
     }
 }
 
