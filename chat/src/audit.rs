@@ -167,13 +167,14 @@ pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> R
 /// Drops the oldest entries up to the number `last`, if they are older than `KEPT_US`.
 fn drop_old(store: &mut Overlay<'_>, last: u64, now: Timestamp) -> Result<()> {
     let mut first = store.read(keys::FIRST_AUDIT_NUMBER)?.unwrap_or(last);
-    for number in first..=last.min(first + DROPPED_MAX - 1) {
-        let entry: Option<AuditEntry> = store.read(&keys::audit(number))?;
+    let last = last.min(first + DROPPED_MAX - 1);
+    while first <= last {
+        let entry: Option<AuditEntry> = store.read(&keys::audit(first))?;
         if entry.is_some_and(|entry| now.0.saturating_sub(entry.at.0) < KEPT_US) {
             break;
         }
-        store.delete(keys::audit(number));
-        first = number + 1;
+        store.delete(keys::audit(first));
+        first += 1;
     }
     store.put(keys::FIRST_AUDIT_NUMBER.to_vec(), encode(&first));
     Ok(())
