@@ -51,11 +51,10 @@ pub fn terms(typed: &str) -> Result<Vec<Term>, ApiError> {
     let (mut terms, mut rest) = (Vec::new(), typed);
     while let Some((piece, is_phrase, behind)) = next(rest) {
         rest = behind;
-        if is_phrase && piece.is_empty() {
-            continue;
-        }
         terms.push(if is_phrase { Term::Words(fold(piece).into()) } else { term(piece)? });
     }
+    // An empty phrase would match every message. Folding also empties a lone accent.
+    terms.retain(|term| !matches!(term, Term::Words(words) if words.trim().is_empty()));
     if terms.iter().filter(|term| matches!(term, Term::In(_))).count() > 1 {
         return Err(Invalid::new("q", "names several channels with in:; name one, or none to search all").into());
     }
@@ -89,7 +88,7 @@ mod tests {
             assert_eq!(terms(typed).expect("a search"), expected, "{typed}");
         }
         let long = "word ".repeat(TERMS_MAX + 1);
-        for refused in ["", " ", "\"\"", "from: ada", "in:", "in:a/b", "in:a in:b", long.as_str()] {
+        for refused in ["", " ", "\"\"", "\u{301}", "from: ada", "in:", "in:a/b", "in:a in:b", long.as_str()] {
             assert!(matches!(terms(refused), Err(ApiError::InvalidArgument(_))), "{refused}");
         }
     }
