@@ -22,6 +22,7 @@ use lockstep_protocol::operation::{
 };
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 #[derive(Deserialize)]
@@ -50,6 +51,23 @@ struct NewLink {
 enum Change {
     DisplayName(Option<String>),
     Admin(bool),
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ConfirmedRole {
+    admin: bool,
+    password: String,
+}
+
+const CHANGE: &str = r#"{"display_name": "Ada Lovelace"}, one field at a time"#;
+
+/// The change, and the caller's password if it came with it.
+fn read_change(sent: &RawValue) -> Result<(Change, Option<String>), ApiError> {
+    Ok(match serde_json::from_str(sent.get()) {
+        Ok(ConfirmedRole { admin, password }) => (Change::Admin(admin), Some(password)),
+        Err(_) => (parse(sent.get().as_bytes(), CHANGE)?, None),
+    })
 }
 
 #[derive(Deserialize)]
@@ -211,8 +229,12 @@ impl UserRequest<'_> {
     }
 
     async fn change_user(&self, user: &UserName, payload: web::Payload) -> Result<HttpResponse, ApiError> {
-        let expected = r#"{"display_name": "Ada Lovelace"}, one field at a time"#;
-        let change = match body(self.api, self.request, payload, expected).await? {
+        let (change, password) = read_change(&body::<Box<RawValue>>(self.api, self.request, payload, CHANGE).await?)?;
+        // A new admin could make the links that this session may not make.
+        if matches!(change, Change::Admin(true)) {
+            self.confirm_admin(password).await?;
+        }
+        let change = match change {
             Change::DisplayName(name) => {
                 UserChange::DisplayName(names::line("display_name", name.as_deref(), Label::new)?)
             }

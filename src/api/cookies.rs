@@ -35,7 +35,12 @@ pub fn user(headers: &HeaderMap) -> Option<String> {
 fn value(headers: &HeaderMap, name: &str) -> Option<String> {
     let cookies = headers.get_all(COOKIE).filter_map(|cookies| cookies.to_str().ok()).flat_map(|all| all.split(';'));
     let mut named = cookies.filter_map(|cookie| cookie.trim().strip_prefix(name)?.strip_prefix('='));
-    let value = percent_decode_str(named.next()?).decode_utf8().ok()?;
+    let first = named.next()?;
+    // A neighbouring subdomain can plant a second cookie of this name, and nothing tells which one is ours.
+    if name == TOKEN && named.any(|other| other != first) {
+        return None;
+    }
+    let value = percent_decode_str(first).decode_utf8().ok()?;
     Some(value.into_owned()).filter(|value| !value.is_empty())
 }
 
@@ -57,4 +62,21 @@ pub fn set(api: &ClientApi, response: &mut HttpResponseBuilder, identity: Identi
     }
     add(TOKEN, token, "/v1");
     add(USER, &user, "/v1");
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use actix_web::http::header::HeaderValue;
+
+    #[test]
+    fn two_different_session_cookies_count_as_none() {
+        let read = |cookies| {
+            let mut headers = HeaderMap::new();
+            headers.insert(COOKIE, HeaderValue::from_static(cookies));
+            token(&headers)
+        };
+        assert_eq!(read("lockstep_token=eve; lockstep_token=ada"), None);
+        assert_eq!(read("lockstep_token=eve; lockstep_token=ada; __Host-lockstep_token=ada").as_deref(), Some("ada"));
+    }
 }

@@ -10,7 +10,7 @@
 //!   writes), [`pages`] (one read for many equal requests), [`positions`] (how far users have read).
 //! - Request parsing: [`names`], [`query`], [`search_terms`], [`instants`].
 //! - Answers: [`json`], [`cluster_json`], [`change_json`], [`plain_json`], [`error`].
-//! - HTTP: [`v1`] (the handler), [`limits`], [`rates`], [`body`], [`media_type`], [`plain_bytes`] and [`posted`] (from
+//! - HTTP: [`v1`] (the handler), [`limits`], [`rates`], [`body`], [`json_size`], [`media_type`], [`plain_bytes`] and [`posted`] (from
 //!   bytes to a post's text), [`origins`] and [`hosts`] (other websites), [`proxies`], [`caller`] (authentication),
 //!   [`cookies`], [`ignored`], [`listener`] (the port).
 //! - Users: [`accounts`] (users, tokens), [`audit`], [`conversations`] (private ones, and members), [`session`]
@@ -39,6 +39,7 @@ pub mod hosts;
 pub mod ignored;
 pub mod instants;
 pub mod json;
+pub mod json_size;
 pub mod limits;
 pub mod listener;
 pub mod media_type;

@@ -14,6 +14,7 @@ use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed}
 use lockstep_protocol::operation::{Invalid, Password, UserName};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
@@ -33,6 +34,8 @@ const COMMON: &str = include_str!("passwords/common.txt");
 
 /// How many hashes are computed at a time.
 const AT_ONCE: usize = 2;
+/// Addresses share this many queues.
+const LANES: usize = 256;
 
 const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
 
@@ -40,6 +43,8 @@ const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
 #[derive(Clone, Debug)]
 pub struct Passwords {
     threads: Arc<Semaphore>,
+    /// The checks of one address wait for each other. So they hold up other addresses by one hash at most.
+    lanes: Arc<[Semaphore; LANES]>,
     tries: Arc<Mutex<Tries>>,
 }
 
@@ -64,7 +69,8 @@ pub enum Verdict {
 
 impl Default for Passwords {
     fn default() -> Self {
-        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), tries: Arc::default() }
+        let lanes = Arc::new(std::array::from_fn(|_| Semaphore::new(1)));
+        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), lanes, tries: Arc::default() }
     }
 }
 
@@ -86,6 +92,8 @@ impl Passwords {
         let guesser =
             Guesser { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
         self.refuse_during_pause(&guesser)?;
+        let lane = BuildHasherDefault::<DefaultHasher>::default().hash_one(guesser.address) % LANES as u64;
+        let _turn = self.lanes[lane as usize].acquire().await.map_err(|_| FAILED)?;
         let passwords = self.clone();
         // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
         self.compute(move || passwords.judge(&guesser, &attempt)).await?

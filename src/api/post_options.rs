@@ -112,9 +112,11 @@ impl PostOptions {
 /// Checks that `text` is a JSON object that is neither too long nor too deep.
 pub(crate) fn extras(text: &str) -> Result<Extras, ApiError> {
     // Parsers reject JSON that is nested too deeply, and an answer or an event adds more levels.
-    let is_readable = serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
-        && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
-    let extras = Extras::new(&on_one_line(text.trim())).ok().filter(|_| is_readable);
+    let is_readable = || {
+        serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
+            && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
+    };
+    let extras = Extras::new(&on_one_line(text.trim())).ok().filter(|_| is_readable());
     let invalid = || Invalid::new(EXTRAS, "must be one JSON object, at most 32 KiB long and not deeply nested");
     Ok(extras.ok_or_else(invalid)?)
 }

@@ -7,6 +7,7 @@
 //! Not here: the encoding of the body (`plain_bytes.rs`), and cross-site requests (`origins.rs`).
 
 use crate::api::error::ApiError;
+use crate::api::json_size;
 use crate::api::media_type::MediaType;
 use crate::api::plain_bytes::{characters, unpacked};
 use crate::api::post_options::{EXTRAS, PostOptions};
@@ -86,6 +87,9 @@ fn missing() -> Invalid {
 }
 
 fn object(json: &str) -> Result<Posted, ApiError> {
+    if !json_size::fits(json) {
+        return Err(ApiError::Malformed(json_size::TOO_MANY_VALUES.to_owned()));
+    }
     let Object { text, options, ignored } = serde_json::from_str(json).map_err(|error| not_an_object(&error))?;
     match text {
         Some(Value::String(text)) => Ok(Posted { text: Text::new(&text)?, options, ignored }),

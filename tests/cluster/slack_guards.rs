@@ -45,6 +45,13 @@ fn a_channel_of_another_user_neither_silences_a_bot_nor_takes_over_its_posts() {
     assert_eq!(post_to(&cluster, bot, "#ops"), ops, "a new public channel must not get the private posts");
     assert_eq!(post_to(&cluster, poster, "#ops"), "invalid_arguments");
 
+    operator(&cluster, &["user", "add", "eve"]);
+    let eve =
+        format!("Bearer {}", operator(&cluster, &["token", "create", "eve", "t"])["token"].as_str().expect("a token"));
+    private(&cluster, ada, "payroll", &["bob"]);
+    public(&cluster, &eve, "payroll");
+    assert_eq!(post_to(&cluster, bot, "#payroll"), "invalid_arguments", "the bot has not written there yet");
+
     for _ in 0..2 {
         private(&cluster, ada, "twins", &["bob"]);
     }
@@ -199,4 +206,23 @@ fn a_webhook_names_the_cause_of_a_refusal_in_a_header() {
         let detail = reply.header("lockstep-detail").unwrap_or_default();
         assert!(detail.contains(cause) && detail.len() <= 300, "{text}: {detail}");
     }
+}
+
+#[test]
+fn many_small_objects_are_refused_or_paged_before_they_fill_the_memory() {
+    let cluster = Cluster::ready(SMALL);
+    let objects = |count| json!(vec![json!({ "": 0 }); count]);
+    let post = |body: Value| cluster.insist(&Request::with_body("POST", "/v1/channels/general/messages", &body));
+    assert_eq!(send(&cluster, ANN, "auth.test", &json!({ "z": objects(10_000) })).json["error"], "invalid_json");
+    assert_eq!(post(json!({ "text": "x", "files": objects(10_000) })).code(), "malformed");
+    for _ in 0..20 {
+        assert_eq!(post(json!({ "text": "x", "extras": { "metadata": { "z": objects(1_400) } } })).status, 201);
+    }
+    assert_eq!(post(json!({ "text": "x", "extras": { "metadata": { "z": objects(4_000) } } })).status, 201);
+    let first = call(&cluster, ANN, "conversations.history", json!({ "channel": "general" }));
+    let cursor = &first["response_metadata"]["next_cursor"];
+    let second = call(&cluster, ANN, "conversations.history", json!({ "channel": "general", "cursor": cursor }));
+    let pages = [&first, &second].map(|page| page["messages"].as_array().expect("messages"));
+    assert!(first["has_more"] == true && pages[0].len() + pages[1].len() == 21, "{}", pages[0].len());
+    assert!(pages[0][0]["metadata"].is_null() && pages[0][1]["metadata"].is_object());
 }

@@ -6,13 +6,15 @@
 use super::parameters::Parameters;
 use super::plain::{shown, with_strings};
 use super::refused::SlackError;
-use crate::api::post_options;
+use crate::api::{json_size, post_options};
 use lockstep_protocol::operation::{Extras, TEXT_CHARS_MAX, Text, mentioned};
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 
 const BLOCKS_MAX: usize = 50;
 const ATTACHMENTS_MAX: usize = 100;
+/// Extras of thousands of tiny objects are left out, because each reader would pay for their tree. Real blocks fit.
+const EXTRAS_TREE_BYTES_MAX: usize = 1 << 20;
 /// The mark at the end of a webhook's text that was cut.
 const CUT: &str = " […]";
 
@@ -149,6 +151,9 @@ const CONTENT: [&str; 3] = ["text", "blocks", "attachments"];
 /// The extras of a message, for Slack's clients and for the export. Their text, blocks and attachments are dropped
 /// unless they give the stored text. A post through `/v1` can hold any extras, and an edit can make them stale.
 pub fn current(extras: &Extras, text: &str) -> Map<String, Value> {
+    if json_size::tree_bytes(extras.as_str()) > EXTRAS_TREE_BYTES_MAX {
+        return Map::new();
+    }
     let mut extras: Map<String, Value> = serde_json::from_str(extras.as_str()).unwrap_or_default();
     let part = |name: &str| extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
     let sent = extras.get("text").and_then(Value::as_str).unwrap_or(text);

@@ -89,7 +89,11 @@ impl SlackRequest<'_> {
                 return Ok(private);
             }
         }
-        public.ok_or_else(ambiguous)
+        // A stranger's public channel must not get the posts that are meant for an older private one.
+        let is_safe = |public: &&Channel| {
+            titled.iter().all(|private| !is_older(private) || private.created_by == public.created_by)
+        };
+        public.filter(is_safe).ok_or_else(ambiguous)
     }
 
     /// Fails if one page of the search does not tell.

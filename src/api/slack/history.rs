@@ -7,6 +7,7 @@ use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, unexpected_answer};
 use crate::api::json::notes_about;
+use crate::api::json_size;
 use crate::api::pages::QueryResult;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Found, Note, Page, Query};
@@ -33,6 +34,13 @@ pub fn paged(mut json: Value, next: Option<String>) -> Value {
     json["has_more"] = json!(next.is_some());
     json["response_metadata"] = json!({ "next_cursor": next.unwrap_or_default() });
     json
+}
+
+/// A page ends early once its messages take this much of the gateway's memory.
+const PAGE_BYTES_MAX: usize = 16 << 20;
+
+fn rendered_bytes(note: &Note) -> usize {
+    note.bytes() + if let Note::Extras(extras) = note { json_size::tree_bytes(extras.as_str()) } else { 0 }
 }
 
 impl SlackRequest<'_> {
@@ -74,13 +82,19 @@ impl SlackRequest<'_> {
         mut page: Page,
         query: impl Fn(Page) -> Query,
     ) -> Result<(Vec<Value>, Option<String>), SlackError> {
-        let (mut shown, limit) = (Vec::new(), page.limit as usize);
+        let (mut shown, limit, mut bytes) = (Vec::new(), page.limit as usize, 0);
         loop {
             let reading = self.read(query(page)).await?;
             let (found, notes, looked) = unwrap_found(&reading.found);
             let Found::Messages { messages, has_more } = found else { return Err(unexpected_answer()) };
-            let renderer = self.renderer();
-            shown.extend(messages.iter().filter_map(|one| renderer.message(one, notes_about(one.id, notes))));
+            for one in messages.iter() {
+                let notes = notes_about(one.id, notes);
+                shown.extend(self.renderer().message(one, notes));
+                bytes += one.text.len() + notes.iter().map(rendered_bytes).sum::<usize>();
+                if bytes >= PAGE_BYTES_MAX && (*has_more || messages.last() != Some(one.id)) {
+                    return Ok((shown, Some(one.id.to_string())));
+                }
+            }
             let Some(last) = looked.or(messages.last()).filter(|_| *has_more) else { return Ok((shown, None)) };
             if shown.len() >= limit {
                 return Ok((shown, Some(last.to_string())));

@@ -2,10 +2,10 @@
 //! multipart/form-data.
 
 use super::refused::SlackError;
-use crate::api::body;
 use crate::api::media_type::MediaType;
 use crate::api::plain_bytes::{characters, unpacked};
 use crate::api::v1::ClientApi;
+use crate::api::{body, json_size};
 use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpRequest, web};
 use bytes::Bytes;
@@ -18,8 +18,14 @@ use std::fmt::Write as _;
 use std::future::ready;
 use url::form_urlencoded;
 
+/// No method has nearly as many parameters. Further fields of a form would only cost memory.
+const FIELDS_MAX: usize = 1_000;
+
 /// Parses JSON whose strings may hold raw line breaks and other control characters. Shell scripts send such JSON.
 fn parse<T: DeserializeOwned>(json: &str) -> serde_json::Result<T> {
+    if !json_size::fits(json) {
+        return Err(serde::de::Error::custom(json_size::TOO_MANY_VALUES));
+    }
     serde_json::from_str(json).or_else(|_| serde_json::from_str(&with_controls_escaped(json)))
 }
 
@@ -80,7 +86,7 @@ impl Parameters {
     }
 
     fn of_form(form: &[u8]) -> Self {
-        let fields = form_urlencoded::parse(form);
+        let fields = form_urlencoded::parse(form).take(FIELDS_MAX);
         Self(fields.map(|(name, value)| (name.into_owned(), Value::String(value.into_owned()))).collect())
     }
 

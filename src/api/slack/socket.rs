@@ -25,6 +25,7 @@ use lockstep_protocol::operation::{
     Caller as QueryCaller, ChannelName, Found, OperationError, Proof, Query, Refusal, UserName, slack,
 };
 use serde::Deserialize;
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};
@@ -86,6 +87,15 @@ fn caller_of(api: &ClientApi, ticket: &str) -> Result<(UserName, Caller<'static>
     Ok((me, caller, kind))
 }
 
+/// The id of a client's message, which the answer repeats. Clients count their messages with it.
+#[derive(Deserialize)]
+struct Numbered<'a> {
+    #[serde(borrow)]
+    id: Option<&'a RawValue>,
+}
+
+const ID_BYTES_MAX: usize = 1 << 10;
+
 /// Posts the messages of one client, one after the other, so that they keep their order.
 async fn post_all(
     api: Api,
@@ -94,13 +104,15 @@ async fn post_all(
     writer: Writer,
 ) {
     while let Some(text) = queue.recv().await {
-        let Ok(sent) = serde_json::from_str::<Value>(&text) else { continue };
+        let Ok(Numbered { id }) = serde_json::from_str(&text) else { continue };
+        let id: Value =
+            id.filter(|id| id.get().len() <= ID_BYTES_MAX).and_then(|id| id.get().parse().ok()).unwrap_or_default();
         let posted = post(&api, (&caller, &me, &sender), &text).await;
         let answer = match posted {
             Ok(json) => {
-                json!({ "ok": true, "reply_to": sent["id"], "ts": json["ts"], "text": json["message"]["text"] })
+                json!({ "ok": true, "reply_to": id, "ts": json["ts"], "text": json["message"]["text"] })
             }
-            Err(refused) => json!({ "ok": false, "reply_to": sent["id"], "error": { "code": 2, "msg": refused.code } }),
+            Err(refused) => json!({ "ok": false, "reply_to": id, "error": { "code": 2, "msg": refused.code } }),
         };
         if writer.text(answer.to_string()).await.is_err() {
             return;

@@ -42,18 +42,19 @@ export function form(testid, button, children, send) {
 /**
  * Sends a request that creates a token or a link. Asks for the password if the gateway wants it.
  * @param {{ user: string, server: { askOverHttp: Function } }} app
+ * @param {string} method
  * @param {string} path
  * @param {object} [body]
  * @returns {Promise<{ status: number, body: any }>} the last answer
  */
-async function postWithPassword(app, path, body) {
-  let answer = await app.server.askOverHttp("POST", path, { body });
+async function askWithPassword(app, method, path, body) {
+  let answer = await app.server.askOverHttp(method, path, { body });
   if (answer.body.code !== "password_needed") return answer;
-  const cancelled = { status: answer.status, body: { detail: "Nothing was created, because this needs your password." } };
+  const cancelled = { status: answer.status, body: { detail: "Nothing was done, because this needs your password." } };
   return new Promise((done) => {
     /** @param {{ password: string }} typed */
     const send = async ({ password }) => {
-      answer = await app.server.askOverHttp("POST", path, { body: { ...body, password } });
+      answer = await app.server.askOverHttp(method, path, { body: { ...body, password } });
       if (["wrong_password", "too_many_tries"].includes(answer.body.code)) return answer;
       done(answer);
       element.close();
@@ -185,7 +186,7 @@ function userRow(app, user, { reload, place }) {
   const signs = [user.admin && "admin", user.disabled && "removed", isInvited && "invited", lastUse("last seen", user.seen_at)].filter(Boolean);
   const path = `/v1/users/${encodeURIComponent(user.handle)}`;
   const change = async (method, rest, body) => {
-    const answer = await (rest === "/link" ? postWithPassword(app, path + rest) : app.server.askOverHttp(method, path, { body })).catch(() => null);
+    const answer = await askWithPassword(app, method, path + rest, body).catch(() => null);
     if (!isDone(app, answer)) return;
     if (answer.body.link) shown(place, `${user.handle} sets a new password here, within a week:`, answer.body.link);
     reload();
@@ -248,7 +249,7 @@ export function users(app) {
   };
   const add = async ({ handle, admin }, element) => {
     const body = { handle, admin: admin === "on" };
-    const answer = await postWithPassword(app, "/v1/users", body);
+    const answer = await askWithPassword(app, "POST", "/v1/users", body);
     if (answer.status === 201) {
       shown(place, `Send this link to ${answer.body.handle}. It works once, within a week:`, answer.body.link);
       element.reset();
@@ -317,7 +318,7 @@ export function account(app) {
     list.replaceChildren(...rows);
   };
   const create = async (body, element) => {
-    const answer = await postWithPassword(app, "/v1/tokens", body);
+    const answer = await askWithPassword(app, "POST", "/v1/tokens", body);
     if (answer.status === 201) {
       shown(place, "This token is shown once. Try it:", `curl ${location.origin}/v1/channels -H 'Authorization: Bearer ${answer.body.token}'`);
       element.reset();

@@ -97,6 +97,10 @@ fn only_a_session_needs_the_password_for_tokens_and_links() {
             assert_eq!(send(&cluster, ("POST", path), &body, &[("Cookie", &session)]).status, status, "{path}");
         }
     }
+    let promote = |body: Value| send(&cluster, ("PATCH", "/v1/users/eve"), &body, &[("Cookie", &session)]);
+    assert_eq!(promote(json!({ "admin": true })).code(), "password_needed");
+    assert_eq!(promote(json!({ "admin": true, "password": PASSWORD })).status, 200);
+    assert_eq!(promote(json!({ "admin": false })).status, 200);
     // The proxy signs in bob, who has no password.
     for (handle, header) in [("ida", ("Authorization", program.as_str())), ("omar", ("Lockstep-User", "bob"))] {
         for (path, body) in calls(handle) {
