@@ -54,6 +54,7 @@
 //! | `X` user | the ids and sizes of the user's unattached files (`uploads.rs`) |
 //! | `Y` id | the file is incomplete; the value is the limit for all files together |
 //! | `Z` user | how many conversations of each kind the user has (`memberships.rs`) |
+//! | `Z` user, other user | how many group conversations the other user has begun with this one |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
 //!
@@ -150,6 +151,10 @@ pub(crate) fn all_joined(user: &UserName) -> KeyRange {
 
 pub(crate) fn membership_counts(user: &UserName) -> Vec<u8> {
     compose(b'Z', &[user.as_str()], None)
+}
+
+pub(crate) fn groups_begun(user: &UserName, by: &UserName) -> Vec<u8> {
+    compose(b'Z', &[user.as_str(), by.as_str()], None)
 }
 
 /// Parses the last name of a key, which has `skipped` names before it.

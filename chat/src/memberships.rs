@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 /// How many conversations a user can have. A list shows no more.
 pub const JOINED_MAX: usize = 10_000;
-/// Others cannot add a user who has this many private channels to another one. The same holds for direct
-/// conversations of three or more.
+/// Others cannot add a user who has this many private channels to another one. Nobody can leave a direct conversation,
+/// so for those the limit counts for each user who begins them.
 pub const ADDED_MAX: usize = 1_000;
 
 /// The length of a user's list, by kind.
@@ -51,21 +51,34 @@ pub(crate) fn keep_counts(store: &mut Overlay<'_>, user: &UserName) -> Result<()
     Ok(())
 }
 
-/// Refuses a membership that does not fit into the user's list. `is_imposed` is true if another user adds this one,
-/// except to a conversation of two. Each user can begin only one of those with another user.
+/// Refuses a membership that does not fit into the user's list. `by` is the user who adds this one.
 pub(crate) fn require_room(
     store: &Overlay<'_>,
     channel: &ChannelName,
     user: &UserName,
-    is_imposed: bool,
+    by: &UserName,
 ) -> Result<(), Failure> {
     if store.has(&keys::joined(user, channel))? {
         return Ok(());
     }
-    let mut counts = counts(store, user)?;
-    let is_full = counts.public + counts.private + counts.direct >= JOINED_MAX
-        || (is_imposed && *counts.of_kind(channel) >= ADDED_MAX);
-    require(!is_full, Refusal::TooManyConversations(user.clone()))
+    let Counts { public, private, direct } = counts(store, user)?;
+    let imposed = match (by == user, channel.is_direct()) {
+        (true, _) => 0,
+        (false, true) => begun(store, user, by)?,
+        (false, false) => private,
+    };
+    require(public + private + direct < JOINED_MAX && imposed < ADDED_MAX, Refusal::TooManyConversations(user.clone()))
+}
+
+fn begun(store: &Overlay<'_>, user: &UserName, by: &UserName) -> Result<usize> {
+    Ok(store.read(&keys::groups_begun(user, by))?.unwrap_or_default())
+}
+
+/// Counts a direct conversation of three or more that `by` has begun with this user.
+pub(crate) fn count_group(store: &mut Overlay<'_>, user: &UserName, by: &UserName) -> Result<()> {
+    let count = begun(store, user, by)? + 1;
+    store.put(keys::groups_begun(user, by), encode(&count));
+    Ok(())
 }
 
 /// Puts a conversation into a user's list, or takes it out.

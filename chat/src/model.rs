@@ -149,8 +149,8 @@ pub enum Refusal {
     #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
     #[error(
-        "{0} has too many conversations: at most 10,000, and others can add a user to 1,000 private channels and 1,000 \
-         group conversations; this user must leave some first"
+        "{0} cannot be added: a user has at most 10,000 conversations, 1,000 private channels by others, and 1,000 group \
+         conversations that you began; use an existing conversation, or ask this user to leave some"
     )]
     TooManyConversations(UserName),
     #[error("the handle {0} stands for the command line in the audit trail; choose another handle")]

@@ -25,6 +25,7 @@ const WORK_MAX: usize = 64 << 20;
 /// The work of folding one byte that is not ASCII, and of looking one message up.
 const FOLD_WORK: usize = 16;
 const LOOKUP_WORK: usize = 8 << 10;
+const PHRASE_BYTES_PER_UNIT: usize = 64;
 /// How many messages one step scans. The candidates are looked up between the steps.
 const STEP: usize = 500;
 
@@ -111,7 +112,8 @@ impl Walk<'_> {
         let folded = fold(text);
         self.work += if text.is_ascii() { 0 } else { FOLD_WORK * folded.len().max(text.len()) };
         std::iter::once(first).chain(words).all(|words| {
-            self.work += folded.len();
+            // Each word of the text may be compared with the whole phrase.
+            self.work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
             contains_at_word_start(&folded, words)
         })
     }

@@ -9,6 +9,7 @@ use crate::acceptor;
 use crate::api::accounts::{UserRequest, write};
 use crate::api::body::{Parts, fresh_key};
 use crate::api::error::ApiError;
+use crate::api::images::shown_size;
 use crate::api::limits::announced_bytes;
 use crate::api::media_type::MediaType;
 use crate::api::names::{self, KEY_HEADER, single};
@@ -42,8 +43,6 @@ const RESTARTS_MAX: u32 = 20;
 /// The types that browsers may show inline. Other files are only downloaded, so that no file runs with the page's
 /// origin.
 const SHOWN: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
-/// A larger image is an ordinary file. A browser needs 4 bytes for each pixel.
-const PIXELS_MAX: u64 = 64_000_000;
 /// Sandboxes a file that a browser opens directly.
 const POLICY: &str = "default-src 'none'; img-src 'self'; sandbox";
 
@@ -272,16 +271,4 @@ pub(crate) fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(MimeType, Op
     let is_type = !said.starts_with("image/") && said != "application/x-www-form-urlencoded";
     let kind = MimeType::new(said).ok().filter(|_| is_type);
     Ok((kind.map_or_else(|| MimeType::new("application/octet-stream"), Ok)?, None))
-}
-
-/// The width and height of an image as browsers show it. `None` if showing it would take too much of their memory.
-fn shown_size(first: &[u8]) -> Option<(u32, u32)> {
-    let size = imagesize::blob_size(first).ok()?;
-    let (width, height) = (u32::try_from(size.width).ok()?, u32::try_from(size.height).ok()?);
-    let exif = exif::Reader::new().read_from_container(&mut io::Cursor::new(first)).ok();
-    let orientation =
-        exif.and_then(|exif| exif.get_field(exif::Tag::Orientation, exif::In::PRIMARY)?.value.get_uint(0));
-    // These four orientations turn the image by a quarter.
-    let shown = if matches!(orientation, Some(5..=8)) { (height, width) } else { (width, height) };
-    (1..=PIXELS_MAX).contains(&(u64::from(width) * u64::from(height))).then_some(shown)
 }

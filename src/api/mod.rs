@@ -19,7 +19,7 @@
 //! - Events: [`events`] (the feed and the streams), [`socket`] (a web socket, for requests too), [`websocket`] (its
 //!   frames), [`queue`].
 //! - The web page: [`web`].
-//! - Others: `files` (uploads and downloads), [`post_options`] (the fields beside a post's text), [`retention`]
+//! - Others: `files` (uploads and downloads), `images`, [`post_options`] (the fields beside a post's text), [`retention`]
 //!   (expired messages), [`hex`].
 
 pub mod accounts;
@@ -37,6 +37,7 @@ pub(crate) mod files;
 pub mod hex;
 pub mod hosts;
 pub mod ignored;
+mod images;
 pub mod instants;
 pub mod json;
 pub mod json_size;

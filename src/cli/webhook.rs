@@ -81,6 +81,12 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
 /// A name that is neither a channel nor a title becomes a new public channel.
 async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName, Failure> {
     if let Some(known) = private_channels::find(operator, typed).await? {
+        if known.is_private() && !typed.contains(known.as_str()) {
+            return Err(Failure::new(format!(
+                "{known} is a private channel with this title, and any user can create one. Check its members with \
+                 `lockstep user channels`, and name it as {known}. Or create the public channel first"
+            )));
+        }
         return Ok(known);
     }
     let channel = ChannelName::new(&typed.trim().trim_start_matches('#').to_ascii_lowercase())?;

@@ -304,6 +304,7 @@ fn people_are_invited_talk_and_are_removed() {
         |label: &str| format!(r#"[...{row}.querySelectorAll("button")].find((one) => one.innerText === "{label}")"#);
     ada.until("bob", &format!("return {row}?.innerText"));
     click(&mut ada, "the role", &of_bob("Make admin"));
+    fill(&mut ada, "own-password", "password", PASSWORD);
     click(&mut ada, "the end of the role", &of_bob("End admin role"));
     ada.until("the first role", &format!("return Boolean({})", of_bob("Make admin")));
     click(&mut ada, "the button", &of_bob("Remove"));

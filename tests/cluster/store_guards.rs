@@ -108,7 +108,8 @@ fn an_operator_finds_people_and_channels_by_the_names_that_people_use() {
     says(&["user", "add", "operator"], false, "choose another handle");
     let opened = ask(&cluster, &tokens["member"], ("POST", "/v1/conversations"), &json!({ "title": "Contracts" }));
     let name = opened.json["channel"]["name"].as_str().expect("a name");
-    says(&["webhook", "create", "Contracts"], false, "name a member with --user");
+    says(&["webhook", "create", "contracts", "--user", "bob"], false, &format!("name it as {name}"));
+    says(&["webhook", "create", name], false, "name a member with --user");
     assert!(!command(&cluster, None, &["user", "list"]).1.contains("webhook"), "a refused command writes nothing");
     says(&["webhook", "create", "#alerts"], true, "/services/");
     says(&["retain", "#alerts", "30"], true, "alerts keeps its messages for 30 days");

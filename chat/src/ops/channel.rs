@@ -75,11 +75,7 @@ impl Operation for OpenConversation {
     }
 
     fn check_limits(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
-        let (channel, members) = (&self.channel, &self.opening.members);
-        let is_pair = channel.is_direct() && members.len() <= 2;
-        members
-            .iter()
-            .try_for_each(|member| memberships::require_room(store, channel, member, !is_pair && member != user))
+        self.opening.members.iter().try_for_each(|member| memberships::require_room(store, &self.channel, member, user))
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
@@ -90,6 +86,9 @@ impl Operation for OpenConversation {
             for member in members {
                 if context.has_guards() {
                     memberships::keep_counts(context.store, member)?;
+                    if self.channel.is_direct() && members.len() > 2 && member != context.user {
+                        memberships::count_group(context.store, member, context.user)?;
+                    }
                 }
                 memberships::add_member(context.store, &self.channel, member)?;
             }

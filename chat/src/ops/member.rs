@@ -31,7 +31,7 @@ impl Operation for AddMember {
     }
 
     fn check_limits(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
-        memberships::require_room(store, &self.channel, &self.member, self.member != *user)
+        memberships::require_room(store, &self.channel, &self.member, user)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {

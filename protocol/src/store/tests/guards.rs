@@ -262,6 +262,35 @@ fn others_cannot_add_a_user_to_ever_more_private_channels() {
 }
 
 #[test]
+fn the_groups_of_one_user_do_not_bar_those_of_others() {
+    let mut cluster = Cluster::team(10);
+    let group = |number| {
+        let channel = channel(&opening(number).channel.as_str().replacen('G', "D", 1));
+        OpenConversation {
+            channel,
+            opening: Opening { title: None, members: ["ada", "bob", "eve"].map(user).to_vec() }.into(),
+        }
+    };
+    for number in 0..ADDED_MAX {
+        cluster.by("eve", group(number)).expect("opened");
+    }
+    assert_eq!(cluster.by("eve", group(5_000)), refused(Refusal::TooManyConversations(user("ada"))));
+    cluster.by("ada", group(5_000)).expect("opened");
+}
+
+#[test]
+fn a_long_phrase_uses_up_the_budget_of_a_search_sooner() {
+    let mut cluster = Cluster::of_version(10);
+    for _ in 0..20 {
+        cluster.try_it("ada", Proof::Claimed, post("general", &"a ".repeat(19_000), Vec::new())).expect("posted");
+    }
+    let search =
+        |words: String| cluster.bench.ask(Query::Search { terms: vec![Term::Words(words.into())], page: page(10) });
+    assert!(matches!(search("a ".repeat(7_000) + "b"), Ok(Found::ScanStoppedAt(..))));
+    assert!(matches!(search("a b".into()), Ok(Found::MessagesAcrossChannels { has_more: false, .. })));
+}
+
+#[test]
 fn the_audit_trail_has_the_acts_of_operators() {
     let mut cluster = Cluster::team(10);
     cluster.keep_for(1);
