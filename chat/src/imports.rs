@@ -33,7 +33,7 @@ pub(crate) fn retained_since(kv: &dyn ReadKv, channel: &ChannelName, id: Timesta
     Ok(crate::export::source_id(kv, (channel, id), &notes)?.unwrap_or(id))
 }
 
-/// Adds a message under this id. Returns false if it was imported before.
+/// Adds a message under this id. Returns false if it was imported before, or is gone.
 pub(crate) fn add<'e>(
     context: &mut Context<'_, '_, 'e>,
     channel: &'e ChannelName,
@@ -44,6 +44,9 @@ pub(crate) fn add<'e>(
         return Ok(false);
     }
     context.store.put(known, encode(&id));
+    if message.with.contains(&ImportedDetail::Gone) {
+        return Ok(false);
+    }
     let (mut message_notes, mut thread) = (vec![Note::PostedAt(message.posted_at)], None);
     for part in &message.with {
         match part {
@@ -60,6 +63,8 @@ pub(crate) fn add<'e>(
             }
             ImportedDetail::EditedAt(at) => message_notes.push(Note::EditedAt(*at)),
             ImportedDetail::DeletedAt(at) => message_notes.push(Note::DeletedAt(*at)),
+            ImportedDetail::ChangedHere(at) => context.store.put(records::changed_here(channel, id), encode(at)),
+            ImportedDetail::Gone => {}
             ImportedDetail::Extras(extras) => {
                 message_notes.push(Note::HasExtras);
                 context.store.put(keys::extras(channel, id), extras.as_str().as_bytes().to_vec());

@@ -34,6 +34,8 @@ pub struct Source {
     pub title: String,
     /// A key that identifies the conversation across imports, its creator, its details and its sorted members.
     pub origin: Origin,
+    /// False if the record lacks its list of members. That is not the same as an empty list.
+    pub lists_members: bool,
 }
 
 /// Reads all lists of conversations. Of two records with one id, a private one counts, and else the first one.
@@ -93,6 +95,7 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, place: &str) -> Option<S
         folder: if name.is_empty() { id } else { name }.to_owned(),
         title: if kind == Kind::Direct { handles.join(", ") } else { name.to_owned() },
         origin: Origin { source, created_by, details, members },
+        lists_members: channel["members"].is_array() || channel["user"].is_string(),
     })
 }
 

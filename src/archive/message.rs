@@ -18,6 +18,9 @@ use std::collections::HashSet;
 
 /// The mark at the end of a text that was cut.
 const CUT: &str = " […]";
+/// The cluster stores no ids of Slack's files, so an import cannot tell which file of a message to remove.
+const FILE_DELETED: &str = "file that was deleted, or is hidden by Slack: if an earlier import brought it, it stays \
+                            here until its author or an admin deletes the message";
 
 enum Subtype {
     Message,
@@ -267,7 +270,7 @@ impl<'a> Reader<'a> {
         for file in files.filter(|file| file.is_object()) {
             let Some(title) = [text(file, "name"), text(file, "title")].into_iter().find(|name| !name.is_empty())
             else {
-                self.walk.report.lose("file that was deleted, or is hidden by Slack", place);
+                self.walk.report.lose(FILE_DELETED, place);
                 continue;
             };
             match (self.content_of(file, place), FileName::without_direction_marks(&title.replace(['/', '\\'], "-"))) {

@@ -67,13 +67,19 @@ impl Walk {
     /// Reads the lists of an archive.
     ///
     /// # Errors
-    /// If `users.json` or `channels.json` is there but unreadable, or if every day file is unreadable.
+    /// If `users.json` or a list of conversations is there but unreadable, or if every day file is unreadable.
     pub fn new(mut files: Files) -> Result<Self, Unreadable> {
         let users = match files.size(USERS) {
             Some(_) => whole_list(&mut files, USERS).ok_or(Unreadable::List(USERS))?,
             None => Vec::new(),
         };
         whole_list(&mut files, CHANNELS).ok_or(Unreadable::List(CHANNELS))?;
+        // Without a list of private conversations, members who have left them would stay.
+        for (path, _) in LISTS.into_iter().filter(|(path, _)| *path != CHANNELS) {
+            if files.size(path).is_some() {
+                whole_list(&mut files, path).ok_or(Unreadable::List(path))?;
+            }
+        }
         let mut walk = Self::of(files, users);
         let reason = "file that another one hides, or that is outside of the export";
         walk.report.lose_many(reason, "the archive", walk.files.passed_over as u64);

@@ -1,6 +1,7 @@
 //! A second import of a Slack export, and its undo.
 
 mod files;
+mod memory;
 
 use super::accounts::{closed, operator};
 use super::harness::{Cluster, DEMO, Plan};

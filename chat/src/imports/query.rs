@@ -13,7 +13,7 @@ use crate::query::Reader;
 use crate::scan::stop_if;
 use crate::{
     ChannelName, Extras, Failure, Found, Label, MessageKey, Note, Overlay, Page, Result, Timestamp, UserName, channels,
-    export, files, history, keys, messages, notes, scan,
+    conversations, export, files, history, keys, messages, notes, scan,
 };
 use serde::{Deserialize, Serialize};
 
@@ -58,6 +58,7 @@ pub struct ImportLink {
     pub progress: Option<ImportProgress>,
     /// The time of its newest imported message.
     pub newest: Option<Timestamp>,
+    pub retention_us: Option<u64>,
 }
 
 /// Sent between processes: add new variants at the end.
@@ -131,6 +132,7 @@ fn link(store: &Overlay<'_>, (channel, source): (ChannelName, Label)) -> Result<
     Ok(ImportLink {
         is_current: store.read::<ChannelName>(&keys::import_of(&source))?.as_ref() == Some(&channel),
         is_removed: channels::find(store, &channel)?.is_none(),
+        retention_us: conversations::details(store, &channel)?.retention_us,
         progress: store.read(&records::progress(&channel))?,
         newest: scan::first(store.kv(), &imported, Direction::Reverse, |key, _| keys::number_of(key))?.map(Timestamp),
         channel,
@@ -172,6 +174,9 @@ fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Resul
             }
             Note::PostedAt(_) | Note::Replies { .. } | Note::Files(_) | Note::Reactions(_) | Note::Extras(_) => {}
         }
+    }
+    if records::is_changed_here(store, key, &all)? {
+        with.extend(records::changed_at(&all).map(ImportedDetail::ChangedHere));
     }
     with.extend((!message.starred_by.is_empty()).then_some(ImportedDetail::Stars(message.starred_by)));
     Ok((ImportedMessage { posted_at, user: message.user, text: message.text, with }, notes::files(&all).to_vec()))

@@ -74,6 +74,11 @@ pub(crate) fn changed(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["e", channel.as_str()], Some(id.0))
 }
 
+/// Holds the time of an edit or a deletion that a user made here, before the message moved and got this id.
+pub(crate) fn changed_here(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    compose(b'I', &["h", channel.as_str()], Some(id.0))
+}
+
 /// Holds [`EMPTIED`] for a placeholder that an undo has left, and later the time at which an import filled it again.
 pub(crate) fn undone(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["u", channel.as_str()], Some(id.0))
@@ -94,6 +99,7 @@ pub(crate) fn changed_at(notes: &[Note]) -> Option<Timestamp> {
 
 /// Whether a user of this cluster has edited or deleted an imported message. The id is the time of its import.
 pub(crate) fn is_changed_here(store: &Overlay<'_>, (channel, id): MessageKey<'_>, notes: &[Note]) -> Result<bool> {
-    let Some(at) = changed_at(notes).filter(|at| *at > id) else { return Ok(false) };
-    Ok(store.read(&changed(channel, id))? != Some(at))
+    let Some(at) = changed_at(notes) else { return Ok(false) };
+    let is_before_move = store.read(&changed_here(channel, id))? == Some(at);
+    Ok(is_before_move || at > id && store.read(&changed(channel, id))? != Some(at))
 }

@@ -50,6 +50,7 @@ fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, may_return: bo
     messages::remove_one(store, id)?;
     retention::remove(store, (channel, id))?;
     store.delete(records::changed(channel, id));
+    store.delete(records::changed_here(channel, id));
     store.delete(records::undone(channel, id));
     if may_return {
         store.delete(keys::imported(channel, notes::posted_at(id, &notes)));

@@ -95,6 +95,10 @@ pub(crate) fn apply(
         replace_notes(context.store, key, &mut notes, message);
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
     }
+    for part in message.with.iter().filter(|_| has_new_text) {
+        let ImportedDetail::ChangedHere(at) = part else { continue };
+        context.store.put(records::changed_here(channel, id), encode(at));
+    }
     for (user, name) in new_reactions(context.store, key, message)? {
         if reactions::set(context.store, key, (user, name, true))?.is_some() && !notes.contains(&Note::HasReactions) {
             notes.push(Note::HasReactions);

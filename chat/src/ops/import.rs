@@ -96,6 +96,7 @@ impl ImportedMessage {
             ImportedDetail::Extras(extras) => extras.as_str().len(),
             ImportedDetail::Reaction(_, users) | ImportedDetail::Stars(users) => users.len() * USER_BYTES_MAX,
             ImportedDetail::Reply { .. } | ImportedDetail::EditedAt(_) | ImportedDetail::DeletedAt(_) => 0,
+            ImportedDetail::ChangedHere(_) | ImportedDetail::Gone => 0,
         };
         self.text.as_str().len() + self.with.iter().map(bytes).sum::<usize>()
     }
@@ -118,6 +119,10 @@ pub enum ImportedDetail {
     Reaction(Emoji, Vec<UserName>),
     /// The users who star it.
     Stars(Vec<UserName>),
+    /// The edit or the deletion of this time was made in this cluster. Only a move sends it, from cluster version 10 on.
+    ChangedHere(Timestamp),
+    /// The message was deleted or has expired here, so only its import record is stored. Sent like `ChangedHere`.
+    Gone,
 }
 
 /// Adds messages of another program to a channel, oldest first. Skips the messages that were imported before.

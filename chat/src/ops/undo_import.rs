@@ -54,6 +54,8 @@ impl Operation for UndoImport {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReleaseImport {
     pub channel: ChannelName,
+    /// Only removes the conversation. The next import restores it, with its privacy, its members and its deletions.
+    pub keeps_source: bool,
 }
 
 impl ReleaseImport {
@@ -77,12 +79,14 @@ impl Operation for ReleaseImport {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
         let (channel, target) = (&self.channel, keys::import_of(&self.source(context.store)?));
-        if context.store.read::<ChannelName>(&target)?.as_ref() == Some(channel) {
-            context.store.delete(target);
-        }
         let progress = context.store.read(&records::progress(channel))?.unwrap_or(ImportProgress::UNKNOWN);
-        context.store.delete(records::progress(channel));
-        context.store.delete(keys::origin(channel));
+        if !self.keeps_source {
+            if context.store.read::<ChannelName>(&target)?.as_ref() == Some(channel) {
+                context.store.delete(target);
+            }
+            context.store.delete(records::progress(channel));
+            context.store.delete(keys::origin(channel));
+        }
         let is_empty = context.last_message(channel)?.is_none();
         if progress.is_created && is_empty && channels::find(context.store, channel)?.is_some() {
             context.store.put(keys::removed(channel), Vec::new());

@@ -191,6 +191,14 @@ impl Cluster {
         Ok(ids.into_iter().map(|id| (id, posted_at(id))).collect())
     }
 
+    /// The times at the source of the imported messages that must not come back: they were deleted or have expired here.
+    pub async fn gone(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
+        let name = || channel.clone();
+        let pairs = all!(self, Pairs, |last| ImportQuery::Imported { channel: name(), after: last.map(|one| one.0) })?;
+        let ids = all!(self, Ids, |last| ImportQuery::Ids { channel: name(), after: last.copied() })?;
+        Ok(pairs.into_iter().filter(|(_, id)| ids.binary_search(id).is_err()).map(|(posted_at, _)| posted_at).collect())
+    }
+
     /// The imported messages of a conversation, oldest first, without the placeholders of an undo.
     pub async fn held(&self, channel: &ChannelName) -> Result<Vec<Held>, Failure> {
         let name = || channel.clone();

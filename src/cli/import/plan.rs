@@ -19,6 +19,8 @@ use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 const ORDER_UNKNOWN: &str = "this archive is no newer than an earlier one; if it is the newest, add --newest";
+const MEMBERS_MISSING: &str = "private conversation that is left out, because its record lacks `members`: its readers \
+                               here stay as they are; repair the record, or download the export again";
 
 /// The plan for one conversation.
 pub struct Target {
@@ -32,6 +34,8 @@ pub struct Target {
     pub former: Vec<ChannelName>,
     /// Whether the channel has another source, which gives it up.
     pub is_taken_over: bool,
+    /// The retention period that it takes over from `former`.
+    pub retention_us: Option<u64>,
 }
 
 pub struct Planner<'a> {
@@ -97,6 +101,10 @@ impl<'a> Planner<'a> {
             }
             return Ok(None);
         }
+        if source.kind != Kind::Public && !source.lists_members {
+            self.report.lose(MEMBERS_MISSING, &source.folder);
+            return Ok(None);
+        }
         let chosen = self.chosen.get(&source.id);
         let target = match current {
             Some(link) => self.known(source, link, chosen).await?,
@@ -104,8 +112,23 @@ impl<'a> Planner<'a> {
         };
         let Some(mut target) = target else { return Ok(None) };
         target.former = links.iter().map(|link| link.channel.clone()).filter(|name| *name != target.channel).collect();
+        let former = links.iter().filter(|link| link.channel != target.channel);
+        if let Some(retention_us) = former.filter_map(|link| link.retention_us).min() {
+            self.carry_retention(&mut target, retention_us);
+        }
         self.describe(source, &target);
         Ok(Some(target))
+    }
+
+    /// A public target may have messages of its own, which the period would remove. So the operator decides there.
+    fn carry_retention(&mut self, target: &mut Target, retention_us: u64) {
+        let channel = &target.channel;
+        if channel.is_private() {
+            target.retention_us = Some(retention_us);
+        } else {
+            let note = format!("The messages that move to #{channel} leave their retention period behind");
+            self.report.notes.push(format!("{note}. `lockstep retain {channel} DAYS` sets one"));
+        }
     }
 
     /// Compares the archive with the one that the conversation follows.
@@ -158,7 +181,7 @@ impl<'a> Planner<'a> {
         // Before cluster version 10, nothing recorded which members came from the source.
         let from_source = if link.progress.is_none() && channel.is_private() { members } else { &listed };
         let (mut joining, mut leaving) = (without(wanted, &listed), without(from_source, wanted));
-        if age.is_lt() {
+        if age.is_lt() || !source.lists_members {
             (joining, leaving) = (Vec::new(), Vec::new());
         }
         if channel.is_private() {
@@ -176,9 +199,22 @@ impl<'a> Planner<'a> {
                 self.report.notes.push(format!("{title} keeps {}, whom somebody has added here", handles(&others)));
             }
         }
+        if link.is_removed {
+            // Only those who join are told that the conversation is back.
+            let staying = without(members, &leaving).into_iter().filter(|user| listed.binary_search(user).is_ok());
+            joining.extend(staying);
+        }
         let needs_write = link.is_removed || age.is_gt() || !joining.is_empty() || !leaving.is_empty();
         let origin = Origin { members: joining, ..titled(source, &channel) };
-        Ok(Target { channel, origin, leaving, needs_write, former: Vec::new(), is_taken_over: false })
+        Ok(Target {
+            channel,
+            origin,
+            leaving,
+            needs_write,
+            former: Vec::new(),
+            is_taken_over: false,
+            retention_us: None,
+        })
     }
 
     async fn new_target(&mut self, source: &Source, chosen: Option<&ChannelName>) -> Result<Target, Failure> {
@@ -196,7 +232,8 @@ impl<'a> Planner<'a> {
             (None, Kind::Private) => private_name()?,
         };
         let origin = titled(source, &channel);
-        Ok(Target { channel, origin, leaving: Vec::new(), needs_write: true, former: Vec::new(), is_taken_over })
+        let (leaving, former) = (Vec::new(), Vec::new());
+        Ok(Target { channel, origin, leaving, needs_write: true, former, is_taken_over, retention_us: None })
     }
 
     /// Fails if the channel still has messages of that other source.

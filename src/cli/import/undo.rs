@@ -136,7 +136,9 @@ pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> R
             removed += remove(&cluster, &link.channel, &held, false).await?;
             // A conversation with messages keeps its source, so that the next import finds it again.
             if (!held.is_empty() || run.has(link, linked_at(link))) && !cluster.has_messages(&link.channel).await? {
-                cluster.write(ReleaseImport { channel: link.channel.clone() }).await?;
+                // Under a new name, the next import would forget the privacy, the removed members and the deletions.
+                let keeps_source = link.channel.is_private() || !cluster.gone(&link.channel).await?.is_empty();
+                cluster.write(ReleaseImport { channel: link.channel.clone(), keeps_source }).await?;
             }
             phase.advance(1);
         }

@@ -11,10 +11,10 @@ use crate::archive::walk::Step;
 use crate::cli::Failure;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, Difference, File, FileInfo, Found, IMPORT_ITEMS_MAX, Import, ImportAnswer, ImportConversation,
-    ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage, ImportedPart,
-    ImportedPerson, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Query, Refusal, ReleaseImport, SourceChange, Text,
-    UpdateImported,
+    ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, Found, IMPORT_ITEMS_MAX, Import,
+    ImportAnswer, ImportConversation, ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail,
+    ImportedMessage, ImportedPart, ImportedPerson, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Query, Refusal,
+    ReleaseImport, SourceChange, Text, UpdateImported, UserName,
 };
 use lockstep_protocol::packed::Packed;
 use std::collections::BTreeMap;
@@ -31,6 +31,11 @@ fn outline(message: &ImportedMessage) -> ImportedMessage {
     let with = message.with.iter().filter(|part| !matches!(part, ImportedDetail::Extras(_) | ImportedDetail::Stars(_)));
     let (posted_at, user) = (message.posted_at, message.user.clone());
     ImportedMessage { posted_at, user, text: Text::deleted(), with: with.cloned().collect() }
+}
+
+/// Keeps later imports from bringing the message of this time.
+fn gone(posted_at: Timestamp) -> ImportedMessage {
+    ImportedMessage { posted_at, user: UserName::operator(), text: Text::deleted(), with: vec![ImportedDetail::Gone] }
 }
 
 /// The stretches of consecutive imported messages, as `ImportReading` takes them.
@@ -60,7 +65,7 @@ impl<'c> Writer<'c> {
     pub async fn conversation(&self, target: &Target, as_of: Timestamp) -> Result<(), Failure> {
         let Target { channel, origin, leaving, .. } = target;
         if target.is_taken_over {
-            self.cluster.write(ReleaseImport { channel: channel.clone() }).await?;
+            self.cluster.write(ReleaseImport { channel: channel.clone(), keeps_source: false }).await?;
         }
         let (mut joining, mut leaving) = (origin.members.chunks(IMPORT_ITEMS_MAX), leaving.chunks(IMPORT_ITEMS_MAX));
         let writes = joining.len().max(leaving.len()).max(1) * usize::from(target.needs_write);
@@ -70,6 +75,10 @@ impl<'c> Writer<'c> {
             let as_of = Timestamp(as_of.0.saturating_sub(u64::from(rest > 0)));
             let change = SourceChange { origin, leaving: leaving.next().unwrap_or_default().to_vec(), as_of };
             self.cluster.write(ImportConversation { channel: channel.clone(), change: change.into() }).await?;
+        }
+        if target.retention_us.is_some() {
+            let change = ChannelChange::Retention(target.retention_us).into();
+            self.cluster.write(ChangeChannel { channel: channel.clone(), change }).await?;
         }
         Ok(())
     }
@@ -94,8 +103,13 @@ impl<'c> Writer<'c> {
                 }
             }
         }
+        for part in self.cluster.gone(from).await?.chunks(IMPORT_ITEMS_MAX) {
+            self.cluster
+                .write(Import { channel: to.clone(), messages: part.iter().copied().map(gone).collect() })
+                .await?;
+        }
         undo::remove(self.cluster, from, &held, true).await?;
-        self.cluster.write(ReleaseImport { channel: from.clone() }).await.map(drop)
+        self.cluster.write(ReleaseImport { channel: from.clone(), keeps_source: false }).await.map(drop)
     }
 
     async fn copy_file(&self, to: &ChannelName, place: (Timestamp, usize), file: File) -> Result<(), Failure> {

@@ -51,6 +51,16 @@ fn an_unreadable_list_stops_the_import() {
 }
 
 #[test]
+fn an_unreadable_list_of_private_conversations_stops_the_import() {
+    for name in ["groups.json", "mpims.json", "dms.json"] {
+        let folder = tempfile::tempdir().expect("a folder");
+        small_archive(folder.path());
+        std::fs::write(folder.path().join(name), r#"[{"id": "G1", "mem"#).expect("written");
+        assert_stops(folder.path(), &format!("a {name} that is empty, cut short"));
+    }
+}
+
+#[test]
 fn every_file_of_a_channel_is_read_or_reported() {
     let folder = tempfile::tempdir().expect("a folder");
     small_archive(folder.path());
