@@ -427,7 +427,8 @@ fn token_line(token: &Value) -> String {
 fn entry_line(entry: &Value) -> String {
     let what = field(entry, "type").replace('_', " ");
     let about = ["user", "channel", "name", "token", "message", "address"].map(|name| field(entry, name));
-    let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
+    let days = entry["retention_days"].as_u64().map(|days| format!("{days} days"));
+    let about: Vec<_> = about.into_iter().chain(days).filter(|text| !text.is_empty()).collect();
     format!("{}  {}  {what}  {}", moment(&field(entry, "at")), field(entry, "by"), about.join("  "))
         .trim_end()
         .to_owned()

@@ -27,6 +27,7 @@ use lockstep_protocol::view::{Seat, View};
 use serde_json::json;
 use std::fs;
 use std::io::ErrorKind;
+use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -61,11 +62,19 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     let draft = directory.join(DRAFT);
     remove(&draft)?;
     let (cluster, is_signed_out) = install(&settings, &draft, files, &last, *sign_out)?;
+    let is_root = fs::metadata(&draft).is_ok_and(|made| made.uid() == 0);
     Engine::relocate(&draft, directory).map_err(StorageError::from)?;
     remove(&draft)?;
+    if is_root {
+        hand_over(directory, config).map_err(|error| {
+            Failure::new(format!("{}: {error}; give the directory to the user that runs the node", directory.display()))
+        })?;
+    }
     let sessions = match (sign_out, is_signed_out) {
         (_, true) => "All browser sessions and password links are ended.",
-        (true, false) => "Browser sessions and password links of the backup work again: it is too old for --sign-out.",
+        (true, false) => {
+            "Browser sessions and password links of the backup work again: it is too old for --sign-out. `lockstep user disable` ends those of one user."
+        }
         (false, false) => "Browser sessions and password links of the backup work again. --sign-out would end them.",
     };
     let lines = [
@@ -81,6 +90,18 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
         lines,
     );
     Ok(ExitCode::SUCCESS)
+}
+
+/// Root gives the directory to the owner of the settings, because the node runs as that user.
+fn hand_over(path: &Path, config: &Path) -> std::io::Result<()> {
+    let (own, wanted) = (fs::symlink_metadata(path)?, fs::metadata(config)?);
+    if own.is_dir() {
+        fs::read_dir(path)?.try_for_each(|entry| hand_over(&entry?.path(), config))?;
+    }
+    if own.uid() == 0 && wanted.uid() != 0 && !path.ends_with("lost+found") {
+        lchown(path, Some(wanted.uid()), Some(wanted.gid()))?;
+    }
+    Ok(())
 }
 
 fn refuse_used(directory: &Path) -> Result<(), Failure> {
@@ -216,6 +237,19 @@ mod tests {
     use super::*;
     use crate::backup::Writer;
     use lockstep_protocol::backup::Head;
+
+    #[test]
+    fn root_gives_the_restored_files_to_the_owner_of_the_settings() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let (config, file) = (folder.path().join("lockstep.toml"), folder.path().join("data/engine/LOCK"));
+        fs::create_dir_all(folder.path().join("data/engine")).expect("folders");
+        [&config, &file].iter().for_each(|path| fs::write(path, "").expect("a file"));
+        // This fails unless root runs the test. The owner of the settings is then the test's own user.
+        let _ = lchown(&config, Some(65_534), None);
+        hand_over(&folder.path().join("data"), &config).expect("handed over");
+        let owner = |path: &Path| fs::metadata(path).expect("a file").uid();
+        assert_eq!([owner(&file), owner(&folder.path().join("data"))], [owner(&config); 2]);
+    }
 
     #[test]
     fn r25_a_node_that_an_incremental_backup_removes_is_not_restored() {
