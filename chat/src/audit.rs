@@ -12,6 +12,8 @@ const ENTRIES_KEPT: u64 = 100_000;
 const KEPT_US: u64 = 365 * 24 * 3_600 * 1_000_000;
 /// How many old entries a new one drops at most. More than one, so that the trail shrinks again.
 const DROPPED_MAX: u64 = 2;
+/// How many of the newest entries `amend` searches.
+const AMENDABLE: u64 = 1_000;
 
 /// Stored on disk: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,9 +79,10 @@ pub enum Act {
     ImportUndo,
     /// Also ends all browser sessions and password links, because some may have ended after the backup.
     Restore,
-    /// A browser signed in from this network address.
+    /// The browser with the token `id` signed in from this network address.
     SignIn {
         user: UserName,
+        id: Timestamp,
         address: Label,
     },
     /// Wrong passwords from this network address began a pause. `user` is the handle that was tried, if it exists.
@@ -112,7 +115,7 @@ impl AccountChange {
             Self::Reported(Act::Import) => "import_started",
             Self::Reported(Act::ImportUndo) => "import_undo_started",
             Self::Reported(Act::Restore) => "backup_restored",
-            Self::Reported(Act::SignIn { .. }) => "sign_in_address",
+            Self::Reported(Act::SignIn { .. }) => "signed_in",
             Self::Reported(Act::SignInPause { .. }) => "sign_in_paused",
         }
     }
@@ -160,6 +163,18 @@ pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> R
         Some(last) if has_guards => drop_old(store, last, at)?,
         Some(last) => store.delete(keys::audit(last)),
         None => {}
+    }
+    Ok(())
+}
+
+/// Replaces the change of the recent entry with the timestamp `at`. Does nothing if too many entries have followed it.
+pub(crate) fn amend(store: &mut Overlay<'_>, at: Timestamp, change: AccountChange) -> Result<()> {
+    let last = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default();
+    for key in (last.saturating_sub(AMENDABLE)..=last).rev().map(keys::audit) {
+        if let Some(entry) = store.read::<AuditEntry>(&key)?.filter(|entry| entry.at == at) {
+            store.put(key, encode(&AuditEntry { change, ..entry }));
+            break;
+        }
     }
     Ok(())
 }

@@ -4,6 +4,7 @@ use crate::api::json::instant;
 use crate::api::names::fresh_key;
 use crate::api::retention::DAY_US;
 use crate::api::service::{ClientService, Failure};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     AccountChange, Act, Action, AuditEntry, Label, Operation, Outcome, Proof, RecordAct, ScopedKey, TokenKind, UserName,
 };
@@ -23,9 +24,10 @@ impl ClientService {
     }
 
     /// The store has recorded the sign-in itself. So a failure loses only the address.
-    pub async fn report_sign_in(&self, user: &UserName, address: Option<IpAddr>) {
+    pub async fn report_sign_in(&self, user: &UserName, id: Timestamp, address: Option<IpAddr>) {
         if let Some(address) = label(address) {
-            let _ = self.write_as_operator(RecordAct { act: Act::SignIn { user: user.clone(), address }.into() }).await;
+            let _ =
+                self.write_as_operator(RecordAct { act: Act::SignIn { user: user.clone(), id, address }.into() }).await;
         }
     }
 
@@ -79,7 +81,10 @@ fn details(change: &AccountChange) -> Vec<(&'static str, Value)> {
         AccountChange::RetentionSet { channel, retention_us } => {
             vec![("channel", json!(channel.as_str())), ("retention_days", json!(retention_us.map(|us| us / DAY_US)))]
         }
-        AccountChange::Reported(Act::SignIn { address, .. } | Act::SignInPause { address, .. }) => {
+        AccountChange::Reported(Act::SignIn { id, address, .. }) => {
+            vec![("token", json!(id.to_string())), ("address", json!(address.as_str()))]
+        }
+        AccountChange::Reported(Act::SignInPause { address, .. }) => {
             vec![("address", json!(address.as_str()))]
         }
         AccountChange::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore)

@@ -226,7 +226,7 @@ async fn begin(
         accounts::write(api, None, (user, Proof::Gateway), revoke).await?;
         return Err(ApiError::WrongPassword);
     }
-    api.service.report_sign_in(&user, api.proxies.client(request)).await;
+    api.service.report_sign_in(&user, id, api.proxies.client(request)).await;
     Ok(signed_in(api, Some(&user), Identity::Token(&token)))
 }
 

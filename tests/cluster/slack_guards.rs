@@ -213,7 +213,8 @@ fn many_small_objects_are_refused_or_paged_before_they_fill_the_memory() {
     let cluster = Cluster::ready(SMALL);
     let objects = |count| json!(vec![json!({ "": 0 }); count]);
     let post = |body: Value| cluster.insist(&Request::with_body("POST", "/v1/channels/general/messages", &body));
-    assert_eq!(send(&cluster, ANN, "auth.test", &json!({ "z": objects(10_000) })).json["error"], "invalid_json");
+    let without_token = Request::with_body("POST", "/api/auth.test", &json!({ "z": objects(10_000) }));
+    assert_eq!(cluster.insist(&without_token).json["error"], "invalid_json");
     assert_eq!(post(json!({ "text": "x", "files": objects(10_000) })).code(), "malformed");
     for _ in 0..20 {
         assert_eq!(post(json!({ "text": "x", "extras": { "metadata": { "z": objects(1_400) } } })).status, 201);

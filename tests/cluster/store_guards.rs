@@ -161,7 +161,7 @@ fn the_audit_trail_has_sign_ins_backups_exports_and_a_restore_that_ends_sessions
             operator(cluster, &["audit"])["entries"].as_array()?.iter().find(|entry| entry["type"] == kind).cloned()
         })
     };
-    assert_eq!(entry(&cluster, "sign_in_address")["address"], "127.0.0.1");
+    assert_eq!(entry(&cluster, "signed_in")["address"], "127.0.0.1");
     let wrong = json!({ "handle": "typed-in-the-wrong-field", "password": "wrong" });
     eventually("a pause", || (ask(&cluster, "", ("POST", "/v1/session"), &wrong).status == 429).then_some(()));
     let paused = entry(&cluster, "sign_in_paused");

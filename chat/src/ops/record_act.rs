@@ -36,7 +36,12 @@ impl Operation for RecordAct {
                     *user = None;
                 }
             }
-            Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::SignIn { .. } => {}
+            Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo => {}
+            // `CreateToken` has added the entry, without the address.
+            &mut Act::SignIn { id, .. } => {
+                audit::amend(context.store, id, AccountChange::Reported(act))?;
+                return Ok(Outcome::Done(context.at));
+            }
         }
         audit::add(context, AccountChange::Reported(act))?;
         Ok(Outcome::Done(context.at))
