@@ -44,7 +44,7 @@ impl ImportProgress {
     pub const UNKNOWN: Self = Self { as_of: Timestamp(0), linked_at: Timestamp(0), is_created: true };
 }
 
-/// The value under [`undone`] while the message is an empty placeholder.
+/// The value under `undone` while the message is an empty placeholder.
 pub const EMPTIED: Timestamp = Timestamp(0);
 
 /// All keys that begin with `I` and these names. With `after`, only the keys that follow it.
