@@ -180,6 +180,12 @@ fn the_messages_of_one_channel_are_never_merged() {
     let mut storage = write_entries(directory.path(), 48, 1_000, |engine, index| {
         if index > 20 && index % 6 == 0 {
             flush(engine);
+            // The engine puts all waiting memtables into one table. A real memtable fills far more slowly than these.
+            let begun = std::time::Instant::now();
+            while engine.tables.all().any(|keyspace| keyspace.sealed_memtable_count() > 0) {
+                assert!(begun.elapsed() < super::WRITE_OUT_TIMEOUT, "the last segment was not written out");
+                std::thread::yield_now();
+            }
             engine.write_out().expect("writes out");
         }
     });
