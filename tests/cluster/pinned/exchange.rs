@@ -102,6 +102,11 @@ fn is_prose(place: &str, name: &str) -> bool {
     }
 }
 
+/// No other list has a number as its cursor.
+fn is_audit_number(place: &str) -> bool {
+    place == "body.next" || (place.starts_with("body.entries[") && place.ends_with("].number"))
+}
+
 fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
@@ -118,6 +123,8 @@ fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
             pairs.for_each(|(at, (old, new))| compare(&format!("{place}[{at}]"), old, new, missing));
         }
         (old, new) if old == new => {}
+        // Later releases record more in the audit trail, such as backups. So its entries may have higher numbers.
+        (Value::Number(old), Value::Number(new)) if is_audit_number(place) && new.as_u64() > old.as_u64() => {}
         // The texts of an error are for people, and may change.
         (Value::String(_), Value::String(_)) if FOR_PEOPLE.contains(&place) => {}
         (old, new) => missing.push(format!("{place} was {old} and is {new}")),
