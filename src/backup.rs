@@ -205,7 +205,7 @@ mod tests {
 
     #[test]
     fn the_default_compresses_text_and_a_level_compresses_it_more() {
-        let (folder, text) = (tempfile::tempdir().expect("a folder"), include_bytes!("../docs/protocol.md"));
+        let (folder, text) = (tempfile::tempdir().expect("a folder"), include_bytes!("../docs/internals/protocol.md"));
         let [default, higher] = [None, Some(3)].map(|level| {
             let mut writer = Writer::create(&folder.path().join(format!("{level:?}")), &head(), level).expect("a file");
             let mut pairs = Pairs::default();

@@ -24,7 +24,7 @@
 //! "channel" covers all three.
 //!
 //! A *closed* cluster requires authentication, and an *open* one does not. The *cluster version* says which formats all
-//! processes can read: the first release has version 8. Rules such as R-3 are in `docs/protocol.md`.
+//! processes can read: the first release has version 8. Rules such as R-3 are in `docs/internals/protocol.md`.
 
 pub mod accounts;
 pub mod apply;

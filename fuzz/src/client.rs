@@ -33,7 +33,7 @@ pub const NEWEST: Timestamp = Timestamp(1_700_000_000_000_000);
 /// The oldest message of every page.
 pub const OLDEST: Timestamp = Timestamp(1_600_000_000_000_000);
 
-/// The error codes of `docs/api.md` that are possible with this mock.
+/// The error codes of `docs/reference/calls.md` that are possible with this mock.
 const CODES: [&str; 6] =
     ["malformed", "invalid_argument", "not_found", "method_not_allowed", "too_large", "unsupported_media_type"];
 

@@ -8,7 +8,7 @@
 //! - Peer messages may be lost, delayed, repeated and reordered. Every step is idempotent, or refuses its input.
 //! - No machine reads a clock or the system's randomness. The same inputs always give the same effects.
 //!
-//! These promises always hold (`docs/protocol.md`, section 1):
+//! These promises always hold (`docs/internals/protocol.md`, section 1):
 //!
 //! - S1: A confirmed write is never lost while one replica of the last view keeps its disk.
 //! - S2: Reads and writes are linearizable.
@@ -28,9 +28,10 @@
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The simulator: [`invariant`], `sim`.
 //!
-//! Rules such as R-5, and section numbers, refer to `docs/protocol.md`. means step 5 of R-12. A view is *in
-//! force* on a node once it is durable there. An entry is *in doubt* while it is logged, but not known to be committed.
-//! A primary *leads* from the start of its view. It *serves* clients only after its view entry is committed.
+//! Rules such as R-5, and section numbers, refer to `docs/internals/protocol.md`. means step 5 of R-12. A view
+//! is *in force* on a node once it is durable there. An entry is *in doubt* while it is logged, but not known to be
+//! committed. A primary *leads* from the start of its view. It *serves* clients only after its view entry is committed
+//!
 
 pub mod backup;
 pub mod bootstrap;

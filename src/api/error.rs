@@ -83,7 +83,7 @@ const fn row(status: StatusCode, code: &'static str, title: &'static str) -> Row
 }
 
 impl ApiError {
-    /// The table of `docs/api.md`.
+    /// The table of `docs/build/api.md`.
     fn row(&self) -> Row {
         match self {
             Self::Malformed(_) => row(StatusCode::BAD_REQUEST, "malformed", "The request cannot be read"),

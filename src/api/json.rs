@@ -1,4 +1,4 @@
-//! The JSON of messages, channels and pages, as `docs/api.md` describes it.
+//! The JSON of messages, channels and pages, as `docs/build/api.md` describes it.
 //!
 //! The order of the fields is chosen for human readers. Programs do not depend on it.
 

@@ -105,7 +105,7 @@ impl Passwords {
             self.tries().right(guesser, Instant::now());
             return Ok(Verdict::Right);
         }
-        // `docs/proxy.md` has a filter for this line. An unknown handle is left out, because it may be a password.
+        // `docs/run/proxy.md` has a filter for this line. An unknown handle is left out, because it may be a password.
         let user = if attempt.stored.is_some() { attempt.user.as_str() } else { "an unknown user" };
         let address = attempt.address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
         log::warn!("wrong password from {address} for {user}");

@@ -1,5 +1,5 @@
 //! The routes of the client API. One table gives each call its method, path, metrics label and query parameters. A test
-//! compares the table with `docs/api.md`.
+//! compares the table with `docs/build/api.md`.
 //!
 //! Repeated and trailing slashes in a path are ignored. An empty channel or id is never skipped:
 //! `/v1/channels//messages` must not read the channel `messages`.

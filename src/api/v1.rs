@@ -1,4 +1,4 @@
-//! The client API over HTTP, version 1. `docs/api.md` describes it.
+//! The client API over HTTP, version 1. `docs/build/api.md` describes it.
 //!
 //! One handler serves all requests: it finds the route, has the call carried out, and turns the result into a response.
 //!

@@ -1,5 +1,5 @@
-//! `lockstep recover`: the last resort (`docs/protocol.md`, section 9) if the disks or the quorum of the last view are
-//! lost. It turns one stopped data node into a cluster: view `n+1000`, with that node alone.
+//! `lockstep recover`: the last resort (`docs/internals/protocol.md`, section 9) if the disks or the quorum of the last
+//! view are lost. It turns one stopped data node into a cluster: view `n+1000`, with that node alone.
 //!
 //! The command first prints the node's state and the writes that may be missing. It changes nothing until the operator
 //! types the cluster's id.

@@ -219,7 +219,7 @@ fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> 
     let cluster = u128::from_str_radix(&random_hex(16)?, 16).map_err(|error| Failure::new(error.to_string()))?;
     let (me, address) = (NodeId(settings.node.id), settings.node_address());
     // Event positions name a view, but no cluster. The gap in view numbers gives `reset` to clients that followed the
-    // old cluster beyond the backup (`docs/protocol.md`, section 13).
+    // old cluster beyond the backup (`docs/internals/protocol.md`, section 13).
     let made = ViewNumber(last.head.view.0.saturating_add(VIEWS_SKIPPED));
     let reason = Reason::Restored { backup: last.head.made_at, made };
     Ok(View {

@@ -1,4 +1,5 @@
-//! The peer port: serves the requests of other nodes, gateways and operators (`docs/protocol.md`, section 11).
+//! The peer port: serves the requests of other nodes, gateways and operators (`docs/internals/protocol.md`, section
+//! 11).
 //!
 //! | call | body | answer |
 //! | --- | --- | --- |

@@ -198,7 +198,7 @@ const HASTY: &str = "[heartbeat]\ninterval_ms = 100\ntimeout_ms = 1000\n\
 
 /// Kills and restarts the primary `LOCKSTEP_FAILOVERS` times (default 100), under clients that retry.
 #[test]
-#[ignore = "minutes; docs/proof.md names it"]
+#[ignore = "minutes; docs/internals/testing.md names it"]
 fn many_forced_failovers_lose_and_double_nothing() {
     let rounds = std::env::var("LOCKSTEP_FAILOVERS").ok().and_then(|count| count.parse().ok()).unwrap_or(100);
     let mut cluster = Cluster::ready(Plan { settings: HASTY, ..DEMO });

@@ -14,7 +14,7 @@ use source::{Function, Source};
 const FUNCTION_LINES_MAX: usize = 70;
 /// Handlers in `src/api` and `src/peer` hold no rule: parse, ask, answer.
 const HANDLER_LINES_MAX: usize = 20;
-/// The rules of `docs/protocol.md`: R-1 up to this one.
+/// The rules of `docs/internals/protocol.md`: R-1 up to this one.
 const RULES: usize = 27;
 
 /// Functions above [`FUNCTION_LINES_MAX`], with their length: it may shrink, and nothing may be added.
@@ -428,12 +428,12 @@ fn every_wrong_change_names_its_rule() {
 
 #[test]
 fn the_rules_are_all_written_down() {
-    let page = read("docs/protocol.md");
+    let page = read("docs/internals/protocol.md");
     let missing: Vec<_> = (1..=RULES)
         .filter(|rule| !page.lines().any(|line| line.starts_with(&format!("R-{rule} "))))
         .map(|rule| format!("R-{rule}"))
         .collect();
-    nothing_found("`docs/protocol.md` lacks a line that begins with:", &missing);
+    nothing_found("`docs/internals/protocol.md` lacks a line that begins with:", &missing);
     let next = format!("\nR-{} ", RULES + 1);
     assert!(!page.contains(&next), "a new rule: raise RULES, and give it a test");
 }
@@ -471,7 +471,9 @@ fn the_image_is_built_with_the_rust_that_the_manifest_names() {
 fn what_the_sources_point_to_is_there() {
     let mut findings = Vec::new();
     let texts = all_sources().into_iter().map(|source| (source.path, source.text));
-    for (path, text) in texts.chain(["README.md", "docs/architecture.md"].map(|path| (path.to_owned(), read(path)))) {
+    for (path, text) in
+        texts.chain(["README.md", "docs/internals/architecture.md"].map(|path| (path.to_owned(), read(path))))
+    {
         for (at, _) in text.match_indices("docs/") {
             let name: String =
                 text[at..].chars().take_while(|c| c.is_ascii_alphanumeric() || "/-._".contains(*c)).collect();

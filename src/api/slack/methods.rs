@@ -67,7 +67,7 @@ impl SlackRequest<'_> {
             "emoji.list" => self.check_token().await.map(|()| json!({ "emoji": {} })),
             _ => Err(SlackError::because(
                 "unknown_method",
-                "docs/integrations.md lists the methods of Slack that this server has",
+                "docs/build/slack-apps.md lists the methods of Slack that this server has",
             )),
         }
     }

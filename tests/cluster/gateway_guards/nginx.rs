@@ -1,4 +1,4 @@
-//! The recipe of `docs/proxy.md`, with a real nginx that is not root. Only its ports and paths are replaced.
+//! The recipe of `docs/run/proxy.md`, with a real nginx that is not root. Only its ports and paths are replaced.
 
 use super::{PASSWORD, SMALL, admin, restart_with};
 use crate::accounts::operator;
@@ -14,7 +14,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
 
-const PAGE: &str = include_str!("../../../docs/proxy.md");
+const PAGE: &str = include_str!("../../../docs/run/proxy.md");
 const NAME: &str = "chat.example.com";
 /// The user and the group `nobody`.
 const NOBODY: u32 = 65_534;

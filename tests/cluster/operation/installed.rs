@@ -1,4 +1,4 @@
-//! Runs the commands of `docs/operations.md` as they are printed, and shows the certificates of `init` to other programs.
+//! Runs the commands of `docs/run` as they are printed, and shows the certificates of `init` to other programs.
 //!
 //! `machines.sh` makes three machines out of namespaces. Only the addresses differ from the page: they are 127.0.0.x.
 
@@ -8,7 +8,7 @@ use crate::process::BINARY;
 use std::process::Command;
 use tempfile::TempDir;
 
-const MANUAL: &str = include_str!("../../../docs/operations.md");
+const MANUAL: &str = include_str!("../../../docs/run/install.md");
 
 /// The commands between a heading and the next one. A command may go on after `\`, or with a here-document.
 fn commands(heading: &str) -> Vec<String> {

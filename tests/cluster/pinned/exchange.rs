@@ -45,7 +45,7 @@ pub fn parse(text: &str) -> Vec<Exchange> {
 
 /// Headers that say nothing, or change with the body.
 const LEFT_OUT: [&str; 2] = ["date", "content-length"];
-/// The fields of an error that `docs/api.md` leaves free.
+/// The fields of an error that `docs/build/api.md` leaves free.
 const FOR_PEOPLE: [&str; 3] = ["body.title", "body.detail", "body.response_metadata.messages[0]"];
 
 /// Headers whose value is a number that changes from run to run.

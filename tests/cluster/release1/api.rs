@@ -67,7 +67,7 @@ fn api_every_answer_of_release_1_is_given_still() {
     with_each(Release::Today, compare);
 }
 
-/// The codes that `docs/api.md` lists for release 1.
+/// The error codes that release 1 documented.
 const CODES: [&str; 17] = [
     "malformed",
     "invalid_argument",
