@@ -1,7 +1,7 @@
 //! Figures, printed and not asserted: failover, hand-over, the join of a large store, a channel of a million messages.
 //!
-//! `cargo test --release --test cluster bars -- --ignored --nocapture --test-threads=1`. Takes a quarter of an hour, and about 8 GiB of
-//! disk.
+//! `cargo test --release --test cluster bars:: -- --skip _bars:: --ignored --nocapture --test-threads=1`.
+//! Takes a quarter of an hour, and about 8 GiB of disk.
 
 use super::gate::WIDE;
 use super::harness::{Cluster, DEMO, Plan, node_name};

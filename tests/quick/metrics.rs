@@ -51,11 +51,11 @@ fn the_dashboard_is_json_and_every_alert_is_documented() {
     let rows: Vec<_> = dashboard["panels"].as_array().expect("panels").iter().filter(|p| p["type"] == "row").collect();
     assert_eq!(rows.len(), 7);
     let (alerts, tests, page) =
-        (read("docker/watch/alerts.yaml"), read("docker/watch/alerts_test.yaml"), read("docs/operations.md"));
+        (read("docker/watch/alerts.yaml"), read("docker/watch/alerts_test.yaml"), read("docs/run/monitoring.md"));
     let alerts: Vec<_> = alerts.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")).collect();
     assert!(alerts.len() >= 8);
     for alert in alerts {
-        assert!(page.contains(&format!("`{alert}`")), "docs/operations.md does not say what `{alert}` means");
+        assert!(page.contains(&format!("`{alert}`")), "docs/run/monitoring.md does not say what `{alert}` means");
         assert!(tests.matches(alert).count() >= 2, "alerts_test.yaml raises `{alert}`, and does not");
     }
 }

@@ -8,7 +8,13 @@ use crate::process::BINARY;
 use std::process::Command;
 use tempfile::TempDir;
 
-const MANUAL: &str = include_str!("../../../docs/run/install.md");
+const MANUAL: &str = concat!(
+    include_str!("../../../docs/run/install.md"),
+    include_str!("../../../docs/run/monitoring.md"),
+    include_str!("../../../docs/run/tls.md"),
+    include_str!("../../../docs/run/backup.md"),
+    include_str!("../../../docs/run/upgrade.md"),
+);
 
 /// The commands between a heading and the next one. A command may go on after `\`, or with a here-document.
 fn commands(heading: &str) -> Vec<String> {
@@ -19,7 +25,6 @@ fn commands(heading: &str) -> Vec<String> {
             Some(last) if last.ends_with('\\') || (last.contains("<<'EOF'") && !last.ends_with("\nEOF")) => {
                 *last += &format!("\n{line}");
             }
-            _ if line.starts_with("lockstep: ") => {} // An example of an error.
             _ => commands.push(line),
         }
     }
@@ -49,7 +54,7 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
     all.insert(close, "! sudo lockstep install /var/lib/lockstep/gateway-1".to_owned());
     all.extend(commands("## Metrics").into_iter().filter(|command| command.starts_with("curl")));
     all.extend(
-        ["### Sign a certificate", "### Nightly backups", "## Upgrade", "### Go back"].into_iter().flat_map(commands),
+        ["##  Sign a certificate", "##  Nightly backups", "## Steps", "##  Go back"].into_iter().flat_map(commands),
     );
     all.extend([
         format!("sudo lockstep status {config}"),
@@ -114,7 +119,7 @@ fn verify(site: &Site, authority: &str, purpose: &str, certificate: &str) -> End
 fn the_authority_signs_for_any_later_machine_but_clients_trust_it_only_for_the_gateways() {
     let site = Site::new(&[1], &[1]);
     site.run(&["init", "named", "--nodes", "db.example.org", "--gateways", "chat.example.com:443"]).is(0, &[]);
-    let recipe = commands("### Sign a certificate").concat().replace("sudo ", "");
+    let recipe = commands("##  Sign a certificate").concat().replace("sudo ", "");
     for dir in ["cluster", "named"] {
         for name in ["DNS:bank.example", "IP:192.0.2.7", "IP:2001:db8::7"] {
             let recipe = recipe.replace("/var/lib/lockstep", dir).replace("IP:127.0.0.4", name);
