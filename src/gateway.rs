@@ -2,22 +2,32 @@
 //!
 //! Not here: parsing the command line and the settings file.
 
-use crate::acceptor::tls::{Plain, Tls};
-use crate::api::listener as client_server;
-use crate::api::service::ClientService;
-use crate::api::v1::ClientApi;
-use crate::api::{hosts, retention};
-use crate::metrics::sources::Sources;
+use crate::metrics::server as metrics_server;
+use crate::metrics::sources::{GatewaySource, Sources};
 use crate::node::{self, NodePlan, Running, Signals, Stopped};
 use crate::peer::calls::CallClient;
 use crate::peer::certificates::Certificates;
 use crate::peer::key::PeerKey;
+use crate::settings::Settings;
 use crate::system::unix_seconds;
-use crate::tls::TlsFiles;
 use lockstep_actors::gateway::{Gateway, GatewayActor, GatewayConfig, GatewayHandle, GatewayMetrics};
+use lockstep_api::guards::limits::ClientLimits;
+use lockstep_api::guards::origins::Origins;
+use lockstep_api::guards::proxies::Proxies;
+use lockstep_api::http::hosts;
+use lockstep_api::jobs::retention;
+use lockstep_api::parse::names::fresh_key;
+use lockstep_api::server::dispatch::{ClientApi, Options};
+use lockstep_api::server::listener as client_server;
+use lockstep_api::service::ClientService;
+use lockstep_api::service::tokens::SessionLimits;
+use lockstep_api::v1::calls::ChannelPolicy;
+use lockstep_net::acceptor::tls::{Plain, Tls};
+use lockstep_net::tls::TlsFiles;
 use lockstep_protocol::ids::ViewNumber;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// The validated settings of a gateway.
 #[derive(Clone, Debug)]
@@ -64,10 +74,11 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
     let node = witness.as_ref().map(|witness| witness.source.clone());
-    let api = api(handle).with_metrics(gateway_metrics, Sources { node, gateway: None, certificates, started_at });
-    node::serve_metrics(metrics, api.sources())?;
-    let service = api.service();
-    api.proxies().log();
+    let others = Sources { node, gateway: None, certificates, started_at };
+    let (api, sources) = with_metrics(api(handle), gateway_metrics, others);
+    node::serve_metrics(metrics, sources)?;
+    let service = api.service.clone();
+    api.proxies.log();
     let server = client_server::serve(listener, api, tls, on_thread).map_err(|error| format!("{listen}: {error}"))?;
     actix_rt::spawn(retention::run(service.clone()));
     actix_rt::spawn(warn_if_open(service, is_exposed));
@@ -91,6 +102,49 @@ pub async fn run(plan: GatewayPlan, api: impl FnOnce(Arc<dyn GatewayHandle>) -> 
         why = signals.next() => log::warn!("{why} again: stopping at once"),
     }
     Ok(stopped)
+}
+
+pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings) -> ClientApi {
+    let (gateway, sessions) = (&settings.gateway, settings.sessions);
+    let limits = ClientLimits {
+        header_timeout_ms: gateway.header_timeout_ms,
+        body_timeout_ms: gateway.body_timeout_ms,
+        header_bytes_max: gateway.header_bytes_max,
+        body_bytes_max: gateway.body_bytes_max,
+        connections_max: gateway.connections_max,
+        connections_per_address_max: match gateway.connections_per_address_max {
+            0 => usize::MAX,
+            max => max,
+        },
+    };
+    let sign_in_proxies = [&gateway.sign_in_proxies[..], &gateway.trusted_proxies].concat();
+    let options = Options {
+        limits,
+        stop_delay: Duration::from_millis(gateway.stop_delay_ms),
+        sessions: SessionLimits { idle_hours: sessions.idle_hours, lifetime_hours: sessions.lifetime_hours },
+        requests_per_second_max: gateway.requests_per_second_max,
+        // A gateway cannot start without a secret, so the random fallback is for tests.
+        secret: settings.secret().map_or_else(|_| fresh_key(), |secret| secret.as_str().to_owned()),
+        proxies: Proxies::new(&sign_in_proxies, &gateway.forwarding_proxies),
+        origins: Origins::new(&gateway.url, &gateway.allowed_origins),
+        url: settings.gateway_url(),
+        files_bytes_max: settings.files.max_bytes,
+        rules: ChannelPolicy { creates: settings.channels.create_on_post, edits: settings.channels.edit },
+    };
+    ClientApi::new(handle, options)
+}
+
+/// Makes the client port show `metrics`, `others` and its own counts at `/metrics`. Also returns all these sources.
+pub fn with_metrics(mut api: ClientApi, metrics: Arc<GatewayMetrics>, others: Sources) -> (ClientApi, Sources) {
+    let (calls, clients) = (api.calls.clone(), api.clients.clone());
+    let gateway = GatewaySource { handle: api.gateway.clone(), metrics, calls, clients, events: api.events.clone() };
+    let sources = Sources { gateway: Some(gateway), ..others };
+    let shown = sources.clone();
+    api.metrics = Some(Arc::new(move || {
+        let sources = shown.clone();
+        Box::pin(async move { metrics_server::answer(&sources).await })
+    }));
+    (api, sources)
 }
 
 /// Learns whether the cluster is closed. `is_exposed` says that other machines may reach the client port.

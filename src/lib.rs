@@ -2,12 +2,10 @@
 //! decisions, and `lockstep-actors` executes them. Neither of them knows sockets or settings files.
 //! This crate gets the types of `lockstep-chat` as re-exports, most of them from `lockstep_protocol::operation`.
 //!
-//! Reading order: [`settings`], then the processes ([`node`], [`gateway`]), their ports ([`acceptor`], [`api`],
-//! [`peer`], [`metrics`]), and the commands ([`cli`]). [`archive`] reads and writes Slack's exports, and [`mod@backup`]
-//! defines the backup file. [`system`] queries the operating system, and [`tls`] reads certificates.
+//! Reading order: [`settings`], then the processes ([`node`], [`gateway`]), their ports ([`peer`], [`metrics`]), and the
+//! commands ([`cli`]). [`mod@backup`] defines the backup file, and [`system`] queries the operating system. A gateway
+//! mounts `lockstep-api`, `lockstep-slack` and `lockstep-web` at its client port.
 
-pub mod acceptor;
-pub mod api;
 pub mod archive;
 pub mod backup;
 pub mod cli;
@@ -18,4 +16,3 @@ mod panics;
 pub mod peer;
 pub mod settings;
 pub mod system;
-pub mod tls;

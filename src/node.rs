@@ -4,7 +4,6 @@
 //!
 //! Not here: parsing the command line and the settings file.
 
-use crate::acceptor::Server;
 use crate::metrics::server as metrics_server;
 use crate::metrics::sources::{NodeSource, Sources};
 use crate::peer::certificates::Certificates;
@@ -17,6 +16,7 @@ use actix_rt::time::sleep;
 use actix_rt::{Arbiter, ArbiterHandle};
 use lockstep_actors::executor::{End, OnEnd};
 use lockstep_actors::{Arbiters, Node, NodeConfig, open};
+use lockstep_net::acceptor::Server;
 use std::net::{SocketAddr, TcpListener};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;

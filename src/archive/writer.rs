@@ -7,9 +7,9 @@
 use super::channels::LISTS;
 use super::markup::escaped;
 use super::{OURS, UPLOADS};
-use crate::api::json::notes_about;
-use crate::api::slack::content::current;
-use crate::api::slack::json::{Renderer, unwrap_found, user};
+use lockstep_api::json::messages::notes_about;
+use lockstep_api::slack::content::current;
+use lockstep_api::slack::json::{Renderer, unwrap_found, user};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, ExportedConversation};
 use lockstep_protocol::operation::{
@@ -108,7 +108,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     /// Writes these channels with their messages, and then the lists. Returns the number of messages.
     /// Calls `done` after each channel.
     pub fn write(mut self, channels: &[ExportedConversation], done: &dyn Fn()) -> Result<u64, ExportError> {
-        let exported_at = crate::api::instants::now().to_string();
+        let exported_at = lockstep_api::parse::instants::now().to_string();
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
         for ExportedConversation { channel, details, members } in channels {
@@ -160,7 +160,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         if channel.messages.is_empty() {
             return Ok(());
         }
-        let day = crate::api::json::instant(Timestamp(channel.day * DAY_US));
+        let day = lockstep_api::json::messages::instant(Timestamp(channel.day * DAY_US));
         self.zip.start_file(format!("{}/{day:.10}.json", channel.name), SimpleFileOptions::default())?;
         channel.messages.extend(b"\n]\n");
         Ok(self.zip.write_all(&std::mem::take(&mut channel.messages))?)
@@ -281,7 +281,7 @@ pub fn lines<K: ReadKv>(
     for ExportedConversation { channel, .. } in channels {
         let query = |page| Query::History { channel: channel.name.clone(), page };
         walk(kv, query, |message, notes| {
-            out.write_all(&crate::api::json::line(message, notes).map_err(io::Error::from)?)?;
+            out.write_all(&lockstep_api::json::messages::line(message, notes).map_err(io::Error::from)?)?;
             out.write_all(b"\n")?;
             count += 1;
             Ok(())

@@ -6,12 +6,12 @@
 use super::operator::Operator;
 use super::terminal::{field, moment, print};
 use super::{Failure, block_on, private_channels};
-use crate::api::accounts::json_of;
-use crate::api::caller;
-use crate::api::names::fresh_key;
-use crate::api::retention::DAY_US;
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
+use lockstep_api::http::caller;
+use lockstep_api::jobs::retention::DAY_US;
+use lockstep_api::parse::names::fresh_key;
+use lockstep_api::v1::accounts::json_of;
 use lockstep_lab::output::complain;
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::Timestamp;

@@ -75,8 +75,8 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::instants;
     use crate::cli::terminal::moment;
+    use lockstep_api::parse::instants;
 
     #[test]
     fn a_time_is_read_as_messages_show_it() {

@@ -6,10 +6,10 @@
 use super::Failure;
 use super::api::Target;
 use super::operator::Operator;
-use crate::api::change_json::ChangesJson;
-use crate::api::cluster_json::ClusterJson;
 use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
+use lockstep_api::json::change_json::ChangesJson;
+use lockstep_api::json::cluster_json::ClusterJson;
 use lockstep_client::{Client, Error, call};
 use lockstep_lab::typed_path;
 use serde_json::{Value, json};

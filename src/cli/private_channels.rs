@@ -4,7 +4,7 @@ use super::Failure;
 use super::accounts::try_read;
 use super::operator::Operator;
 use super::terminal::safe;
-use crate::api::names;
+use lockstep_api::parse::names;
 use lockstep_protocol::operation::{ChannelName, Conversation, Found, Label, Query, UserName};
 use serde_json::{Value, json};
 

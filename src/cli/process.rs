@@ -1,7 +1,6 @@
 //! `lockstep node` and `lockstep gateway`: settings, the logger, the pid file, and then the process itself.
 
 use super::{Failure, block_on};
-use crate::api::v1::ClientApi;
 use crate::gateway::GatewayPlan;
 use crate::node::{EXIT_REMOVED, NodePlan, Stopped};
 use crate::peer::key::PeerKey;
@@ -49,7 +48,7 @@ pub fn node(arguments: &Arguments) -> Result<ExitCode, Failure> {
 pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let (settings, _pid_file) = begin(arguments, Role::Gateway)?;
     let plan = gateway_plan(&settings)?;
-    let stopped = block_on(crate::gateway::run(plan, |handle| ClientApi::new(handle, &settings)));
+    let stopped = block_on(crate::gateway::run(plan, |handle| crate::gateway::client_api(handle, &settings)));
     Ok(exit_code(stopped.map_err(Failure::new)?))
 }
 

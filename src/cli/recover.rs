@@ -8,10 +8,10 @@
 //! acknowledged. If a later view still serves, recovery creates a second cluster with the same id.
 
 use super::Failure;
-use crate::api::json::instant;
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
+use lockstep_api::json::messages::instant;
 use lockstep_lab::{random_hex, typed_path};
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};

@@ -6,9 +6,9 @@ use super::accounts::{Target, active, gateway_url, is_known, read, write};
 use super::operator::Operator;
 use super::terminal::print;
 use super::{Failure, block_on, private_channels};
-use crate::api::caller::{self, TOKEN_PREFIX};
-use crate::api::slack::TEAM;
 use clap::{Args, Subcommand};
+use lockstep_api::http::caller::{self, TOKEN_PREFIX};
+use lockstep_api::slack::TEAM;
 use lockstep_lab::output::complain;
 use lockstep_protocol::operation::{
     AddUser, ChannelName, CreateChannel, CreateToken, Found, Query, TokenKind, UserName, slack,

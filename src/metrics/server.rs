@@ -5,11 +5,12 @@
 //!
 //! Not here: the values (`sources.rs`). A gateway also serves them at its client port (`api/v1.rs`).
 
-use crate::acceptor::{self, Port, PortLimits, Server, Serving};
-use crate::api::routes::{self, Call};
 use crate::metrics::page::TEXT_FORMAT;
-use crate::metrics::sources::{Connections, Sources};
+use crate::metrics::sources::Sources;
 use actix_web::{App, HttpRequest, HttpResponse, web};
+use lockstep_api::call::routes::{self, Call};
+use lockstep_net::Connections;
+use lockstep_net::acceptor::{self, Port, PortLimits, Server, Serving};
 use std::net::TcpListener;
 use std::sync::Arc;
 use std::time::Duration;

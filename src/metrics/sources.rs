@@ -6,17 +6,17 @@
 //!
 //! Not here: the names and the format (`page.rs`), and the ports (`server.rs`, and the client port).
 
-use crate::api::events::Events;
-use crate::metrics::calls::CallMetrics;
 use crate::metrics::page::{self as names, Page};
 use crate::peer::certificates::Certificates;
 use crate::peer::upkeep::UpkeepRecord;
 use crate::system::{self, DiskUsage, ProcessUsage};
-use actix_web::dev::Extensions;
 use lockstep_actors::Node;
 use lockstep_actors::gateway::metrics::ANSWERS;
 use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
-use lockstep_actors::metrics::{Counter, GROUPS, Gauge, StorageMetrics};
+use lockstep_actors::metrics::{Counter, GROUPS, StorageMetrics};
+use lockstep_api::call::metrics::CallMetrics;
+use lockstep_api::events::Events;
+use lockstep_net::Connections;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::ids::{Millis, Voter};
 use lockstep_protocol::message::{Lane, PROTOCOL_VERSION};
@@ -40,31 +40,6 @@ impl LaneMetrics {
     pub fn add(&self, lane: Lane, is_sent: bool, count: u64) {
         let counters = if is_sent { &self.sent } else { &self.failed };
         counters[lane as usize].add(count);
-    }
-}
-
-/// Open connections at one port.
-#[derive(Clone, Debug, Default)]
-pub struct Connections(Arc<Gauge>);
-
-/// A guard that lives in the data of an open connection.
-struct Open(Arc<Gauge>);
-
-impl Drop for Open {
-    fn drop(&mut self) {
-        self.0.lower();
-    }
-}
-
-impl Connections {
-    pub fn count_now(&self) -> u64 {
-        self.0.get()
-    }
-
-    /// Counts a connection as open until its `data` is dropped.
-    pub fn count(&self, data: &mut Extensions) {
-        self.0.raise();
-        data.insert(Open(self.0.clone()));
     }
 }
 
@@ -242,7 +217,7 @@ fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {
 fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
     let metrics = &source.metrics;
     page.one(names::READY, flag(is_ready));
-    page.one(names::RETENTION_FAILURES, crate::api::retention::failures() as f64);
+    page.one(names::RETENTION_FAILURES, lockstep_api::jobs::retention::failures() as f64);
     page.one(names::STREAMS, source.events.streams() as f64);
     page.distributions(names::REQUESTS, 1e6, source.calls.read());
     page.one(names::UNDER_WAY, metrics.under_way.get() as f64);

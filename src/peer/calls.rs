@@ -9,7 +9,6 @@
 //!
 //! Not here: choosing the node, and retries (`lockstep_actors::gateway`).
 
-use crate::api::hex;
 use crate::peer::certificates::{CERTIFICATES_HEADER, Certificates};
 use crate::peer::http::{self as peer_http, Refusals, RequestFailed};
 use crate::peer::key::PeerKey;
@@ -20,6 +19,7 @@ use futures_util::future::LocalBoxFuture;
 use lockstep_actors::gateway::{
     CallFailed, CallReplies, CallReply, CallRequest, CertificateSeen, ClientCall, Leading, NodePort, NodeReport,
 };
+use lockstep_api::parse::hex;
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};

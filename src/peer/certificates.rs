@@ -5,10 +5,10 @@
 //! the header.
 
 use super::versions::sender;
-use crate::acceptor::tls::Tls;
 use crate::peer::key::PeerKey;
 use actix_web::http::header::HeaderMap;
 use lockstep_actors::gateway::CertificateSeen;
+use lockstep_net::acceptor::tls::Tls;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};

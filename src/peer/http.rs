@@ -8,7 +8,6 @@
 use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions};
 use crate::peer::key::{PeerKey, PeerStream};
 use crate::peer::server::{FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
-use crate::tls::faults;
 use actix_rt::net::TcpStream;
 use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection, ConnectorService};
 use actix_web::dev::{Service, fn_service};
@@ -18,6 +17,7 @@ use awc::http::{StatusCode, Uri, header};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use lockstep_actors::clock::wall_us;
+use lockstep_net::tls::faults;
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::PROTOCOL_VERSION;
 use lockstep_protocol::version::{FIRST, NEWEST};

@@ -4,10 +4,10 @@
 //! It still accepts plain connections, and opens them to peers without TLS. The second round sets
 //! `cluster.tls_required`, which forbids plain connections.
 
-use crate::acceptor::tls::{Plain, Tls};
 use crate::peer::http::Refusals;
-use crate::tls::{Reloadable, TlsFiles, faults, server_name};
 use actix_rt::net::{ActixStream, Ready, TcpStream};
+use lockstep_net::acceptor::tls::{Plain, Tls};
+use lockstep_net::tls::{Reloadable, TlsFiles, faults, server_name};
 use lockstep_protocol::ids::Address;
 use std::collections::HashMap;
 use std::io::{self, Error, ErrorKind};

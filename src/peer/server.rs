@@ -26,9 +26,6 @@
 //! Not here: the meaning of peer messages, and the client side (`outbox.rs`, `calls.rs`).
 
 use super::versions;
-use crate::acceptor::{self, Port, PortLimits, Server};
-use crate::api::hex;
-use crate::metrics::sources::Connections;
 use crate::peer::certificates::{Certificates, HeardCertificates};
 use crate::peer::http::Refusals;
 use crate::peer::key::PeerKey;
@@ -48,6 +45,9 @@ use futures_util::stream::unfold;
 use futures_util::{Stream, StreamExt};
 use lockstep_actors::Node;
 use lockstep_actors::gateway::{CallRequest, DiskReport};
+use lockstep_api::parse::hex;
+use lockstep_net::Connections;
+use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_protocol::feed::ParsePositionError;
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};

@@ -4,9 +4,9 @@
 
 use super::BOUNDS;
 use super::toml_file::RawValue;
-use crate::api::origins::origin;
-use crate::api::proxies::network;
 use config::ValueKind;
+use lockstep_api::guards::origins::origin;
+use lockstep_api::guards::proxies::network;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use toml::de::DeValue;
 

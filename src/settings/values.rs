@@ -1,7 +1,7 @@
 //! Values derived from the settings: limits of the protocol, voters, addresses and the secret.
 
 use super::{ClusterSettings, GatewaySettings, Secret, Settings, SettingsError};
-use crate::tls::TlsFiles;
+use lockstep_net::tls::TlsFiles;
 use lockstep_protocol::ids::{Address, NodeId, Voter, WitnessName};
 use lockstep_protocol::machine::{Limits, Timing};
 use std::net::SocketAddr;

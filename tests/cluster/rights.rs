@@ -8,7 +8,7 @@ use actix_web::http::{Method, StatusCode};
 use awc::error::WsClientError;
 use awc::ws::{Frame, Message};
 use futures_util::{SinkExt as _, StreamExt as _};
-use lockstep::api::routes::{Call, ROUTES, Route};
+use lockstep_api::call::routes::{Call, ROUTES, Route};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write as _};

@@ -1,16 +1,18 @@
 //! The client API over a fake cluster: each call, and the error for each bad request.
 
 pub mod cluster;
+pub mod downloads;
 pub mod events;
 pub mod failures;
 pub mod fake;
 pub mod habits;
+pub mod port;
 pub mod proxies;
 pub mod sessions;
 
 use fake::{ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, page, stored, stored_channel, written};
-use lockstep::api::routes::ROUTES;
 use lockstep_actors::gateway::ClientCall;
+use lockstep_api::call::routes::ROUTES;
 use lockstep_protocol::ids::{Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
     Action, Answer, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, Note, Notes, Operation, OperationError,

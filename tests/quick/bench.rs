@@ -4,10 +4,10 @@
 
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, ready};
-use lockstep::api::listener::serve;
-use lockstep::api::v1::ClientApi;
+use lockstep::gateway::client_api;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
+use lockstep_api::server::listener::serve;
 use lockstep_client::Gateway;
 use lockstep_lab::bench::{Mix, Plan, Report, Work, measure};
 use lockstep_protocol::change::Change;
@@ -192,7 +192,7 @@ fn gateway(liar: Liar) -> Gateway {
     let settings = Settings::from_layers(None, Role::Gateway, variables).expect("settings");
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("its address");
-    drop(serve(listener, ClientApi::new(Arc::new(liar), &settings), None, || {}).expect("it serves"));
+    drop(serve(listener, client_api(Arc::new(liar), &settings), None, || {}).expect("it serves"));
     Gateway::parse(&address.to_string()).expect("an address")
 }
 

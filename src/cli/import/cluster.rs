@@ -1,10 +1,10 @@
 //! The import's client of the cluster. A dry run reads but never writes. Without settings, the cluster counts as empty
 //! and closed.
 
-use crate::api::names::fresh_key;
 use crate::cli::Failure;
 use crate::cli::operator::Operator;
 use lockstep_actors::gateway::ClientCall;
+use lockstep_api::parse::names::fresh_key;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Act, Action, Answer, Caller, ChannelName, EMPTIED, Found, ImportAnswer, ImportLink, ImportQuery,

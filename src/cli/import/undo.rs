@@ -6,10 +6,10 @@
 use super::cluster::{Cluster, Held};
 use super::plan::split;
 use super::progress::Phase;
-use crate::api::json::instant;
 use crate::cli::terminal::{moment, print, safe};
 use crate::cli::{Failure, block_on};
 use clap::Args;
+use lockstep_api::json::messages::instant;
 use lockstep_lab::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{

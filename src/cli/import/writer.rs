@@ -3,12 +3,12 @@
 use super::cluster::{Cluster, stopped, unexpected};
 use super::plan::Target;
 use super::undo;
-use crate::api::files::kind_of;
-use crate::api::media_type::MediaType;
 use crate::archive::message::Upload;
 use crate::archive::report::Report;
 use crate::archive::walk::Step;
 use crate::cli::Failure;
+use lockstep_api::parse::media_type::MediaType;
+use lockstep_api::v1::files::kind_of;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, Found, IMPORT_ITEMS_MAX, Import,

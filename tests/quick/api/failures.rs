@@ -1,9 +1,9 @@
 //! Requests of which one step fails in the cluster: the client learns the true reason, and can retry.
 
 use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, stored_channel};
-use lockstep::api::instants::now;
-use lockstep::api::service::ClientService;
-use lockstep::settings::SessionSettings;
+use lockstep_api::parse::instants::now;
+use lockstep_api::service::ClientService;
+use lockstep_api::service::tokens::SessionLimits;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Answer, Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, OperationError, Outcome, Proof, Query,
@@ -12,7 +12,7 @@ use lockstep_protocol::operation::{
 use std::sync::Arc;
 
 const JSON: (&str, &str) = ("Content-Type", "application/json");
-const SESSIONS: SessionSettings = SessionSettings { idle_hours: 720, lifetime_hours: 8_760 };
+const SESSIONS: SessionLimits = SessionLimits { idle_hours: 720, lifetime_hours: 8_760 };
 const PRIVATE: &str = "GAAAAAAAAAAAAAAAAAAAA";
 
 fn ada() -> UserName {

@@ -2,10 +2,10 @@
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use lockstep::api::listener::{ClientServer, serve};
-use lockstep::api::v1::ClientApi;
+use lockstep::gateway::client_api;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
+use lockstep_api::server::listener::{ClientServer, serve};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
@@ -133,7 +133,7 @@ impl Server {
         all.extend(variables.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
         let settings = Settings::from_layers(None, Role::Gateway, all).expect("settings");
         let fake = Arc::new(Fake::default());
-        let port = serve(listener, ClientApi::new(fake.clone(), &settings), None, || {}).expect("serves");
+        let port = serve(listener, client_api(fake.clone(), &settings), None, || {}).expect("serves");
         Self { fake, address, port }
     }
 

@@ -1,0 +1,191 @@
+//! An event as clients receive it. A buffered event is serialized once for all `/v1` clients, on first use.
+
+use super::StreamItem;
+use crate::json::messages::{ChannelJson, Id, Instant, MessageJson};
+use crate::json::plain_json::{self, PlainStr};
+use bytes::Bytes;
+use bytestring::ByteString;
+use lockstep_protocol::feed::{Change, FeedEvent, Subject};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, Label, Note};
+use serde::Serialize;
+use serde_json::json;
+use std::ops::Not;
+use std::sync::{Arc, OnceLock};
+
+/// Most events fit into a buffer of this size.
+const EVENT_BYTES: usize = 512;
+
+/// An event, for web sockets and for server-sent events.
+#[derive(Clone, Debug)]
+pub struct Frame(Arc<(FeedEvent, OnceLock<Encoded>)>);
+
+#[derive(Debug)]
+struct Encoded {
+    /// A slice of `stream`.
+    json: ByteString,
+    stream: Bytes,
+}
+
+/// Every event has the first four fields. The others depend on its type.
+#[derive(Serialize)]
+struct EventJson<'a> {
+    id: &'a str,
+    r#type: &'a str,
+    at: Instant,
+    user: PlainStr<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<MessageJson<'a>>,
+    #[serde(skip_serializing_if = "Not::not")]
+    channel_created: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    channel: Option<ChannelJson<'a>>,
+    /// The user who was added or removed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    member: Option<&'a str>,
+    /// The reaction that was added or removed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reaction: Option<&'a str>,
+    /// The last message that the user has read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    read: Option<Id>,
+    /// The user whose display name changed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    account: Option<NameJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct NameJson<'a> {
+    handle: &'a str,
+    display_name: Option<&'a str>,
+}
+
+impl Frame {
+    /// The message that the event shows, if it shows one.
+    pub fn message(&self) -> Option<Timestamp> {
+        if let Subject::Message(message, _) = &self.0.0.subject { Some(message.id) } else { None }
+    }
+
+    /// A copy of this event that shows the message as it is in the event `later`.
+    /// In a private conversation, `as_of` hides a text that was edited after this event, and also stars, reactions and
+    /// the reply count.
+    #[must_use]
+    pub fn with_message_from(&self, later: &Self) -> Self {
+        let FeedEvent { id, event, .. } = self.0.0.clone();
+        let subject = later.0.0.subject.clone().as_of(&event);
+        Self::of(FeedEvent { id, event, subject })
+    }
+
+    pub fn of(feed_event: FeedEvent) -> Self {
+        Self(Arc::new((feed_event, OnceLock::new())))
+    }
+
+    pub fn channel(&self) -> &ChannelName {
+        self.0.0.event.change.channel()
+    }
+
+    /// The event as the data node sent it, or as `with_message_from` revised it.
+    pub fn feed_event(&self) -> &FeedEvent {
+        &self.0.0
+    }
+
+    pub fn change(&self) -> &Change {
+        &self.0.0.event.change
+    }
+
+    fn written(&self) -> &Encoded {
+        let (feed_event, written) = &*self.0;
+        written.get_or_init(|| Encoded::of(feed_event))
+    }
+
+    /// The approximate memory use.
+    pub fn bytes(&self) -> usize {
+        const OVERHEAD_BYTES: usize = 600;
+        let text = match &self.0.0.subject {
+            Subject::Message(message, notes) => {
+                notes.iter().map(Note::bytes).sum::<usize>()
+                    + message.text.as_str().len()
+                    + message.starred_by.iter().map(|name| name.as_str().len() + 16).sum::<usize>()
+            }
+            Subject::WithDetails(_, details) => details.bytes(),
+            Subject::Channel(_) | Subject::Account | Subject::User(_) => 0,
+        };
+        OVERHEAD_BYTES + 2 * text
+    }
+}
+
+impl Encoded {
+    fn of(feed_event: &FeedEvent) -> Self {
+        let (message, channel) = match &feed_event.subject {
+            Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
+            Subject::Channel(channel) => (None, Some(channel.into())),
+            Subject::WithDetails(channel, details) => (None, Some(ChannelJson::of(channel, Some(details)))),
+            Subject::Account | Subject::User(_) => (None, None),
+        };
+        let (id, change) = (feed_event.id.to_string(), &feed_event.event.change);
+        let event = EventJson {
+            id: &id,
+            r#type: change.name(),
+            at: Instant(feed_event.event.at),
+            user: PlainStr(feed_event.event.user.as_str()),
+            message,
+            channel_created: matches!(change, Change::MessagePosted { is_first: true, .. }),
+            channel,
+            member: match change {
+                Change::MemberAdded { member, .. } | Change::MemberRemoved { member, .. } => Some(member.as_str()),
+                _ => None,
+            },
+            reaction: match change {
+                Change::MessageReacted { name, .. } => Some(name.as_str()),
+                _ => None,
+            },
+            read: match change {
+                Change::ConversationRead { id, .. } => Some(Id(*id)),
+                _ => None,
+            },
+            account: match &feed_event.subject {
+                Subject::User(account) => Some(NameJson {
+                    handle: account.user.as_str(),
+                    display_name: account.display_name.as_ref().map(Label::as_str),
+                }),
+                _ => None,
+            },
+        };
+        let json = plain_json::write(&event, EVENT_BYTES).unwrap_or_default();
+        debug_assert!(!json.is_empty(), "every event has JSON");
+        let stream = server_sent(&id, &json);
+        let begin = stream.len() - json.len() - b"\n\n".len();
+        let json = ByteString::try_from(stream.slice(begin..begin + json.len())).unwrap_or_default();
+        Self { json, stream }
+    }
+}
+
+fn server_sent(id: &str, json: &[u8]) -> Bytes {
+    [b"id: ", id.as_bytes(), b"\ndata: ", json, b"\n\n"].concat().into()
+}
+
+impl StreamItem {
+    /// As a message of a web socket.
+    pub fn message(&self) -> ByteString {
+        match self {
+            Self::Event(frame) => frame.written().json.clone(),
+            Self::Position(position) => {
+                json!({ "type": "position", "position": position.to_string() }).to_string().into()
+            }
+            Self::Reset(position) => json!({ "type": "reset", "position": position.to_string() }).to_string().into(),
+            Self::Stopping => json!({ "type": "stopping" }).to_string().into(),
+            Self::SignedOut => json!({ "type": "signed_out" }).to_string().into(),
+        }
+    }
+
+    /// As a part of a stream of server-sent events.
+    pub fn server_sent(&self) -> Bytes {
+        match self {
+            Self::Event(frame) => frame.written().stream.clone(),
+            // Browsers remember the id, and fire no event.
+            Self::Position(position) => format!("id: {position}\n:\n\n").into(),
+            Self::Reset(position) => server_sent(&position.to_string(), self.message().as_bytes()),
+            Self::Stopping | Self::SignedOut => format!("data: {}\n\n", self.message()).into(),
+        }
+    }
+}

@@ -1,0 +1,358 @@
+//! The events of a gateway: one feed from a data node, kept in one buffer for all clients (S6).
+//!
+//! - The gateway follows the feed from the first subscription until 60 s after the last one ends.
+//! - Clients with new events are woken together, at most every 20 ms, so a client gets several events in one write.
+//!   While the thread is busy, the pause grows to 100 ms.
+//! - The primary authorizes each client. After a change of its account, the client is authorized again before it gets
+//!   later events.
+//! - A client is only a position in the buffer, so a slow client costs no memory. A client that falls behind the buffer
+//!   reads from a data node.
+//!
+//! Not here: which events come next (`lockstep_protocol::feed`), how they are sent (`stream.rs`, `api/socket.rs`).
+
+mod frame;
+pub mod stream;
+mod subscription;
+
+pub use frame::Frame;
+pub use subscription::{StreamItem, Subscription};
+
+use crate::error::ApiError;
+use crate::http::caller::Caller;
+use crate::parse::names;
+use crate::service::ClientService;
+use lockstep_actors::gateway::{ClientCall, GatewayHandle};
+use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Memberships, Position};
+use lockstep_protocol::ids::{Index, Millis, ViewNumber};
+use lockstep_protocol::operation::{Answer, ChannelName, Found, OperationError, Proof, Query};
+use std::collections::{BTreeSet, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout_at};
+
+/// How long a data node waits before it says that nothing has happened.
+const FEED_WAIT: Duration = Duration::from_secs(1);
+/// The pause before a retry: of the feed at the next data node, or of an access check at the primary.
+const RETRY: Duration = Duration::from_millis(50);
+/// How often all clients are woken while events come. A client without events must advance its position before the
+/// buffer drops that position. An idle feed also wakes all clients after each `FEED_WAIT`, for their keep-alives.
+const WAKE_INTERVAL: Duration = Duration::from_millis(250);
+/// The shortest pause between two deliveries of events. The pause grows to `PAUSE_MAX` while the thread is busy.
+const PAUSE_MIN: Duration = Duration::from_millis(20);
+const PAUSE_MAX: Duration = Duration::from_millis(100);
+/// How long the feed is followed without a client.
+const IDLE_MAX: Duration = Duration::from_secs(60);
+/// How long a new client waits until the gateway knows where the log ends.
+const START_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The events of one gateway. Clones share the state.
+#[derive(Clone)]
+pub struct Events(Arc<Shared>);
+
+struct Shared {
+    gateway: Arc<dyn GatewayHandle>,
+    service: ClientService,
+    state: Mutex<State>,
+    news: watch::Sender<Wakeup>,
+    begun: Instant,
+    streams_max: usize,
+}
+
+struct State {
+    buffer: Buffer<Frame>,
+    /// The position of each channel's newest event, even if the buffer has dropped the event. It lets a client skip the
+    /// events of busy channels that it does not follow.
+    newest: HashMap<ChannelName, Position>,
+    /// Whether the cluster version supports events. None while no data node has said so.
+    has_events: Option<bool>,
+    /// The clients that follow some channels only, by these channels. Events in other channels do not wake them, except
+    /// for those of accounts.
+    groups: HashMap<BTreeSet<ChannelName>, watch::Sender<Wakeup>>,
+    is_followed: bool,
+    streams: usize,
+    /// The web sockets without events. They share `streams_max` with `streams`, but need no feed.
+    sockets: usize,
+    /// When a client last left. It matters only while `streams` is 0.
+    idle_since: Instant,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Wakeup {
+    /// Grows with each delivery of events, and with each `WAKE_INTERVAL`.
+    count: u64,
+    is_stopping: bool,
+}
+
+impl Events {
+    pub fn new(gateway: Arc<dyn GatewayHandle>, service: ClientService, streams_max: usize) -> Self {
+        let begun = Instant::now();
+        let buffer = Buffer::new(BufferLimits::default());
+        let newest = HashMap::new();
+        let state = State {
+            buffer,
+            newest,
+            groups: HashMap::new(),
+            has_events: None,
+            is_followed: false,
+            streams: 0,
+            sockets: 0,
+            idle_since: begun,
+        };
+        let shared =
+            Shared { gateway, service, state: Mutex::new(state), news: watch::Sender::default(), begun, streams_max };
+        Self(Arc::new(shared))
+    }
+
+    /// The number of open subscriptions.
+    pub fn streams(&self) -> usize {
+        self.0.state().streams
+    }
+
+    /// Subscribes to `channels`, or to all if the set is empty. Starts after `after`, or else now. Needs an actix
+    /// thread.
+    ///
+    /// # Errors
+    /// The caller may not read, there are too many clients, the cluster version has no events, or no primary answers.
+    pub async fn follow(
+        &self,
+        caller: Caller<'static>,
+        after: Option<Position>,
+        channels: BTreeSet<ChannelName>,
+    ) -> Result<Subscription, ApiError> {
+        let slot = StreamSlot::take(&self.0)?;
+        let mut news = self.0.news.subscribe();
+        let deadline = (Instant::now() + START_TIMEOUT).into();
+        loop {
+            let (has_events, through) = {
+                let state = self.0.state();
+                (state.has_events, state.buffer.through())
+            };
+            if has_events == Some(false) {
+                return Err(operation_error(OperationError::UpgradeUnfinished));
+            }
+            if let Some(through) = through {
+                let private = self.0.authorize(&caller, through.index).await?;
+                let follower = Follower::after(after.unwrap_or(through));
+                let news = if channels.is_empty() { news } else { self.0.join_group(&channels) };
+                return Ok(Subscription::new(slot, follower, (caller, private, channels), news));
+            }
+            if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
+                return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));
+            }
+        }
+    }
+
+    /// Takes a slot for a web socket without events.
+    pub fn socket_slot(&self) -> Result<SocketSlot, ApiError> {
+        self.0.state_with_free_slot()?.sockets += 1;
+        Ok(SocketSlot(self.0.clone()))
+    }
+
+    /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
+    pub fn stop(&self) {
+        self.0.news.send_modify(|news| news.is_stopping = true);
+        self.0.wake(None);
+    }
+
+    /// Returns after `stop`. Web sockets without a subscription learn of the stop in this way.
+    pub async fn until_stopping(&self) {
+        let _ = self.0.news.subscribe().wait_for(|news| news.is_stopping).await; // `self` keeps the sender alive.
+    }
+}
+
+fn operation_error(error: OperationError) -> ApiError {
+    ApiError::Operation { error, key: None }
+}
+
+impl Shared {
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn state_with_free_slot(&self) -> Result<MutexGuard<'_, State>, ApiError> {
+        let (state, streams_max) = (self.state(), self.streams_max);
+        if state.streams + state.sockets < streams_max {
+            Ok(state)
+        } else {
+            Err(ApiError::TooManyStreams { streams_max })
+        }
+    }
+
+    fn now(&self) -> Millis {
+        Millis(u64::try_from(self.begun.elapsed().as_millis()).unwrap_or(u64::MAX))
+    }
+
+    /// Like `authorize`, but retries until a primary answers. None if the caller may no longer read.
+    async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Memberships> {
+        loop {
+            match self.authorize(caller, entry).await {
+                Ok(private) => return Some(private),
+                Err(error) if error.status().is_client_error() => return None,
+                Err(_) => sleep(RETRY).await,
+            }
+        }
+    }
+
+    /// Checks that the caller may still read after `entry`, and returns the caller's private conversations.
+    async fn authorize(&self, caller: &Caller<'_>, entry: Index) -> Result<Memberships, ApiError> {
+        if caller.proof == Proof::Claimed {
+            self.ask(caller.attach_or_anonymous(Query::Access)?, entry).await?;
+            return Ok(Memberships::default());
+        }
+        let user = names::user(caller.user.as_deref())?;
+        let (found, as_of) = self.ask(caller.attach_or_anonymous(Query::Joined(user.clone()))?, entry).await?;
+        let Found::Conversations(all) = found else {
+            return Err(ApiError::Internal("unexpected answer type for a query"));
+        };
+        Ok(Memberships::new(user, all.into_iter().map(|one| one.channel.name), as_of))
+    }
+
+    /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
+    /// applies it.
+    async fn ask(&self, query: Query, entry: Index) -> Result<(Found, Index), ApiError> {
+        loop {
+            match self.gateway.call(ClientCall::Read(query.clone())).await {
+                Answer::Read(found, receipt) if receipt.index >= entry => return Ok((found, receipt.index)),
+                Answer::Read(..) => sleep(RETRY).await,
+                Answer::Failed(error) => return Err(operation_error(error)),
+                Answer::Written(..) | Answer::Operator(_) => {
+                    return Err(ApiError::Internal("unexpected answer type for a query"));
+                }
+            }
+        }
+    }
+
+    fn join_group(&self, channels: &BTreeSet<ChannelName>) -> watch::Receiver<Wakeup> {
+        self.state()
+            .groups
+            .entry(channels.clone())
+            .or_insert_with(|| watch::Sender::new(*self.news.borrow()))
+            .subscribe()
+    }
+
+    /// Wakes the clients that may have events after this position. If `after` is None, wakes all clients.
+    fn wake(&self, after: Option<Position>) {
+        self.news.send_modify(|news| news.count += 1);
+        let mut state = self.state();
+        let (State { groups, newest, .. }, news) = (&mut *state, *self.news.borrow());
+        let has_news = |channel: &ChannelName| {
+            after.is_none_or(|after| newest.get(channel).is_some_and(|newest| newest.sort_key() > after.sort_key()))
+        };
+        // `ACCOUNTS` is the pseudo-channel of account changes. These wake every group, to check rights again.
+        // A group without clients cannot be sent to, and is dropped.
+        groups.retain(|channels, group| !channels.iter().chain([&*ACCOUNTS]).any(has_news) || group.send(news).is_ok());
+    }
+
+    /// Follows the feed until there has been no client for `IDLE_MAX`.
+    async fn run(self: Arc<Self>) {
+        let (mut pause, mut woken_at) = (PAUSE_MIN, Instant::now());
+        while self.is_wanted() {
+            let wants = self.state().buffer.next_request();
+            let feed = self.gateway.feed(wants, FEED_WAIT).await;
+            let heard = feed.map(|feed| self.hear(feed));
+            if woken_at.elapsed() >= WAKE_INTERVAL {
+                self.wake(None);
+                woken_at = Instant::now();
+            } else if heard == Some(Heard::More) {
+                self.wake(wants);
+            }
+            match heard {
+                Some(Heard::More) => pause = sleep_and_adapt(pause).await,
+                Some(Heard::Nothing) => {}
+                Some(Heard::AskAnotherNode) | None => sleep(RETRY).await,
+            }
+        }
+    }
+
+    /// Adds a data node's answer to the buffer. `Heard::More` means that clients must be woken.
+    fn hear(&self, feed: Feed) -> Heard {
+        let now = self.now();
+        let mut state = self.state();
+        let had_events = state.has_events;
+        match feed {
+            Feed::Page(_) => state.has_events = Some(true),
+            Feed::NoEvents => state.has_events = Some(false),
+            Feed::Reset | Feed::Behind => {}
+        }
+        let is_news = state.has_events != had_events;
+        let State { buffer, newest, .. } = &mut *state;
+        let mut changed = HashMap::new();
+        let heard = buffer.on_feed(now, feed, |feed_event| {
+            let id = feed_event.id;
+            let frame = Frame::of(feed_event);
+            match newest.get_mut(frame.channel()) {
+                Some(newest) => *newest = id,
+                None => drop(newest.insert(frame.channel().clone(), id)),
+            }
+            if let Change::MessageEdited { id, .. } | Change::MessageDeleted { id, .. } = frame.change() {
+                changed.insert(*id, frame.clone());
+            }
+            let bytes = frame.bytes();
+            (frame, bytes)
+        });
+        if !changed.is_empty() {
+            // Earlier events must not show the old text of an edited or deleted message.
+            buffer.revise(|frame| {
+                let frame = frame.with_message_from(changed.get(&frame.message()?)?);
+                let bytes = frame.bytes();
+                Some((frame, bytes))
+            });
+        }
+        state.buffer.trim(now);
+        if is_news { Heard::More } else { heard }
+    }
+
+    /// Whether there was a client within `IDLE_MAX`. If not, this resets the state, and the next client restarts the
+    /// feed.
+    fn is_wanted(&self) -> bool {
+        let mut state = self.state();
+        if state.streams > 0 || state.idle_since.elapsed() < IDLE_MAX {
+            return true;
+        }
+        state.buffer = Buffer::new(BufferLimits::default());
+        state.newest.clear();
+        (state.has_events, state.is_followed) = (None, false);
+        false
+    }
+}
+
+/// Sleeps, and returns the next pause. A late wake-up means that the thread is busy, so the next pause is longer.
+async fn sleep_and_adapt(pause: Duration) -> Duration {
+    let begun = Instant::now();
+    sleep(pause).await;
+    let late = begun.elapsed().saturating_sub(pause);
+    (PAUSE_MIN + 2 * late).min(PAUSE_MAX)
+}
+
+/// One of the gateway's `streams_max` slots for subscriptions.
+struct StreamSlot(Arc<Shared>);
+
+impl StreamSlot {
+    fn take(shared: &Arc<Shared>) -> Result<Self, ApiError> {
+        let mut state = shared.state_with_free_slot()?;
+        state.streams += 1;
+        if !std::mem::replace(&mut state.is_followed, true) {
+            actix_rt::spawn(shared.clone().run());
+        }
+        drop(state);
+        Ok(Self(shared.clone()))
+    }
+}
+
+impl Drop for StreamSlot {
+    fn drop(&mut self) {
+        let mut state = self.0.state();
+        state.streams -= 1;
+        state.idle_since = Instant::now();
+    }
+}
+
+/// One of the gateway's `streams_max` slots, for a web socket without events.
+pub struct SocketSlot(Arc<Shared>);
+
+impl Drop for SocketSlot {
+    fn drop(&mut self) {
+        self.0.state().sockets -= 1;
+    }
+}

@@ -1,0 +1,8 @@
+//! The limits and checks that protect a gateway from its clients.
+
+pub mod limits;
+pub mod origins;
+pub mod passwords;
+pub mod proxies;
+pub mod rates;
+pub mod tries;

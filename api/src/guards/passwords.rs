@@ -1,0 +1,176 @@
+//! Passwords: which ones are accepted, their argon2id hashes, and the log line for a wrong one.
+//!
+//! A hash takes 19 MiB and about 30 ms of a core, so that stolen hashes are slow to crack. Only a few are computed at a
+//! time, on separate threads. Otherwise sign-ins would starve all other requests.
+//!
+//! Not here: the pauses after wrong passwords (`tries.rs`).
+
+use crate::error::ApiError;
+use crate::guards::proxies::subscriber;
+use crate::guards::tries::{Guesser, Tries};
+use argon2::Argon2;
+use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
+use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
+use lockstep_protocol::operation::{Invalid, Password, UserName};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+use tokio::sync::Semaphore;
+
+const CHARS_MIN: usize = 10;
+const CHARS_MAX: usize = 200;
+/// No spelling of a password is longer. A longer text is not normalised.
+const TYPED_BYTES_MAX: usize = 16 * CHARS_MAX;
+/// A password that contains the handle or the program's name needs this many other characters.
+const OTHER_CHARS_MIN: usize = 8;
+/// A shorter handle appears in many passwords by chance.
+const HANDLE_CHARS_MIN: usize = 3;
+
+/// Frequent passwords in lower case, one a line. `passwords/NOTICE` has their sources and licences.
+const COMMON: &str = include_str!("passwords/common.txt");
+
+/// How many hashes are computed at a time.
+const AT_ONCE: usize = 2;
+/// Addresses share this many queues.
+const LANES: usize = 256;
+
+const FAILED: ApiError = ApiError::Internal("the password cannot be hashed");
+
+/// Hashes and checks passwords for one gateway. Clones share the state.
+#[derive(Clone, Debug)]
+pub struct Passwords {
+    threads: Arc<Semaphore>,
+    /// The checks of one address wait for each other. So they hold up other addresses by one hash at most.
+    lanes: Arc<[Semaphore; LANES]>,
+    tries: Arc<Mutex<Tries>>,
+}
+
+/// A password that a client has typed.
+#[derive(Clone, Debug)]
+pub struct Attempt {
+    pub user: UserName,
+    pub address: Option<IpAddr>,
+    pub typed: String,
+    /// None if the user is unknown, or has no password.
+    pub stored: Option<Password>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    Right,
+    /// `begins_pauses` marks the first wrong password that causes a pause.
+    Wrong {
+        begins_pauses: bool,
+    },
+}
+
+impl Default for Passwords {
+    fn default() -> Self {
+        let lanes = Arc::new(std::array::from_fn(|_| Semaphore::new(1)));
+        Self { threads: Arc::new(Semaphore::new(AT_ONCE)), lanes, tries: Arc::default() }
+    }
+}
+
+impl Passwords {
+    /// Hashes a new password in its composed form (NFC), as RFC 8265 recommends.
+    pub async fn hash(&self, user: &UserName, typed: &str) -> Result<Password, ApiError> {
+        let password = if typed.len() > TYPED_BYTES_MAX { typed.into() } else { composed(typed) }.into_owned();
+        if let Some(reason) = weakness(user, &password) {
+            return Err(Invalid::new("password", format!("{reason}; several words are easy to remember")).into());
+        }
+        let mut salt = [0; 16];
+        getrandom::fill(&mut salt).map_err(|_| FAILED)?;
+        let hashed = self.compute(move || hashed(&password, &salt)).await?.ok_or(FAILED)?;
+        Password::new(&hashed).map_err(|_| FAILED)
+    }
+
+    /// Checks a password, unless the client must still pause. An unknown user takes as long as a known one.
+    pub async fn check(&self, attempt: Attempt) -> Result<Verdict, ApiError> {
+        let guesser =
+            Guesser { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
+        self.refuse_during_pause(&guesser)?;
+        let lane = BuildHasherDefault::<DefaultHasher>::default().hash_one(guesser.address) % LANES as u64;
+        let _turn = self.lanes[lane as usize].acquire().await.map_err(|_| FAILED)?;
+        let passwords = self.clone();
+        // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
+        self.compute(move || passwords.judge(&guesser, &attempt)).await?
+    }
+
+    fn judge(&self, guesser: &Guesser, attempt: &Attempt) -> Result<Verdict, ApiError> {
+        self.refuse_during_pause(guesser)?;
+        if spellings(&attempt.typed).iter().any(|password| is_right(password, attempt.stored.as_ref())) {
+            self.tries().right(guesser, Instant::now());
+            return Ok(Verdict::Right);
+        }
+        // `docs/run/proxy.md` has a filter for this line. An unknown handle is left out, because it may be a password.
+        let user = if attempt.stored.is_some() { attempt.user.as_str() } else { "an unknown user" };
+        let address = attempt.address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
+        log::warn!("wrong password from {address} for {user}");
+        Ok(Verdict::Wrong { begins_pauses: self.tries().wrong(guesser, Instant::now()) })
+    }
+
+    fn refuse_during_pause(&self, guesser: &Guesser) -> Result<(), ApiError> {
+        let pause = self.tries().pause(guesser, Instant::now());
+        if pause.is_zero() { Ok(()) } else { Err(ApiError::TooManyTries { seconds: pause.as_secs() + 1 }) }
+    }
+
+    fn tries(&self) -> MutexGuard<'_, Tries> {
+        self.tries.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The thread keeps its permit until the work is done, even if the request is cancelled.
+    async fn compute<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, ApiError> {
+        let permit = self.threads.clone().acquire_owned().await.map_err(|_| FAILED)?;
+        let done = tokio::task::spawn_blocking(move || {
+            let _permit = permit;
+            work()
+        });
+        done.await.map_err(|_| FAILED)
+    }
+}
+
+fn composed(text: &str) -> Cow<'_, str> {
+    ComposingNormalizerBorrowed::new_nfc().normalize(text)
+}
+
+/// The forms in which this password may have been hashed. Version 0.2.0 hashed passwords as they were typed.
+fn spellings(typed: &str) -> BTreeSet<Cow<'_, str>> {
+    if typed.len() > TYPED_BYTES_MAX {
+        return BTreeSet::from([typed.into()]);
+    }
+    BTreeSet::from([typed.into(), composed(typed), DecomposingNormalizerBorrowed::new_nfd().normalize(typed)])
+}
+
+fn hashed(password: &str, salt: &[u8]) -> Option<String> {
+    let salt = SaltString::encode_b64(salt).ok()?;
+    Argon2::default().hash_password(password.as_bytes(), &salt).ok().map(|hash| hash.to_string())
+}
+
+fn is_right(password: &str, stored: Option<&Password>) -> bool {
+    let Some(stored) = stored.and_then(|stored| PasswordHash::new(stored.as_str()).ok()) else {
+        std::hint::black_box(hashed(password, &[0; 16]));
+        return false;
+    };
+    Argon2::default().verify_password(password.as_bytes(), &stored).is_ok()
+}
+
+/// The rule that a new password breaks.
+fn weakness(user: &UserName, password: &str) -> Option<String> {
+    if !(CHARS_MIN..=CHARS_MAX).contains(&password.chars().count()) {
+        return Some(format!("a password has {CHARS_MIN} to {CHARS_MAX} characters"));
+    }
+    let (password, handle) = (password.to_lowercase(), user.as_str().to_lowercase());
+    if COMMON.lines().any(|common| common == password) {
+        return Some("this password is one of the most common ones, so choose another".to_owned());
+    }
+    let chars: Vec<char> = password.chars().collect();
+    if (1..CHARS_MIN.min(chars.len() / 2 + 1)).any(|period| chars[period..] == chars[..chars.len() - period]) {
+        return Some("this password only repeats a few characters, so choose another".to_owned());
+    }
+    let rest = if handle.len() < HANDLE_CHARS_MIN { password } else { password.replace(&handle, "") };
+    let is_obvious = rest.replace("lockstep", "").chars().count() < OTHER_CHARS_MIN;
+    is_obvious.then(|| format!("a password needs {OTHER_CHARS_MIN} characters beside your handle and \"lockstep\""))
+}

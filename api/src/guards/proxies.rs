@@ -1,0 +1,82 @@
+//! Proxies in front of a gateway, and what the gateway believes of them.
+//!
+//! A forwarding proxy names the client's address in `X-Forwarded-For`. A sign-in proxy, such as that of a company's
+//! single sign-on, names the user in `Lockstep-User`. Neither role implies the other.
+//!
+//! Not here: what the user may do (`lockstep_chat::rights`).
+
+use actix_web::HttpRequest;
+use actix_web::http::header::X_FORWARDED_FOR;
+use ipnet::IpNet;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+
+/// One subscriber usually has all IPv6 addresses with a prefix of this length.
+const SUBSCRIBER_BITS: u8 = 64;
+
+#[derive(Clone, Debug)]
+pub struct Proxies {
+    sign_in: Arc<[IpNet]>,
+    forwarding: Arc<[IpNet]>,
+}
+
+/// An address, or a network such as `10.1.0.0/16`.
+pub fn network(text: &str) -> Option<IpNet> {
+    text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from))
+}
+
+/// The addresses that a limit treats as one client.
+pub fn subscriber(address: IpAddr) -> IpNet {
+    // An IPv4 address is too short for the prefix, and stands for itself.
+    IpNet::new(address, SUBSCRIBER_BITS).map_or_else(|_| address.into(), |network| network.trunc())
+}
+
+impl Proxies {
+    /// Both list addresses and networks. Any other text is skipped.
+    pub fn new(sign_in: &[String], forwarding: &[String]) -> Self {
+        let networks = |texts: &[String]| texts.iter().filter_map(|text| network(text)).collect();
+        Self { sign_in: networks(sign_in), forwarding: networks(forwarding) }
+    }
+
+    /// Whether a sign-in proxy sent the request. Its user names count as a proof only in a closed cluster.
+    pub fn signs_in(&self, request: &HttpRequest) -> bool {
+        peer(request).is_some_and(|peer| contains(&self.sign_in, peer))
+    }
+
+    /// The address of the client. Each proxy appends the address of its peer, so the header is read from the right. The
+    /// client itself may have written everything before the first address that is no proxy's.
+    pub fn client(&self, request: &HttpRequest) -> Option<IpAddr> {
+        let lines = request.headers().get_all(X_FORWARDED_FOR).rev();
+        let mut named = lines.flat_map(|line| line.as_bytes().rsplit(|byte| *byte == b',')).map(forwarded);
+        let mut client = peer(request)?;
+        while contains(&self.forwarding, client)
+            && let Some(Some(earlier)) = named.next()
+        {
+            client = earlier;
+        }
+        Some(client)
+    }
+
+    /// Tells the operator which machines can act as any user.
+    pub fn log(&self) {
+        for network in self.sign_in.iter() {
+            log::info!("{network} is a sign-in proxy: in a closed cluster, its Lockstep-User needs no password");
+        }
+    }
+}
+
+/// A dual-stack socket reports an IPv4 address as a mapped IPv6 address.
+fn peer(request: &HttpRequest) -> Option<IpAddr> {
+    request.peer_addr().map(|peer| peer.ip().to_canonical())
+}
+
+fn contains(networks: &[IpNet], address: IpAddr) -> bool {
+    networks.iter().any(|network| network.contains(&address))
+}
+
+/// One address of `X-Forwarded-For`. Some proxies add the port.
+fn forwarded(bytes: &[u8]) -> Option<IpAddr> {
+    let text = str::from_utf8(bytes).ok()?.trim();
+    let address = text.parse().or_else(|_| text.parse::<SocketAddr>().map(|address| address.ip()));
+    address.ok().map(|address: IpAddr| address.to_canonical())
+}

@@ -1,0 +1,73 @@
+//! Reads a request's body, within the limits of size and time.
+//!
+//! Not here: parsing the body (`posted.rs`).
+
+use crate::error::ApiError;
+use crate::guards::limits::ClientLimits;
+use actix_web::error::PayloadError;
+use actix_web::web;
+use bytes::{Bytes, BytesMut};
+use futures_util::StreamExt;
+use std::time::Duration;
+
+pub use crate::parse::names::fresh_key;
+
+pub async fn read(body: web::Payload, limits: &ClientLimits) -> Result<Bytes, ApiError> {
+    let limit = Duration::from_millis(limits.body_timeout_ms);
+    let bytes = tokio::time::timeout(limit, read_all(body, limits.body_bytes_max)).await;
+    bytes.unwrap_or(Err(ApiError::BodyTimeout))
+}
+
+/// A long body, in parts of one length. The last one may be shorter. The total size is not limited here.
+pub struct Parts {
+    body: web::Payload,
+    /// The beginning of the next part.
+    read: BytesMut,
+    part_bytes: usize,
+    /// The timeout for each part.
+    limit: Duration,
+}
+
+impl Parts {
+    pub fn new(body: web::Payload, part_bytes: usize, limits: &ClientLimits) -> Self {
+        Self { body, read: BytesMut::new(), part_bytes, limit: Duration::from_millis(limits.body_timeout_ms) }
+    }
+
+    /// The next part, or None at the end.
+    pub async fn next(&mut self) -> Result<Option<Bytes>, ApiError> {
+        let limit = self.limit;
+        tokio::time::timeout(limit, self.fill()).await.unwrap_or(Err(ApiError::BodyTimeout))?;
+        let part = self.read.split_to(self.part_bytes.min(self.read.len()));
+        Ok((!part.is_empty()).then(|| part.freeze()))
+    }
+
+    async fn fill(&mut self) -> Result<(), ApiError> {
+        while self.read.len() < self.part_bytes {
+            let Some(more) = self.body.next().await else { break };
+            self.read.extend_from_slice(&more.map_err(|error| unreadable(&error))?);
+        }
+        Ok(())
+    }
+}
+
+async fn read_all(mut body: web::Payload, bytes_max: usize) -> Result<Bytes, ApiError> {
+    let mut bytes = Bytes::new();
+    let mut parts = BytesMut::new();
+    while let Some(part) = body.next().await {
+        let part = part.map_err(|error| unreadable(&error))?;
+        if bytes.len() + parts.len() + part.len() > bytes_max {
+            return Err(ApiError::BodyTooLarge { bytes_max });
+        }
+        if bytes.is_empty() && parts.is_empty() {
+            bytes = part; // Most bodies come in one part, which is not copied.
+        } else {
+            parts.extend_from_slice(&std::mem::take(&mut bytes));
+            parts.extend_from_slice(&part);
+        }
+    }
+    Ok(if parts.is_empty() { bytes } else { parts.freeze() })
+}
+
+fn unreadable(error: &PayloadError) -> ApiError {
+    ApiError::Malformed(format!("the body was cut short or cannot be read: {error}"))
+}

@@ -1,0 +1,82 @@
+//! The cookies of a browser: its token, or in an open cluster its user's name.
+//!
+//! With HTTPS, the token is in two cookies. The one with the prefix `__Host-` takes precedence, because a neighbouring
+//! subdomain cannot set it. The other one is for gateways of version 0.2.0 behind the same address.
+//!
+//! Not here: which websites may use a cookie (`origins.rs`).
+
+use crate::server::dispatch::ClientApi;
+use actix_web::HttpResponseBuilder;
+use actix_web::http::header::{COOKIE, HeaderMap, SET_COOKIE};
+use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+
+const USER: &str = "lockstep_user";
+const TOKEN: &str = "lockstep_token";
+const HOST_TOKEN: &str = "__Host-lockstep_token";
+
+/// The content of a browser's cookies.
+#[derive(Clone, Copy)]
+pub enum Identity<'a> {
+    Nobody,
+    /// An unverified name.
+    User(&'a str),
+    Token(&'a str),
+}
+
+pub fn token(headers: &HeaderMap) -> Option<String> {
+    value(headers, HOST_TOKEN).or_else(|| value(headers, TOKEN))
+}
+
+pub fn user(headers: &HeaderMap) -> Option<String> {
+    value(headers, USER)
+}
+
+/// The value of a cookie, if it is not empty.
+fn value(headers: &HeaderMap, name: &str) -> Option<String> {
+    let cookies = headers.get_all(COOKIE).filter_map(|cookies| cookies.to_str().ok()).flat_map(|all| all.split(';'));
+    let mut named = cookies.filter_map(|cookie| cookie.trim().strip_prefix(name)?.strip_prefix('='));
+    let first = named.next()?;
+    // A neighbouring subdomain can plant a second cookie of this name, and nothing tells which one is ours.
+    if name == TOKEN && named.any(|other| other != first) {
+        return None;
+    }
+    let value = percent_decode_str(first).decode_utf8().ok()?;
+    Some(value.into_owned()).filter(|value| !value.is_empty())
+}
+
+/// Sets the cookies of this identity, and removes the others.
+pub fn set(api: &ClientApi, response: &mut HttpResponseBuilder, identity: Identity<'_>) {
+    let (token, user) = match identity {
+        Identity::Nobody => ("", String::new()),
+        Identity::User(user) => ("", utf8_percent_encode(user, NON_ALPHANUMERIC).to_string()),
+        Identity::Token(token) => (token, String::new()),
+    };
+    let secure = if api.is_https() { "; Secure" } else { "" };
+    let mut add = |name: &str, value: &str, path: &str| {
+        let max_age_s = if value.is_empty() { 0 } else { api.service.tokens.lifetime_s() };
+        let cookie = format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}");
+        response.append_header((SET_COOKIE, cookie));
+    };
+    if api.is_https() {
+        add(HOST_TOKEN, token, "/");
+    }
+    add(TOKEN, token, "/v1");
+    add(USER, &user, "/v1");
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use actix_web::http::header::HeaderValue;
+
+    #[test]
+    fn two_different_session_cookies_count_as_none() {
+        let read = |cookies| {
+            let mut headers = HeaderMap::new();
+            headers.insert(COOKIE, HeaderValue::from_static(cookies));
+            token(&headers)
+        };
+        assert_eq!(read("lockstep_token=eve; lockstep_token=ada"), None);
+        assert_eq!(read("lockstep_token=eve; lockstep_token=ada; __Host-lockstep_token=ada").as_deref(), Some("ada"));
+    }
+}

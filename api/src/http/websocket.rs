@@ -1,0 +1,200 @@
+//! The transport of all web sockets (RFC 6455), with a bound on the memory in both directions.
+//!
+//! The codec is actix-http's. It compares a frame with its limit only after it has buffered the whole frame. So this
+//! file checks the announced length first. It also joins fragments, and counts outgoing bytes instead of messages.
+//!
+//! Not here: what the messages mean (`socket.rs`, `slack/socket.rs`).
+
+use crate::error::ApiError;
+use crate::http::queue::{self, Closed};
+use actix_codec::{Decoder, Encoder};
+use actix_http::ws::{self, CloseCode, Codec, Frame, Item, Message, ProtocolError};
+use actix_web::body::BodyStream;
+use actix_web::{HttpRequest, HttpResponse, web};
+use bytes::{Bytes, BytesMut};
+use bytestring::ByteString;
+use futures_util::{Stream, StreamExt, stream};
+use lockstep_net::acceptor;
+use std::mem::take;
+use std::task::Poll;
+
+/// The most fragments of one message. Empty fragments would never reach the limit in bytes.
+const FRAGMENTS_MAX: usize = 65_536;
+/// How many bytes may wait for a client that does not read. A larger message waits alone.
+const OUTGOING_BYTES_MAX: u32 = 64 * 1_024;
+/// After a message of this size, the read buffer is given back.
+const BUFFER_BYTES_KEPT: usize = 64 * 1_024;
+/// The longest payload of a ping, a pong or a close frame.
+const CONTROL_BYTES_MAX: usize = 125;
+
+/// A whole message of the client.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Incoming {
+    Text(String),
+    Binary(Vec<u8>),
+    Ping(Bytes),
+    Close,
+}
+
+/// Turns the bytes of a client into messages. It does no I/O.
+pub struct Assembler {
+    codec: Codec,
+    bytes_max: usize,
+    unread: BytesMut,
+    /// The fragments of the current message. They are copied, so that a short message keeps no large buffer alive.
+    message: Vec<u8>,
+    fragments: usize,
+    is_text: bool,
+}
+
+impl Assembler {
+    /// `bytes_max` is the size of the largest message.
+    pub fn new(bytes_max: usize) -> Self {
+        let codec = Codec::new().max_size(bytes_max.max(CONTROL_BYTES_MAX));
+        Self { codec, bytes_max, unread: BytesMut::new(), message: Vec::new(), fragments: 0, is_text: false }
+    }
+
+    /// Adds bytes. Call `pop` until it returns None before you add more.
+    pub fn push(&mut self, bytes: &[u8]) {
+        self.unread.extend_from_slice(bytes);
+    }
+
+    /// The next message, or None if it is incomplete. An error is the code with which to close the socket.
+    pub fn pop(&mut self) -> Result<Option<Incoming>, CloseCode> {
+        loop {
+            self.check_announced_length()?;
+            let Some(frame) = self.codec.decode(&mut self.unread).map_err(|_| CloseCode::Protocol)? else {
+                return Ok(None);
+            };
+            if let Some(incoming) = self.add(frame)? {
+                return Ok(Some(incoming));
+            }
+        }
+    }
+
+    /// Refuses the next frame by its header (RFC 6455, section 5.2), before its payload arrives.
+    fn check_announced_length(&self) -> Result<(), CloseCode> {
+        let [first, second, rest @ ..] = &self.unread[..] else { return Ok(()) };
+        let length = match second & 0x7f {
+            126 => rest.first_chunk().map(|bytes| u64::from(u16::from_be_bytes(*bytes))),
+            127 => rest.first_chunk().map(|bytes| u64::from_be_bytes(*bytes)),
+            short => Some(u64::from(short)),
+        };
+        let is_control = first & 0x08 != 0;
+        let (room, code) = match is_control {
+            true => (CONTROL_BYTES_MAX, CloseCode::Protocol),
+            false => (self.bytes_max - self.message.len(), CloseCode::Size),
+        };
+        if length.is_some_and(|length| length > room as u64) { Err(code) } else { Ok(()) }
+    }
+
+    fn add(&mut self, frame: Frame) -> Result<Option<Incoming>, CloseCode> {
+        let (bytes, is_text, is_last) = match frame {
+            Frame::Ping(bytes) => return Ok(Some(Incoming::Ping(Bytes::copy_from_slice(&bytes)))),
+            Frame::Pong(_) => return Ok(None),
+            Frame::Close(_) => return Ok(Some(Incoming::Close)),
+            Frame::Text(bytes) => (bytes, true, true),
+            Frame::Binary(bytes) => (bytes, false, true),
+            Frame::Continuation(Item::FirstText(bytes)) => (bytes, true, false),
+            Frame::Continuation(Item::FirstBinary(bytes)) => (bytes, false, false),
+            Frame::Continuation(Item::Continue(bytes)) => (bytes, self.is_text, false),
+            Frame::Continuation(Item::Last(bytes)) => (bytes, self.is_text, true),
+        };
+        (self.is_text, self.fragments) = (is_text, self.fragments + 1);
+        if self.fragments > FRAGMENTS_MAX {
+            return Err(CloseCode::Size);
+        }
+        self.message.extend_from_slice(&bytes);
+        if is_last { self.finish().map(Some) } else { Ok(None) }
+    }
+
+    fn finish(&mut self) -> Result<Incoming, CloseCode> {
+        let message = take(&mut self.message);
+        self.fragments = 0;
+        if message.len() > BUFFER_BYTES_KEPT {
+            self.unread = BytesMut::from(&self.unread[..]);
+        }
+        match self.is_text {
+            true => String::from_utf8(message).map(Incoming::Text).map_err(|_| CloseCode::Invalid),
+            false => Ok(Incoming::Binary(message)),
+        }
+    }
+}
+
+/// The messages from the client.
+pub struct Reader {
+    payload: web::Payload,
+    assembler: Assembler,
+}
+
+impl Reader {
+    /// The next message, or the code with which to close the socket. Cancel-safe.
+    pub async fn next(&mut self) -> Result<Incoming, CloseCode> {
+        loop {
+            if let Some(incoming) = self.assembler.pop()? {
+                return Ok(incoming);
+            }
+            match self.payload.next().await {
+                Some(Ok(bytes)) => self.assembler.push(&bytes),
+                Some(Err(_)) | None => return Ok(Incoming::Close),
+            }
+        }
+    }
+}
+
+/// The messages to the client. Each method waits while the client does not read.
+#[derive(Clone)]
+pub struct Writer(queue::Sender<Message>);
+
+impl Writer {
+    pub async fn text(&self, text: impl Into<ByteString>) -> Result<(), Closed> {
+        let text = text.into();
+        let bytes = text.len();
+        self.0.send(Message::Text(text), bytes).await
+    }
+
+    pub async fn ping(&self) -> Result<(), Closed> {
+        self.0.send(Message::Ping(Bytes::new()), 0).await
+    }
+
+    pub async fn pong(&self, asked: Bytes) -> Result<(), Closed> {
+        let bytes = asked.len();
+        self.0.send(Message::Pong(asked), bytes).await
+    }
+
+    /// Sends the last frame, also for the clones of this writer.
+    pub async fn close(&self, code: Option<CloseCode>) {
+        let _ = self.0.send(Message::Close(code.map(Into::into)), 0).await; // The client may have gone.
+    }
+}
+
+/// Answers the handshake. `bytes_max` is the size of the largest incoming message.
+pub fn accept(
+    request: &HttpRequest,
+    payload: web::Payload,
+    bytes_max: usize,
+) -> Result<(HttpResponse, Writer, Reader), ApiError> {
+    let mut response = ws::handshake(request.head())
+        .map_err(|error| ApiError::Malformed(format!("this path is for web sockets: {error}")))?;
+    let (sender, receiver) = queue::channel(OUTGOING_BYTES_MAX);
+    let body = acceptor::keep_alive(BodyStream::new(encoded(receiver)));
+    let response = HttpResponse::from(response.finish().set_body(body)).map_into_boxed_body();
+    Ok((response, Writer(sender), Reader { payload, assembler: Assembler::new(bytes_max) }))
+}
+
+/// The frames of all waiting messages come in one part, so that one write carries them.
+fn encoded(mut messages: queue::Receiver<Message>) -> impl Stream<Item = Result<Bytes, ProtocolError>> {
+    let (mut codec, mut has_ended) = (Codec::new(), false);
+    stream::poll_fn(move |context| {
+        let mut frames = BytesMut::new();
+        while !has_ended && let Poll::Ready(message) = messages.poll_recv(context) {
+            has_ended = matches!(message, Some(Message::Close(_)) | None);
+            codec.encode(message.unwrap_or(Message::Nop), &mut frames)?;
+        }
+        match (frames.is_empty(), has_ended) {
+            (false, _) => Poll::Ready(Some(Ok(frames.freeze()))),
+            (true, true) => Poll::Ready(None),
+            (true, false) => Poll::Pending,
+        }
+    })
+}

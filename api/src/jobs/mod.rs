@@ -1,0 +1,3 @@
+//! Work that a gateway does without a request.
+
+pub mod retention;

@@ -1,0 +1,134 @@
+//! Retention: every gateway periodically looks for channels with expired messages, and asks the cluster to remove these
+//! messages. The same operation removes abandoned uploads.
+//!
+//! Not here: which messages have expired. Each data node decides that from the log (`lockstep_chat::retention`).
+
+use crate::parse::instants::now;
+use crate::service::{ClientService, Failure};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{
+    Caller, ChannelName, Details, Expire, ExpireAt, Found, OperationError, Outcome, Proof, Query, UserName,
+};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+static FAILURES: AtomicU64 = AtomicU64::new(0);
+
+pub const DAY_US: u64 = 24 * 3_600 * 1_000_000;
+/// The pause between two checks.
+const PAUSE: Duration = Duration::from_secs(600);
+/// The most rounds of removals in one check. The next check removes the rest.
+const ROUNDS_MAX: u32 = 100;
+
+/// Two clocks that differ by more than this are not both right.
+const JUMP_US: u64 = 3_600 * 1_000_000;
+
+/// How many days a channel keeps its messages. None means forever.
+pub fn days(details: &Details) -> Option<u64> {
+    details.retention_us.map(|us| us / DAY_US)
+}
+
+/// How many checks have failed since the start of this process.
+pub fn failures() -> u64 {
+    FAILURES.load(Ordering::Relaxed)
+}
+
+/// A wall clock that believes a jump forward only after a day. Removed messages do not come back when it is set right.
+struct CautiousClock {
+    /// The last believed time, and the process's age at that moment.
+    believed: (Timestamp, Duration),
+}
+
+impl CautiousClock {
+    /// `None` while the wall clock is too far ahead.
+    fn read(&mut self, wall: Timestamp, age: Duration) -> Option<Timestamp> {
+        let (last, last_age) = self.believed;
+        let elapsed_us = u64::try_from(age.saturating_sub(last_age).as_micros()).unwrap_or(u64::MAX);
+        if wall.0.saturating_sub(last.0) > elapsed_us.saturating_add(JUMP_US) && elapsed_us < DAY_US {
+            return None;
+        }
+        self.believed = (wall, age);
+        Some(wall)
+    }
+}
+
+/// Looks for old messages, for as long as the gateway runs.
+pub async fn run(service: ClientService) {
+    let (start, mut clock) = (Instant::now(), CautiousClock { believed: (now(), Duration::ZERO) });
+    loop {
+        tokio::time::sleep(PAUSE).await;
+        let removed = match clock.read(now(), start.elapsed()) {
+            Some(now) => remove_old(&service, now).await,
+            None => Err(Failure::Internal("this machine's clock jumped forward, and is believed only after a day")),
+        };
+        let reason = match removed {
+            // Cluster version 8 has no retention.
+            Ok(()) | Err(Failure::Operation(OperationError::UpgradeUnfinished)) => continue,
+            Err(Failure::Operation(error)) => error.to_string(),
+            Err(Failure::Internal(reason)) => reason.to_owned(),
+        };
+        FAILURES.fetch_add(1, Ordering::Relaxed);
+        log::warn!("retention: old messages were not removed: {reason}; retrying in {} s", PAUSE.as_secs());
+    }
+}
+
+/// One check: removes what has expired at `now`.
+pub async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
+    for _ in 0..ROUNDS_MAX {
+        let channels = match due(service, Query::Due(now)).await {
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
+                return remove_old_in_version_9(service, now).await;
+            }
+            channels => channels?,
+        };
+        if channels.is_empty() {
+            break;
+        }
+        for channel in channels {
+            service.write_as_operator(ExpireAt { channel, now }).await?;
+        }
+    }
+    Ok(())
+}
+
+/// `Expire` trusts the clock of ids. So it is first sent for no channel, which shows whether that clock is ahead.
+async fn remove_old_in_version_9(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
+    for _ in 0..ROUNDS_MAX {
+        let channels = due(service, Query::Expired(now)).await?;
+        if channels.is_empty() {
+            break;
+        }
+        for channel in std::iter::once(ChannelName::accounts()).chain(channels) {
+            if matches!(service.write_as_operator(Expire { channel }).await?, Outcome::Done(at) if at.0 > now.0 + JUMP_US)
+            {
+                return Err(Failure::Internal("message ids are ahead of the clock; run `lockstep upgrade`"));
+            }
+        }
+    }
+    Ok(())
+}
+
+async fn due(service: &ClientService, query: Query) -> Result<Vec<ChannelName>, Failure> {
+    let caller = Caller { user: UserName::operator(), proof: Proof::Operator };
+    match &service.read(Query::By(caller, query.into())).await?.found {
+        Found::ChannelsToExpire(channels) => Ok(channels.clone()),
+        _ => Err(Failure::Internal("unexpected answer type for a query")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_jump_forward_is_believed_only_after_a_day() {
+        let hours = |hours: u64| (Timestamp(hours * JUMP_US), Duration::from_secs(hours * 3_600));
+        let mut clock = CautiousClock { believed: hours(0) };
+        let mut believes = |wall, age| clock.read(hours(wall).0, hours(age).1).is_some();
+        assert!(believes(1, 1));
+        assert!(!believes(1_000, 2));
+        assert!(believes(3, 3), "the clock was set right");
+        assert!(!believes(1_000, 4) && !believes(1_022, 26));
+        assert!(believes(1_023, 27) && believes(1_024, 28));
+    }
+}

@@ -1,0 +1,13 @@
+//! Turns the texts and bytes of a request into values. No module here needs the state of a gateway.
+
+pub mod hex;
+pub mod images;
+pub mod instants;
+pub mod json_size;
+pub mod media_type;
+pub mod names;
+pub mod plain_bytes;
+pub mod post_options;
+pub mod posted;
+pub mod query;
+pub mod search_terms;

@@ -1,0 +1,98 @@
+//! The names in a request: its channel or message, its caller, and its idempotency key.
+
+use crate::error::ApiError;
+use actix_web::http::header::HeaderMap;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{ChannelName, IdempotencyKey, Invalid, ScopedKey, UserName};
+use uuid::Uuid;
+
+/// The caller's name. This header proves nothing by itself.
+pub const USER_HEADER: &str = "Lockstep-User";
+pub const KEY_HEADER: &str = "Idempotency-Key";
+
+/// The value of a header. A repeated header is refused as ambiguous.
+pub fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, ApiError> {
+    let mut values = headers.get_all(name);
+    match (values.next(), values.next()) {
+        (None, _) => Ok(None),
+        (Some(value), None) => {
+            value.to_str().map(Some).map_err(|_| Invalid::new(name, "must be visible ASCII characters").into())
+        }
+        (Some(_), Some(_)) => Err(Invalid::new(name, "is given twice").into()),
+    }
+}
+
+/// The channel that a path names. `#general` and `General` mean `general`, because no channel can have these names. The
+/// generated names of private conversations keep their capitals.
+pub fn channel(text: &str) -> Result<ChannelName, ApiError> {
+    let text = text.strip_prefix('#').unwrap_or(text);
+    if text.bytes().any(|byte| byte.is_ascii_uppercase()) && ChannelName::new(text).is_err() {
+        return Ok(ChannelName::new(&text.to_ascii_lowercase())?);
+    }
+    Ok(ChannelName::new(text)?)
+}
+
+pub fn id(text: &str) -> Result<Timestamp, ApiError> {
+    Timestamp::parse(text).map_err(|reason| Invalid::new("id", reason).into())
+}
+
+pub fn user(name: Option<&str>) -> Result<UserName, ApiError> {
+    let Some(name) = name else { return Ok(UserName::anonymous()) };
+    UserName::new(name).map_err(|invalid| Invalid::new(USER_HEADER, invalid.reason).into())
+}
+
+/// Parses a handle from a request's body or a search. People may write `@ada`.
+pub fn handle(text: &str) -> Result<UserName, ApiError> {
+    let user = UserName::new(text.trim().trim_start_matches('@'));
+    user.map_err(|invalid| Invalid::new("handle", invalid.reason).into())
+}
+
+/// Parses a title, a topic or a display name. Null or an empty text gives None, which removes the old value.
+pub fn line<T>(field: &str, text: Option<&str>, new: fn(&str) -> Result<T, Invalid>) -> Result<Option<T>, ApiError> {
+    let text = text.map(str::trim).filter(|text| !text.is_empty());
+    text.map(new).transpose().map_err(|invalid| Invalid::new(field, invalid.reason).into())
+}
+
+/// The caller of a write and its idempotency key. A write without a key gets a unique one.
+pub fn scoped_key(user: Option<&str>, key: Option<&str>) -> Result<ScopedKey, ApiError> {
+    let user = self::user(user)?;
+    let key = match key {
+        Some(text) => IdempotencyKey::new(text)?,
+        None => IdempotencyKey::new(&fresh_key())?,
+    };
+    Ok(ScopedKey { user, key })
+}
+
+/// A UUID of version 7. It begins with the time, so the store keeps recent keys together, which is cheapest. Slack's
+/// envelopes also use it as their id.
+pub fn fresh_key() -> String {
+    Uuid::now_v7().to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_channel_is_found_by_the_name_that_people_write() {
+        for text in ["general", "#general", "General", "#GENERAL"] {
+            assert_eq!(channel(text).expect("a channel").as_str(), "general", "{text}");
+        }
+        for text in ["", "#", "##general", " general", "\u{c4}pfel", "Gen.eral"] {
+            assert!(channel(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_key_of_a_private_conversation_is_never_folded() {
+        for text in ["GABCDEFGHIJKLMNOPQRST", "D234567ABCDEFGHIJKLMN", "#GABCDEFGHIJKLMNOPQRST"] {
+            let name = channel(text).expect("a private conversation");
+            assert!(name.is_private() && name.as_str() == text.trim_start_matches('#'), "{text}");
+        }
+        for text in ["GABCDEFGHIJKLMNOPQRS", "GABCDEFGHIJKLMNOPQRS1", "CABCDEFGHIJKLMNOPQRST", "GaBCDEFGHIJKLMNOPQRST"]
+        {
+            let name = channel(text).expect("a public channel");
+            assert_eq!(name.as_str(), text.to_lowercase());
+        }
+    }
+}

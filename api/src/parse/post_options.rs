@@ -1,0 +1,149 @@
+//! The fields of a post or an edit other than its text.
+//!
+//! Not here: how bodies are read (`posted.rs`).
+
+use crate::call::routes::Call;
+use crate::error::ApiError;
+use crate::parse::instants;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{Extras, FILES_MAX, Invalid, PostPart};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The time of the last edit that the author has seen.
+const EDITED_AT: &str = "edited_at";
+/// The message that a reply answers.
+const THREAD: &str = "thread";
+/// Whether the channel shows the reply, too.
+const BROADCAST: &str = "broadcast";
+const FILES: &str = "files";
+/// Extras for programs. The value is kept as JSON text, even if the body is JSON.
+pub(crate) const EXTRAS: &str = "extras";
+
+/// Which call reads which field.
+const FIELDS: &[(&str, Call)] = &[
+    (EDITED_AT, Call::EditMessage),
+    (THREAD, Call::Post),
+    (BROADCAST, Call::Post),
+    (FILES, Call::Post),
+    (EXTRAS, Call::Post),
+    (EXTRAS, Call::EditMessage),
+];
+
+/// The fields that some call reads, and their values. In forms, all values are strings.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct PostOptions(pub(crate) BTreeMap<&'static str, Value>);
+
+impl PostOptions {
+    /// The field of this name, if some call reads it.
+    pub(crate) fn field(name: &str) -> Option<&'static str> {
+        FIELDS.iter().map(|(field, _)| *field).find(|field| *field == name)
+    }
+
+    /// Keeps the fields that `call` reads, and adds the names of the others to `ignored`.
+    pub(crate) fn keep_for(&mut self, call: Call, ignored: &mut BTreeSet<String>) {
+        let is_read = |field: &str| FIELDS.contains(&(field, call));
+        ignored.extend(self.0.extract_if(.., |field, _| !is_read(field)).map(|(field, _)| field.to_owned()));
+    }
+
+    /// The time of the last edit that the author has seen. `Some(None)` means that the message had no edit.
+    pub fn known_edit(&self) -> Result<Option<Option<Timestamp>>, ApiError> {
+        match self.0.get(EDITED_AT) {
+            None => Ok(None),
+            Some(Value::Null) => Ok(Some(None)),
+            Some(Value::String(text)) if instants::parse(text).is_some() => Ok(Some(instants::parse(text))),
+            Some(_) => {
+                let reason = "must be the message's `edited_at` as you read it, or null if it had none";
+                Err(Invalid::new(EDITED_AT, reason).into())
+            }
+        }
+    }
+
+    /// The thread, files and extras of a post.
+    pub fn parts(&self) -> Result<Vec<PostPart>, ApiError> {
+        let extras = self.extras()?.flatten().map(PostPart::Extras);
+        Ok([self.reply()?, self.files()?, extras].into_iter().flatten().collect())
+    }
+
+    fn files(&self) -> Result<Option<PostPart>, ApiError> {
+        let ids: Vec<&str> = match self.0.get(FILES) {
+            None | Some(Value::Null) => Vec::new(),
+            Some(Value::String(ids)) => ids.split(',').map(str::trim).collect(),
+            Some(Value::Array(ids)) => ids.iter().map(|id| id.as_str().unwrap_or_default()).collect(),
+            Some(_) => vec![""],
+        };
+        let ids = ids.into_iter().map(Timestamp::parse).collect::<Result<BTreeSet<_>, _>>();
+        let ids = ids.ok().filter(|ids| ids.len() <= FILES_MAX);
+        let reason = || format!("must be a list of at most {FILES_MAX} ids of uploaded files");
+        let ids = ids.ok_or_else(|| Invalid::new(FILES, reason()))?;
+        Ok((!ids.is_empty()).then(|| PostPart::Files(ids.into_iter().collect())))
+    }
+
+    /// Returns `Some(None)` for null, which removes the old extras.
+    pub fn extras(&self) -> Result<Option<Option<Extras>>, ApiError> {
+        match self.0.get(EXTRAS).and_then(Value::as_str) {
+            None => Ok(None),
+            Some("null") => Ok(Some(None)),
+            Some(text) => extras(text).map(Some).map(Some),
+        }
+    }
+
+    fn reply(&self) -> Result<Option<PostPart>, ApiError> {
+        let is_shown = match self.0.get(BROADCAST) {
+            None | Some(Value::Null) => false,
+            Some(Value::Bool(is_shown)) => *is_shown,
+            Some(Value::String(text)) if text == "true" || text == "false" => text == "true",
+            Some(_) => return Err(Invalid::new(BROADCAST, "must be true or false").into()),
+        };
+        match self.0.get(THREAD) {
+            None | Some(Value::Null) if is_shown => {
+                Err(Invalid::new(BROADCAST, "is for replies; name the message that you answer in `thread`").into())
+            }
+            None | Some(Value::Null) => Ok(None),
+            Some(Value::String(id)) => {
+                let to = Timestamp::parse(id).map_err(|reason| Invalid::new(THREAD, reason))?;
+                Ok(Some(PostPart::Reply { to, is_shown }))
+            }
+            Some(_) => Err(Invalid::new(THREAD, "must be a string: the id of the message that you answer").into()),
+        }
+    }
+}
+
+/// Checks that `text` is a JSON object that is neither too long nor too deep.
+pub fn extras(text: &str) -> Result<Extras, ApiError> {
+    // Parsers reject JSON that is nested too deeply, and an answer or an event adds more levels.
+    let is_readable = || {
+        serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
+            && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
+    };
+    let extras = Extras::new(&on_one_line(text.trim())).ok().filter(|_| is_readable());
+    let invalid = || Invalid::new(EXTRAS, "must be one JSON object, at most 32 KiB long and not deeply nested");
+    Ok(extras.ok_or_else(invalid)?)
+}
+
+/// The same JSON without control characters, because a line break would end the line of an event.
+fn on_one_line(json: &str) -> String {
+    let mut line = String::with_capacity(json.len());
+    for letter in json.chars() {
+        match letter {
+            // Valid JSON has these only between tokens, and the other control characters only inside strings.
+            ..' ' => line.push(' '),
+            _ if letter.is_control() => line.push_str(&format!("\\u{:04x}", u32::from(letter))),
+            _ => line.push(letter),
+        }
+    }
+    line
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn control_characters_in_strings_keep_their_meaning() {
+        assert_eq!(super::extras("{\"a\":\n\"\u{7f}\u{85}\"}").expect("JSON").as_str(), r#"{"a": "\u007f\u0085"}"#);
+    }
+
+    #[test]
+    fn extras_are_exactly_one_object() {
+        assert!(super::extras("{}").is_ok() && super::extras("{},{}").is_err());
+    }
+}

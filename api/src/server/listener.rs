@@ -1,0 +1,66 @@
+//! The client port: serves the client API, and shuts down without failing a request.
+//!
+//! Not here: accepting and closing connections (`acceptor`), and the answers (`v1.rs`).
+
+use crate::events::Events;
+use crate::guards::limits::ClientLimits;
+use crate::server::dispatch::{ClientApi, configure};
+use crate::service::ClientService;
+use actix_web::{App, web};
+use lockstep_net::acceptor::tls::Tls;
+use lockstep_net::acceptor::{self, Port, PortLimits, Server};
+use std::io;
+use std::net::TcpListener;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// A client port that is being served. If this is dropped, the port is served until the process ends.
+pub struct ClientServer {
+    server: Server,
+    service: ClientService,
+    events: Events,
+    stop_delay: Duration,
+}
+
+impl ClientServer {
+    /// Keeps serving for `gateway.stop_delay_ms` while `/readyz` says 503, so that load balancers send new clients
+    /// elsewhere. Then closes the port, ends the event streams within 3 s, and answers requests on open connections.
+    /// Returns when all connections are closed. After 5 s, it waits only for running HTTP handlers.
+    pub async fn stop(self) {
+        self.service.leave();
+        if !self.stop_delay.is_zero() {
+            log::info!("/readyz says 503; the client port closes in {:?}", self.stop_delay);
+            tokio::time::sleep(self.stop_delay).await;
+        }
+        self.events.stop();
+        self.server.stop().await;
+    }
+}
+
+impl From<ClientLimits> for PortLimits {
+    fn from(limits: ClientLimits) -> Self {
+        let header_timeout = Duration::from_millis(limits.header_timeout_ms);
+        let request_timeout = header_timeout + Duration::from_millis(limits.body_timeout_ms);
+        Self {
+            header_timeout,
+            idle_timeout: request_timeout,
+            silence_max: request_timeout,
+            connections_max: limits.connections_max,
+            connections_per_address_max: limits.connections_per_address_max,
+        }
+    }
+}
+
+/// Serves the API on a new thread, which calls `on_thread` first. Needs an actix system. The caller handles signals.
+pub fn serve(
+    listener: TcpListener,
+    api: ClientApi,
+    tls: Option<Arc<Tls>>,
+    on_thread: impl FnOnce() + Send + 'static,
+) -> io::Result<ClientServer> {
+    let (service, events, stop_delay) = (api.service.clone(), api.events.clone(), api.stop_delay);
+    let (limits, connections, is_closed) = (api.limits.into(), api.clients.clone(), api.is_port_closed.clone());
+    let port = Port { listener, limits, connections, tls, is_closed };
+    let app = || App::new().app_data(web::Data::new(api)).configure(configure);
+    Ok(ClientServer { server: acceptor::serve(port, on_thread, app)?, service, events, stop_delay })
+}

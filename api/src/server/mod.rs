@@ -1,0 +1,4 @@
+//! Serves the client port.
+
+pub mod dispatch;
+pub mod listener;

@@ -1,0 +1,168 @@
+//! A gateway's typed reads and writes, independent of the client's protocol.
+//!
+//! Not here: HTTP (`v1.rs`), parsing and answers (`calls.rs`), tokens (`tokens.rs`), and retries while there is no
+//! primary (`lockstep_actors::gateway`).
+
+pub mod audit;
+pub mod pages;
+pub mod positions;
+pub mod tokens;
+
+use crate::service::pages::{Pages, QueryResult, ReadResult};
+use crate::service::positions::Positions;
+use crate::service::tokens::{SessionLimits, Tokens};
+use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
+use lockstep_protocol::change::Change;
+use lockstep_protocol::ids::ViewNumber;
+use lockstep_protocol::operation::{Answer, Found, Operation, OperationError, Outcome, Proof, Query, Receipt, Refusal};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+/// Why a read or a write has no result.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Failure {
+    /// The cluster did not execute the call, or the outcome is unknown.
+    Operation(OperationError),
+    /// The gateway itself failed.
+    Internal(&'static str),
+}
+
+impl Failure {
+    /// Whether the caller must sign in, or send another token.
+    pub fn is_unauthenticated(&self) -> bool {
+        matches!(self, Self::Operation(OperationError::Refused(Refusal::Unauthenticated)))
+    }
+}
+
+/// The common base of all client APIs.
+#[derive(Clone)]
+pub struct ClientService {
+    gateway: Arc<dyn GatewayHandle>,
+    pages: Arc<Pages>,
+    is_leaving: Arc<AtomicBool>,
+    /// Whether the cluster is known to be closed. A closed cluster is never opened again.
+    is_closed: Arc<AtomicBool>,
+    pub(crate) tokens: Tokens,
+    pub(crate) positions: Positions,
+}
+
+/// The pause between retries in `learn_access`.
+const LEARN_PAUSE: Duration = Duration::from_secs(5);
+/// How long `learn_closed` waits. The page and the cluster's state must also load while there is no primary.
+const LEARN_TIMEOUT: Duration = Duration::from_secs(1);
+
+impl ClientService {
+    pub fn new(gateway: Arc<dyn GatewayHandle>, sessions: SessionLimits) -> Self {
+        Self {
+            gateway,
+            pages: Arc::default(),
+            is_leaving: Arc::default(),
+            is_closed: Arc::default(),
+            tokens: Tokens::new(sessions),
+            positions: Positions::default(),
+        }
+    }
+
+    /// Executes a write. An error means that the write had no effect, or that its outcome is unknown.
+    pub async fn write(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
+        match self.gateway.call(ClientCall::write(operation)).await {
+            Answer::Written(Outcome::Aborted, _) => Err(Failure::Operation(OperationError::Aborted)),
+            Answer::Written(outcome, receipt) => Ok((outcome, receipt)),
+            Answer::Failed(error) => {
+                let failure = Failure::Operation(error);
+                if failure.is_unauthenticated() {
+                    // The cluster may just have been closed. Boxed to keep the usual future small.
+                    Box::pin(self.refresh_is_closed()).await;
+                }
+                Err(failure)
+            }
+            Answer::Read(..) | Answer::Operator(_) => Err(Failure::Internal("a write was answered like a query")),
+        }
+    }
+
+    /// Answers a query. Concurrent requests for the same page share one read. Needs an actix thread.
+    pub async fn read(&self, query: Query) -> ReadResult {
+        if !query.is_page() {
+            return self.ask(query).await;
+        }
+        let service = self.clone();
+        self.pages.get(query, async move |query| service.ask(query).await).await
+    }
+
+    async fn ask(&self, query: Query) -> ReadResult {
+        match self.gateway.call(ClientCall::Read(query.clone())).await {
+            Answer::Read(found, receipt) => {
+                if let Found::Access { is_closed, .. } = &found {
+                    self.is_closed.fetch_or(*is_closed, Ordering::Relaxed);
+                }
+                Ok(Arc::new(QueryResult::new(query, found, receipt)))
+            }
+            Answer::Failed(error) => {
+                let failure = Failure::Operation(error);
+                let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
+                // `Unauthenticated` for a query without a proof shows that the cluster is closed. The queries below are
+                // exceptions, because an open cluster can refuse them with this error, too.
+                let needs_proof = matches!(
+                    query.split().1,
+                    Query::Token(_) | Query::Tokens(_) | Query::Joined(_) | Query::Audit { .. } | Query::Expired(_)
+                );
+                if failure.is_unauthenticated() && !has_proof && !needs_proof {
+                    self.is_closed.store(true, Ordering::Relaxed);
+                }
+                Err(failure)
+            }
+            Answer::Written(..) | Answer::Operator(_) => Err(Failure::Internal("unexpected answer type for a query")),
+        }
+    }
+
+    /// Asks whether the cluster is closed, and retries until it answers.
+    pub async fn learn_access(&self) {
+        while self.ask(Query::Access).await.is_err() {
+            tokio::time::sleep(LEARN_PAUSE).await;
+        }
+    }
+
+    /// Like `refresh_is_closed`, but does not wait for a failover.
+    pub async fn learn_closed(&self) -> bool {
+        self.is_closed() || tokio::time::timeout(LEARN_TIMEOUT, self.refresh_is_closed()).await.unwrap_or(false)
+    }
+
+    /// Whether the cluster is closed now. An open one may have been closed since it was asked last.
+    pub async fn refresh_is_closed(&self) -> bool {
+        if !self.is_closed() {
+            let _ = self.ask(Query::Access).await; // Without an answer, the cached state applies.
+        }
+        self.is_closed()
+    }
+
+    /// Whether the cluster is known to be closed.
+    pub fn is_closed(&self) -> bool {
+        self.is_closed.load(Ordering::Relaxed)
+    }
+
+    /// The cluster as the gateway sees it now.
+    pub async fn cluster(&self) -> ClusterReport {
+        self.gateway.cluster().await
+    }
+
+    /// The last view changes, the newest last. Fails if no node answers.
+    pub async fn view_changes(&self, limit: usize) -> Result<Vec<Change>, Failure> {
+        self.gateway.view_changes(limit).await.ok_or_else(no_primary)
+    }
+
+    /// Fails if no primary is known, or if the gateway is about to stop.
+    pub async fn ready(&self) -> Result<(), Failure> {
+        let is_ready = !self.is_leaving.load(Ordering::Relaxed) && self.gateway.ready().await;
+        is_ready.then_some(()).ok_or_else(no_primary)
+    }
+
+    /// Makes `ready` fail from now on. Requests are still served.
+    pub fn leave(&self) {
+        self.is_leaving.store(true, Ordering::Relaxed);
+    }
+}
+
+fn no_primary() -> Failure {
+    Failure::Operation(OperationError::NotPrimary { view: ViewNumber::default(), primary: None })
+}

@@ -1,0 +1,171 @@
+//! Tracks the activity of one connection, and closes a silent one.
+//!
+//! The web framework limits the time for a header and the time between two requests. A client could still hold a
+//! connection with an endless body, or by not reading an answer. So a connection is closed after one to two times
+//! `silence_max` without activity.
+//!
+//! An event stream, a web socket or a download is one long answer. Each part that is sent counts as activity.
+
+use actix_http::body::{BodySize, MessageBody};
+use bytes::Bytes;
+use std::cell::{Cell, RefCell};
+use std::collections::HashMap;
+use std::future::{Future, pending};
+use std::net::IpAddr;
+use std::pin::Pin;
+use std::rc::Rc;
+use std::task::{Context, Poll};
+use std::time::Duration;
+use tokio::sync::Notify;
+
+/// The lower bound of `silence_max` for a connection with a stream. A stream sends a keep-alive at least every 10 s.
+const STREAM_SILENCE_MIN: Duration = Duration::from_secs(15);
+
+/// The open connections of a port.
+#[derive(Default)]
+pub(super) struct Open {
+    pub(super) count: Cell<usize>,
+    addresses: RefCell<HashMap<Option<IpAddr>, usize>>,
+    /// The number of `Serving` guards. A guard ends with its handler, so streams and downloads do not count.
+    pub(super) requests_in_progress: Cell<usize>,
+    /// Notified when a connection closes or a request ends.
+    pub(super) released: Notify,
+}
+
+impl Open {
+    pub(super) fn of(&self, address: Option<IpAddr>) -> usize {
+        self.addresses.borrow().get(&address).copied().unwrap_or_default()
+    }
+}
+
+pub(super) struct Connection {
+    open: Rc<Open>,
+    address: Option<IpAddr>,
+    /// Counts activity: each start and end of a request, and each part of a stream.
+    activity: Cell<u64>,
+    has_request_in_progress: Cell<bool>,
+    has_streamed: Cell<bool>,
+    is_trusted: Cell<bool>,
+}
+
+tokio::task_local! {
+    /// The connection that this task serves.
+    static CONNECTION: Rc<Connection>;
+}
+
+impl Connection {
+    pub(super) fn begins(open: &Rc<Open>, address: Option<IpAddr>) -> Rc<Self> {
+        open.count.set(open.count.get() + 1);
+        *open.addresses.borrow_mut().entry(address).or_default() += 1;
+        let (activity, has_request_in_progress, has_streamed, is_trusted) = Default::default();
+        Rc::new(Self { open: open.clone(), address, activity, has_request_in_progress, has_streamed, is_trusted })
+    }
+
+    /// Runs `serve_connection` in a new task until it ends or the connection falls silent. Its result concerns only
+    /// the client.
+    pub(super) fn spawn<T>(self: Rc<Self>, serve_connection: impl Future<Output = T> + 'static, silence_max: Duration) {
+        let connection = self.clone();
+        actix_rt::spawn(CONNECTION.scope(self, async move {
+            tokio::select! {
+                _ = serve_connection => {}
+                () = connection.wait_until_silent(silence_max) => {}
+            }
+        }));
+    }
+
+    fn record_activity(&self, has_request_in_progress: bool) {
+        self.activity.set(self.activity.get() + 1);
+        self.has_request_in_progress.set(has_request_in_progress);
+        self.open.requests_in_progress.set(if has_request_in_progress {
+            self.open.requests_in_progress.get() + 1
+        } else {
+            self.open.requests_in_progress.get() - 1
+        });
+    }
+
+    /// Returns after one to two times `silence_max` without activity or a `Serving` guard. Never returns after `trust`.
+    async fn wait_until_silent(&self, silence_max: Duration) {
+        loop {
+            let activity = self.activity.get();
+            tokio::time::sleep(silence_max).await;
+            if self.has_streamed.get() {
+                tokio::time::sleep(STREAM_SILENCE_MIN.saturating_sub(silence_max)).await;
+            }
+            if self.is_trusted.get() {
+                return pending().await;
+            }
+            if self.activity.get() == activity && !self.has_request_in_progress.get() {
+                return;
+            }
+        }
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        self.open.count.set(self.open.count.get() - 1);
+        let mut addresses = self.open.addresses.borrow_mut();
+        match addresses.get_mut(&self.address) {
+            Some(count) if *count > 1 => *count -= 1,
+            _ => drop(addresses.remove(&self.address)),
+        }
+        self.open.released.notify_one();
+    }
+}
+
+/// A guard for a request in progress. While it exists, the connection is not silent, and a graceful stop waits. The
+/// peer port uses no guards.
+pub struct Serving(Rc<Connection>);
+
+impl Serving {
+    /// None outside the task of a connection, as in tests.
+    pub fn begins() -> Option<Self> {
+        let connection = CONNECTION.try_with(Rc::clone).ok()?;
+        connection.record_activity(true);
+        Some(Self(connection))
+    }
+}
+
+impl Drop for Serving {
+    fn drop(&mut self) {
+        self.0.record_activity(false);
+        self.0.open.released.notify_one();
+    }
+}
+
+/// Wraps the body of a stream, so that each part that is sent counts as activity. This sends no pings.
+pub fn keep_alive<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
+    let _ = CONNECTION.try_with(|connection| connection.has_streamed.set(true)); // Tests have no connection.
+    KeepAlive(Box::pin(body))
+}
+
+struct KeepAlive<B>(Pin<Box<B>>);
+
+impl<B: MessageBody> MessageBody for KeepAlive<B> {
+    type Error = B::Error;
+
+    fn size(&self) -> BodySize {
+        self.0.size()
+    }
+
+    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Bytes, Self::Error>>> {
+        let next = self.0.as_mut().poll_next(context);
+        if next.is_ready() {
+            // Tests have no connection.
+            let _ = CONNECTION.try_with(|connection| connection.activity.set(connection.activity.get() + 1));
+        }
+        next
+    }
+}
+
+/// Exempts this task's connection from `silence_max`. Only the peer port does this, for an authenticated caller.
+pub fn trust() {
+    let _ = CONNECTION.try_with(|connection| connection.is_trusted.set(true)); // There is none in tests.
+}
+
+/// Runs `work` as the task of a connection, and counts the activity that keeps the connection open. For tests.
+#[doc(hidden)]
+pub async fn count_activity<T>(work: impl Future<Output = T>) -> (T, u64) {
+    let connection = Connection::begins(&Rc::default(), None);
+    (CONNECTION.scope(connection.clone(), work).await, connection.activity.get())
+}

@@ -1,0 +1,247 @@
+//! Accepts the connections of a port, and closes idle ones. Every port of a process uses the acceptor.
+//!
+//! The acceptor limits the time for a request's header, the time without a request, and the number of connections. The
+//! port's handlers limit bodies, because only they know how long a body may take.
+//!
+//! A graceful stop first closes the port, and still serves all connected clients. From then on, each answer of the
+//! client port closes its connection. In the opposite order, a client could reconnect just before the port closes, and
+//! lose its request. The web framework's own server also drops clients that are connected but not yet served.
+//!
+//! Not here: the answers (`api`, `peer/server.rs`, `metrics/server.rs`).
+
+mod connection;
+pub mod tls;
+
+pub use connection::{Serving, count_activity, keep_alive, trust};
+
+use crate::Connections;
+use actix_http::body::{BoxBody, MessageBody};
+use actix_http::{HttpService, Request, Response};
+use actix_rt::Arbiter;
+use actix_rt::net::{TcpListener, TcpStream};
+use actix_service::{IntoServiceFactory, Service, ServiceFactory, map_config};
+use actix_web::dev::{AppConfig, Extensions};
+use connection::{Connection, Open};
+use std::cell::Cell;
+use std::convert::Infallible;
+use std::fmt::Debug;
+use std::future::poll_fn;
+use std::io;
+use std::net::SocketAddr;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+use tls::{Io, Tls};
+use tokio::sync::oneshot;
+use tokio_util::either::Either;
+
+/// How long a graceful stop waits for connections to close. After this time it waits only for `Serving` guards.
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How long closing a connection may take.
+const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The pause after `accept` fails for lack of file descriptors or memory.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PortLimits {
+    pub header_timeout: Duration,
+    /// How long a connection may be idle between two requests.
+    pub idle_timeout: Duration,
+    /// A connection is closed after one to two times this duration without a request or a part of a stream. `trust`
+    /// exempts an authenticated peer.
+    pub silence_max: Duration,
+    /// How many connections may be open at once. More clients wait until one is closed.
+    pub connections_max: usize,
+    /// A connection beyond this limit is closed at once.
+    pub connections_per_address_max: usize,
+}
+
+pub struct Port {
+    pub listener: std::net::TcpListener,
+    pub limits: PortLimits,
+    pub connections: Connections,
+    /// None: the port speaks plain HTTP.
+    pub tls: Option<Arc<Tls>>,
+    /// Set when a graceful stop has closed the port: each answer must then end its connection.
+    pub is_closed: Arc<AtomicBool>,
+}
+
+/// A port that is being served. If this is dropped, the port is served until the process ends.
+#[derive(Debug)]
+pub struct Server {
+    stop: oneshot::Sender<Stop>,
+    stopped: oneshot::Receiver<()>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stop {
+    Gracefully,
+    AtOnce,
+}
+
+impl Server {
+    /// Closes the port and answers requests on open connections. Returns when all connections are closed. After 5 s, it
+    /// waits only for requests with a `Serving` guard.
+    pub async fn stop(self) {
+        self.end(Stop::Gracefully).await;
+    }
+
+    /// Closes the port and all connections, and ends the port's thread.
+    pub async fn stop_at_once(self) {
+        self.end(Stop::AtOnce).await;
+    }
+
+    async fn end(self, how: Stop) {
+        let Self { stop, stopped } = self;
+        let _ = stop.send(how); // If its thread has ended, the port is closed.
+        let _ = stopped.await;
+    }
+}
+
+/// Serves an app at a port, on a new thread. Needs an actix system. The caller handles signals.
+///
+/// The thread calls `on_thread` first, so that the actor behind the app can run there too. A wake-up across threads
+/// costs more than a request.
+pub fn serve<A, S, B>(
+    port: Port,
+    on_thread: impl FnOnce() + Send + 'static,
+    app: impl FnOnce() -> A + Send + 'static,
+) -> io::Result<Server>
+where
+    A: IntoServiceFactory<S, Request> + 'static,
+    S: ServiceFactory<Request, Config = AppConfig> + 'static,
+    S::Error: Into<Response<BoxBody>> + 'static,
+    S::InitError: Debug,
+    S::Response: Into<Response<B>> + 'static,
+    S::Service: 'static,
+    <S::Service as Service<Request>>::Future: 'static,
+    B: MessageBody + 'static,
+{
+    port.listener.set_nonblocking(true)?;
+    let (stop, stop_requested) = oneshot::channel();
+    let (tell, stopped) = oneshot::channel();
+    Arbiter::new().spawn_fn(move || {
+        on_thread();
+        actix_rt::spawn(async move {
+            if let Err(error) = serve_here(port, app(), stop_requested).await {
+                log::error!("a port closed after an error: {error}");
+            }
+            let _ = tell.send(()); // The handle may have been dropped.
+            Arbiter::current().stop();
+        });
+    });
+    Ok(Server { stop, stopped })
+}
+
+async fn serve_here<A, S, B>(port: Port, app: A, stop_requested: oneshot::Receiver<Stop>) -> io::Result<()>
+where
+    A: IntoServiceFactory<S, Request>,
+    S: ServiceFactory<Request, Config = AppConfig> + 'static,
+    S::Error: Into<Response<BoxBody>> + 'static,
+    S::InitError: Debug,
+    S::Response: Into<Response<B>> + 'static,
+    S::Service: 'static,
+    <S::Service as Service<Request>>::Future: 'static,
+    B: MessageBody + 'static,
+{
+    let Port { listener, limits, connections, tls, is_closed } = port;
+    let service = HttpService::build()
+        .keep_alive(limits.idle_timeout)
+        .on_connect_ext(move |_: &Io, data: &mut Extensions| connections.count(data))
+        .client_request_timeout(limits.header_timeout)
+        .client_disconnect_timeout(DISCONNECT_TIMEOUT)
+        .h1(map_config(app, |()| AppConfig::default()));
+    let service = service.new_service(()).await.map_err(|_| io::Error::other("cannot create the HTTP service"))?;
+    let acceptor = Acceptor { service: Rc::new(service), open: Rc::default(), limits, tls };
+    acceptor.serve(TcpListener::from_std(listener)?, stop_requested, &is_closed).await
+}
+
+struct Acceptor<S> {
+    service: Rc<S>,
+    open: Rc<Open>,
+    limits: PortLimits,
+    tls: Option<Arc<Tls>>,
+}
+
+impl<S: Service<(Io, Option<SocketAddr>)> + 'static> Acceptor<S> {
+    async fn serve(
+        &self,
+        listener: TcpListener,
+        stop_requested: oneshot::Receiver<Stop>,
+        is_closed: &AtomicBool,
+    ) -> io::Result<()> {
+        let stop = tokio::select! {
+            biased;
+            Ok(stop) = stop_requested => stop,
+            never = self.accept_all(&listener) => match never {},
+        };
+        if stop == Stop::AtOnce {
+            return Ok(()); // The connections end with the thread.
+        }
+        let port = listener.into_std()?;
+        while let Ok((stream, _)) = port.accept() {
+            stream.set_nonblocking(true)?;
+            self.take(TcpStream::from_std(stream)?).await;
+        }
+        drop(port);
+        is_closed.store(true, Ordering::Relaxed);
+        // A connection that is open after this time is idle, carries a stream, or waits for its last answer.
+        let _ = tokio::time::timeout(STOP_TIMEOUT, self.until_none(|open| &open.count)).await;
+        self.until_none(|open| &open.requests_in_progress).await;
+        Ok(())
+    }
+
+    async fn until_none(&self, of: impl Fn(&Open) -> &Cell<usize>) {
+        while of(&self.open).get() > 0 {
+            self.open.released.notified().await;
+        }
+    }
+
+    async fn accept_all(&self, listener: &TcpListener) -> Infallible {
+        loop {
+            if self.open.count.get() >= self.limits.connections_max {
+                self.open.released.notified().await;
+                continue;
+            }
+            match listener.accept().await {
+                Ok((stream, _)) => self.take(stream).await,
+                Err(error) if is_client_disconnect(&error) => {}
+                Err(error) => {
+                    log::warn!("cannot accept connections; retrying in {ACCEPT_PAUSE:?}: {error}");
+                    tokio::time::sleep(ACCEPT_PAUSE).await;
+                }
+            }
+        }
+    }
+
+    /// Serves a connection in a new task, or closes it if its address has too many. `header_timeout` also limits the
+    /// TLS handshake.
+    async fn take(&self, stream: TcpStream) {
+        let address = stream.peer_addr().ok();
+        let ip = address.map(|address| address.ip());
+        if self.open.of(ip) >= self.limits.connections_per_address_max {
+            return;
+        }
+        let connection = Connection::begins(&self.open, ip);
+        if poll_fn(|context| self.service.poll_ready(context)).await.is_err() {
+            return;
+        }
+        let (service, tls, patience) = (self.service.clone(), self.tls.clone(), self.limits.header_timeout);
+        let serve_connection = async move {
+            let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.
+            let io = match tls {
+                Some(tls) => tls.accept(stream, patience).await.ok()?,
+                None => Either::Left(stream),
+            };
+            Some(service.call((io, address)).await)
+        };
+        connection.spawn(serve_connection, self.limits.silence_max);
+    }
+}
+
+fn is_client_disconnect(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::ConnectionAborted | io::ErrorKind::ConnectionReset)
+}
