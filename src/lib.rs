@@ -6,7 +6,6 @@
 //! commands ([`cli`]). [`mod@backup`] defines the backup file, and [`system`] queries the operating system. A gateway
 //! mounts `lockstep-api`, `lockstep-slack` and `lockstep-web` at its client port.
 
-pub mod archive;
 pub mod backup;
 pub mod cli;
 pub mod gateway;

@@ -6,11 +6,11 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use lockstep::archive::channels;
-use lockstep::archive::files::Files;
-use lockstep::archive::people::Directory;
-use lockstep::archive::report::{Mode, Report};
-use lockstep::archive::walk::{Step, Walk};
+use lockstep_slack::archive::channels;
+use lockstep_slack::archive::files::Files;
+use lockstep_slack::archive::people::Directory;
+use lockstep_slack::archive::report::{Mode, Report};
+use lockstep_slack::archive::walk::{Step, Walk};
 use lockstep_protocol::operation::{ChannelName, Import, ImportedDetail};
 use std::collections::{BTreeMap, HashSet};
 use std::io::{Cursor, Write};

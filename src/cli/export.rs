@@ -2,14 +2,13 @@
 //!
 //! The export reads a temporary copy of the cluster. So it shows one moment, and takes no lock.
 //!
-//! Not here: the form of the files (`crate::archive::writer`).
+//! Not here: the form of the files (`lockstep_slack::archive::writer`).
 
 use super::backup::Source;
 use super::import::progress::Phase;
 use super::restore::Installer;
 use super::terminal::print;
 use super::{Failure, block_on};
-use crate::archive::writer::{ExportError, Writer, lines};
 use crate::backup::folder_of;
 use clap::{Args, Subcommand};
 use lockstep_lab::local::Stops;
@@ -20,6 +19,7 @@ use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::export::{ExportedConversation, list};
 use lockstep_protocol::operation::{Act, ChannelName, UserName};
 use lockstep_protocol::storage::StorageError;
+use lockstep_slack::archive::writer::{ExportError, Writer, lines};
 use serde_json::json;
 use std::fs::{self, File};
 use std::io::ErrorKind;

@@ -5,7 +5,7 @@
 //!
 //! Reading order: `cluster` (the calls), `prepare` and `plan` (all decisions, before the first write), `writer`, `undo`.
 //!
-//! Not here: the format of the archive (`crate::archive`).
+//! Not here: the format of the archive (`lockstep_slack::archive`).
 
 mod cluster;
 mod plan;
@@ -16,13 +16,13 @@ mod writer;
 
 use super::terminal::{print, safe};
 use super::{Failure, block_on};
-use crate::archive::report::{Mode, Report};
-use crate::archive::walk::Walk;
 use clap::{Args, Subcommand};
 use cluster::Cluster;
 use lockstep_lab::output::complain;
 use lockstep_lab::typed_path;
 use lockstep_protocol::operation::{Act, ChannelName, DisableUser, IMPORT_ITEMS_MAX, RecordImport};
+use lockstep_slack::archive::report::{Mode, Report};
+use lockstep_slack::archive::walk::Walk;
 use prepare::Prepared;
 use progress::Phase;
 use std::path::PathBuf;

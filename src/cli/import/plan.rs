@@ -6,15 +6,15 @@
 //!   order is unknown: members leave, but nobody joins a private conversation.
 
 use super::cluster::Cluster;
-use crate::archive::channels::{Kind, Source};
-use crate::archive::names::Names;
-use crate::archive::people::label;
-use crate::archive::report::Report;
 use crate::cli::Failure;
 use lockstep_api::http::caller;
 use lockstep_api::v1::conversations::direct_name;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
+use lockstep_slack::archive::channels::{Kind, Source};
+use lockstep_slack::archive::names::Names;
+use lockstep_slack::archive::people::label;
+use lockstep_slack::archive::report::Report;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,14 +4,14 @@ use super::Slack;
 use super::cluster::Cluster;
 use super::plan::{Planner, Target, split};
 use super::progress::Phase;
-use crate::archive::channels::{self, Kind, Source};
-use crate::archive::files::Files;
-use crate::archive::people::{Directory, label};
-use crate::archive::walk::Walk;
 use crate::cli::Failure;
 use lockstep_api::slack::TEAM;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{ChannelName, ImportLink, ImportedArchive, UserName};
+use lockstep_slack::archive::channels::{self, Kind, Source};
+use lockstep_slack::archive::files::Files;
+use lockstep_slack::archive::people::{Directory, label};
+use lockstep_slack::archive::walk::Walk;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub struct Prepared {

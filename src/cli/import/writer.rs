@@ -3,9 +3,6 @@
 use super::cluster::{Cluster, stopped, unexpected};
 use super::plan::Target;
 use super::undo;
-use crate::archive::message::Upload;
-use crate::archive::report::Report;
-use crate::archive::walk::Step;
 use crate::cli::Failure;
 use lockstep_api::parse::media_type::MediaType;
 use lockstep_api::v1::files::kind_of;
@@ -17,6 +14,9 @@ use lockstep_protocol::operation::{
     ReleaseImport, SourceChange, Text, UpdateImported, UserName,
 };
 use lockstep_protocol::packed::Packed;
+use lockstep_slack::archive::message::Upload;
+use lockstep_slack::archive::report::Report;
+use lockstep_slack::archive::walk::Step;
 use std::collections::BTreeMap;
 
 pub struct Writer<'c> {

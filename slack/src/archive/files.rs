@@ -256,7 +256,7 @@ pub(super) mod tests {
     use zip::write::SimpleFileOptions;
 
     /// A zip with these files.
-    pub(crate) fn packed(folder: &Path, files: &[(&str, &[u8])]) -> PathBuf {
+    pub fn packed(folder: &Path, files: &[(&str, &[u8])]) -> PathBuf {
         let path = folder.join("export.zip");
         let mut zip = ZipWriter::new(File::create(&path).expect("a file"));
         for (name, bytes) in files {

@@ -1,0 +1,3 @@
+//! All that knows Slack's formats. [`archive`] reads and writes Slack's exports.
+
+pub mod archive;
