@@ -1,17 +1,13 @@
 //! Tools that put load on a cluster, inject faults, and check its promises.
 //!
 //! Reading order: [`local`] (a cluster on this machine, also for `lockstep demo`), [`bench`](mod@bench) (load and its
-//! cost), [`drill`] (load, faults and a checker). [`output`] and [`typed_path()`] serve all commands of the binary.
+//! cost), [`drill`] (load, faults and a checker).
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 
 pub mod bench;
 pub mod drill;
 pub mod local;
-pub mod output;
-mod typed_path;
-
-pub use typed_path::typed_path;
 
 /// An error message for the user.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -26,6 +22,12 @@ impl Failure {
 
 impl From<lockstep_client::Error> for Failure {
     fn from(error: lockstep_client::Error) -> Self {
+        Self(error.to_string())
+    }
+}
+
+impl From<lockstep_console::NoSignals> for Failure {
+    fn from(error: lockstep_console::NoSignals) -> Self {
         Self(error.to_string())
     }
 }

@@ -12,8 +12,8 @@ use lockstep_api::http::caller;
 use lockstep_api::jobs::retention::DAY_US;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::v1::accounts::json_of;
-use lockstep_lab::output::complain;
-use lockstep_lab::typed_path;
+use lockstep_console::output::complain;
+use lockstep_console::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Act, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,

@@ -5,7 +5,7 @@ use super::terminal::{self, safe};
 use clap::Args;
 use lockstep_client::call::Call;
 use lockstep_client::{Client, Error, Gateway, OneMessage};
-use lockstep_lab::output::complain;
+use lockstep_console::output::complain;
 use serde_json::Value;
 use std::process::ExitCode;
 use std::time::Duration;

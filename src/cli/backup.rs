@@ -15,7 +15,7 @@ use clap::{Args, Subcommand};
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_api::json::messages::instant;
 use lockstep_api::parse::instants::now;
-use lockstep_lab::typed_path;
+use lockstep_console::typed_path;
 use lockstep_protocol::backup::{Copied, CopyFrom, Head, Record};
 use lockstep_protocol::ids::{Address, Hash, Index};
 use lockstep_protocol::operation::Act;

@@ -9,8 +9,8 @@ use super::Failure;
 use super::unit::{SETTINGS_FILE, UNPRIVILEGED_PORT_MIN, Unit};
 use authority::Authority;
 use clap::Args;
-use lockstep_lab::output::say;
-use lockstep_lab::{random_hex, typed_path};
+use lockstep_console::output::say;
+use lockstep_console::typed_path;
 use std::fmt::Display;
 use std::fs;
 use std::io::Write;
@@ -114,7 +114,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
         return Err(Failure::new(format!("{} is not empty; name a new folder", dir.display())));
     }
     let members = members(&dir, nodes, gateways);
-    let secret = random_hex(SECRET_BYTES)?;
+    let secret = data_encoding::HEXLOWER.encode(&super::random::<SECRET_BYTES>()?);
     let authority = Authority::new(&gateways.iter().map(|gateway| gateway.host.as_str()).collect::<Vec<_>>())?;
     write_public(&dir, &authority)?;
     for (file, text) in [("authority.pem", &authority.certificate), ("authority-key.pem", &authority.key)] {

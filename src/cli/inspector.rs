@@ -11,7 +11,7 @@ use lockstep_actors::gateway::GatewayHandle;
 use lockstep_api::json::change_json::ChangesJson;
 use lockstep_api::json::cluster_json::ClusterJson;
 use lockstep_client::{Client, Error, call};
-use lockstep_lab::typed_path;
+use lockstep_console::typed_path;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;

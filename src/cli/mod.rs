@@ -1,6 +1,6 @@
 //! The command line, with one file for each command or group of related commands.
 //!
-//! Most commands print through `lockstep_lab::output`, so that a closed pipe or terminal does not end them halfway.
+//! Most commands print through `lockstep_console::output`, so that a closed pipe or terminal does not end them halfway.
 //!
 //! Exit codes:
 //!
@@ -47,7 +47,7 @@ mod why;
 
 use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser, Subcommand};
-use lockstep_lab::output::{self, complain};
+use lockstep_console::output::{self, complain};
 use lockstep_lab::{bench, drill};
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -76,6 +76,12 @@ impl From<crate::settings::SettingsError> for Failure {
 impl From<lockstep_lab::Failure> for Failure {
     fn from(failure: lockstep_lab::Failure) -> Self {
         Self(failure.to_string())
+    }
+}
+
+impl From<lockstep_console::NoSignals> for Failure {
+    fn from(error: lockstep_console::NoSignals) -> Self {
+        Self(error.to_string())
     }
 }
 
@@ -263,6 +269,13 @@ fn fit(text: &str, columns: usize) -> String {
         textwrap::fill(words, options.initial_indent(indentation).subsequent_indent(indentation)) + "\n"
     };
     text.lines().map(fit).collect()
+}
+
+/// Bytes from the system's secure generator.
+fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
+    let mut bytes = [0; BYTES];
+    getrandom::fill(&mut bytes).map_err(|error| Failure::new(format!("cannot get random numbers: {error}")))?;
+    Ok(bytes)
 }
 
 /// Runs one asynchronous command on this thread.

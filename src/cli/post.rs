@@ -5,7 +5,7 @@ use super::{Command, CommandLine, Failure, terminal};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
 use lockstep_client::{Error, PostOptions, call, fresh_key};
-use lockstep_lab::output::complain;
+use lockstep_console::output::complain;
 use lockstep_protocol::operation::{FILE_BYTES_MAX, FILES_MAX};
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};

@@ -12,7 +12,7 @@ use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_api::json::messages::instant;
-use lockstep_lab::{random_hex, typed_path};
+use lockstep_console::typed_path;
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
@@ -88,8 +88,7 @@ fn refuse_empty(data_dir: &Path) -> Result<(), Failure> {
 /// A random id for a data directory, so that peers can recognize an emptied node. `Storage::open` uses it only for an
 /// empty directory, as in a restore.
 pub(super) fn fresh_incarnation() -> Result<Incarnation, Failure> {
-    let digits = random_hex(8)?;
-    u64::from_str_radix(&digits, 16).map(Incarnation).map_err(|e| Failure::new(e.to_string()))
+    Ok(Incarnation(u64::from_le_bytes(super::random()?)))
 }
 
 pub(super) fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: PaxosState) -> Result<(), Failure> {

@@ -12,7 +12,7 @@ use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_api::parse::instants;
 use lockstep_api::parse::names::fresh_key;
-use lockstep_lab::{random_hex, typed_path};
+use lockstep_console::typed_path;
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{
@@ -216,7 +216,7 @@ fn record_restore(installer: &mut Installer) -> Result<bool, Failure> {
 }
 
 fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> Result<View, Failure> {
-    let cluster = u128::from_str_radix(&random_hex(16)?, 16).map_err(|error| Failure::new(error.to_string()))?;
+    let cluster = u128::from_le_bytes(super::random()?);
     let (me, address) = (NodeId(settings.node.id), settings.node_address());
     // Event positions name a view, but no cluster. The gap in view numbers gives `reset` to clients that followed the
     // old cluster beyond the backup (`docs/internals/protocol.md`, section 13).

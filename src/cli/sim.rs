@@ -4,7 +4,7 @@
 //! Not here: the simulation and its checks (`lockstep_protocol::sim`).
 
 use clap::Args;
-use lockstep_lab::output::{complain, say};
+use lockstep_console::output::{complain, say};
 use lockstep_protocol::sim::coverage::Totals;
 use lockstep_protocol::sim::plan::Shape;
 use lockstep_protocol::sim::trace::Verbosity;

@@ -6,7 +6,7 @@ use super::Failure;
 use super::inspector::{Inspector, Way};
 use super::terminal::{field, print};
 use clap::Args;
-use lockstep_lab::output::{self, complain};
+use lockstep_console::output::{self, complain};
 use serde_json::Value;
 use std::cell::Cell;
 use std::io::IsTerminal;

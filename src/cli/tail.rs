@@ -4,7 +4,7 @@ use super::api::Target;
 use super::{Failure, terminal};
 use clap::Args;
 use lockstep_client::Event;
-use lockstep_lab::output::{complain, say, until_gone};
+use lockstep_console::output::{complain, say, until_gone};
 use std::io::IsTerminal;
 use std::process::ExitCode;
 

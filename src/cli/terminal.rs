@@ -1,7 +1,7 @@
 //! Formats stored data for a terminal. Control characters in the texts of users are escaped: a message must not move
 //! the cursor, clear the screen or forge a line.
 
-use lockstep_lab::output::say;
+use lockstep_console::output::say;
 use serde_json::Value;
 
 /// The text with its control characters made visible; tabs become spaces.

@@ -12,7 +12,7 @@ use super::terminal::{print, safe};
 use clap::Args;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{CallFailed, ClusterReport, GatewayHandle, NodeAnswer};
-use lockstep_lab::typed_path;
+use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Address, Index, NodeId, Voter};
 use lockstep_protocol::verify::{
     Bisect, Comparison, Divergence, Finding, FreezeAnswer, Scan, ScanAnswer, ScanResult, Target, judge, next_target,

@@ -9,7 +9,7 @@ use super::{Failure, block_on, private_channels};
 use clap::{Args, Subcommand};
 use lockstep_api::http::caller::{self, TOKEN_PREFIX};
 use lockstep_api::slack::TEAM;
-use lockstep_lab::output::complain;
+use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
     AddUser, ChannelName, CreateChannel, CreateToken, Found, Query, TokenKind, UserName, slack,
 };

@@ -4,7 +4,7 @@ use super::Failure;
 use super::inspector::{Inspector, Way};
 use super::terminal::{field, print};
 use clap::Args;
-use lockstep_lab::output::say;
+use lockstep_console::output::say;
 use serde_json::Value;
 use std::process::ExitCode;
 

@@ -31,13 +31,13 @@ pub use report::Report;
 pub use work::{Mix, Work};
 
 use crate::Failure;
-use crate::output::{say, write};
 use crate::random_hex;
 use answer::Expected;
 use callers::Callers;
 use client::{Finished, Shared};
 use follow::Followers;
 use ledger::Ledger;
+use lockstep_console::output::{say, write};
 use process::Process;
 use read_back::{ReadBack, Reader, read_back};
 use report::{CostLine, Line, Verified};

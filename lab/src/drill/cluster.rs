@@ -77,7 +77,7 @@ impl Cluster {
         let member = all.into_iter().find(|member| member.name == name);
         let member = member.ok_or_else(|| Failure::new(format!("there is no {name}")))?;
         let file = self.fail_flush_file(name);
-        self.children.start_with(&self.layout, member, &[(crate::local::FAIL_FLUSH_VARIABLE, &file)])?;
+        self.children.start_with(&self.layout, member, &[(lockstep_console::FAIL_FLUSH_VARIABLE, &file)])?;
         Ok(())
     }
 

@@ -34,12 +34,13 @@ mod watch;
 
 use crate::Failure;
 use crate::local::layout::{GATEWAYS_MAX, Layout, NODES_MAX};
-use crate::local::{Stops, lock, make_dir, refuse_survivors, write_secret};
-use crate::output::{complain, say, until_gone, write};
-use crate::{random_hex, typed_path};
+use crate::local::{lock, make_dir, refuse_survivors, write_secret};
+use crate::random_hex;
 use clap::Args;
 use cluster::Cluster;
 use fault::{KINDS, Kind};
+use lockstep_console::output::{complain, say, until_gone, write};
+use lockstep_console::{Stops, typed_path};
 use report::Report;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;

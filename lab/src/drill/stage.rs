@@ -16,9 +16,10 @@ use super::report::{Report, Round, Second, ViewSeen};
 use super::scribe::{self, Content};
 use super::watch::Watch;
 use super::{Plan, nemesis};
+use crate::Failure;
 use crate::random_hex;
-use crate::{Failure, output};
 use lockstep_client::{Change, Gateway};
+use lockstep_console::output;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 

@@ -6,7 +6,7 @@
 use super::LOOK;
 use super::layout::{Kind, Layout, Member, member_of, running};
 use crate::Failure;
-use crate::output::say;
+use lockstep_console::output::say;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::fs::File;

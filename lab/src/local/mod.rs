@@ -11,12 +11,9 @@ use layout::Layout;
 use std::fs::File;
 use std::path::Path;
 use std::time::Duration;
-use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// The polling interval.
 const LOOK: Duration = Duration::from_millis(200);
-/// For tests and drills alone: while the file that this names exists, every flush of a process fails.
-pub const FAIL_FLUSH_VARIABLE: &str = "LOCKSTEP_FAIL_FLUSH_WHILE";
 
 pub fn make_dir(dir: &Path) -> Result<(), Failure> {
     std::fs::create_dir_all(dir).map_err(|e| Failure::new(format!("{} cannot be made: {e}", dir.display())))
@@ -54,45 +51,4 @@ pub fn write_secret(path: &Path) -> Result<(), Failure> {
     }
     let mut file = File::options().write(true).create_new(true).mode(0o600).open(path).map_err(wrong)?;
     writeln!(file, "{}", random_hex(32)?).map_err(wrong)
-}
-
-/// The signals that stop a demo or a drill.
-pub struct Stops {
-    interrupt: Signal,
-    terminate: Signal,
-    /// The terminal was closed. `None` if the process was started with `nohup`, to survive that.
-    hangup: Option<Signal>,
-}
-
-impl Stops {
-    /// Installs the handlers. From now on, these signals do not end the process by themselves.
-    pub fn new() -> Result<Self, Failure> {
-        let on = |kind| signal(kind).map_err(|e| Failure::new(format!("no signals: {e}")));
-        let hangup = if is_hangup_ignored() { None } else { Some(on(SignalKind::hangup())?) };
-        Ok(Self { interrupt: on(SignalKind::interrupt())?, terminate: on(SignalKind::terminate())?, hangup })
-    }
-
-    pub async fn next(&mut self) {
-        let Self { interrupt, terminate, hangup } = self;
-        let hung_up = async {
-            match hangup {
-                Some(hangup) => drop(hangup.recv().await),
-                None => std::future::pending().await,
-            }
-        };
-        tokio::select! {
-            _ = interrupt.recv() => {}
-            _ = terminate.recv() => {}
-            () = hung_up => {}
-        }
-    }
-}
-
-/// Whether this process was started so that it survives its terminal.
-fn is_hangup_ignored() -> bool {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let ignored = ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or(0);
-    // The lowest bit stands for signal 1, which is SIGHUP.
-    ignored & 1 != 0
 }

@@ -1,6 +1,6 @@
 //! Tells on standard error how far a long command is: at the start of each phase, and then every few seconds.
 
-use lockstep_lab::output::complain;
+use lockstep_console::output::complain;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};

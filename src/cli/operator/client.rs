@@ -9,7 +9,7 @@ use crate::peer::upkeep::Notice;
 use crate::settings::Settings;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
-use lockstep_lab::output::complain;
+use lockstep_console::output::complain;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::outlook::FaultTolerance;
 use std::path::Path;
@@ -47,7 +47,7 @@ impl Operator {
             refresh: Duration::from_secs(1),
             requests_max: 16,
         };
-        let seed = getrandom::u64().map_err(|error| Failure::new(format!("cannot get random numbers: {error}")))?;
+        let seed = u64::from_le_bytes(crate::cli::random()?);
         let gateway = Gateway::default();
         let shown = key.clone();
         gateway.start_here(move || {
