@@ -4,7 +4,7 @@
 //!
 //! Retries are in `client.rs`, and the checks are in `checker`.
 
-use super::history::{Answer, Channel, Client, EDITED, Id, Page, Post, STRANGER, Shown, Wish, reaction_of};
+use super::history::{Answer, Channel, Client, Flag, Id, Operation, Page, Post, STRANGER, Shown};
 use lockstep_client::Gateway;
 use lockstep_client::request::Encoder;
 use lockstep_protocol::ids::Timestamp;
@@ -55,38 +55,44 @@ impl Names {
 }
 
 /// `key` is the idempotency key, which only writes use.
-pub fn encode<'a>(names: &Names, encoder: &'a mut Encoder, gateway: &Gateway, wish: &Wish, key: &str) -> &'a [u8] {
+pub fn encode<'a>(
+    names: &Names,
+    encoder: &'a mut Encoder,
+    gateway: &Gateway,
+    operation: &Operation,
+    key: &str,
+) -> &'a [u8] {
     let id = |message: &Id| Timestamp(message.0);
-    match wish {
-        Wish::Post { channel, post } => {
+    match operation {
+        Operation::Post { channel, post } => {
             let path = format_args!("/v1/channels/{}/messages", names.channel(*channel));
             encoder.post(gateway, path, key, names.text(*post).as_bytes())
         }
-        Wish::Star { message, on } => {
+        Operation::Star { message, on } => {
             let method = if *on { "PUT" } else { "DELETE" };
             encoder.write(method, gateway, format_args!("/v1/messages/{}/star", id(message)), key)
         }
-        Wish::React { message, on } => {
+        Operation::React { message, on } => {
             let method = if *on { "PUT" } else { "DELETE" };
             encoder.write(method, gateway, format_args!("/v1/messages/{}/reactions?name=eyes", id(message)), key)
         }
-        Wish::Edit { message, post, on } => {
+        Operation::Edit { message, post, on } => {
             let (path, text) = (format_args!("/v1/messages/{}", id(message)), names.text(*post));
             let second = if *on { SECOND.as_bytes() } else { b"" };
             encoder.json("PATCH", gateway, path, key, &[br#"{"text":""#, text.as_bytes(), second, br#""}"#])
         }
-        Wish::History(Page { channel, after, ascending, limit }) => {
+        Operation::History(Page { channel, after, ascending, limit }) => {
             let order = if *ascending { "asc" } else { "desc" };
             let after = after.as_ref().map_or_else(String::new, |after| format!("&after={}", id(after)));
             let channel = names.channel(*channel);
             encoder.get(gateway, format_args!("/v1/channels/{channel}/messages?limit={limit}&order={order}{after}"))
         }
-        Wish::Stars { channel, of, limit } => {
+        Operation::Stars { channel, of, limit } => {
             let user = of.map_or_else(String::new, |user| format!("&user={}", Names::user(user)));
             let channel = names.channel(*channel);
             encoder.get(gateway, format_args!("/v1/channels/{channel}/stars?limit={limit}{user}"))
         }
-        Wish::Message { message } => encoder.get(gateway, format_args!("/v1/messages/{}", id(message))),
+        Operation::Message { message } => encoder.get(gateway, format_args!("/v1/messages/{}", id(message))),
     }
 }
 
@@ -119,14 +125,15 @@ impl MessageJson {
         let first = self.text.strip_suffix(SECOND);
         let number = |user: &String| Names::user_number(user).unwrap_or(STRANGER);
         let reactions = self.reactions.iter().flat_map(|reaction| &reaction.users);
-        let reactions = reactions.map(number).map(reaction_of);
-        let stars = self.starred_by.iter().map(number).chain(reactions).chain(first.map(|_| EDITED));
+        let reactions = reactions.map(number).map(Flag::Reaction);
+        let flags =
+            self.starred_by.iter().map(number).map(Flag::Star).chain(reactions).chain(first.map(|_| Flag::Edited));
         Some(Shown {
             id: Id(id.0),
             post: names.post_number(first.unwrap_or(&self.text)),
             channel: names.channel_number(&self.channel),
             by: Names::user_number(&self.user),
-            stars: stars.collect(),
+            flags: flags.collect(),
         })
     }
 }
@@ -173,7 +180,13 @@ mod tests {
         let names = names();
         let message = serde_json::json!({"id": "0000000000.000009", "channel": names.channel(2), "user": "drill-3",
             "text": names.text(5), "posted_at": "", "starred_by": ["drill-1", "ada"]});
-        let shown = Shown { id: Id(9), post: Some(5), channel: Some(2), by: Some(3), stars: [1, STRANGER].into() };
+        let shown = Shown {
+            id: Id(9),
+            post: Some(5),
+            channel: Some(2),
+            by: Some(3),
+            flags: [Flag::Star(1), Flag::Star(STRANGER)].into(),
+        };
         let one = serde_json::json!({ "message": message }).to_string();
         assert_eq!(decode(&names, one.as_bytes()), Answer::Message(shown.clone()));
         let mut edited = message.clone();
@@ -182,9 +195,9 @@ mod tests {
         let mut liked = message.clone();
         liked["reactions"] = serde_json::json!([{ "name": "eyes", "count": 1, "users": ["drill-4"] }]);
         let liked = serde_json::json!({ "message": liked }).to_string();
-        let reacted = Shown { stars: [1, STRANGER, reaction_of(4)].into(), ..shown.clone() };
+        let reacted = Shown { flags: [Flag::Star(1), Flag::Star(STRANGER), Flag::Reaction(4)].into(), ..shown.clone() };
         assert_eq!(decode(&names, liked.as_bytes()), Answer::Message(reacted));
-        let second = Shown { stars: [1, STRANGER, EDITED].into(), ..shown.clone() };
+        let second = Shown { flags: [Flag::Star(1), Flag::Star(STRANGER), Flag::Edited].into(), ..shown.clone() };
         assert_eq!(decode(&names, edited.as_bytes()), Answer::Message(second));
         let page = serde_json::json!({"messages": [message], "next": null, "has_more": false}).to_string();
         assert_eq!(decode(&names, page.as_bytes()), Answer::Page(vec![shown]));
@@ -197,21 +210,21 @@ mod tests {
     fn requests_use_the_paths_of_the_api() {
         let (names, mut encoder) = (names(), Encoder::new("drill-1"));
         let gateway = Gateway::parse("h").expect("an address");
-        let mut line = |wish: Wish| {
-            let bytes = encode(&names, &mut encoder, &gateway, &wish, "k").to_vec();
+        let mut line = |operation: Operation| {
+            let bytes = encode(&names, &mut encoder, &gateway, &operation, "k").to_vec();
             String::from_utf8_lossy(&bytes).lines().next().unwrap_or_default().to_owned()
         };
         assert_eq!(
-            line(Wish::Star { message: Id(9), on: false }),
+            line(Operation::Star { message: Id(9), on: false }),
             "DELETE /v1/messages/0000000000.000009/star HTTP/1.1"
         );
         let page = Page { channel: 1, after: Some(Id(9)), ascending: true, limit: 5 };
         assert_eq!(
-            line(Wish::History(page)),
+            line(Operation::History(page)),
             "GET /v1/channels/drill-0a1b-1/messages?limit=5&order=asc&after=0000000000.000009 HTTP/1.1"
         );
         assert_eq!(
-            line(Wish::Stars { channel: 1, of: Some(2), limit: 5 }),
+            line(Operation::Stars { channel: 1, of: Some(2), limit: 5 }),
             "GET /v1/channels/drill-0a1b-1/stars?limit=5&user=drill-2 HTTP/1.1"
         );
     }

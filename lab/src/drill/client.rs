@@ -5,7 +5,7 @@
 
 use super::accounts::Tokens;
 use super::answer::{self, Names};
-use super::history::{Answer, Call, Channel, Client as Number, End, Id, Page, Post, Receipt, Recorder, Wish};
+use super::history::{Answer, Call, Channel, Client as Number, End, Id, Operation, Page, Post, Receipt, Recorder};
 use lockstep_client::Gateway;
 use lockstep_client::connection::{Connection, Trouble};
 use lockstep_client::request::Encoder;
@@ -83,7 +83,7 @@ impl Shared {
     }
 
     fn remember(&self, call: &Call) {
-        if let (Wish::Post { .. }, [shown]) = (&call.wish, call.shown()) {
+        if let (Operation::Post { .. }, [shown]) = (&call.operation, call.shown()) {
             let mut known = self.known.borrow_mut();
             known.push_back(shown.id);
             if known.len() > KNOWN_MAX {
@@ -130,8 +130,8 @@ impl Client {
     /// Works until it is told to stop.
     pub async fn run(mut self) {
         while !self.shared.is_over() {
-            if let Some(wish) = self.wish() {
-                self.call(wish).await;
+            if let Some(operation) = self.operation() {
+                self.call(operation).await;
             }
             tokio::time::sleep(Duration::from_millis(self.random.u64(THINKS_MS))).await;
         }
@@ -146,22 +146,22 @@ impl Client {
     }
 
     /// Makes and records one call with all its tries. The first try uses the preferred gateway.
-    pub async fn call(&mut self, wish: Wish) -> End {
+    pub async fn call(&mut self, operation: Operation) -> End {
         let called = self.shared.record.borrow_mut().now();
         self.calls += 1;
         let key = format!("{}-{}-{}", self.shared.names.run, self.number, self.calls);
         let (mut gateway, mut tries, mut in_doubt) = (self.home(), 0, false);
         let outcome = loop {
             tries += 1;
-            let told = self.ask(gateway, &wish, &key).await;
-            in_doubt |= wish.is_write() && matches!(told, Told::Unknown);
+            let told = self.ask(gateway, &operation, &key).await;
+            in_doubt |= operation.is_write() && matches!(told, Told::Unknown);
             match told {
                 Told::Answered(answer, receipt) => break Some((answer, receipt)),
                 Told::Aborted => {
                     in_doubt = false;
                     break None;
                 }
-                Told::Refused | Told::Unknown if self.gives_up(&wish) => break None,
+                Told::Refused | Told::Unknown if self.gives_up(&operation) => break None,
                 Told::Refused | Told::Unknown => gateway = (gateway + 1) % self.connections.len(),
             }
             tokio::time::sleep(PAUSE).await;
@@ -172,19 +172,19 @@ impl Client {
             None if in_doubt => End::Unknown { at },
             None => End::Refused { at },
         };
-        self.note(Call { client: self.number, wish, called, end: end.clone(), tries, gateway });
+        self.note(Call { client: self.number, operation, called, end: end.clone(), tries, gateway });
         end
     }
 
     /// Only writes are worth a retry, and impatient clients never retry.
-    fn gives_up(&self, wish: &Wish) -> bool {
-        !wish.is_write() || self.is_impatient() || self.shared.is_long_over()
+    fn gives_up(&self, operation: &Operation) -> bool {
+        !operation.is_write() || self.is_impatient() || self.shared.is_long_over()
     }
 
     fn note(&mut self, call: Call) {
-        let own = match call.wish {
-            Wish::Star { message, on } => Some((&mut self.stars, message, on)),
-            Wish::React { message, on } => Some((&mut self.reactions, message, on)),
+        let own = match call.operation {
+            Operation::Star { message, on } => Some((&mut self.stars, message, on)),
+            Operation::React { message, on } => Some((&mut self.reactions, message, on)),
             _ => None, // Other calls change no star or reaction.
         };
         if let Some((all, message, on)) = own {
@@ -195,12 +195,12 @@ impl Client {
             };
             all.insert(message, known);
         }
-        match (&call.wish, &call.end, call.shown()) {
-            (Wish::Post { post, .. }, _, [shown]) => drop(self.texts.insert(shown.id, (*post, Some(false)))),
-            (Wish::Edit { message, post, on }, End::Answered { .. }, _) => {
+        match (&call.operation, &call.end, call.shown()) {
+            (Operation::Post { post, .. }, _, [shown]) => drop(self.texts.insert(shown.id, (*post, Some(false)))),
+            (Operation::Edit { message, post, on }, End::Answered { .. }, _) => {
                 self.texts.insert(*message, (*post, Some(*on)));
             }
-            (Wish::Edit { message, post, .. }, End::Unknown { .. }, _) => {
+            (Operation::Edit { message, post, .. }, End::Unknown { .. }, _) => {
                 self.texts.insert(*message, (*post, None));
             }
             _ => {} // Others change no text.
@@ -209,10 +209,10 @@ impl Client {
         self.shared.record.borrow_mut().add(call);
     }
 
-    async fn ask(&mut self, gateway: usize, wish: &Wish, key: &str) -> Told {
+    async fn ask(&mut self, gateway: usize, operation: &Operation, key: &str) -> Told {
         let Self { shared, connections, encoder, .. } = self;
         let address = &shared.gateways[gateway];
-        let request = answer::encode(&shared.names, encoder, address, wish, key);
+        let request = answer::encode(&shared.names, encoder, address, operation, key);
         match connections[gateway].ask(request).await {
             Ok(answer) => judge(&shared.names, answer.status, answer.receipt, answer.body),
             Err(Trouble::NotSent) => Told::Refused,
@@ -220,7 +220,7 @@ impl Client {
         }
     }
 
-    fn wish(&mut self) -> Option<Wish> {
+    fn operation(&mut self) -> Option<Operation> {
         let (count, newest) = self.shared.channels.get();
         let recent = self.random.u32(newest..count);
         let any = if self.random.u8(..5) == 0 { self.random.u32(..count) } else { recent };
@@ -228,22 +228,22 @@ impl Client {
             0..40 => {
                 let post = self.shared.posts.get();
                 self.shared.posts.set(post + 1);
-                Wish::Post { channel: recent, post }
+                Operation::Post { channel: recent, post }
             }
             40..50 => return self.star(),
             50..55 => {
                 let message = self.known()?;
                 let on = !self.reactions.get(&message).copied().unwrap_or(Some(false))?;
-                Wish::React { message, on }
+                Operation::React { message, on }
             }
             55..60 => return self.edit(),
-            60..75 => Wish::History(Page { channel: any, after: None, ascending: false, limit: PAGE }),
-            75..80 => Wish::History(Page { channel: any, after: self.known(), ascending: true, limit: PAGE }),
+            60..75 => Operation::History(Page { channel: any, after: None, ascending: false, limit: PAGE }),
+            75..80 => Operation::History(Page { channel: any, after: self.known(), ascending: true, limit: PAGE }),
             80..90 => {
                 let of = self.random.bool().then(|| self.random.u32(..=self.number));
-                Wish::Stars { channel: any, of, limit: PAGE }
+                Operation::Stars { channel: any, of, limit: PAGE }
             }
-            _ => Wish::Message { message: self.known()? },
+            _ => Operation::Message { message: self.known()? },
         })
     }
 
@@ -253,14 +253,14 @@ impl Client {
     }
 
     /// Changes the text of one of its latest messages.
-    fn edit(&mut self) -> Option<Wish> {
+    fn edit(&mut self) -> Option<Operation> {
         let known = self.texts.iter().rev().filter_map(|(message, (post, on))| Some((*message, *post, (*on)?)));
         let own: Vec<_> = known.take(OWN_STARS).collect();
-        self.random.choice(own).map(|(message, post, on)| Wish::Edit { message, post, on: !on })
+        self.random.choice(own).map(|(message, post, on)| Operation::Edit { message, post, on: !on })
     }
 
     /// Toggles the star on a random message, or removes one of this client's latest stars.
-    fn star(&mut self) -> Option<Wish> {
+    fn star(&mut self) -> Option<Operation> {
         let given = self.stars.iter().rev().filter(|(_, known)| **known == Some(true));
         let own: Vec<_> = given.take(OWN_STARS).map(|(message, _)| *message).collect();
         let message = match self.random.choice(own) {
@@ -268,7 +268,7 @@ impl Client {
             Some(_) | None => self.known()?,
         };
         let on = !self.stars.get(&message).copied().unwrap_or(Some(false))?;
-        Some(Wish::Star { message, on })
+        Some(Operation::Star { message, on })
     }
 }
 
@@ -313,7 +313,7 @@ mod tests {
     }
 
     /// Makes one call to a fake gateway, which sends one answer of `script` on each connection.
-    async fn ended(script: &[&str], number: Number, wish: Wish) -> Call {
+    async fn ended(script: &[&str], number: Number, operation: Operation) -> Call {
         use std::io::{Read, Write};
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
         let address = listener.local_addr().expect("its address");
@@ -328,7 +328,7 @@ mod tests {
         let gateway = Gateway::parse(&address.to_string()).expect("an address");
         let shared =
             Rc::new(Shared::new(Names { run: "r".to_owned() }, vec![gateway], Tokens::default(), Instant::now()));
-        Client::new(shared.clone(), number, 1).call(wish).await;
+        Client::new(shared.clone(), number, 1).call(operation).await;
         let record = shared.record.borrow();
         record.calls()[0].clone()
     }
@@ -342,7 +342,7 @@ mod tests {
 
     #[actix_rt::test]
     async fn a_write_is_in_doubt_from_the_first_try_that_may_have_had_an_effect() {
-        let post = Wish::Post { channel: 0, post: 1 };
+        let post = Operation::Post { channel: 0, post: 1 };
         let kind = |call: &Call| match call.end {
             End::Answered { .. } => "answered",
             End::Refused { .. } => "refused",
@@ -355,7 +355,7 @@ mod tests {
         let aborted = ended(&[LOST, ABORTED], PATIENT, post).await;
         assert_eq!((kind(&aborted), aborted.tries), ("refused", 2), "its key stands for it");
         assert_eq!(
-            kind(&ended(&[LOST], PATIENT, Wish::Message { message: Id(1) }).await),
+            kind(&ended(&[LOST], PATIENT, Operation::Message { message: Id(1) }).await),
             "refused",
             "a read has none"
         );

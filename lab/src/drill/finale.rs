@@ -2,7 +2,7 @@
 //!
 //! The checker sees these reads too. This module adds counts for the report, such as the number of lost posts.
 
-use super::history::{Answer, Call, Client, End, Id, Post, Wish};
+use super::history::{Answer, Call, Client, End, Flag, Id, Operation, Post};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,8 +23,8 @@ pub struct Shows {
     pub failure: Option<String>,
 }
 
-/// The final messages, each with its id, post and stars.
-pub type Kept = Vec<(Id, Option<Post>, Box<[Client]>)>;
+/// The final messages, each with its id, post and flags.
+pub type Kept = Vec<(Id, Option<Post>, Box<[Flag]>)>;
 
 pub fn count(gateway: &str, calls: &[Call], kept: &Kept) -> Shows {
     let mut places: BTreeMap<Post, Vec<Id>> = BTreeMap::new();
@@ -33,10 +33,10 @@ pub fn count(gateway: &str, calls: &[Call], kept: &Kept) -> Shows {
     });
     let mut shows = Shows { gateway: gateway.to_owned(), messages: kept.len(), ..Shows::default() };
     let (mut known, mut last) = (BTreeSet::new(), BTreeMap::<Client, Id>::new());
-    let mut posts: Vec<_> = calls.iter().filter(|call| matches!(call.wish, Wish::Post { .. })).collect();
+    let mut posts: Vec<_> = calls.iter().filter(|call| matches!(call.operation, Operation::Post { .. })).collect();
     posts.sort_by_key(|call| call.called);
     for call in posts {
-        let Wish::Post { post, .. } = call.wish else { continue };
+        let Operation::Post { post, .. } = call.operation else { continue };
         let is_acknowledged = matches!(call.end, End::Answered { answer: Answer::Message(_), .. });
         if !matches!(call.end, End::Refused { .. }) {
             known.insert(post);
@@ -61,9 +61,16 @@ mod tests {
     use super::*;
 
     fn posted(client: Client, post: Post, called: u64, end: fn(Moment, Answer) -> End) -> Call {
-        let shown = Shown { id: Id(called), post: Some(post), channel: Some(0), by: Some(client), stars: [].into() };
+        let shown = Shown { id: Id(called), post: Some(post), channel: Some(0), by: Some(client), flags: [].into() };
         let end = end(Moment(called + 1), Answer::Message(shown));
-        Call { client, wish: Wish::Post { channel: 0, post }, called: Moment(called), end, tries: 1, gateway: 0 }
+        Call {
+            client,
+            operation: Operation::Post { channel: 0, post },
+            called: Moment(called),
+            end,
+            tries: 1,
+            gateway: 0,
+        }
     }
 
     #[test]

@@ -4,7 +4,7 @@
 //! order. All followers are the same user, so they must also receive the same event ids.
 
 use super::accounts::{Tokens, WATCHER};
-use super::history::{Answer, Call, End, Id, Wish};
+use super::history::{Answer, Call, End, Id, Operation};
 use crate::Failure;
 use lockstep_client::{Event, Events, Gateway};
 use lockstep_protocol::feed::Position;
@@ -85,8 +85,8 @@ impl Followers {
 
     /// Waits until each follower has the last acknowledged post, and compares its events with `calls`.
     pub async fn finish(self, calls: &[Call], limit: Duration) -> Vec<Followed> {
-        let posted = |call: &Call| match (&call.wish, &call.end) {
-            (Wish::Post { .. }, End::Answered { answer: Answer::Message(shown), .. }) => Some(shown.id),
+        let posted = |call: &Call| match (&call.operation, &call.end) {
+            (Operation::Post { .. }, End::Answered { answer: Answer::Message(shown), .. }) => Some(shown.id),
             _ => None,
         };
         let posted: BTreeSet<Id> = calls.iter().filter_map(posted).collect();

@@ -36,7 +36,7 @@ pub struct Page {
 
 /// An operation that a client requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wish {
+pub enum Operation {
     Post {
         channel: Channel,
         post: Post,
@@ -70,17 +70,17 @@ pub enum Wish {
     },
 }
 
-impl Wish {
+impl Operation {
     pub fn is_write(&self) -> bool {
         matches!(self, Self::Post { .. } | Self::Star { .. } | Self::Edit { .. } | Self::React { .. })
     }
 
-    /// The register (message, user) that this operation writes, and the new value.
-    pub fn star(&self, client: Client) -> Option<(Id, Client, bool)> {
+    /// The message and the flag that this operation writes, and the new value.
+    pub fn flag(&self, client: Client) -> Option<(Id, Flag, bool)> {
         match self {
-            Self::Star { message, on } => Some((*message, client, *on)),
-            Self::Edit { message, on, .. } => Some((*message, EDITED, *on)),
-            Self::React { message, on } => Some((*message, reaction_of(client), *on)),
+            Self::Star { message, on } => Some((*message, Flag::Star(client), *on)),
+            Self::Edit { message, on, .. } => Some((*message, Flag::Edited, *on)),
+            Self::React { message, on } => Some((*message, Flag::Reaction(client), *on)),
             Self::Post { .. } | Self::History(_) | Self::Stars { .. } | Self::Message { .. } => None,
         }
     }
@@ -110,27 +110,26 @@ pub struct Shown {
     pub channel: Option<Channel>,
     /// The author. `None` if it is no client of the drill.
     pub by: Option<Client>,
-    /// The users who starred the message. An unknown user is [`STRANGER`].
-    pub stars: Box<[Client]>,
+    /// The flags that are on. An unknown user is [`STRANGER`].
+    pub flags: Box<[Flag]>,
 }
 
 /// A user that is no client of the drill.
 pub const STRANGER: Client = Client::MAX;
 
-/// A pseudo-user among the stars, which marks the edited text. So edits are checked like stars.
-pub const EDITED: Client = Client::MAX - 1;
-
-/// The bit that `reaction_of` sets.
-const REACTED: Client = 1 << 30;
-
-/// A pseudo-user among the stars, which marks this client's reaction. So reactions are checked like stars.
-pub fn reaction_of(client: Client) -> Client {
-    client | REACTED
+/// A property of a message that is on or off, and that only one client writes. The checker treats all flags alike.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Flag {
+    Star(Client),
+    Reaction(Client),
+    /// The message has its second text.
+    Edited,
 }
 
-/// Whether this is a real star, and not the mark of an edit or a reaction.
-pub fn is_star(user: Client) -> bool {
-    user & REACTED == 0 || user == STRANGER
+impl Flag {
+    pub fn is_star(self) -> bool {
+        matches!(self, Self::Star(_))
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -174,7 +173,7 @@ pub enum End {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
     pub client: Client,
-    pub wish: Wish,
+    pub operation: Operation,
     /// When its first try was sent.
     pub called: Moment,
     pub end: End,

@@ -11,7 +11,7 @@ use super::fault::{Deck, Fault, Kind};
 use super::finale::{self, Kept, Shows};
 use super::followers::{Followed, Followers};
 use super::guests::{self, Guests};
-use super::history::{Answer, Call, Channel, End, Moment, Page, Wish};
+use super::history::{Answer, Call, Channel, End, Moment, Operation, Page};
 use super::report::{Report, Round, Second, ViewSeen};
 use super::scribe::{self, Content};
 use super::watch::Watch;
@@ -279,7 +279,7 @@ fn served(calls: &[Call], since: Moment, gateways: usize) -> Option<Moment> {
         let answered = calls.iter().filter(|call| {
             call.gateway == gateway
                 && call.called > since
-                && call.wish.is_write()
+                && call.operation.is_write()
                 && matches!(call.end, End::Answered { .. })
         });
         answered.map(Call::ended).min()
@@ -289,7 +289,7 @@ fn served(calls: &[Call], since: Moment, gateways: usize) -> Option<Moment> {
 
 /// The longest time without an answered write between these moments. Milliseconds.
 fn stall(calls: &[Call], from_ms: u64, to_ms: u64) -> u64 {
-    let answered = calls.iter().filter(|call| call.wish.is_write() && matches!(call.end, End::Answered { .. }));
+    let answered = calls.iter().filter(|call| call.operation.is_write() && matches!(call.end, End::Answered { .. }));
     let mut moments: Vec<_> = answered.map(|call| call.ended().0 / 1_000).filter(|at| *at <= to_ms).collect();
     moments.extend([from_ms, to_ms]);
     moments.sort_unstable();
@@ -303,7 +303,7 @@ fn load(calls: &[Call]) -> Vec<Second> {
     for call in calls {
         let second = &mut load[at(call)];
         second.failed += call.tries - 1;
-        match (&call.end, call.wish.is_write()) {
+        match (&call.end, call.operation.is_write()) {
             (End::Answered { .. }, true) => second.writes += 1,
             (End::Answered { .. }, false) => second.reads += 1,
             (End::Refused { .. } | End::Unknown { .. }, _) => second.failed += 1,
@@ -322,7 +322,7 @@ async fn read_all(client: &mut Client, channels: Channel) -> Result<Kept, String
             let shown = read_page(client, page).await?;
             after = shown.last().map(|message| message.id).or(after);
             let is_last = shown.len() < LAST_PAGE;
-            kept.extend(shown.into_iter().map(|message| (message.id, message.post, message.stars)));
+            kept.extend(shown.into_iter().map(|message| (message.id, message.post, message.flags)));
             if is_last {
                 break;
             }
@@ -334,7 +334,7 @@ async fn read_all(client: &mut Client, channels: Channel) -> Result<Kept, String
 async fn read_page(client: &mut Client, page: Page) -> Result<Vec<super::history::Shown>, String> {
     let begun = Instant::now();
     loop {
-        match client.call(Wish::History(page)).await {
+        match client.call(Operation::History(page)).await {
             End::Answered { answer: Answer::Page(shown), .. } => return Ok(shown),
             End::Answered { .. } => return Err(format!("channel {} cannot be read", page.channel)),
             End::Refused { .. } | End::Unknown { .. } if begun.elapsed() > WIDE => {
@@ -367,7 +367,7 @@ mod tests {
     fn post(gateway: usize, called: u64, at: u64) -> Call {
         let end = End::Answered { at: Moment(at * 1_000), answer: Answer::NotFound, receipt: None };
         let called = Moment(called * 1_000);
-        Call { client: 0, wish: Wish::Post { channel: 0, post: 0 }, called, end, tries: 1, gateway }
+        Call { client: 0, operation: Operation::Post { channel: 0, post: 0 }, called, end, tries: 1, gateway }
     }
 
     #[test]

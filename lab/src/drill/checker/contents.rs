@@ -3,7 +3,7 @@
 //!
 //! `order.rs` checks timing and missing messages.
 
-use super::super::history::{Answer, Call, Channel, Client, End, Id, Post, Shown, Wish, is_star};
+use super::super::history::{Answer, Call, Channel, Client, End, Flag, Id, Operation, Post, Shown};
 use super::Verdict;
 use super::violation::{Broken, Violation, id_text, post_name};
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,7 +33,7 @@ impl Posts {
     pub fn new(calls: &[Call], verdict: &mut Verdict) -> Self {
         let mut sent = BTreeMap::new();
         for (place, call) in calls.iter().enumerate() {
-            if let Wish::Post { channel, post } = call.wish {
+            if let Operation::Post { channel, post } = call.operation {
                 sent.insert(post, Sent { call: place, channel, client: call.client });
             }
         }
@@ -81,37 +81,41 @@ impl Reader<'_> {
     fn answer(&self, place: usize, call: &Call) -> Result<(), Violation> {
         let wrong = |what: &str| Err(Violation::new(Broken::WrongAnswer, what, &[place]));
         let Some(answer) = call.answer() else { return Ok(()) };
-        match (&call.wish, answer) {
-            (Wish::Post { post, .. }, Answer::Message(shown)) if shown.post == Some(*post) => {
+        match (&call.operation, answer) {
+            (Operation::Post { post, .. }, Answer::Message(shown)) if shown.post == Some(*post) => {
                 // Others may have reacted before the answer to a repeated request.
-                let is_new = |user: &Client| call.tries > 1 && !is_star(*user);
-                if shown.stars.iter().all(is_new) { Ok(()) } else { wrong("a message that is new has stars") }
+                let is_new = |flag: &Flag| call.tries > 1 && !flag.is_star();
+                if shown.flags.iter().all(is_new) { Ok(()) } else { wrong("a message that is new has flags") }
             }
-            (Wish::Post { .. }, Answer::Message(_)) => wrong("a post was answered with another one"),
+            (Operation::Post { .. }, Answer::Message(_)) => wrong("a post was answered with another one"),
             (
-                Wish::Star { message, .. }
-                | Wish::React { message, .. }
-                | Wish::Edit { message, .. }
-                | Wish::Message { message },
+                Operation::Star { message, .. }
+                | Operation::React { message, .. }
+                | Operation::Edit { message, .. }
+                | Operation::Message { message },
                 Answer::Message(shown),
             ) if shown.id != *message => wrong("another message was shown than the one that was asked for"),
-            (wish, Answer::Message(shown))
-                if wish.star(call.client).is_some_and(|(_, star, on)| shown.stars.contains(&star) != on) =>
+            (operation, Answer::Message(shown))
+                if operation.flag(call.client).is_some_and(|(_, flag, on)| shown.flags.contains(&flag) != on) =>
             {
-                wrong("the answer to a star or an edit does not show what it did")
+                wrong("the answer to a star, a reaction or an edit does not show what it did")
             }
             (
-                Wish::Star { .. } | Wish::React { .. } | Wish::Edit { .. } | Wish::Message { .. },
+                Operation::Star { .. } | Operation::React { .. } | Operation::Edit { .. } | Operation::Message { .. },
                 Answer::Message(_) | Answer::NotFound,
             )
-            | (Wish::History(_) | Wish::Stars { .. }, Answer::Page(_)) => Ok(()),
-            (Wish::Post { .. } | Wish::History(_) | Wish::Stars { .. }, Answer::NotFound) => {
+            | (Operation::History(_) | Operation::Stars { .. }, Answer::Page(_)) => Ok(()),
+            (Operation::Post { .. } | Operation::History(_) | Operation::Stars { .. }, Answer::NotFound) => {
                 wrong("the channel is said not to be there")
             }
             (_, Answer::Unreadable) => wrong("the answer cannot be read"),
-            (Wish::History(_) | Wish::Stars { .. }, Answer::Message(_))
+            (Operation::History(_) | Operation::Stars { .. }, Answer::Message(_))
             | (
-                Wish::Post { .. } | Wish::Star { .. } | Wish::React { .. } | Wish::Edit { .. } | Wish::Message { .. },
+                Operation::Post { .. }
+                | Operation::Star { .. }
+                | Operation::React { .. }
+                | Operation::Edit { .. }
+                | Operation::Message { .. },
                 Answer::Page(_),
             ) => wrong("the answer is one to another question"),
         }

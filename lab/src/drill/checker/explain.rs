@@ -1,15 +1,18 @@
 //! Explains a conflict that `order.rs` or `graph.rs` found, with as few calls as possible.
 
-use super::super::history::{Call, Client, Id, Moment, Wish};
+use super::super::history::{Call, Flag, Id, Moment, Operation};
+use super::flags::Register;
 use super::graph::{Conflict, Edge, Reason};
-use super::stars::Register;
-use super::violation::{Broken, Violation, id_text, star_name};
+use super::violation::{Broken, Violation, flag_name, id_text};
 use std::fmt::Write as _;
 
 /// Whether a call that began after `than` shows this message.
 pub fn is_shown_later(calls: &[Call], message: Id, than: Moment) -> bool {
     let shows = |call: &&Call| call.shown().iter().any(|shown| shown.id == message);
-    calls.iter().filter(|call| call.called > than && !matches!(call.wish, Wish::Post { .. })).any(|call| shows(&call))
+    calls
+        .iter()
+        .filter(|call| call.called > than && !matches!(call.operation, Operation::Post { .. }))
+        .any(|call| shows(&call))
 }
 
 pub fn conflict(calls: &[Call], conflict: &Conflict) -> Violation {
@@ -29,9 +32,9 @@ pub fn conflict(calls: &[Call], conflict: &Conflict) -> Violation {
             );
             Violation::new(kind(calls, path), text, &places(path))
         }
-        Conflict::NoVersion { read, message, user } => {
-            let text = format!("at no time at which this can stand was {} as it is shown", star_name(*message, *user));
-            Violation::new(Broken::StarStale, text, &[*read])
+        Conflict::NoVersion { read, message, flag } => {
+            let text = format!("at no time at which this can stand was {} as it is shown", flag_name(*message, *flag));
+            Violation::new(Broken::FlagStale, text, &[*read])
         }
     }
 }
@@ -39,17 +42,17 @@ pub fn conflict(calls: &[Call], conflict: &Conflict) -> Violation {
 fn kind(calls: &[Call], path: &[Edge]) -> Broken {
     let missed = path.iter().find_map(|edge| match edge.reason {
         Reason::Misses(message) => Some((edge.from, message)),
-        Reason::LowerId | Reason::Shows(_) | Reason::SawStar(_) | Reason::BeforeStar(_) | Reason::NeedsPost(_) => None,
+        Reason::LowerId | Reason::Shows(_) | Reason::SawFlag(_) | Reason::BeforeFlag(_) | Reason::NeedsPost(_) => None,
     });
     if let Some((read, message)) = missed {
         let is_later = is_shown_later(calls, message, calls[read].called);
         return if is_later { Broken::Stale } else { Broken::Lost };
     }
     let has = |wanted: fn(&Reason) -> bool| path.iter().any(|edge| wanted(&edge.reason));
-    if has(|reason| matches!(reason, Reason::BeforeStar(_) | Reason::SawStar(_))) {
-        Broken::StarStale
+    if has(|reason| matches!(reason, Reason::BeforeFlag(_) | Reason::SawFlag(_))) {
+        Broken::FlagStale
     } else if has(|reason| matches!(reason, Reason::NeedsPost(_))) {
-        Broken::StarBeforePost
+        Broken::FlagBeforePost
     } else if has(|reason| matches!(reason, Reason::Shows(_))) {
         Broken::FromTheFuture
     } else {
@@ -90,8 +93,8 @@ fn reasons(path: &[Edge]) -> String {
             Reason::LowerId => format!("#{from} has a lower id than #{to}"),
             Reason::Shows(id) => format!("#{to} shows {}, which #{from} posted", id_text(id)),
             Reason::Misses(id) => format!("#{from} does not show {}, which #{to} posted", id_text(id)),
-            Reason::SawStar(id) => format!("#{to} shows what #{from} did to its star on {}", id_text(id)),
-            Reason::BeforeStar(id) => format!("#{from} does not show what #{to} did to its star on {}", id_text(id)),
+            Reason::SawFlag(id) => format!("#{to} shows what #{from} did to its flag on {}", id_text(id)),
+            Reason::BeforeFlag(id) => format!("#{from} does not show what #{to} did to its flag on {}", id_text(id)),
             Reason::NeedsPost(id) => format!("#{to} found {}, which #{from} posted", id_text(id)),
         };
         // Writing to a String cannot fail.
@@ -100,17 +103,17 @@ fn reasons(path: &[Edge]) -> String {
     text
 }
 
-/// The violation for an answer that shows a star in a state that it never had during the call.
-pub fn no_version(calls: &[Call], register: &Register, seen: (usize, Id, Client), on: bool) -> Violation {
-    let (read, message, user) = seen;
-    let name = star_name(message, user);
+/// The violation for an answer that shows a flag in a state that it never had during the call.
+pub fn no_version(calls: &[Call], register: &Register, seen: (usize, Id, Flag), on: bool) -> Violation {
+    let (read, message, flag) = seen;
+    let name = flag_name(message, flag);
     let before = register.writes.iter().rev().find(|(call, _)| calls[*call].returned() < calls[read].called);
     let after = register.writes.iter().find(|(call, _)| calls[*call].called > calls[read].returned());
     let shown: Vec<_> = before.into_iter().chain(after).map(|(call, _)| *call).chain([read]).collect();
     let (broken, text) = match (on, before) {
-        (false, _) => (Broken::StarLost, format!("{name} was given before, not taken back, and is not shown")),
-        (true, Some(_)) => (Broken::StarStale, format!("{name} was taken back before, and is shown")),
-        (true, None) => (Broken::StarStale, format!("{name} was given only later, and is shown")),
+        (false, _) => (Broken::FlagLost, format!("{name} was given before, not taken back, and is not shown")),
+        (true, Some(_)) => (Broken::FlagStale, format!("{name} was taken back before, and is shown")),
+        (true, None) => (Broken::FlagStale, format!("{name} was given only later, and is shown")),
     };
     Violation::new(broken, text, &shown)
 }

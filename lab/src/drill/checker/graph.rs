@@ -5,7 +5,7 @@
 //!
 //! `order.rs` adds the edges, and `explain.rs` describes conflicts.
 
-use super::super::history::{Call, Id, Moment};
+use super::super::history::{Call, Flag, Id, Moment};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Why one call comes before another.
@@ -17,10 +17,10 @@ pub enum Reason {
     Shows(Id),
     /// `from` would show the message that `to` posted, if it already existed.
     Misses(Id),
-    /// `to` shows the version of a star that `from` wrote.
-    SawStar(Id),
-    /// `from` shows the version of a star that `to` overwrote.
-    BeforeStar(Id),
+    /// `to` shows the version of a flag that `from` wrote.
+    SawFlag(Id),
+    /// `from` shows the version of a flag that `to` overwrote.
+    BeforeFlag(Id),
     /// `to` changes the message that `from` posted.
     NeedsPost(Id),
 }
@@ -40,8 +40,8 @@ pub enum Conflict {
     Circle(Vec<Edge>),
     /// The last call of the path returned before the first one began.
     TooLate(Vec<Edge>),
-    /// A read saw a state that the star had at no possible linearization point of the read.
-    NoVersion { read: usize, message: Id, user: u32 },
+    /// A read saw a state that the flag had at no possible linearization point of the read.
+    NoVersion { read: usize, message: Id, flag: Flag },
 }
 
 /// The range of each call's linearization point.

@@ -1,7 +1,7 @@
 //! Checks that a record of calls is linearizable, over all reads and writes at once.
 //!
-//! **The rule.** The store is one object: channels of messages, each message with its stars. A record passes if its
-//! calls have one order with these properties (Herlihy and Wing, 1990):
+//! **The rule.** The store is one object: channels of messages, each message with its flags: stars, reactions, and
+//! whether it is edited. A record passes if its calls have one order with these properties (Herlihy and Wing, 1990):
 //!
 //! - Each call takes effect between its start and its return.
 //! - Every answer shows the store as it is at that point.
@@ -14,10 +14,10 @@
 //! writes is known:
 //!
 //! - Ids order the posts. A post that no answer showed or acknowledged changes no answer, so it goes last.
-//! - Each star is a register (message, user). Only its user writes it, one call at a time, and never after an unknown
+//! - Each flag is a register. Only one client writes it, one call at a time, and never after an unknown
 //!   outcome. So the order of its versions is known.
 //! - So every answer lies between two known writes. A page lies between its newest post and the next post of the
-//!   channel. A read of a star lies between the version that it shows and the next one.
+//!   channel. A read of a flag lies between the version that it shows and the next one.
 //!
 //! These constraints form a graph (`order.rs`). An order exists exactly if the graph has no cycle, and no call must
 //! follow a call that began after it returned. The cost is linear in the number of edges.
@@ -26,7 +26,7 @@
 //! - *Complete*: put each call at the latest start time among itself and all its predecessors. This point is before its
 //!   return. The order of these points, with ties broken by the graph, explains every answer.
 //!
-//! One case needs a search. If a star was added and removed during a read, the read may have seen the state before or
+//! One case needs a search. If a flag was set and cleared during a read, the read may have seen the state before or
 //! after. Such choices are narrowed by time, and then tried one by one. This is exponential in their number, but a
 //! drill has almost none.
 //!
@@ -38,10 +38,10 @@
 
 mod contents;
 mod explain;
+mod flags;
 mod graph;
 mod order;
 mod receipts;
-mod stars;
 #[cfg(test)]
 mod tests;
 mod violation;
@@ -66,7 +66,7 @@ pub struct Verdict {
     /// Calls with an unknown outcome.
     pub unknown: u64,
     pub refused: u64,
-    /// Reads that could have seen more than one version of a star, which were tried.
+    /// Reads that could have seen more than one version of a flag, which were tried.
     pub choices: usize,
 }
 
@@ -83,7 +83,7 @@ impl Verdict {
     fn count(&mut self, calls: &[Call]) {
         for call in calls {
             match call.end {
-                End::Answered { .. } => *self.judged.entry(call.wish.kind()).or_default() += 1,
+                End::Answered { .. } => *self.judged.entry(call.operation.kind()).or_default() += 1,
                 End::Refused { .. } => self.refused += 1,
                 End::Unknown { .. } => self.unknown += 1,
             }
@@ -96,19 +96,19 @@ impl Verdict {
 #[error("the record was not made by its own rules: {0}")]
 pub struct Malformed(pub String);
 
-/// Fails if a call returned before it began, or a client had two concurrent writes to one star.
+/// Fails if a call returned before it began, or a client had two concurrent writes to one flag.
 pub fn check(calls: &[Call]) -> Result<Verdict, Malformed> {
     let mut verdict = Verdict::default();
     verdict.count(calls);
     if let Some(place) = calls.iter().position(|call| call.called >= call.ended()) {
         return Err(Malformed(format!("it returned before it was called: {}", describe(place, &calls[place]))));
     }
-    let stars = stars::Registers::new(calls)?;
+    let flags = flags::Registers::new(calls)?;
     let posts = Posts::new(calls, &mut verdict);
     verdict.add(receipts::check(calls));
     // The check of the order would only report the same violations again.
     if verdict.found == 0 {
-        match order::check(calls, &posts, &stars) {
+        match order::check(calls, &posts, &flags) {
             Ok(choices) => verdict.choices = choices,
             Err(violation) => verdict.add([*violation]),
         }

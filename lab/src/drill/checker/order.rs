@@ -1,40 +1,40 @@
 //! Derives the edges of the graph from the answers.
 //!
-//! A page comes after its newest post, and before the next post that it would have shown. A read of a star comes after
+//! A page comes after its newest post, and before the next post that it would have shown. A read of a flag comes after
 //! the version that it shows, and before the next one. If a long read fits several versions, all possible ones are
 //! tried.
 //!
 //! `contents.rs` checks the contents of answers, and `graph.rs` checks the edges against real time.
 
-use super::super::history::{Answer, Call, Client, End, Id, Page, Shown, Wish, is_star};
+use super::super::history::{Answer, Call, Client, End, Flag, Id, Operation, Page, Shown};
 use super::contents::Posts;
 use super::explain;
+use super::flags::{Register, Registers};
 use super::graph::{Bounds, Conflict, Graph, Reason};
-use super::stars::{Register, Registers};
-use super::violation::{Broken, Violation, id_text, post_name};
+use super::violation::{Broken, Violation, flag_name, id_text, post_name};
 
 type Checked = Result<(), Box<Violation>>;
 
-/// A star of which an answer may have seen several versions.
+/// A flag of which an answer may have seen several versions.
 #[derive(Clone, Debug)]
 struct Open {
     read: usize,
     message: Id,
-    user: Client,
+    flag: Flag,
     versions: Vec<usize>,
 }
 
 struct Order<'a> {
     calls: &'a [Call],
     posts: &'a Posts,
-    stars: &'a Registers,
+    flags: &'a Registers,
     graph: Graph<'a>,
     open: Vec<Open>,
 }
 
 /// Finds an order that explains all answers. Returns the number of choices.
-pub fn check(calls: &[Call], posts: &Posts, stars: &Registers) -> Result<usize, Box<Violation>> {
-    let mut order = Order { calls, posts, stars, graph: Graph::new(calls), open: Vec::new() };
+pub fn check(calls: &[Call], posts: &Posts, flags: &Registers) -> Result<usize, Box<Violation>> {
+    let mut order = Order { calls, posts, flags, graph: Graph::new(calls), open: Vec::new() };
     for pair in posts.all.windows(2) {
         order.graph.add(pair[0].call, pair[1].call, Reason::LowerId);
     }
@@ -43,28 +43,30 @@ pub fn check(calls: &[Call], posts: &Posts, stars: &Registers) -> Result<usize, 
     }
     let Order { mut graph, open, .. } = order;
     let choices = open.len();
-    solve(stars, &mut graph, open).map_err(|conflict| Box::new(explain::conflict(calls, &conflict)))?;
+    solve(flags, &mut graph, open).map_err(|conflict| Box::new(explain::conflict(calls, &conflict)))?;
     Ok(choices)
 }
 
 impl Order<'_> {
     fn call(&mut self, place: usize, call: &Call) -> Checked {
-        match call.wish {
-            Wish::Star { message, .. } | Wish::React { message, .. } | Wish::Edit { message, .. }
+        match call.operation {
+            Operation::Star { message, .. } | Operation::React { message, .. } | Operation::Edit { message, .. }
                 if !matches!(call.end, End::Refused { .. }) =>
             {
                 self.about_one(place, message, call, true)
             }
-            Wish::Message { message } => self.about_one(place, message, call, false),
-            Wish::History(page) => match call.answer() {
+            Operation::Message { message } => self.about_one(place, message, call, false),
+            Operation::History(page) => match call.answer() {
                 Some(Answer::Page(shown)) => self.history(place, page, shown),
                 Some(Answer::Message(_) | Answer::NotFound | Answer::Unreadable) | None => Ok(()),
             },
-            Wish::Stars { channel, of, limit } => match call.answer() {
+            Operation::Stars { channel, of, limit } => match call.answer() {
                 Some(Answer::Page(shown)) => self.starred(place, (channel, of, limit), shown),
                 Some(Answer::Message(_) | Answer::NotFound | Answer::Unreadable) | None => Ok(()),
             },
-            Wish::Post { .. } | Wish::Star { .. } | Wish::React { .. } | Wish::Edit { .. } => Ok(()),
+            Operation::Post { .. } | Operation::Star { .. } | Operation::React { .. } | Operation::Edit { .. } => {
+                Ok(())
+            }
         }
     }
 
@@ -76,10 +78,11 @@ impl Order<'_> {
             (Some(Answer::Message(shown)), Some(post)) => {
                 let reason = if is_write { Reason::NeedsPost(message) } else { Reason::Shows(message) };
                 self.graph.add(post, place, reason);
-                let own = call.wish.star(call.client).map(|(_, star, _)| star);
-                // The answer to a repeated write shows the other stars as they were then, and the text and the reactions as they are now.
+                let own = call.operation.flag(call.client).map(|(_, flag, _)| flag);
+                // The answer to a repeated write shows the other stars as they were then. It shows the text and the
+                // reactions as they are now.
                 let is_repeated = is_write && call.tries > 1;
-                self.stars_on(place, shown, |user| Some(user) == own || (is_repeated && !is_star(user)))?;
+                self.flags_on(place, shown, |flag| Some(flag) == own || (is_repeated && !flag.is_star()))?;
             }
             (None, Some(post)) if is_write => self.graph.add(post, place, Reason::NeedsPost(message)),
             (Some(Answer::NotFound | Answer::Message(_) | Answer::Page(_) | Answer::Unreadable) | None, _) => {}
@@ -125,25 +128,24 @@ impl Order<'_> {
         if next < all.len() && !is_full {
             self.graph.add(place, self.posts.all[all[next]].call, Reason::Misses(id_at(next)));
         }
-        shown.iter().try_for_each(|message| self.stars_on(place, message, |_| false))
+        shown.iter().try_for_each(|message| self.flags_on(place, message, |_| false))
     }
 
     /// Checks a page of the newest starred messages. A message that it skips must have had no matching star.
     fn starred(&mut self, place: usize, asked: (u32, Option<Client>, usize), shown: &[Shown]) -> Checked {
         let (channel, of, limit) = asked;
+        let is_asked_for = |flag: Flag| of.map_or(flag.is_star(), |user| flag == Flag::Star(user));
         in_order(place, false, limit, shown)?;
         self.of_this_channel(place, channel, shown)?;
         for message in shown {
-            let has_any = || message.stars.iter().any(|user| is_star(*user));
-            let is_starred = of.map_or_else(has_any, |user| message.stars.contains(&user));
-            if !is_starred {
+            if !message.flags.iter().copied().any(is_asked_for) {
                 let text = format!("{} is shown as starred and has no such star", id_text(message.id));
                 return broken(Broken::Page, text, &[place]);
             }
             if let Some(post) = self.posts.place(message.id) {
                 self.graph.add(self.posts.all[post].call, place, Reason::Shows(message.id));
             }
-            self.stars_on(place, message, |_| false)?;
+            self.flags_on(place, message, |_| false)?;
         }
         let all = self.posts.channel(channel);
         let oldest = shown.last().filter(|_| shown.len() == limit).map(|message| message.id);
@@ -151,9 +153,8 @@ impl Order<'_> {
         let ids: std::collections::BTreeSet<_> = shown.iter().map(|message| message.id).collect();
         let left_out: Vec<_> = all[first..].iter().map(|post| self.posts.all[*post].id).collect();
         for message in left_out.into_iter().filter(|id| !ids.contains(id)) {
-            let users: Vec<_> = self.stars.of(message).map(|(user, _)| user).filter(|user| is_star(*user)).collect();
-            for user in users.into_iter().filter(|user| of.is_none_or(|of| of == *user)) {
-                self.star(place, message, user, false)?;
+            for (flag, _) in self.flags.of(message).filter(|(flag, _)| is_asked_for(*flag)) {
+                self.flag(place, message, flag, false)?;
             }
         }
         Ok(())
@@ -182,32 +183,32 @@ impl Order<'_> {
         Violation::new(if is_lost { Broken::Lost } else { Broken::Gap }, text, &calls)
     }
 
-    /// Checks the stars of a message, except those that `is_left_out` selects.
-    fn stars_on(&mut self, place: usize, shown: &Shown, is_left_out: impl Fn(Client) -> bool) -> Checked {
-        let stars = self.stars;
-        if let Some(user) = shown.stars.iter().find(|user| stars.get(shown.id, **user).is_none()) {
-            let text = format!("{} has a star of client {user}, who gave none", id_text(shown.id));
-            return broken(Broken::StarStrange, text, &[place]);
+    /// Checks the flags of a message, except those that `is_left_out` selects.
+    fn flags_on(&mut self, place: usize, shown: &Shown, is_left_out: impl Fn(Flag) -> bool) -> Checked {
+        let flags = self.flags;
+        if let Some(flag) = shown.flags.iter().find(|flag| flags.get(shown.id, **flag).is_none()) {
+            let text = format!("{} is shown, and nobody set it", flag_name(shown.id, *flag));
+            return broken(Broken::FlagStrange, text, &[place]);
         }
-        for (user, _) in stars.of(shown.id).filter(|(user, _)| !is_left_out(*user)) {
-            self.star(place, shown.id, user, shown.stars.contains(&user))?;
+        for (flag, _) in flags.of(shown.id).filter(|(flag, _)| !is_left_out(*flag)) {
+            self.flag(place, shown.id, flag, shown.flags.contains(&flag))?;
         }
         Ok(())
     }
 
-    /// Records that `read` saw this star as present (`on`) or absent.
-    fn star(&mut self, read: usize, message: Id, user: Client, on: bool) -> Checked {
-        let Some(register) = self.stars.get(message, user) else { return Ok(()) };
+    /// Records that `read` saw this flag as present (`on`) or absent.
+    fn flag(&mut self, read: usize, message: Id, flag: Flag, on: bool) -> Checked {
+        let Some(register) = self.flags.get(message, flag) else { return Ok(()) };
         let (called, returned) = (self.calls[read].called, self.calls[read].returned());
         let versions = register.candidates(self.calls, on, called, returned);
         match versions[..] {
-            [] => Err(Box::new(explain::no_version(self.calls, register, (read, message, user), on))),
+            [] => Err(Box::new(explain::no_version(self.calls, register, (read, message, flag), on))),
             [version] => {
                 see(&mut self.graph, register, (read, message), version);
                 Ok(())
             }
             [..] => {
-                self.open.push(Open { read, message, user, versions });
+                self.open.push(Open { read, message, flag, versions });
                 Ok(())
             }
         }
@@ -236,24 +237,24 @@ fn bounds(ascending: bool, shown: &[Shown]) -> (Option<Id>, Option<Id>) {
     if ascending { (first, last) } else { (last, first) }
 }
 
-/// Places `read` between this version of a star and the next one.
+/// Places `read` between this version of a flag and the next one.
 fn see(graph: &mut Graph<'_>, register: &Register, (read, message): (usize, Id), version: usize) {
     if let Some((written, _)) = version.checked_sub(1).map(|place| register.writes[place]) {
-        graph.add(written, read, Reason::SawStar(message));
+        graph.add(written, read, Reason::SawFlag(message));
     }
     if let Some((next, _)) = register.writes.get(version) {
-        graph.add(read, *next, Reason::BeforeStar(message));
+        graph.add(read, *next, Reason::BeforeFlag(message));
     }
 }
 
 /// Searches, with backtracking, for versions in `open` that allow an order.
-fn solve(stars: &Registers, graph: &mut Graph<'_>, open: Vec<Open>) -> Result<(), Conflict> {
-    let open = narrow_all(stars, graph, open)?;
+fn solve(flags: &Registers, graph: &mut Graph<'_>, open: Vec<Open>) -> Result<(), Conflict> {
+    let open = narrow_all(flags, graph, open)?;
     let Some((first, rest)) = open.split_first() else { return Ok(()) };
     let mark = graph.len();
     // Usually any choice works.
-    for Open { read, message, user, versions } in &open {
-        let Some(register) = stars.get(*message, *user) else { continue };
+    for Open { read, message, flag, versions } in &open {
+        let Some(register) = flags.get(*message, *flag) else { continue };
         see(graph, register, (*read, *message), versions[0]);
     }
     if graph.schedule().is_ok() {
@@ -262,28 +263,28 @@ fn solve(stars: &Registers, graph: &mut Graph<'_>, open: Vec<Open>) -> Result<()
     let mut why = None;
     for version in &first.versions {
         graph.truncate(mark);
-        let Some(register) = stars.get(first.message, first.user) else { continue };
+        let Some(register) = flags.get(first.message, first.flag) else { continue };
         see(graph, register, (first.read, first.message), *version);
-        match solve(stars, graph, rest.to_vec()) {
+        match solve(flags, graph, rest.to_vec()) {
             Ok(()) => return Ok(()),
             Err(conflict) => why = why.or(Some(conflict)),
         }
     }
-    Err(why.unwrap_or(Conflict::NoVersion { read: first.read, message: first.message, user: first.user }))
+    Err(why.unwrap_or(Conflict::NoVersion { read: first.read, message: first.message, flag: first.flag }))
 }
 
 /// Removes versions that time and the edges forbid, until nothing changes. A choice with one version left becomes
 /// edges.
-fn narrow_all(stars: &Registers, graph: &mut Graph<'_>, mut open: Vec<Open>) -> Result<Vec<Open>, Conflict> {
+fn narrow_all(flags: &Registers, graph: &mut Graph<'_>, mut open: Vec<Open>) -> Result<Vec<Open>, Conflict> {
     loop {
         let bounds = graph.schedule()?;
         let before = open.len();
         let mut still = Vec::new();
         for mut one in open {
-            let Some(register) = stars.get(one.message, one.user) else { continue };
+            let Some(register) = flags.get(one.message, one.flag) else { continue };
             one.versions.retain(|version| fits(&bounds, register, one.read, *version));
             match one.versions[..] {
-                [] => return Err(Conflict::NoVersion { read: one.read, message: one.message, user: one.user }),
+                [] => return Err(Conflict::NoVersion { read: one.read, message: one.message, flag: one.flag }),
                 [version] => see(graph, register, (one.read, one.message), version),
                 [..] => still.push(one),
             }

@@ -3,7 +3,9 @@
 
 mod random;
 
-use super::super::history::{Answer, Call, Channel, Client, End, Id, Moment, Page, Post, Receipt, Shown, Wish};
+use super::super::history::{
+    Answer, Call, Channel, Client, End, Flag, Id, Moment, Operation, Page, Post, Receipt, Shown,
+};
 use super::violation::Broken;
 use super::{Verdict, check};
 
@@ -19,33 +21,39 @@ fn origin(post: Post) -> (Channel, Client) {
 
 fn message(post: Post, id: u64, stars: &[Client]) -> Shown {
     let (channel, by) = origin(post);
-    Shown { id: Id(id), post: Some(post), channel: Some(channel), by: Some(by), stars: stars.into() }
+    Shown {
+        id: Id(id),
+        post: Some(post),
+        channel: Some(channel),
+        by: Some(by),
+        flags: stars.iter().copied().map(Flag::Star).collect(),
+    }
 }
 
-fn call(client: Client, wish: Wish, (called, at): (u64, u64), answer: Answer) -> Call {
+fn call(client: Client, operation: Operation, (called, at): (u64, u64), answer: Answer) -> Call {
     let end = End::Answered { at: Moment(at), answer, receipt: None };
-    Call { client, wish, called: Moment(called), end, tries: 1, gateway: 0 }
+    Call { client, operation, called: Moment(called), end, tries: 1, gateway: 0 }
 }
 
 fn post(post: Post, id: u64, when: (u64, u64)) -> Call {
     let (channel, client) = origin(post);
-    call(client, Wish::Post { channel, post }, when, Answer::Message(message(post, id, &[])))
+    call(client, Operation::Post { channel, post }, when, Answer::Message(message(post, id, &[])))
 }
 
 fn star(client: Client, on: bool, when: (u64, u64), shown: Shown) -> Call {
-    call(client, Wish::Star { message: shown.id, on }, when, Answer::Message(shown))
+    call(client, Operation::Star { message: shown.id, on }, when, Answer::Message(shown))
 }
 
 fn history(channel: Channel, when: (u64, u64), shown: Vec<Shown>) -> Call {
-    call(4, Wish::History(page(channel)), when, Answer::Page(shown))
+    call(4, Operation::History(page(channel)), when, Answer::Page(shown))
 }
 
 fn starred(when: (u64, u64), shown: Vec<Shown>) -> Call {
-    call(4, Wish::Stars { channel: 0, of: None, limit: 4 }, when, Answer::Page(shown))
+    call(4, Operation::Stars { channel: 0, of: None, limit: 4 }, when, Answer::Page(shown))
 }
 
 fn one(when: (u64, u64), shown: Shown) -> Call {
-    call(4, Wish::Message { message: shown.id }, when, Answer::Message(shown))
+    call(4, Operation::Message { message: shown.id }, when, Answer::Message(shown))
 }
 
 // Indexes of the calls in `story`.
@@ -176,11 +184,11 @@ fn s2_channels_have_one_order_by_their_ids() {
     // Both posts are in doubt. Once a read has seen the later post, later reads must see the earlier post.
     let mut calls: Vec<_> = story().into_iter().take(3).collect();
     for (number, origin) in [(10, 0), (11, 1)] {
-        let wish = Wish::Post { channel: origin, post: number };
+        let operation = Operation::Post { channel: origin, post: number };
         let end = End::Unknown { at: Moment(65) };
         calls.push(Call {
             client: 1 + number,
-            wish,
+            operation,
             called: Moment(50 + u64::from(number)),
             end,
             tries: 1,
@@ -230,7 +238,7 @@ fn s2_a_split_brain_is_a_contradiction() {
         }
         calls.extend([
             one((60, 70), message(0, 10, &[5])),
-            call(7, Wish::Message { message: Id(10) }, (61, 71), Answer::Message(message(0, 10, &[6]))),
+            call(7, Operation::Message { message: Id(10) }, (61, 71), Answer::Message(message(0, 10, &[6]))),
         ]);
     });
     assert_eq!(kind, Broken::Contradiction, "{told}");
@@ -275,7 +283,7 @@ fn a_message_keeps_its_text_its_channel_and_its_user() {
     assert_eq!(change(|message| message.channel = Some(1)), Broken::OtherChannel);
     assert_eq!(change(|message| message.by = Some(1)), Broken::OtherUser);
     let elsewhere = broken(|calls| {
-        calls[LAST_READ].wish = Wish::History(page(1));
+        calls[LAST_READ].operation = Operation::History(page(1));
     });
     assert_eq!(elsewhere, Broken::OtherChannel, "a page of another channel");
 }
@@ -284,20 +292,20 @@ fn a_message_keeps_its_text_its_channel_and_its_user() {
 fn a_page_is_in_order_and_no_longer_than_asked_for() {
     assert_eq!(broken(|calls| shown(&mut calls[LAST_READ]).swap(0, 1)), Broken::Page);
     assert_eq!(broken(|calls| shown(&mut calls[FIRST_READ])[1] = message(1, 20, &[])), Broken::Page, "one twice");
-    let long = broken(|calls| calls[LAST_READ].wish = Wish::History(Page { limit: 3, ..page(0) }));
+    let long = broken(|calls| calls[LAST_READ].operation = Operation::History(Page { limit: 3, ..page(0) }));
     assert_eq!(long, Broken::Page);
     let bounded = Page { after: Some(Id(20)), ascending: true, limit: 2, channel: 0 };
     let other = broken(|calls| {
-        calls[LAST_READ].wish = Wish::History(bounded);
+        calls[LAST_READ].operation = Operation::History(bounded);
         *shown(&mut calls[LAST_READ]) = vec![message(1, 20, &[1]), message(3, 40, &[])];
     });
     assert_eq!(other, Broken::Page, "what is not after the bound");
     let mut honest = story();
-    honest[LAST_READ].wish = Wish::History(bounded);
+    honest[LAST_READ].operation = Operation::History(bounded);
     *shown(&mut honest[LAST_READ]) = vec![message(3, 40, &[]), message(5, 50, &[])];
     assert_eq!(judge(&honest).violations, []);
     let short = broken(|calls| {
-        calls[LAST_READ].wish = Wish::History(bounded);
+        calls[LAST_READ].operation = Operation::History(bounded);
         *shown(&mut calls[LAST_READ]) = vec![message(3, 40, &[])];
     });
     assert_eq!(short, Broken::Lost, "a page that is not full shows all that there is");
@@ -306,7 +314,7 @@ fn a_page_is_in_order_and_no_longer_than_asked_for() {
 #[test]
 fn a_full_page_of_the_oldest_says_nothing_of_newer_ones() {
     let mut calls = story();
-    calls[LAST_READ].wish = Wish::History(Page { ascending: true, limit: 2, ..page(0) });
+    calls[LAST_READ].operation = Operation::History(Page { ascending: true, limit: 2, ..page(0) });
     *shown(&mut calls[LAST_READ]) = vec![message(0, 10, &[]), message(1, 20, &[1])];
     assert_eq!(judge(&calls).violations, []);
 }
@@ -325,22 +333,26 @@ fn an_answer_must_match_its_request() {
 
 #[test]
 fn s1_a_star_that_is_gone_is_lost() {
-    assert_eq!(broken(|calls| shown(&mut calls[STARRED]).clear()), Broken::StarLost, "in the list");
-    assert_eq!(broken(|calls| shown(&mut calls[LAST_READ])[2].stars = [].into()), Broken::StarLost, "in a history");
-    assert_eq!(broken(|calls| answer(&mut calls[MESSAGE], Answer::Message(message(1, 20, &[])))), Broken::StarLost);
+    assert_eq!(broken(|calls| shown(&mut calls[STARRED]).clear()), Broken::FlagLost, "in the list");
+    assert_eq!(broken(|calls| shown(&mut calls[LAST_READ])[2].flags = [].into()), Broken::FlagLost, "in a history");
+    assert_eq!(broken(|calls| answer(&mut calls[MESSAGE], Answer::Message(message(1, 20, &[])))), Broken::FlagLost);
 }
 
 #[test]
 fn s2_a_star_is_there_from_when_it_is_given_until_it_is_taken_back() {
-    assert_eq!(broken(|calls| shown(&mut calls[SECOND_READ])[2].stars = [3].into()), Broken::StarStale, "taken back");
     assert_eq!(
-        broken(|calls| shown(&mut calls[SECOND_READ])[1].stars = [1].into()),
-        Broken::StarStale,
+        broken(|calls| shown(&mut calls[SECOND_READ])[2].flags = [Flag::Star(3)].into()),
+        Broken::FlagStale,
+        "taken back"
+    );
+    assert_eq!(
+        broken(|calls| shown(&mut calls[SECOND_READ])[1].flags = [Flag::Star(1)].into()),
+        Broken::FlagStale,
         "not yet given"
     );
-    assert_eq!(broken(|calls| shown(&mut calls[LAST_READ])[3].stars = [9].into()), Broken::StarStrange);
+    assert_eq!(broken(|calls| shown(&mut calls[LAST_READ])[3].flags = [Flag::Star(9)].into()), Broken::FlagStrange);
     assert_eq!(
-        broken(|calls| shown(&mut calls[STARRED])[0].stars = [].into()),
+        broken(|calls| shown(&mut calls[STARRED])[0].flags = [].into()),
         Broken::Page,
         "an unstarred one in the list"
     );
@@ -357,7 +369,7 @@ fn s2_a_star_in_doubt_that_was_seen_stays() {
         judge(&calls).violations.first().map(|violation| violation.broken)
     };
     assert_eq!(doubtful(true), None);
-    assert_eq!(doubtful(false), Some(Broken::StarStale));
+    assert_eq!(doubtful(false), Some(Broken::FlagStale));
 }
 
 #[test]
@@ -366,7 +378,7 @@ fn a_message_is_starred_after_it_was_posted() {
         calls.push(star(3, true, (107, 109), message(5, 50, &[3])));
         shown(&mut calls[LAST_READ])[0] = message(5, 50, &[3]);
     });
-    assert_eq!(early, Broken::StarBeforePost);
+    assert_eq!(early, Broken::FlagBeforePost);
 }
 
 #[test]
@@ -403,7 +415,7 @@ fn open_choice(second_shows: &[Client]) -> Vec<Call> {
         star(6, false, (70, 75), message(0, 10, &[])),
         // Star 5, and not 6: before 60 or after 70.
         one((51, 140), message(0, 10, &[5])),
-        call(7, Wish::Message { message: Id(10) }, (52, 141), Answer::Message(message(0, 10, second_shows))),
+        call(7, Operation::Message { message: Id(10) }, (52, 141), Answer::Message(message(0, 10, second_shows))),
     ]);
     calls
 }

@@ -1,6 +1,6 @@
 //! The violations that clients can observe, and their texts in the report. Each one fails a drill.
 
-use super::super::history::{Call, Client, EDITED, Id, Post, is_star};
+use super::super::history::{Call, Flag, Id, Post};
 use std::fmt::Write as _;
 
 /// The kind of a violation, so that a test can expect a specific one.
@@ -34,14 +34,14 @@ pub enum Broken {
     Reordered,
     /// S2: no order of the calls explains all answers.
     Contradiction,
-    /// A star that nobody gave, or not on that message.
-    StarStrange,
-    /// S1, S2: a star that was given and not taken back is not shown.
-    StarLost,
-    /// S2: a star that was taken back, or not yet given, is shown.
-    StarStale,
-    /// A message was starred before it was posted.
-    StarBeforePost,
+    /// A flag that nobody set on that message.
+    FlagStrange,
+    /// S1, S2: a flag that was set and not cleared is not shown.
+    FlagLost,
+    /// S2: a flag that was cleared, or not yet set, is shown.
+    FlagStale,
+    /// A flag of a message was written before it was posted.
+    FlagBeforePost,
     /// A later answer's receipt names an earlier state, or an earlier view.
     ReceiptFell,
 }
@@ -76,23 +76,25 @@ impl Violation {
 
 /// Describes a call in one line.
 pub fn describe(place: usize, call: &Call) -> String {
-    use super::super::history::{End, Wish};
+    use super::super::history::{End, Operation};
     let seconds = |us: u64| us as f64 / 1e6;
-    let what = match call.wish {
-        Wish::Post { channel, post } => format!("posts {} to channel {channel}", post_name(post)),
-        Wish::Star { message, on: true } => format!("stars {}", id_text(message)),
-        Wish::Star { message, on: false } => format!("takes its star from {}", id_text(message)),
-        Wish::React { message, on } => {
+    let what = match call.operation {
+        Operation::Post { channel, post } => format!("posts {} to channel {channel}", post_name(post)),
+        Operation::Star { message, on: true } => format!("stars {}", id_text(message)),
+        Operation::Star { message, on: false } => format!("takes its star from {}", id_text(message)),
+        Operation::React { message, on } => {
             let what = if on { "reacts to" } else { "takes its reaction back from" };
             format!("{what} {}", id_text(message))
         }
-        Wish::Edit { message, on, .. } => {
+        Operation::Edit { message, on, .. } => {
             format!("gives {} its {} text", id_text(message), if on { "second" } else { "first" })
         }
-        Wish::History(page) => format!("reads {} messages of channel {}", page.limit, page.channel),
-        Wish::Stars { channel, of: None, .. } => format!("reads the starred messages of channel {channel}"),
-        Wish::Stars { channel, of: Some(user), .. } => format!("reads those of channel {channel} that {user} starred"),
-        Wish::Message { message } => format!("reads {}", id_text(message)),
+        Operation::History(page) => format!("reads {} messages of channel {}", page.limit, page.channel),
+        Operation::Stars { channel, of: None, .. } => format!("reads the starred messages of channel {channel}"),
+        Operation::Stars { channel, of: Some(user), .. } => {
+            format!("reads those of channel {channel} that {user} starred")
+        }
+        Operation::Message { message } => format!("reads {}", id_text(message)),
     };
     let end = match &call.end {
         End::Answered { at, .. } => format!("answered at {:.6} s{}", seconds(at.0), shown_text(call)),
@@ -106,9 +108,9 @@ fn shown_text(call: &Call) -> String {
     let shown = call.shown();
     let one = |message: &super::super::history::Shown| {
         let name = message.post.map_or_else(|| "a strange text".to_owned(), post_name);
-        let stars: Vec<_> = message.stars.iter().map(ToString::to_string).collect();
-        let stars = if stars.is_empty() { String::new() } else { format!(" starred by {}", stars.join(", ")) };
-        format!("{name} as {}{stars}", id_text(message.id))
+        let flags: Vec<_> = message.flags.iter().copied().map(flag_text).collect();
+        let flags = if flags.is_empty() { String::new() } else { format!(" with {}", flags.join(", ")) };
+        format!("{name} as {}{flags}", id_text(message.id))
     };
     match shown {
         [] => ", shown nothing".to_owned(),
@@ -126,10 +128,14 @@ pub fn id_text(id: Id) -> String {
     lockstep_protocol::ids::Timestamp(id.0).to_string()
 }
 
-pub fn star_name(message: Id, user: Client) -> String {
-    match user {
-        EDITED => format!("the second text of {}", id_text(message)),
-        _ if !is_star(user) => format!("a reaction to {}", id_text(message)),
-        _ => format!("client {user}'s star on {}", id_text(message)),
+pub fn flag_name(message: Id, flag: Flag) -> String {
+    format!("{} of {}", flag_text(flag), id_text(message))
+}
+
+fn flag_text(flag: Flag) -> String {
+    match flag {
+        Flag::Star(user) => format!("client {user}'s star"),
+        Flag::Reaction(user) => format!("client {user}'s reaction"),
+        Flag::Edited => "the second text".to_owned(),
     }
 }

@@ -1,10 +1,10 @@
 //! Compares the checker with a search through all orders, on small random records. The search knows only a model of the
 //! store (Wing and Gong, 1993; Lowe, 2017; the crate `todc-utils`).
 //!
-//! A correct store produces each record. Some records then get corrupted times, ids, stars or answers.
+//! A correct store produces each record. Some records then get corrupted times, ids, flags or answers.
 
 use super::super::super::history::{
-    Answer, Call, Channel, Client, EDITED, End, Id, Moment, Page, Post, Shown, Wish, is_star, reaction_of,
+    Answer, Call, Channel, Client, End, Flag, Id, Moment, Operation, Page, Post, Shown,
 };
 use super::super::check;
 use fastrand::Rng;
@@ -22,13 +22,13 @@ const CHANNELS: u32 = 2;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Store {
     messages: Vec<(Id, Post, Channel, Client)>,
-    stars: BTreeSet<(Id, Client)>,
+    flags: BTreeSet<(Id, Flag)>,
 }
 
 impl Store {
     fn shown(&self, (id, post, channel, by): (Id, Post, Channel, Client)) -> Shown {
-        let stars = self.stars.iter().filter(|(message, _)| *message == id).map(|(_, user)| *user).collect();
-        Shown { id, post: Some(post), channel: Some(channel), by: Some(by), stars }
+        let flags = self.flags.iter().filter(|(message, _)| *message == id).map(|(_, flag)| *flag).collect();
+        Shown { id, post: Some(post), channel: Some(channel), by: Some(by), flags }
     }
 
     fn find(&self, id: Id) -> Answer {
@@ -47,38 +47,32 @@ impl Store {
     }
 
     /// Applies an operation and answers it. A post gets `id`.
-    fn take(&mut self, client: Client, wish: &Wish, id: Id) -> Answer {
-        match *wish {
-            Wish::Post { channel, post } => {
+    fn take(&mut self, client: Client, operation: &Operation, id: Id) -> Answer {
+        match *operation {
+            Operation::Post { channel, post } => {
                 self.messages.push((id, post, channel, client));
                 self.find(id)
             }
-            Wish::Star { message, on } | Wish::React { message, on } => {
-                let (_, bit, _) = wish.star(client).expect("it writes something");
+            Operation::Star { message, on }
+            | Operation::React { message, on }
+            | Operation::Edit { message, on, .. } => {
+                let (_, flag, _) = operation.flag(client).expect("it writes a flag");
                 let is_there = self.messages.iter().any(|known| known.0 == message);
                 if is_there && on {
-                    self.stars.insert((message, bit));
+                    self.flags.insert((message, flag));
                 } else if is_there {
-                    self.stars.remove(&(message, bit));
+                    self.flags.remove(&(message, flag));
                 }
                 self.find(message)
             }
-            Wish::Edit { message, on, .. } => {
-                if on {
-                    self.stars.insert((message, EDITED));
-                } else {
-                    self.stars.remove(&(message, EDITED));
-                }
-                self.find(message)
-            }
-            Wish::History(Page { channel, after, ascending, limit }) => {
+            Operation::History(Page { channel, after, ascending, limit }) => {
                 self.page(channel, ascending, limit, |shown| after.is_none_or(|after| shown.id > after))
             }
-            Wish::Stars { channel, of, limit } => self.page(channel, false, limit, |shown| {
-                let has_any = || shown.stars.iter().any(|user| is_star(*user));
-                of.map_or_else(has_any, |user| shown.stars.contains(&user))
+            Operation::Stars { channel, of, limit } => self.page(channel, false, limit, |shown| {
+                let has_any = || shown.flags.iter().any(|flag| flag.is_star());
+                of.map_or_else(has_any, |user| shown.flags.contains(&Flag::Star(user)))
             }),
-            Wish::Message { message } => self.find(message),
+            Operation::Message { message } => self.find(message),
         }
     }
 }
@@ -87,7 +81,7 @@ impl Store {
 #[derive(Clone, Debug)]
 struct Step {
     client: Client,
-    wish: Wish,
+    operation: Operation,
     answer: Option<Answer>,
     id: Option<Id>,
 }
@@ -107,17 +101,17 @@ impl Specification for Messaging {
         // A post that nobody saw may as well be the last one.
         let newest = state.messages.last().map_or(Id(0), |message| message.0);
         let id = step.id.unwrap_or(Id(newest.0 + 1));
-        let is_new = !matches!(step.wish, Wish::Post { .. }) || id > newest;
-        let mut answer = next.take(step.client, &step.wish, id);
+        let is_new = !matches!(step.operation, Operation::Post { .. }) || id > newest;
+        let mut answer = next.take(step.client, &step.operation, id);
         let mut told = step.answer.clone();
-        [Some(&mut answer), told.as_mut()].into_iter().flatten().for_each(sort_stars);
+        [Some(&mut answer), told.as_mut()].into_iter().flatten().for_each(sort_flags);
         (is_new && told.is_none_or(|told| told == answer), next)
     }
 }
 
-/// The order of stars does not matter.
-fn sort_stars(answer: &mut Answer) {
-    let sort = |shown: &mut Shown| shown.stars.sort_unstable();
+/// The order of flags does not matter.
+fn sort_flags(answer: &mut Answer) {
+    let sort = |shown: &mut Shown| shown.flags.sort_unstable();
     match answer {
         Answer::Message(shown) => sort(shown),
         Answer::Page(all) => all.iter_mut().for_each(sort),
@@ -136,13 +130,13 @@ fn search(calls: &[Call]) -> bool {
     }
     let mut events = Vec::new();
     for (place, call) in calls.iter().enumerate() {
-        let id = if let Wish::Post { post, .. } = call.wish { seen.get(&post).copied() } else { None };
-        let is_unseen = matches!(call.wish, Wish::Post { .. }) && id.is_none();
+        let id = if let Operation::Post { post, .. } = call.operation { seen.get(&post).copied() } else { None };
+        let is_unseen = matches!(call.operation, Operation::Post { .. }) && id.is_none();
         let is_in_doubt = matches!(call.end, End::Unknown { .. });
-        if matches!(call.end, End::Refused { .. }) || is_in_doubt && (is_unseen || !call.wish.is_write()) {
+        if matches!(call.end, End::Refused { .. }) || is_in_doubt && (is_unseen || !call.operation.is_write()) {
             continue;
         }
-        let step = Step { client: call.client, wish: call.wish, answer: call.answer().cloned(), id };
+        let step = Step { client: call.client, operation: call.operation, answer: call.answer().cloned(), id };
         events.push((call.called, place, Action::Call(step.clone())));
         events.push((call.returned(), place, Action::Response(step)));
     }
@@ -151,87 +145,88 @@ fn search(calls: &[Call]) -> bool {
     WGLChecker::<Messaging>::is_linearizable(History::from_actions(actions))
 }
 
-/// The state of a client.
-enum Doing {
-    Nothing,
-    Asked(Wish, Moment),
-    Done(Wish, Moment, Answer),
+enum ClientState {
+    Idle,
+    Sent(Operation, Moment),
+    Applied(Operation, Moment, Answer),
 }
 
 /// Simulates clients of a correct store: each call takes effect between its start and its end.
-struct Maker {
+struct Simulation {
     random: Rng,
     store: Store,
     now: u64,
     posts: Post,
     calls: Vec<Call>,
-    /// Stars whose last write has an unknown outcome.
-    given_up: BTreeSet<(Client, Id)>,
-    /// Half of the clients write stars quickly, and half read them slowly. This creates many choices.
-    is_starry: bool,
+    /// Flags whose last write has an unknown outcome.
+    given_up: BTreeSet<(Flag, Id)>,
+    /// Half of the clients write flags quickly, and half read them slowly. This creates many choices.
+    has_slow_readers: bool,
 }
 
-impl Maker {
-    fn make(seed: u64) -> Vec<Call> {
+impl Simulation {
+    fn run(seed: u64) -> Vec<Call> {
         let random = Rng::with_seed(seed);
-        let mut maker = Self {
+        let mut simulation = Self {
             random,
             store: Store::default(),
             now: 0,
             posts: 0,
             calls: Vec::new(),
             given_up: BTreeSet::new(),
-            is_starry: !seed.is_multiple_of(2),
+            has_slow_readers: !seed.is_multiple_of(2),
         };
-        let wanted = maker.random.usize(if maker.is_starry { 8..20 } else { 6..16 });
-        let mut clients: Vec<_> = (0..CLIENTS).map(|_| Doing::Nothing).collect();
-        while maker.calls.len() < wanted {
-            let client = maker.random.usize(..clients.len());
+        let wanted = simulation.random.usize(if simulation.has_slow_readers { 8..20 } else { 6..16 });
+        let mut clients: Vec<_> = (0..CLIENTS).map(|_| ClientState::Idle).collect();
+        while simulation.calls.len() < wanted {
+            let client = simulation.random.usize(..clients.len());
             let number = u32::try_from(client).expect("few");
-            clients[client] = maker.step(number, std::mem::replace(&mut clients[client], Doing::Nothing));
+            clients[client] = simulation.step(number, std::mem::replace(&mut clients[client], ClientState::Idle));
         }
-        maker.calls
+        simulation.calls
     }
 
-    fn step(&mut self, client: Client, doing: Doing) -> Doing {
+    fn step(&mut self, client: Client, state: ClientState) -> ClientState {
         self.now += 1;
         let now = Moment(self.now);
-        if self.is_starry && client >= CLIENTS / 2 && self.random.u8(..4) > 0 {
-            return doing;
+        if self.has_slow_readers && client >= CLIENTS / 2 && self.random.u8(..4) > 0 {
+            return state;
         }
-        match doing {
-            Doing::Nothing => self.wish(client).map_or(Doing::Nothing, |wish| Doing::Asked(wish, now)),
-            Doing::Asked(wish, called) if self.random.u8(..12) == 0 => {
+        match state {
+            ClientState::Idle => {
+                self.operation(client).map_or(ClientState::Idle, |operation| ClientState::Sent(operation, now))
+            }
+            ClientState::Sent(operation, called) if self.random.u8(..12) == 0 => {
                 let end = if self.random.bool() { End::Unknown { at: now } } else { End::Refused { at: now } };
-                self.end(client, wish, called, end);
-                Doing::Nothing
+                self.end(client, operation, called, end);
+                ClientState::Idle
             }
-            Doing::Asked(wish, called) => {
+            ClientState::Sent(operation, called) => {
                 let id = Id(self.store.messages.last().map_or(0, |message| message.0.0) + self.random.u64(1..3));
-                let answer = self.store.take(client, &wish, id);
-                Doing::Done(wish, called, answer)
+                let answer = self.store.take(client, &operation, id);
+                ClientState::Applied(operation, called, answer)
             }
-            Doing::Done(wish, called, answer) => {
+            ClientState::Applied(operation, called, answer) => {
                 let is_lost = self.random.u8(..8) == 0;
                 let answered = End::Answered { at: now, answer, receipt: None };
-                self.end(client, wish, called, if is_lost { End::Unknown { at: now } } else { answered });
-                Doing::Nothing
+                self.end(client, operation, called, if is_lost { End::Unknown { at: now } } else { answered });
+                ClientState::Idle
             }
         }
     }
 
-    fn end(&mut self, client: Client, wish: Wish, called: Moment, end: End) {
-        if let (Some((message, star, _)), End::Unknown { .. }) = (wish.star(client), &end) {
-            self.given_up.insert((star, message));
+    fn end(&mut self, client: Client, operation: Operation, called: Moment, end: End) {
+        if let (Some((message, flag, _)), End::Unknown { .. }) = (operation.flag(client), &end) {
+            self.given_up.insert((flag, message));
         }
-        self.calls.push(Call { client, wish, called, end, tries: 1, gateway: 0 });
+        self.calls.push(Call { client, operation, called, end, tries: 1, gateway: 0 });
     }
 
-    fn wish(&mut self, client: Client) -> Option<Wish> {
+    fn operation(&mut self, client: Client) -> Option<Operation> {
         let channel = self.random.u32(..CHANNELS);
         let known: Vec<_> = self.store.messages.iter().map(|message| message.0).collect();
         let message = self.random.choice(known).unwrap_or(Id(1));
-        let any = if !self.is_starry || self.posts == 0 {
+        let any = if !self.has_slow_readers || self.posts == 0 {
             0..8
         } else if client < CLIENTS / 2 {
             3..5
@@ -241,33 +236,38 @@ impl Maker {
         Some(match self.random.u8(any) {
             0..3 => {
                 self.posts += 1;
-                Wish::Post { channel, post: self.posts }
+                Operation::Post { channel, post: self.posts }
             }
             4 if self.random.bool() => return self.edit(client, message),
-            3 if self.random.bool() && !self.given_up.contains(&(reaction_of(client), message)) => {
-                Wish::React { message, on: self.random.u8(..3) > 0 }
+            3 if self.random.bool() && !self.given_up.contains(&(Flag::Reaction(client), message)) => {
+                Operation::React { message, on: self.random.u8(..3) > 0 }
             }
-            3..5 if self.given_up.contains(&(client, message)) => return None,
-            3..5 => Wish::Star { message, on: self.random.u8(..3) > 0 },
-            5 => Wish::Stars { channel, of: self.random.bool().then(|| self.random.u32(..CLIENTS)), limit: 2 },
-            6 => Wish::Message { message },
+            3..5 if self.given_up.contains(&(Flag::Star(client), message)) => return None,
+            3..5 => Operation::Star { message, on: self.random.u8(..3) > 0 },
+            5 => Operation::Stars { channel, of: self.random.bool().then(|| self.random.u32(..CLIENTS)), limit: 2 },
+            6 => Operation::Message { message },
             _ => {
                 let after = self.random.bool().then_some(message);
-                Wish::History(Page { channel, after, ascending: self.random.bool(), limit: self.random.usize(1..4) })
+                Operation::History(Page {
+                    channel,
+                    after,
+                    ascending: self.random.bool(),
+                    limit: self.random.usize(1..4),
+                })
             }
         })
     }
 
     /// Authors edit their own messages.
-    fn edit(&mut self, client: Client, message: Id) -> Option<Wish> {
+    fn edit(&mut self, client: Client, message: Id) -> Option<Operation> {
         let (_, post, ..) = self.store.messages.iter().find(|known| known.0 == message && known.3 == client)?;
-        let may = !self.given_up.contains(&(EDITED, message));
-        may.then(|| Wish::Edit { message, post: *post, on: self.random.bool() })
+        let may = !self.given_up.contains(&(Flag::Edited, message));
+        may.then(|| Operation::Edit { message, post: *post, on: self.random.bool() })
     }
 }
 
 /// Corrupts the record in one random way.
-fn doctor(calls: &mut [Call], random: &mut Rng) {
+fn corrupt(calls: &mut [Call], random: &mut Rng) {
     let place = random.usize(..calls.len());
     match random.u8(..6) {
         0 => later(calls, place, random),
@@ -275,11 +275,11 @@ fn doctor(calls: &mut [Call], random: &mut Rng) {
         2 => in_page(&mut calls[place], |page| drop(page.pop())),
         3 => in_page(&mut calls[place], |page| drop((!page.is_empty()).then(|| page.remove(0)))),
         4 => {
-            let user = random.u32(..CLIENTS);
+            let flag = Flag::Star(random.u32(..CLIENTS));
             each_shown(&mut calls[place], |shown| {
-                let mut stars: BTreeSet<_> = shown.stars.iter().copied().collect();
-                let _ = stars.remove(&user) || stars.insert(user);
-                shown.stars = stars.into_iter().collect();
+                let mut flags: BTreeSet<_> = shown.flags.iter().copied().collect();
+                let _ = flags.remove(&flag) || flags.insert(flag);
+                shown.flags = flags.into_iter().collect();
             });
         }
         _ => {
@@ -346,9 +346,9 @@ fn the_checker_and_a_search_through_all_orders_agree() {
     while good + bad < usize::try_from(RECORDS).expect("few") {
         seed += 1;
         let mut random = Rng::with_seed(seed ^ 0x5eed);
-        let mut calls = Maker::make(seed);
+        let mut calls = Simulation::run(seed);
         for _ in 0..random.usize(..5) {
-            doctor(&mut calls, &mut random);
+            corrupt(&mut calls, &mut random);
         }
         let Ok(verdict) = check(&calls) else {
             skipped += 1;

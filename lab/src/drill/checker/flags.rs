@@ -1,15 +1,13 @@
-//! One register for each message and user, with the versions of the star in the order of the writes.
+//! One register for each flag of each message, with its versions in the order of the writes.
 //!
-//! The text of a message (original or edited) is a register too, which its author writes.
-//!
-//! A version is a call that may have taken effect. Version 0 means "no star". `order.rs` decides which version a read
+//! A version is a call that may have taken effect. Version 0 means "off". `order.rs` decides which version a read
 //! saw.
 
-use super::super::history::{Call, Client, End, Id, Moment};
+use super::super::history::{Call, End, Flag, Id, Moment};
 use super::{Malformed, describe};
 use std::collections::BTreeMap;
 
-/// The calls that wrote one star, in order.
+/// The calls that wrote one flag, in order.
 #[derive(Clone, Debug, Default)]
 pub struct Register {
     /// The index of each call, and the value that it wrote.
@@ -36,40 +34,40 @@ impl Register {
 
 #[derive(Debug, Default)]
 pub struct Registers {
-    of: BTreeMap<Id, BTreeMap<Client, Register>>,
+    of: BTreeMap<Id, BTreeMap<Flag, Register>>,
 }
 
 impl Registers {
-    /// Fails if a client wrote a star before it knew the outcome of its previous write.
+    /// Fails if a client wrote a flag before it knew the outcome of its previous write.
     pub fn new(calls: &[Call]) -> Result<Self, Malformed> {
         let mut writes: Vec<_> = (0..calls.len()).filter(|place| is_version(&calls[*place])).collect();
         writes.sort_by_key(|place| calls[*place].called);
         let mut registers = Self::default();
         for place in writes {
-            let Some((message, user, on)) = calls[place].wish.star(calls[place].client) else { continue };
-            let register = registers.of.entry(message).or_default().entry(user).or_default();
+            let Some((message, flag, on)) = calls[place].operation.flag(calls[place].client) else { continue };
+            let register = registers.of.entry(message).or_default().entry(flag).or_default();
             if let Some((before, _)) = register.writes.last()
                 && calls[*before].returned() > calls[place].called
             {
                 let (before, after) = (describe(*before, &calls[*before]), describe(place, &calls[place]));
-                return Err(Malformed(format!("one star was written twice at once: {before}; {after}")));
+                return Err(Malformed(format!("one flag was written twice at once: {before}; {after}")));
             }
             register.writes.push((place, on));
         }
         Ok(registers)
     }
 
-    /// The registers of this message, by user.
-    pub fn of(&self, message: Id) -> impl Iterator<Item = (Client, &Register)> {
-        self.of.get(&message).into_iter().flatten().map(|(user, register)| (*user, register))
+    /// The registers of this message, by flag.
+    pub fn of(&self, message: Id) -> impl Iterator<Item = (Flag, &Register)> {
+        self.of.get(&message).into_iter().flatten().map(|(flag, register)| (*flag, register))
     }
 
-    pub fn get(&self, message: Id, user: Client) -> Option<&Register> {
-        self.of.get(&message)?.get(&user)
+    pub fn get(&self, message: Id, flag: Flag) -> Option<&Register> {
+        self.of.get(&message)?.get(&flag)
     }
 }
 
-/// Whether the call may have written a star.
+/// Whether the call may have written a flag.
 fn is_version(call: &Call) -> bool {
     use super::super::history::Answer;
     let may_have = match &call.end {
@@ -77,5 +75,5 @@ fn is_version(call: &Call) -> bool {
         End::Unknown { .. } => true,
         End::Refused { .. } => false,
     };
-    call.wish.star(call.client).is_some() && may_have
+    call.operation.flag(call.client).is_some() && may_have
 }
