@@ -7,6 +7,7 @@ use super::answer::{self, Expected};
 use super::follow::Followers;
 use super::ledger::{Known, Ledger, Place};
 use super::pace::Pace;
+use super::request::{Body, Request};
 use super::socket::Socket;
 use super::tally::{Done, Tally};
 use super::text::PostName;
@@ -17,6 +18,7 @@ use lockstep_client::connection::{Answer, Connection, Trouble};
 use lockstep_client::request::Encoder;
 use lockstep_client::{Gateway, fresh_key};
 use std::cell::RefCell;
+use std::fmt::Write as _;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -97,7 +99,7 @@ pub struct Client {
     /// Used instead of the connection.
     socket: Option<Rc<Socket>>,
     encoder: Encoder,
-    text: Vec<u8>,
+    buffers: Buffers,
 }
 
 impl Client {
@@ -109,7 +111,7 @@ impl Client {
         let sockets = shared.sockets.borrow();
         let socket = sockets.get(number as usize % sockets.len().max(1)).cloned();
         drop(sockets);
-        Self { shared, number, random, connection, socket, encoder, text: Vec::new() }
+        Self { shared, number, random, connection, socket, encoder, buffers: Buffers::default() }
     }
 
     pub async fn run(mut self, pace: Rc<Pace>, mix: Mix) {
@@ -127,10 +129,10 @@ impl Client {
             self.shared.tally.borrow_mut().failed(due, Instant::now(), "nothing to read yet".to_owned());
             return Some(PAUSE);
         };
-        let Self { shared, number, connection, socket, encoder, text, .. } = self;
+        let Self { shared, number, connection, socket, encoder, buffers, .. } = self;
         let key = fresh_key();
         let gateway = &shared.gateways[connection.place()];
-        let request = encode(shared, encoder, text, gateway, &task, &key);
+        let request = request(shared, &task, &key, buffers);
         let sent = Instant::now();
         shared.tally.borrow_mut().sent(due, sent);
         if let Task::Post(post) = task {
@@ -138,8 +140,8 @@ impl Client {
         }
         let body;
         let answered = match socket {
-            None => connection.ask(request).await,
-            Some(socket) => match socket.ask(request).await {
+            None => connection.ask(request.http(encoder, gateway)).await,
+            Some(socket) => match socket.ask(&request).await {
                 Ok(answer) => {
                     body = answer.body;
                     let (status, retry_after_s) = (answer.status, answer.retry_after_s);
@@ -191,32 +193,40 @@ impl Client {
     }
 }
 
-fn encode<'a>(
-    shared: &Shared,
-    encoder: &'a mut Encoder,
-    text: &mut Vec<u8>,
-    gateway: &Gateway,
-    task: &Task,
-    key: &str,
-) -> &'a [u8] {
-    let expected = &shared.expected;
-    match task {
+/// The path and the text of the current request. They are reused, so that a request allocates little.
+#[derive(Default)]
+struct Buffers {
+    path: String,
+    text: Vec<u8>,
+}
+
+fn request<'a>(shared: &Shared, task: &Task, key: &'a str, buffers: &'a mut Buffers) -> Request<'a> {
+    let (Buffers { path, text }, expected) = (buffers, &shared.expected);
+    path.clear();
+    // Writing to a String cannot fail.
+    let (method, key, body) = match task {
         Task::Post(post) => {
-            let channel = &expected.channels[shared.ledger.borrow().channel_of(*post)];
+            let _ =
+                write!(path, "/v1/channels/{}/messages", expected.channels[shared.ledger.borrow().channel_of(*post)]);
             text.clear();
             expected.texts.write(*post, text);
-            encoder.post(gateway, format_args!("/v1/channels/{channel}/messages"), key, text)
+            ("POST", Some(key), Some(Body { text: std::str::from_utf8(text).expect("texts are ASCII") }))
         }
         Task::History { channel, .. } => {
-            let (channel, limit) = (&expected.channels[*channel], answer::HISTORY_LIMIT);
-            encoder.get(gateway, format_args!("/v1/channels/{channel}/messages?limit={limit}"))
+            let _ =
+                write!(path, "/v1/channels/{}/messages?limit={}", expected.channels[*channel], answer::HISTORY_LIMIT);
+            ("GET", None, None)
         }
-        Task::Message(place) => encoder.get(gateway, format_args!("/v1/messages/{}", place.id)),
+        Task::Message(place) => {
+            let _ = write!(path, "/v1/messages/{}", place.id);
+            ("GET", None, None)
+        }
         Task::Star { place, star } => {
-            let method = if *star { "PUT" } else { "DELETE" };
-            encoder.write(method, gateway, format_args!("/v1/messages/{}/star", place.id), key)
+            let _ = write!(path, "/v1/messages/{}/star", place.id);
+            (if *star { "PUT" } else { "DELETE" }, Some(key), None)
         }
-    }
+    };
+    Request { method, path, key, body }
 }
 
 fn judge(shared: &Shared, client: u32, task: &Task, answered: Result<Answer<'_>, Trouble>) -> Judged {

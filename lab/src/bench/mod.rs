@@ -4,8 +4,9 @@
 //! Latency counts from the time at which an operation was due. Errors do not count as operations. All acknowledged
 //! posts are read back at the end. The clients use one thread, because they share the machine with the cluster.
 //!
-//! Reading order: `work` (operations), `schedule` and `pace` (timing), `callers` and `client` (one client), `socket`
-//! (shared connections), `ledger` (outcomes), `answer` and `verifier` (checks), `tally`, `process` and `report`.
+//! Reading order: `work` (operations), `schedule` and `pace` (timing), `callers` and `client` (one client), `request`
+//! (encodings), `socket` (shared connections),
+//! `ledger` (outcomes), `answer` and `verifier` (checks), `tally`, `process` and `report`.
 
 mod answer;
 mod callers;
@@ -17,6 +18,7 @@ mod plan;
 mod process;
 mod read_back;
 mod report;
+mod request;
 mod schedule;
 mod socket;
 mod stage;

@@ -1,6 +1,7 @@
 //! Requests over a web socket that many clients share.
 
 use super::callers::{Caller, Callers};
+use super::request::Request;
 use crate::Failure;
 use awc::ws::{Frame, Message};
 use bytes::Bytes;
@@ -11,7 +12,6 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
-use std::fmt::Write as _;
 use std::rc::Rc;
 use tokio::sync::{mpsc, oneshot};
 
@@ -80,10 +80,10 @@ impl Socket {
         Ok(Self { requests, waiting, last: Cell::new(0) })
     }
 
-    /// Sends an encoded HTTP request as a frame, and waits for the answer.
-    pub async fn ask(&self, request: &[u8]) -> Result<SocketAnswer, Trouble> {
+    /// Sends a request as a frame, and waits for the answer.
+    pub async fn ask(&self, request: &Request<'_>) -> Result<SocketAnswer, Trouble> {
         self.last.set(self.last.get() + 1);
-        let frame = frame(self.last.get(), request).ok_or(Trouble::NotSent)?;
+        let frame = request.frame(self.last.get()).map_err(|_| Trouble::NotSent)?;
         let (answer, answered) = oneshot::channel();
         self.waiting.borrow_mut().insert(self.last.get(), answer);
         self.requests.send(frame).map_err(|_| Trouble::NotSent)?;
@@ -98,40 +98,5 @@ fn hear(waiting: &Waiting, text: &[u8]) {
     let body = Bytes::copy_from_slice(body.map_or("{}", RawValue::get).as_bytes());
     if let Some(answer) = waiting.borrow_mut().remove(&n) {
         let _ = answer.send(SocketAnswer { status, retry_after_s: retry_after, body }); // Its client may have ended.
-    }
-}
-
-/// Converts an HTTP request into a frame, so that the load needs only one encoder (`lockstep_client::request`).
-fn frame(n: u64, request: &[u8]) -> Option<String> {
-    let request = std::str::from_utf8(request).ok()?;
-    let (head, body) = request.split_once("\r\n\r\n")?;
-    let mut lines = head.lines();
-    let (method, rest) = lines.next()?.split_once(' ')?;
-    let (path, _) = rest.rsplit_once(' ')?;
-    let key = lines.find_map(|line| line.strip_prefix("Idempotency-Key: "));
-    let mut frame = String::with_capacity(request.len());
-    // Writing to a String cannot fail.
-    let _ = write!(frame, r#"{{"n":{n},"method":"{method}","path":"{path}""#);
-    if let Some(key) = key {
-        let _ = write!(frame, r#","key":"{key}""#);
-    }
-    if !body.is_empty() {
-        let _ = write!(frame, r#","body":{body}"#);
-    }
-    frame.push('}');
-    Some(frame)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_frame_says_what_the_http_request_says() {
-        let request = "POST /v1/channels/c/messages HTTP/1.1\r\nHost: h\r\nIdempotency-Key: k\r\n\r\n{\"text\":\"hi\"}";
-        let expected = r#"{"n":7,"method":"POST","path":"/v1/channels/c/messages","key":"k","body":{"text":"hi"}}"#;
-        assert_eq!(frame(7, request.as_bytes()).as_deref(), Some(expected));
-        let request = "GET /v1/messages/1 HTTP/1.1\r\nHost: h\r\n\r\n";
-        assert_eq!(frame(8, request.as_bytes()).as_deref(), Some(r#"{"n":8,"method":"GET","path":"/v1/messages/1"}"#));
     }
 }
