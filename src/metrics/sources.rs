@@ -4,9 +4,10 @@
 //! does not wait for a flush. It does wait for `system::disk_usage`, without a timeout. Requests and flushes are timed
 //! as they happen, with two atomic additions each.
 //!
-//! Not here: the names and the format (`page.rs`), and the ports (`server.rs`, and the client port).
+//! Not here: the names (`families.rs`), the format (`page.rs`), and the ports (`server.rs`, and the client port).
 
-use crate::metrics::page::{self as names, Page};
+use crate::metrics::families::{self as names, ROLES, SYNC_PHASES};
+use crate::metrics::page::Page;
 use crate::peer::certificates::Certificates;
 use crate::peer::upkeep::UpkeepRecord;
 use crate::system::{self, DiskUsage, ProcessUsage};
@@ -26,7 +27,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 /// The lanes' names, in the order of [`Lane`].
-const LANES: [&str; 3] = ["vital", "work", "bulk"];
+pub(super) const LANES: [&str; 3] = ["vital", "work", "bulk"];
 
 /// Counts outgoing peer messages, by lane.
 #[derive(Debug, Default)]
@@ -128,9 +129,6 @@ fn flag(is_so: bool) -> f64 {
 fn one_of<'a>(label: &'static str, words: &'a [&'a str], now: &str) -> Vec<(Vec<(&'static str, &'a str)>, f64)> {
     words.iter().map(|word| (vec![(label, *word)], flag(*word == now))).collect()
 }
-
-const ROLES: [&str; 6] = ["waiting", "primary", "replica", "syncing", "drained", "witness"];
-const SYNC_PHASES: [&str; 4] = ["beginning", "snapshot", "entries", "ending"];
 
 fn role(role: Role) -> &'static str {
     match role {

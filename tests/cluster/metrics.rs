@@ -3,7 +3,7 @@
 use super::gate::eventually;
 use super::harness::{Cluster, DEMO, Plan};
 use super::http::Request;
-use lockstep::metrics::page::{ALL, CERTIFICATE_END};
+use lockstep::metrics::families::{ALL, CERTIFICATE_END};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Write};
 use std::net::TcpStream;
