@@ -10,7 +10,7 @@ mod stops;
 mod typed_path;
 
 pub use stops::{NoSignals, Stops};
-pub use typed_path::typed_path;
+pub use typed_path::{expand_path, typed_path};
 
 /// For tests and drills alone: while the file that this names exists, every flush of a process fails.
 pub const FAIL_FLUSH_VARIABLE: &str = "LOCKSTEP_FAIL_FLUSH_WHILE";

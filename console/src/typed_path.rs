@@ -8,7 +8,12 @@ use std::path::{Component, Path, PathBuf};
 
 /// The parser for every option that names a file or a folder.
 pub fn typed_path() -> impl TypedValueParser<Value = PathBuf> {
-    PathBufValueParser::new().try_map(|path| expand(path, |name| std::env::var_os(name)))
+    PathBufValueParser::new().try_map(expand_path)
+}
+
+/// Expands a path from another source than the command line, such as a variable. The error says how to write it.
+pub fn expand_path(path: PathBuf) -> Result<PathBuf, String> {
+    expand(path, |name| std::env::var_os(name))
 }
 
 /// Expands a leading `~`, `$NAME` or `${NAME}`. If the literal path already holds data, it is used unchanged.

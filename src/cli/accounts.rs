@@ -4,6 +4,7 @@
 //! any admin, and after the last password was lost.
 
 use super::operator::Operator;
+use super::settings_file::SettingsFile;
 use super::terminal::{field, moment, print};
 use super::{Failure, block_on, private_channels};
 use clap::{Args, Subcommand, ValueEnum};
@@ -13,7 +14,6 @@ use lockstep_api::jobs::retention::DAY_US;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_api::v1::accounts::json_of;
 use lockstep_console::output::complain;
-use lockstep_console::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Act, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,
@@ -22,7 +22,6 @@ use lockstep_protocol::operation::{
     UserChange, UserName,
 };
 use serde_json::{Value, json};
-use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -31,10 +30,10 @@ const RECORD_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The arguments that the commands of this file and `webhook` share.
 #[derive(Debug, Args)]
+#[command(mut_arg("config", |config| config.global(true)))]
 pub(super) struct Target {
-    /// The settings file of any node or gateway, for the seeds and the secret
-    #[arg(long, value_name = "FILE", value_parser = typed_path(), global = true)]
-    config: Option<PathBuf>,
+    #[command(flatten)]
+    config: SettingsFile,
     /// Seconds to retry while the cluster is unavailable
     #[arg(long, value_name = "SECONDS", default_value_t = 30, global = true)]
     patience: u64,
@@ -436,8 +435,7 @@ fn entry_line(entry: &Value) -> String {
 
 impl Target {
     pub(super) fn operator(&self) -> Result<Operator, Failure> {
-        let missing = || Failure::new("name the settings of any process of the cluster with --config FILE");
-        Operator::new(self.config.as_deref().ok_or_else(missing)?, Duration::from_secs(self.patience))
+        Operator::new(&self.config.find()?, Duration::from_secs(self.patience))
     }
 
     /// Executes an operation, and returns its timestamp.

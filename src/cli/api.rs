@@ -37,6 +37,12 @@ pub struct Target {
 }
 
 impl Target {
+    /// Whether a flag or `LOCKSTEP_GATEWAY` shows that the user means a gateway.
+    pub fn names_gateway(&self) -> bool {
+        let variable = std::env::var_os("LOCKSTEP_GATEWAY");
+        self.gateway.is_some() || self.user.is_some() || variable.is_some_and(|gateways| !gateways.is_empty())
+    }
+
     /// Changes a message, and prints the result.
     pub async fn change(&self, call: Call<OneMessage>, key: Option<String>) -> Result<ExitCode, Failure> {
         let answer = self.writer()?.ask(&call.with_key(key).as_json()).await?;
@@ -107,9 +113,9 @@ impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         let key = match &error {
             Error::Unavailable { in_doubt: Some(key), .. } => key.as_str(),
-            _ => return Self(explain(&error)),
+            _ => return Self::new(explain(&error)),
         };
-        Self(format!("{}; it may have taken effect: repeat it with --key {key}", explain(&error)))
+        Self::new(format!("{}; it may have taken effect: repeat it with --key {key}", explain(&error)))
     }
 }
 

@@ -6,6 +6,7 @@
 //! Not here: the file format (`crate::backup`) and the restore (`restore.rs`).
 
 use super::operator::Operator;
+use super::settings_file::SettingsFile;
 use super::terminal::{moment, print};
 use super::verify::{last_applied, replica_addresses};
 use super::{Failure, block_on};
@@ -51,9 +52,8 @@ pub struct Backup {
     /// Compress with this zstd level, 1 to 19: the file is smaller, and the backup takes longer
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(i32).range(1..=19))]
     level: Option<i32>,
-    /// The settings file of any node or gateway, for the seeds and the secret
-    #[arg(long, value_name = "FILE", required = true, value_parser = typed_path())]
-    config: Option<PathBuf>,
+    #[command(flatten)]
+    config: SettingsFile,
     /// Seconds to wait while no data node of the view answers
     #[arg(long, value_name = "SECONDS", default_value_t = PATIENCE_S)]
     patience: u64,
@@ -89,13 +89,14 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
         print(*json, &summary_json(&summary), [format!("{subject}: {}", describe(&summary))]);
         return Ok(ExitCode::SUCCESS);
     }
-    let (Some(file), Some(config)) = (file, config) else { return Err(Failure::new("name a file and the settings")) };
+    let Some(file) = file else { return Err(Failure::usage("name the file to write")) };
     if file == Path::new("-") {
         return Err(Failure::new(
             "a backup cannot go to the standard output, because a failure would leave half a backup there. Name a \
              file, and copy it afterwards",
         ));
     }
+    let config = &config.find()?;
     let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
     let (summary, bytes) = block_on(async {
         let source = Source::freeze_within(config, Duration::from_secs(*patience), Act::Backup).await?;

@@ -13,12 +13,13 @@
 mod earlier;
 
 use super::operator::Operator;
+use super::unit::SETTINGS_FILE;
 use super::{Failure, accounts, block_on};
 use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_client::Client;
 use lockstep_console::Stops;
-use lockstep_console::output::{say, until_gone};
+use lockstep_console::output::{complain, say, until_gone};
 use lockstep_console::typed_path;
 use lockstep_lab::local::children::Children;
 use lockstep_lab::local::layout::{self, GATEWAYS_MAX, Layout, Member, NODES_MAX, PORT_OFFSET_MAX};
@@ -72,8 +73,26 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     refuse_ports_in_use(&layout)?;
     write_secret(&layout.secret())?;
     layout.write_configs().map_err(|e| Failure::new(format!("the settings cannot be written: {e}")))?;
+    link_settings(&layout);
     earlier::refuse_without_quorum(&layout, *port_offset)?;
     block_on(supervise(&layout, arguments.accounts))
+}
+
+/// Lets the commands of operators find this demo (`settings_file.rs`). Never replaces a file that is not a link.
+fn link_settings(layout: &Layout) {
+    let link = layout.dir.join(SETTINGS_FILE);
+    let linked = || {
+        match link.symlink_metadata() {
+            Ok(found) if found.is_symlink() => std::fs::remove_file(&link)?,
+            Ok(_) => return Ok(()),
+            Err(_) => {}
+        }
+        std::os::unix::fs::symlink(std::path::absolute(&layout.members[0].config)?, &link)
+    };
+    // Some file systems have no links, and the demo works without this one.
+    if let Err(error) = linked() {
+        complain(format_args!("lockstep: warning: {}: {error}. Commands for operators need --config", link.display()));
+    }
 }
 
 fn refuse_ports_in_use(layout: &Layout) -> Result<(), Failure> {
@@ -196,6 +215,10 @@ fn welcome(layout: &Layout, joined: usize, is_closed: bool, link: Option<String>
     say(format_args!(
         "\nOther commands, such as `lockstep why`, find it with:  export LOCKSTEP_GATEWAY={}",
         urls.join(",")
+    ));
+    say(format_args!(
+        "Commands for operators, such as `lockstep verify`:    export LOCKSTEP_CONFIG={}",
+        layout.members[0].config.display()
     ));
     if is_closed {
         invite(layout, link);

@@ -7,6 +7,7 @@
 use super::backup::Source;
 use super::import::progress::Phase;
 use super::restore::Installer;
+use super::settings_file::SettingsFile;
 use super::terminal::print;
 use super::{Failure, block_on};
 use crate::backup::folder_of;
@@ -56,9 +57,8 @@ struct ExportArguments {
     /// Private channels and direct conversations, too
     #[arg(long)]
     private: bool,
-    /// The settings file of any node or gateway, for the seeds and the secret
-    #[arg(long, value_name = "FILE", value_parser = typed_path())]
-    config: PathBuf,
+    #[command(flatten)]
+    config: SettingsFile,
     /// Print the answer as JSON
     #[arg(long)]
     json: bool,
@@ -112,7 +112,7 @@ fn work_folder(file: &Path) -> Result<TempDir, Failure> {
 
 fn write(what: &ExportCommand, wanted: &ExportArguments, (copy, file): (&Path, File)) -> Result<(usize, u64), Failure> {
     fs::create_dir(copy).map_err(ExportError::File)?;
-    let mut installer = copy_to(copy, &wanted.config, Act::Export { with_private: wanted.private })?;
+    let mut installer = copy_to(copy, &wanted.config.find()?, Act::Export { with_private: wanted.private })?;
     let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {

@@ -8,6 +8,7 @@
 //! Not here: the health of the cluster (`status.rs`).
 
 use super::process::peer_key;
+use super::settings_file::{self, Wanted};
 use super::terminal::safe;
 use super::{Failure, block_on};
 use crate::peer::calls::CallClient;
@@ -29,13 +30,14 @@ const TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The settings file of the process; if it sets gateway.name, the process is a gateway
+    /// The settings of the process, which is a gateway if they set gateway.name [default: LOCKSTEP_CONFIG, else the only
+    /// process in /var/lib/lockstep]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
-    config: PathBuf,
+    config: Option<PathBuf>,
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
-    let (settings, role) = Settings::load_any(&arguments.config)?;
+    let (settings, role) = Settings::load_any(&settings_file::find(arguments.config.as_deref(), Wanted::Process)?)?;
     let said = match role {
         Role::Gateway => block_on(gateway(settings.gateway.listen)),
         Role::Node => {

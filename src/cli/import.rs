@@ -14,6 +14,7 @@ pub(super) mod progress;
 mod undo;
 mod writer;
 
+use super::settings_file::SettingsFile;
 use super::terminal::{print, safe};
 use super::{Failure, block_on};
 use clap::{Args, Subcommand};
@@ -56,10 +57,9 @@ struct Slack {
     /// The archive
     #[arg(value_parser = typed_path())]
     archive: PathBuf,
-    /// The settings file of any node or gateway, for the seeds and the secret
-    #[arg(long, value_name = "FILE", required_unless_present = "dry_run", value_parser = typed_path())]
-    config: Option<PathBuf>,
-    /// Show a preview, and write nothing. With --config, it compares the archive with the cluster
+    #[command(flatten)]
+    config: SettingsFile,
+    /// Show a preview, and write nothing. With --config or LOCKSTEP_CONFIG, it compares the archive with the cluster
     #[arg(long)]
     dry_run: bool,
     /// The user who made the export, and gets its stars
@@ -102,10 +102,10 @@ pub fn run(Import { command }: &Import) -> Result<ExitCode, Failure> {
 }
 
 fn show(arguments: &Slack, report: &Report) -> ExitCode {
-    let mode = match (arguments.dry_run, &arguments.config) {
+    let mode = match (arguments.dry_run, arguments.config.is_named()) {
         (false, _) => Mode::Import,
-        (true, Some(_)) => Mode::Preview,
-        (true, None) => Mode::PreviewWithoutCluster,
+        (true, true) => Mode::Preview,
+        (true, false) => Mode::PreviewWithoutCluster,
     };
     print(arguments.json, &serde_json::to_value(report).unwrap_or_default(), report.lines(mode));
     if report.needs_confirmation() {
@@ -117,7 +117,8 @@ fn show(arguments: &Slack, report: &Report) -> ExitCode {
 
 async fn import(arguments: &Slack) -> Result<Report, Failure> {
     let mut walk = prepare::open(arguments)?;
-    let cluster = Cluster::new(arguments.config.as_deref(), arguments.dry_run)?;
+    let config = (!arguments.dry_run || arguments.config.is_named()).then(|| arguments.config.find()).transpose()?;
+    let cluster = Cluster::new(config.as_deref(), arguments.dry_run)?;
     let prepared = prepare::prepare(&cluster, &mut walk, arguments).await?;
     let mut writer = Writer::new(&cluster);
     if arguments.dry_run {

@@ -6,6 +6,7 @@
 use super::Failure;
 use super::api::Target;
 use super::operator::Operator;
+use super::settings_file::{self, Wanted};
 use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_api::json::change_json::ChangesJson;
@@ -21,9 +22,10 @@ const PATIENCE_S: u64 = 1;
 
 #[derive(Debug, Args)]
 pub struct Way {
-    /// Ask the data nodes directly, with the settings file of any node or gateway. Needs no token and no quorum
+    /// Ask the data nodes directly, with the settings of any node or gateway. Needs no token and no quorum. Without
+    /// FILE, finds the settings as `lockstep verify` does [default: LOCKSTEP_CONFIG, unless a gateway is named]
     #[arg(long, value_name = "FILE", value_parser = typed_path(), conflicts_with_all = ["gateway", "user"])]
-    config: Option<PathBuf>,
+    config: Option<Option<PathBuf>>,
     #[command(flatten)]
     pub target: Target,
 }
@@ -36,10 +38,11 @@ pub enum Inspector {
 impl Inspector {
     pub fn new(Way { config, target }: &Way) -> Result<Self, Failure> {
         let patience = Duration::from_secs(target.patience.unwrap_or(PATIENCE_S));
-        Ok(match config {
-            Some(config) => Self::PeerPorts(Operator::new(config, patience)?.into()),
-            None => Self::Gateways(target.reader()?),
-        })
+        if config.is_none() && (target.names_gateway() || !settings_file::is_variable_set()) {
+            return Ok(Self::Gateways(target.reader()?));
+        }
+        let config = settings_file::find(config.as_ref().and_then(Option::as_deref), Wanted::Cluster)?;
+        Ok(Self::PeerPorts(Operator::new(&config, patience)?.into()))
     }
 
     /// As `GET /v1/cluster`.
@@ -68,5 +71,8 @@ impl Inspector {
 }
 
 fn with_other_way(error: Error) -> Failure {
-    Failure::new(format!("{}. With --config FILE, this command needs no gateway and no token", Failure::from(error)))
+    Failure::new(format!(
+        "{}. With --config FILE, this command needs no gateway and no token. On a machine of the cluster, --config alone finds the file",
+        Failure::from(error)
+    ))
 }

@@ -15,16 +15,19 @@ mod accounts;
 mod api;
 mod backup;
 mod channels;
+mod completions;
 mod conversations;
 mod demo;
 mod edit;
 mod export;
 mod health;
+pub mod help;
 mod history;
 mod import;
 mod init;
 mod inspector;
 mod install;
+mod manual;
 mod operator;
 mod post;
 mod private_channels;
@@ -34,6 +37,7 @@ mod recover;
 mod replies;
 mod restore;
 mod search;
+mod settings_file;
 mod star;
 mod stars;
 mod status;
@@ -44,43 +48,46 @@ mod verify;
 mod webhook;
 mod why;
 
-use clap::error::ErrorKind;
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use lockstep_console::output::{self, complain};
 use lockstep_lab::{bench, drill, sim};
 use std::ffi::OsString;
 use std::process::ExitCode;
-use terminal_size::{Width, terminal_size};
-
-/// Below this width clap's help overflows the terminal: clap does not wrap usage lines, and long flags leave no room.
-const NARROW: usize = 64;
 
 /// The error of a command, as a sentence for people.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0}")]
-pub struct Failure(String);
+#[error("{text}")]
+pub struct Failure {
+    text: String,
+    exit_code: u8,
+}
 
 impl Failure {
     fn new(text: impl Into<String>) -> Self {
-        Self(text.into())
+        Self { text: text.into(), exit_code: 1 }
+    }
+
+    /// A wrong or incomplete command line, which clap could not recognize.
+    fn usage(text: impl Into<String>) -> Self {
+        Self { text: text.into(), exit_code: 2 }
     }
 }
 
 impl From<crate::settings::SettingsError> for Failure {
     fn from(error: crate::settings::SettingsError) -> Self {
-        Self(error.to_string())
+        Self::new(error.to_string())
     }
 }
 
 impl From<lockstep_lab::Failure> for Failure {
     fn from(failure: lockstep_lab::Failure) -> Self {
-        Self(failure.to_string())
+        Self::new(failure.to_string())
     }
 }
 
 impl From<lockstep_console::NoSignals> for Failure {
     fn from(error: lockstep_console::NoSignals) -> Self {
-        Self(error.to_string())
+        Self::new(error.to_string())
     }
 }
 
@@ -88,7 +95,7 @@ impl From<lockstep_console::NoSignals> for Failure {
 #[command(
     name = "lockstep",
     version,
-    max_term_width = 100,
+    max_term_width = help::COLUMNS_MAX,
     about = "Replicated team messaging that does not lose, double or reorder a message"
 )]
 struct CommandLine {
@@ -96,43 +103,46 @@ struct CommandLine {
     command: Command,
 }
 
+// Each command also needs its place in `help::GROUPS`.
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Start a cluster on this machine, to try things out: 3 data nodes and 2 gateways
+    /// Try Lockstep: start a whole cluster on this machine
     Demo(demo::Arguments),
-    /// Start a cluster, break it again and again under load, and check that every promise was kept
+    /// Break a test cluster under load, and check every promise
     Drill(drill::Arguments),
-    /// Write all that a new cluster needs: settings, certificates, the secret, systemd units
+    /// Write the settings, certificates and units of a new cluster
     Init(init::Arguments),
     /// Run folders that `init` wrote as services of this machine
     Install(install::Arguments),
     /// Run a data node
     Node(process::Arguments),
-    /// Run a gateway, with a witness when its settings name a directory for one
+    /// Run a gateway, and its witness if the settings define one
     Gateway(process::Arguments),
-    /// Check the health of one process: exit code 0 healthy, 1 not
+    /// Check one process: exit code 0 healthy, 1 not
+    ///
+    /// A data node is healthy even while its cluster has no quorum. A gateway is healthy if it can serve requests
     Health(health::Arguments),
-    /// Remove a running or dead node from the cluster permanently
+    /// Remove a running or dead node from the cluster for good
     Remove(operator::Remove),
-    /// Take a data node out of the view for a while, before maintenance
+    /// Take a data node out of the view, before maintenance
     Drain(operator::Drain),
-    /// Finish an upgrade, once every process runs the new program: older programs are refused from then on
+    /// Finish an upgrade, and refuse older programs from then on
     Upgrade(operator::Upgrade),
-    /// Close the cluster: from then on, callers must prove who they are
+    /// Close the cluster: callers must then prove who they are
     Auth(accounts::Auth),
     /// Manage users: add, list, disable, reset
     User(accounts::User),
     /// Manage the tokens of a user: create, list, revoke
     Token(accounts::Token),
-    /// Create a URL to which programs post, such as alert senders and build servers
+    /// Create a URL to which programs post, such as build servers
     Webhook(webhook::Webhook),
     /// Show sign-ins, and changes to users and tokens
     Audit(accounts::Audit),
     /// Set for how many days a channel keeps its messages
     Retain(accounts::Retain),
-    /// Compare the data of all replicas, byte by byte: exit code 0 all equal, 1 one differs or was not read
+    /// Compare all replicas: exit code 0 equal, 1 different or unread
     Verify(verify::Arguments),
-    /// Bring the messages of another program into a running cluster
+    /// Bring the messages of another program into the cluster
     Import(import::Import),
     /// Write messages into a file that other programs can read
     Export(export::Export),
@@ -144,7 +154,7 @@ enum Command {
     Recover(recover::Arguments),
     /// Run the protocol in the simulator: one seed, one run
     Sim(sim::SimArgs),
-    /// Put a load on a cluster: latencies, cost, and whether it kept its promises
+    /// Measure a cluster under load, and check its promises
     Bench(Box<bench::Arguments>),
     /// Post a message
     Post(post::Arguments),
@@ -154,7 +164,9 @@ enum Command {
     Replies(replies::Arguments),
     /// Find messages by their words, in all that you may read
     Search(search::Arguments),
-    /// Follow channels: show messages, edits, reactions and stars as they come
+    /// Follow channels: messages, edits, reactions and stars
+    ///
+    /// The command continues through failovers. With --json, it prints one event a line
     Tail(tail::Arguments),
     /// Change the text of one of your messages
     Edit(edit::Edit),
@@ -164,22 +176,36 @@ enum Command {
     React(react::Arguments),
     /// Star a message, or take the star back
     Star(star::Arguments),
-    /// Show the starred messages of a channel, or what you starred in all channels
+    /// Show the starred messages of a channel, or all your stars
     Stars(stars::Arguments),
     /// List the channels, create one, or change one
     Channels(channels::Arguments),
-    /// List your conversations, begin a private one, or change its members
+    /// List your conversations, begin one, or change its members
     Conversations(conversations::Arguments),
-    /// Show the state of the cluster: exit code 0 healthy, 1 degraded, 2 not serving
+    /// Show the cluster: exit code 1 degraded, 2 not serving
+    ///
+    /// Shows all nodes and gateways, and which failures the cluster survives. The exit code is 0 if it is healthy
     Status(status::Arguments),
-    /// Explain view changes: the cause, the nodes involved, and how long writes paused
+    /// Explain view changes: cause, nodes, and the pause of writes
+    ///
+    /// Names the failed node, the nodes that noticed it, and how long writes waited. Without a quorum, names the
+    /// missing voters
     Why(why::Arguments),
+    /// Print the script with which a shell completes commands
+    Completions(completions::Arguments),
+    /// Print a manual page, or write all pages into a folder
+    Manual(manual::Arguments),
+}
+
+/// The definition of all commands. The help, the completions, the manual pages and the reference come from it.
+pub fn command() -> clap::Command {
+    CommandLine::command()
 }
 
 /// Parses the command line and runs what it names.
 pub fn main() -> ExitCode {
     let typed: Vec<_> = std::env::args_os().collect();
-    let command = parse(&typed).unwrap_or_else(|error| end(&typed, &error));
+    let command = parse(&typed).unwrap_or_else(|error| help::end(&typed, &error));
     if !matches!(command, Command::Node(_) | Command::Gateway(_)) {
         crate::panics::abort_on_panic();
     }
@@ -222,10 +248,12 @@ pub fn main() -> ExitCode {
         Command::Conversations(arguments) => block_on(conversations::run(arguments)),
         Command::Status(arguments) => block_on(status::run(arguments)),
         Command::Why(arguments) => block_on(why::run(arguments)),
+        Command::Completions(arguments) => Ok(completions::run(&arguments)),
+        Command::Manual(arguments) => manual::run(&arguments),
     };
     let code = done.unwrap_or_else(|failure| {
         complain(format_args!("lockstep: {failure}"));
-        ExitCode::FAILURE
+        ExitCode::from(failure.exit_code)
     });
     match output::finish() {
         Ok(()) => code,
@@ -237,37 +265,13 @@ pub fn main() -> ExitCode {
 }
 
 fn parse(typed: &[OsString]) -> Result<Command, clap::Error> {
-    CommandLine::try_parse_from(typed).map(|line| line.command).or_else(|error| {
+    let matches = help::grouped(command()).try_get_matches_from(typed);
+    matches.and_then(|matches| CommandLine::from_arg_matches(&matches)).map(|line| line.command).or_else(|error| {
         if typed.get(1).is_none_or(|command| command != "post") {
             return Err(error);
         }
         post::read_again(typed).map(Command::Post).ok_or_else(|| post::refusal(typed, error))
     })
-}
-
-/// Prints the requested help or the usage error, and exits.
-fn end(typed: &[OsString], error: &clap::Error) -> ! {
-    let variable = || std::env::var("COLUMNS").ok()?.parse().ok();
-    let columns = terminal_size().map(|(Width(columns), _)| usize::from(columns)).or_else(variable).unwrap_or(NARROW);
-    if error.kind() == ErrorKind::DisplayHelp && (1..NARROW).contains(&columns) {
-        let unbroken = CommandLine::command().term_width(0).next_line_help(true).try_get_matches_from(typed);
-        if let Err(help) = unbroken {
-            output::write(fit(&help.to_string(), columns));
-            std::process::exit(help.exit_code());
-        }
-    }
-    error.exit()
-}
-
-/// Wraps the text to `columns`, and halves its indentation.
-fn fit(text: &str, columns: usize) -> String {
-    let fit = |line: &str| {
-        let words = line.trim_start();
-        let indentation = &line[..(line.len() - words.len()) / 2];
-        let options = textwrap::Options::new(columns).word_splitter(textwrap::WordSplitter::NoHyphenation);
-        textwrap::fill(words, options.initial_indent(indentation).subsequent_indent(indentation)) + "\n"
-    };
-    text.lines().map(fit).collect()
 }
 
 /// Bytes from the system's secure generator.

@@ -11,20 +11,19 @@ mod client;
 
 pub use client::Operator;
 
+use super::settings_file::SettingsFile;
 use super::{Failure, block_on};
 use crate::peer::upkeep::Notice;
 use clap::Args;
 use client::{NODE_TIMEOUT, POLL_INTERVAL};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodePort};
 use lockstep_console::output::say;
-use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};
 use lockstep_protocol::version::NEWEST;
 use lockstep_protocol::view::View;
 use std::convert::Infallible;
-use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -32,9 +31,8 @@ use std::time::{Duration, Instant};
 /// The arguments that these commands share.
 #[derive(Debug, Args)]
 struct Target {
-    /// The settings file of any node or gateway, for the seeds and the secret
-    #[arg(long, value_name = "FILE", value_parser = typed_path())]
-    config: PathBuf,
+    #[command(flatten)]
+    config: SettingsFile,
     /// How long to wait for the result
     #[arg(long, value_name = "SECONDS", default_value_t = 60)]
     patience: u64,
@@ -101,7 +99,7 @@ fn data_node(text: &str) -> Result<NodeId, String> {
 
 impl Operator {
     fn of(target: &Target) -> Result<Self, Failure> {
-        Self::new(&target.config, Duration::from_secs(target.patience))
+        Self::new(&target.config.find()?, Duration::from_secs(target.patience))
     }
 
     /// Makes the data nodes forget a gateway that never voted. Returns None if they know no such gateway.

@@ -8,6 +8,7 @@
 //! acknowledged. If a later view still serves, recovery creates a second cluster with the same id.
 
 use super::Failure;
+use super::settings_file::{self, Wanted};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
@@ -28,9 +29,9 @@ pub(super) const VIEWS_SKIPPED: u64 = 1_000;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The settings of the stopped data node
+    /// The settings of the stopped data node [default: LOCKSTEP_CONFIG, else the only data node in /var/lib/lockstep]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
-    config: PathBuf,
+    config: Option<PathBuf>,
 }
 
 impl From<StorageError> for Failure {
@@ -41,7 +42,8 @@ impl From<StorageError> for Failure {
 
 /// Asks on the terminal, and recovers or changes nothing.
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
-    let settings = Settings::load(Some(&arguments.config), Role::Node)?;
+    let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;
+    let settings = Settings::load(Some(&config), Role::Node)?;
     recover(&settings, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())
 }
 

@@ -5,6 +5,7 @@
 use super::Failure;
 use super::backup::{check_chain, describe};
 use super::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
+use super::settings_file::{self, Wanted};
 use super::terminal::print;
 use crate::backup::{Summary, read};
 use crate::settings::{Role, Settings};
@@ -42,9 +43,10 @@ pub struct Restore {
     /// A full backup, and then its incremental backups, in order
     #[arg(required = true, value_name = "BACKUP", value_parser = typed_path())]
     files: Vec<PathBuf>,
-    /// The settings of the new cluster's first data node. Its data directory must be empty
+    /// The settings of the new cluster's first data node. Its data directory must be empty [default: LOCKSTEP_CONFIG,
+    /// else the only data node in /var/lib/lockstep]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
-    config: PathBuf,
+    config: Option<PathBuf>,
     /// End all browser sessions and password links, and add the restore to the audit trail
     #[arg(long)]
     sign_out: bool,
@@ -55,6 +57,7 @@ pub struct Restore {
 
 pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
     let Restore { files, config, sign_out, json } = arguments;
+    let config = &settings_file::find(config.as_deref(), Wanted::DataNode)?;
     let settings = Settings::load(Some(config), Role::Node)?;
     let last = check_chain(files)?;
     let directory = &settings.node.data_dir;

@@ -8,11 +8,11 @@
 
 use super::Failure;
 use super::operator::Operator;
+use super::settings_file::SettingsFile;
 use super::terminal::{print, safe};
 use clap::Args;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{CallFailed, ClusterReport, GatewayHandle, NodeAnswer};
-use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Address, Index, NodeId, Voter};
 use lockstep_protocol::verify::{
     Bisect, Comparison, Divergence, Finding, FreezeAnswer, Scan, ScanAnswer, ScanResult, Target, judge, next_target,
@@ -20,7 +20,6 @@ use lockstep_protocol::verify::{
 use lockstep_protocol::view::View;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
@@ -33,9 +32,8 @@ const ROUNDS_MAX: u32 = 10;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The settings file of any node or gateway, for the seeds and the secret
-    #[arg(long, value_name = "FILE", value_parser = typed_path())]
-    config: PathBuf,
+    #[command(flatten)]
+    config: SettingsFile,
     /// How long each node may take to read its data
     #[arg(long, value_name = "SECONDS", default_value_t = 3_600)]
     patience: u64,
@@ -45,7 +43,7 @@ pub struct Arguments {
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
-    let operator = Operator::new(&arguments.config, Duration::from_secs(arguments.patience))?;
+    let operator = Operator::new(&arguments.config.find()?, Duration::from_secs(arguments.patience))?;
     let report = Run { operator, patience: Duration::from_secs(arguments.patience) }.report().await?;
     print(arguments.json, &report.json(), report.lines());
     Ok(if report.verdict.is_good() { ExitCode::SUCCESS } else { ExitCode::FAILURE })

@@ -141,6 +141,8 @@ fn the_demo_serves_survives_stops_and_remembers() {
         assert_eq!(reply.expect("an answer").status, 201);
     };
     post(&demo, 0, "one");
+    let settings = std::fs::read_link(demo.dir().join("lockstep.toml")).expect("the link for operators' commands");
+    assert!(settings.is_file() && demo.process.lines().contains(&format!("LOCKSTEP_CONFIG={}", settings.display())));
     let primary = demo.pid("node-3").expect("its process id");
     nix::sys::signal::kill(nix::unistd::Pid::from_raw(primary), Signal::SIGKILL).expect("it runs");
     post(&demo, 1, "two");

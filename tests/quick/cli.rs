@@ -14,8 +14,11 @@ use std::time::Duration;
 mod channels;
 mod conversations;
 mod demo;
+mod help;
 mod https;
 mod operator;
+mod settings_file;
+mod tail;
 
 /// A gateway that answers every request alike, and keeps the caller's name and the body of each.
 struct Gateway {
@@ -101,6 +104,7 @@ fn reply(mut stream: TcpStream, answer: &str) {
 fn lockstep(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_lockstep"));
     command.args(arguments).env_remove("LOCKSTEP_GATEWAY").env_remove("LOCKSTEP_USER").stdin(Stdio::null());
+    command.env_remove("LOCKSTEP_CONFIG");
     command
 }
 
@@ -240,30 +244,6 @@ fn ctrl_c_ends_a_watched_status_while_the_gateway_hangs() {
     });
     let _ = (child.kill(), child.wait());
     assert_eq!(ended.and_then(|status| status.code()), Some(2), "the exit code is that of the last screen");
-}
-
-#[test]
-fn help_fits_a_narrow_terminal() {
-    let help = |command: &str, columns: usize| {
-        let output = lockstep(&["help", command]).env("COLUMNS", columns.to_string()).output().expect("it ends");
-        assert!(output.status.success(), "{command}: {}", said(&output));
-        String::from_utf8_lossy(&output.stdout).into_owned()
-    };
-    let widest = |text: &str| text.lines().map(|line| line.chars().count()).max().unwrap_or_default();
-    let output = lockstep(&["--help"]).output().expect("it ends");
-    let all = String::from_utf8_lossy(&output.stdout).into_owned();
-    let listed = all.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
-    let names: Vec<_> = listed.filter_map(|line| line.strip_prefix("  ")?.split(' ').next()).collect();
-    assert!(names.contains(&"demo") && names.contains(&"drill"), "{names:?}");
-    for command in names.into_iter().filter(|name| !name.is_empty()) {
-        for columns in [30, 60] {
-            let text = help(command, columns);
-            assert!(widest(&text) <= columns, "{command} in {columns} columns:\n{text}");
-        }
-    }
-    let text = help("demo", 30);
-    assert!(text.contains("   --data-nodes <DATA_NODES>\n     How many data nodes\n"), "{text}");
-    assert!(widest(&help("demo", 200)) > 60);
 }
 
 #[test]

@@ -6,11 +6,11 @@
 use super::cluster::{Cluster, Held};
 use super::plan::split;
 use super::progress::Phase;
+use crate::cli::settings_file::SettingsFile;
 use crate::cli::terminal::{moment, print, safe};
 use crate::cli::{Failure, block_on};
 use clap::Args;
 use lockstep_api::json::messages::instant;
-use lockstep_console::typed_path;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Act, ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,
@@ -18,13 +18,11 @@ use lockstep_protocol::operation::{
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::ops::Range;
-use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub struct List {
-    /// The settings file of any node or gateway, for the seeds and the secret
-    #[arg(long, value_name = "FILE", value_parser = typed_path())]
-    config: PathBuf,
+    #[command(flatten)]
+    config: SettingsFile,
     /// Print the answer as JSON
     #[arg(long)]
     json: bool,
@@ -84,7 +82,7 @@ fn runs(archives: &[(Timestamp, ImportedArchive)], links: &[ImportLink]) -> Vec<
 
 pub fn list(List { config, json }: &List) -> Result<(), Failure> {
     let runs = block_on(async {
-        let cluster = Cluster::new(Some(config), true)?;
+        let cluster = Cluster::new(Some(&config.find()?), true)?;
         let links = cluster.links().await?;
         let mut runs: Vec<_> = runs(&cluster.archives().await?, &links).into_iter().map(|run| (run, 0)).collect();
         for link in &links {
@@ -123,7 +121,7 @@ fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, Failure> {
 
 pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> Result<(), Failure> {
     let (name, found, removed) = block_on(async {
-        let cluster = Cluster::new(Some(config), *dry_run)?;
+        let cluster = Cluster::new(Some(&config.find()?), *dry_run)?;
         let links = cluster.links().await?;
         let run = choose(runs(&cluster.archives().await?, &links), import.as_deref())?;
         let links: Vec<_> = links.iter().filter(|link| split(&link.source).0 == run.workspace).collect();

@@ -97,6 +97,7 @@ impl Site {
     pub fn command(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(BINARY);
         command.args(arguments).current_dir(self.folder.path()).env_remove("LOCKSTEP_TOKEN");
+        command.env_remove("LOCKSTEP_CONFIG");
         command
     }
 
