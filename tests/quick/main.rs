@@ -5,5 +5,6 @@ mod bench;
 mod cli;
 mod metrics;
 mod packages;
+mod reference;
 mod settings;
 mod tidy;
