@@ -27,46 +27,75 @@
 //! processes can read: the first release has version 8. Rules such as R-3 are in `docs/internals/protocol.md`.
 
 pub mod accounts;
+#[path = "ops/apply.rs"]
 pub mod apply;
+#[path = "accounts/audit.rs"]
 pub mod audit;
+#[path = "types/caller.rs"]
 pub mod caller;
 mod channels;
+#[path = "channels/conversations.rs"]
 pub mod conversations;
 pub mod events;
 pub mod export;
+#[path = "messages/extras.rs"]
 mod extras;
+#[path = "table/failure.rs"]
 mod failure;
 pub mod files;
+#[path = "table/hints.rs"]
 mod hints;
+#[path = "messages/history.rs"]
 mod history;
 pub mod imports;
+#[path = "table/keys.rs"]
 pub mod keys;
+#[path = "table/kv.rs"]
 pub mod kv;
+#[path = "accounts/links.rs"]
 mod links;
+#[path = "channels/memberships.rs"]
 pub mod memberships;
+#[path = "unread/mentions.rs"]
 pub mod mentions;
+#[path = "table/blocks.rs"]
 mod messages;
+#[path = "types/model.rs"]
 pub mod model;
+#[path = "types/names.rs"]
 pub mod names;
+#[path = "types/notes.rs"]
 pub mod notes;
 pub mod ops;
+#[path = "table/overlay.rs"]
 pub mod overlay;
+#[path = "types/packed.rs"]
 pub mod packed;
+#[path = "types/page.rs"]
 pub mod page;
+#[path = "reads/period.rs"]
 pub mod period;
+#[path = "reads/mod.rs"]
 mod query;
 pub mod reactions;
 pub mod recall;
 mod retention;
+#[path = "access/mod.rs"]
 pub mod rights;
+#[path = "table/scan.rs"]
 pub mod scan;
 pub mod search;
+#[path = "types/slack.rs"]
 pub mod slack;
 mod stars;
 mod threads;
+#[path = "types/time.rs"]
 pub mod time;
+#[path = "files/uploads.rs"]
 mod uploads;
+#[path = "table/user_list.rs"]
 mod user_list;
+#[path = "stars/reads.rs"]
 mod user_stars;
 
 /// From this cluster version on, operations obey [`Action::check_limits`]. Some also keep further records, or do more.

@@ -3,23 +3,39 @@
 //! To add an operation, implement [`Operation`], and add a line at the end of the list. The position in the list is
 //! the operation's number in the log, on the wire and in backups. So never move or remove a line.
 
+#[path = "../channels/ops/channel.rs"]
 mod channel;
 #[cfg(feature = "sim")]
 pub mod draw;
+#[path = "../messages/ops/edit.rs"]
 mod edit;
+#[path = "../retention/ops.rs"]
 mod expire;
+#[path = "../imports/ops/import.rs"]
 mod import;
+#[path = "../imports/ops/import_file.rs"]
 mod import_file;
+#[path = "../unread/ops.rs"]
 mod mark_read;
+#[path = "../channels/ops/member.rs"]
 mod member;
+#[path = "../messages/ops/post.rs"]
 mod post;
+#[path = "../accounts/ops/record_act.rs"]
 mod record_act;
+#[path = "../imports/ops/reimport.rs"]
 mod reimport;
+#[path = "../messages/ops/rich_post.rs"]
 mod rich_post;
+#[path = "../stars/ops.rs"]
 mod star;
+#[path = "../access/ops.rs"]
 mod token;
+#[path = "../imports/ops/undo_import.rs"]
 mod undo_import;
+#[path = "../files/ops.rs"]
 mod upload;
+#[path = "../accounts/ops/user.rs"]
 mod user;
 
 pub use channel::{ChangeChannel, CreateChannel, OpenConversation, Opening, RemoveChannel};

@@ -2,6 +2,7 @@
 //!
 //! Only an undo removes these records. So a second import adds only new messages, and brings no deleted one back.
 
+#[path = "reads.rs"]
 pub mod query;
 pub mod records;
 pub(crate) mod undo;
