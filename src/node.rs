@@ -205,7 +205,7 @@ mod tests {
     use lockstep_protocol::machine::{Limits, Timing};
     use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
     use lockstep_protocol::operation::{
-        Answer, ChannelName, CreateChannel, Found, IdempotencyKey, Operation, Query, ScopedKey, UserName,
+        Answer, ChannelName, CreateChannel, Found, IdempotencyKey, Operation, Query, ReadChannels, ScopedKey, UserName,
     };
     use std::path::Path;
 
@@ -268,7 +268,7 @@ mod tests {
         running.stop().await;
 
         let (running, address) = alone(dir.path(), listen).await;
-        let all = ClientCall::Read(Query::Channels { limit: 100, after: None });
+        let all = ClientCall::Read(Query::Channels(ReadChannels { limit: 100, after: None }));
         let reply = port.call(&address, known, all).await.expect("answered");
         let Answer::Read(Found::Channels { channels, .. }, _) = reply.answer else {
             unreachable!("not what was asked: {:?}", reply.answer)

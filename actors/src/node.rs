@@ -540,13 +540,13 @@ mod tests {
     use super::*;
     use crate::executor::tests::{Probe, executor};
     use lockstep_protocol::ids::Timestamp;
-    use lockstep_protocol::operation::Query;
+    use lockstep_protocol::operation::{Query, ReadMessage};
 
     #[actix_rt::test]
     async fn a_call_that_is_late_keeps_no_other_answer_back() {
         let executor = executor(&Probe::default());
         let mut pending = PendingCalls { executor: &executor, waiting: VecDeque::new() };
-        pending.open((1..=3).map(|id| ClientCall::Read(Query::Message { id: Timestamp(id) })).collect());
+        pending.open((1..=3).map(|id| ClientCall::Read(Query::Message(ReadMessage { id: Timestamp(id) }))).collect());
         let requests: Vec<_> = pending.waiting.iter().map(|(request, ..)| *request).collect();
         let answer = Answer::Failed(OperationError::Aborted);
         executor.pending.answer(requests[0], answer.clone());

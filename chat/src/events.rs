@@ -5,155 +5,27 @@
 //!
 //! The crate `protocol` decides the order of events, and how long they are kept.
 
-use crate::overlay::damaged;
-use crate::{
-    Account, AccountChange, Channel, ChannelName, Details, Emoji, Found, Invalid, Message, Note, Overlay, Page, Query,
-    ReadKv, Result, TableError, Text, Timestamp, UserName, accounts, channels, export, keys,
-};
+use crate::accounts::Account;
+use crate::accounts::attributes::Profile;
+use crate::channels::conversations::Details;
+use crate::channels::reads::DescribedChannel;
+use crate::messages::answers::{MessagePage, NotedMessage};
+use crate::messages::reads::{ReadHistory, ReadMessage};
+use crate::table::keys;
+use crate::table::kv::{ReadKv, Result};
+use crate::table::overlay::{Overlay, damaged, encode};
+use crate::types::model::{Channel, Message, Page};
+use crate::types::names::{ChannelName, Invalid, Text};
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
+use crate::{channels, export};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::LazyLock;
 
-/// The cluster version that introduced events.
-pub const SINCE: u16 = 9;
+pub use crate::types::events::{ACCOUNTS, Change, Event, SINCE};
 
 /// How many messages are read ahead. A channel's messages are stored together, and events are mostly read in sequence.
 const READ_AHEAD: u32 = 100;
-
-/// The change that one operation made. A repeated star, reaction or membership has no event. `ChangeChannel` and
-/// `ChangeUser` emit one even if the value is unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Event {
-    /// The timestamp of the operation. For a post, this is the message id.
-    pub at: Timestamp,
-    /// The acting user.
-    pub user: UserName,
-    pub change: Change,
-}
-
-/// Stored on disk: add new variants at the end.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Change {
-    /// `is_first` means that the post created the channel.
-    MessagePosted {
-        channel: ChannelName,
-        is_first: bool,
-    },
-    MessageStarred {
-        channel: ChannelName,
-        id: Timestamp,
-    },
-    MessageUnstarred {
-        channel: ChannelName,
-        id: Timestamp,
-    },
-    /// Not emitted if a post created the channel.
-    ChannelCreated {
-        channel: ChannelName,
-    },
-    ChannelRemoved {
-        channel: ChannelName,
-    },
-    /// Gateways use it themselves, and do not pass it on to clients.
-    Account(AccountChange),
-    /// A private conversation began.
-    ConversationOpened {
-        channel: ChannelName,
-        members: Vec<UserName>,
-    },
-    MemberAdded {
-        channel: ChannelName,
-        member: UserName,
-    },
-    MemberRemoved {
-        channel: ChannelName,
-        member: UserName,
-    },
-    /// A field of the channel's `Details` changed.
-    ChannelChanged {
-        channel: ChannelName,
-    },
-    /// The display name changed.
-    UserChanged {
-        user: UserName,
-    },
-    MessageEdited {
-        channel: ChannelName,
-        id: Timestamp,
-    },
-    MessageDeleted {
-        channel: ChannelName,
-        id: Timestamp,
-    },
-    /// A reaction was added (`on`) or removed.
-    MessageReacted {
-        channel: ChannelName,
-        id: Timestamp,
-        name: Emoji,
-        on: bool,
-    },
-    /// `reader` has read the conversation up to message `id`. Sent only to this user.
-    ConversationRead {
-        channel: ChannelName,
-        reader: UserName,
-        id: Timestamp,
-    },
-    MessagesImported {
-        channel: ChannelName,
-    },
-}
-
-/// The pseudo-channel of account events.
-pub static ACCOUNTS: LazyLock<ChannelName> = LazyLock::new(ChannelName::accounts);
-
-impl Change {
-    pub fn account(&self) -> Option<&AccountChange> {
-        if let Self::Account(change) = self { Some(change) } else { None }
-    }
-
-    /// A stable name for programs.
-    pub fn name(&self) -> &'static str {
-        match self {
-            Self::MessagePosted { .. } => "message_posted",
-            Self::MessageStarred { .. } => "message_starred",
-            Self::MessageUnstarred { .. } => "message_unstarred",
-            Self::MessageEdited { .. } => "message_edited",
-            Self::MessageDeleted { .. } => "message_deleted",
-            Self::MessageReacted { on: true, .. } => "reaction_added",
-            Self::MessageReacted { on: false, .. } => "reaction_removed",
-            Self::ChannelCreated { .. } => "channel_created",
-            Self::ChannelRemoved { .. } => "channel_removed",
-            Self::Account(change) => change.name(),
-            Self::ConversationOpened { .. } => "conversation_opened",
-            Self::MemberAdded { .. } => "member_added",
-            Self::MemberRemoved { .. } => "member_removed",
-            Self::ChannelChanged { .. } => "channel_changed",
-            Self::UserChanged { .. } => "user_changed",
-            Self::ConversationRead { .. } => "conversation_read",
-            Self::MessagesImported { .. } => "messages_imported",
-        }
-    }
-
-    pub fn channel(&self) -> &ChannelName {
-        match self {
-            Self::MessagePosted { channel, .. }
-            | Self::MessageStarred { channel, .. }
-            | Self::MessageUnstarred { channel, .. }
-            | Self::MessageEdited { channel, .. }
-            | Self::MessageDeleted { channel, .. }
-            | Self::MessageReacted { channel, .. }
-            | Self::ChannelCreated { channel }
-            | Self::ChannelRemoved { channel }
-            | Self::ConversationOpened { channel, .. }
-            | Self::MemberAdded { channel, .. }
-            | Self::MemberRemoved { channel, .. }
-            | Self::ChannelChanged { channel }
-            | Self::MessagesImported { channel }
-            | Self::ConversationRead { channel, .. } => channel,
-            Self::Account(_) | Self::UserChanged { .. } => &ACCOUNTS,
-        }
-    }
-}
 
 /// The object that an event refers to, in its state when the event was read. See [`Subject::as_of`] for exceptions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -164,9 +36,71 @@ pub enum Subject {
     Account,
     WithDetails(Channel, Details),
     User(Account),
+    /// A channel that has attributes. From cluster version 10 on.
+    DescribedChannel(Box<DescribedChannel>),
+    /// An account that has public attributes. From cluster version 10 on.
+    Profile(Box<Profile>),
+}
+
+impl From<DescribedChannel> for Subject {
+    fn from(described: DescribedChannel) -> Self {
+        match described {
+            DescribedChannel { ref attributes, .. } if !attributes.is_empty() => {
+                Self::DescribedChannel(described.into())
+            }
+            DescribedChannel { channel, details: Some(details), .. } => Self::WithDetails(channel, details),
+            DescribedChannel { channel, details: None, .. } => Self::Channel(channel),
+        }
+    }
+}
+
+impl From<Profile> for Subject {
+    fn from(profile: Profile) -> Self {
+        if profile.attributes.is_empty() { Self::User(profile.account) } else { Self::Profile(profile.into()) }
+    }
 }
 
 impl Subject {
+    /// The subject of an event about a conversation, whichever variant carries it.
+    pub fn channel(&self) -> Option<DescribedChannel> {
+        let (channel, details) = match self {
+            Self::DescribedChannel(described) => return Some((**described).clone()),
+            Self::Channel(channel) => (channel.clone(), None),
+            Self::WithDetails(channel, details) => (channel.clone(), Some(details.clone())),
+            Self::Message(..) | Self::Account | Self::User(_) | Self::Profile(_) => return None,
+        };
+        Some(DescribedChannel { channel, details, attributes: Default::default() })
+    }
+
+    /// The subject of an event about a user, whichever variant carries it.
+    pub fn profile(&self) -> Option<Profile> {
+        match self {
+            Self::Profile(profile) => Some((**profile).clone()),
+            Self::User(account) => Some(Profile { account: account.clone(), attributes: Default::default() }),
+            Self::Message(..)
+            | Self::Channel(_)
+            | Self::Account
+            | Self::WithDetails(..)
+            | Self::DescribedChannel(_) => None,
+        }
+    }
+
+    /// The approximate memory use of the texts and lists in the subject.
+    pub fn bytes(&self) -> usize {
+        const STAR_BYTES: usize = 24;
+        match self {
+            Self::Message(message, notes) => {
+                message.text.as_str().len()
+                    + STAR_BYTES * message.starred_by.len()
+                    + notes.iter().map(Note::bytes).sum::<usize>()
+            }
+            Self::WithDetails(_, details) => details.bytes(),
+            Self::DescribedChannel(described) => encode(described).len(),
+            Self::Profile(profile) => encode(profile).len(),
+            Self::Channel(_) | Self::Account | Self::User(_) => 0,
+        }
+    }
+
     /// In a private conversation, hides the content that came after `event`, because a former member can still get
     /// earlier events. The time of a later edit or deletion stays visible.
     ///
@@ -210,15 +144,15 @@ impl<'k> Subjects<'k> {
         let missing = |key: &[u8]| damaged(key, "an event needs this missing record");
         Ok(Some(match &event.change {
             Change::MessagePosted { channel, .. } => return self.posted(channel, event.at),
-            Change::MessageStarred { channel, id }
-            | Change::MessageUnstarred { channel, id }
-            | Change::MessageEdited { channel, id }
-            | Change::MessageDeleted { channel, id }
-            | Change::MessageReacted { channel, id, .. } => {
-                let Ok(found) = export::query(self.kv, &Query::Message { id: *id })? else { return Ok(None) };
-                let (found, mut notes) = found.split();
-                let Found::Message(message) = found else { return Err(gone(channel, *id)) };
-                Subject::Message(message, notes.remove(id).unwrap_or_default())
+            Change::MessageStarred { id, .. }
+            | Change::MessageUnstarred { id, .. }
+            | Change::MessageEdited { id, .. }
+            | Change::MessageDeleted { id, .. }
+            | Change::MessageReacted { id, .. } => {
+                let Ok(NotedMessage { message, notes }) = export::read(self.kv, &ReadMessage { id: *id })? else {
+                    return Ok(None);
+                };
+                Subject::Message(message, notes)
             }
             Change::ChannelCreated { channel }
             | Change::ChannelRemoved { channel }
@@ -231,14 +165,10 @@ impl<'k> Subjects<'k> {
                 let found = channels::find_including_removed(&store, channel)?
                     .ok_or_else(|| missing(&keys::channel(channel)))?;
                 // A removed member may still read this event, and must not see a newer title.
-                let details = if channel.is_private() { None } else { store.read(&keys::details(channel))? };
-                match details {
-                    Some(details) => Subject::WithDetails(found, details),
-                    None => Subject::Channel(found),
-                }
+                if channel.is_private() { Subject::Channel(found) } else { DescribedChannel::of(&store, found)?.into() }
             }
             Change::UserChanged { user } => {
-                Subject::User(accounts::find_account(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?)
+                Profile::find(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?.public().into()
             }
             Change::Account(_) => Subject::Account,
         }))
@@ -258,24 +188,18 @@ impl<'k> Subjects<'k> {
     fn read_ahead(&self, channel: &ChannelName, id: Timestamp) -> Result<VecDeque<(Message, Vec<Note>)>> {
         let after = id.0.checked_sub(1).map(Timestamp);
         let page = Page { limit: READ_AHEAD, before: None, after, ascending: true };
-        let found = export::query(self.kv, &Query::History { channel: channel.clone(), page })?;
+        let found = export::read(self.kv, &ReadHistory { channel: channel.clone(), page })?;
         // The undo of an import can remove a channel whose other messages have expired.
-        let Ok(found) = found else { return Ok(VecDeque::new()) };
-        let (found, mut notes) = found.split();
-        let Found::Messages { messages, .. } = found else { return Err(gone(channel, id)) };
+        let Ok(MessagePage { messages, mut notes, .. }) = found else { return Ok(VecDeque::new()) };
         let all = messages.iter().map(|one| Ok((one.to_message()?, notes.remove(&one.id).unwrap_or_default())));
         all.collect::<Result<_, Invalid>>().map_err(|invalid| damaged(&keys::channel(channel), invalid))
     }
 }
 
-fn gone(channel: &ChannelName, id: Timestamp) -> TableError {
-    damaged(&keys::segment(channel, id), "an event refers to a missing message")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::names::Extras;
+    use crate::types::names::{Extras, UserName};
 
     #[test]
     fn a_private_event_shows_no_extras_of_a_later_edit() {

@@ -5,11 +5,17 @@
 //!
 //! The crate `protocol` manages idempotency keys and their expiry.
 
-use crate::overlay::damaged;
-use crate::{
-    Action, ChannelName, Message, Outcome, Overlay, Result, Timestamp, UserBitmap, UserName, channels, conversations,
-    keys, messages, notes, stars,
-};
+use crate::channels::conversations;
+use crate::ops::Action;
+use crate::ops::outcome::Outcome;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, damaged};
+use crate::table::user_list::UserBitmap;
+use crate::table::{blocks, keys};
+use crate::types::model::Message;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
+use crate::{channels, messages, stars};
 use serde::{Deserialize, Serialize};
 
 const FINGERPRINT_BYTES: usize = 16;
@@ -86,7 +92,7 @@ pub fn recall(store: &Overlay<'_>, user: &UserName, stored: &StoredOutcome) -> R
     if let StoredOutcome::Posted { channel, id, .. }
     | StoredOutcome::PostedFirst { channel, id, .. }
     | StoredOutcome::MessageChanged { channel, id, .. } = stored
-        && (!conversations::may_see(store, channel, user)? || messages::find_block(store, *id)?.is_none())
+        && (!conversations::may_see(store, channel, user)? || blocks::find_block(store, *id)?.is_none())
     {
         return Ok(Outcome::Done(*id));
     }
@@ -94,11 +100,11 @@ pub fn recall(store: &Overlay<'_>, user: &UserName, stored: &StoredOutcome) -> R
         StoredOutcome::Aborted => Outcome::Aborted,
         StoredOutcome::Done { id, .. } => Outcome::Done(*id),
         StoredOutcome::Imported { count, .. } => Outcome::Imported(*count),
-        StoredOutcome::Posted { channel, id, .. } => Outcome::Message(messages::read(store, channel, *id)?),
-        StoredOutcome::PostedFirst { channel, id, .. } => Outcome::FirstMessage(messages::read(store, channel, *id)?),
+        StoredOutcome::Posted { channel, id, .. } => Outcome::Message(blocks::read(store, channel, *id)?),
+        StoredOutcome::PostedFirst { channel, id, .. } => Outcome::FirstMessage(blocks::read(store, channel, *id)?),
         StoredOutcome::MessageChanged { channel, id, starred_by, .. } => {
             let (starred_by, _) = stars::names(store, (channel, *id), starred_by)?;
-            Outcome::Message(Message { starred_by, ..messages::read(store, channel, *id)? })
+            Outcome::Message(Message { starred_by, ..blocks::read(store, channel, *id)? })
         }
         StoredOutcome::Channel { channel, created, .. } => {
             let gone = || damaged(&keys::channel(channel), "an idempotency key refers to this missing channel");
@@ -106,5 +112,7 @@ pub fn recall(store: &Overlay<'_>, user: &UserName, stored: &StoredOutcome) -> R
             Outcome::Channel { channel, created: *created }
         }
     };
-    notes::add_to_outcome(store, outcome)
+    let Some(Message { channel, id, .. }) = outcome.message() else { return Ok(outcome) };
+    let notes = messages::shown_notes(store, (channel, *id))?;
+    Ok(outcome.with_notes(notes))
 }

@@ -10,7 +10,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientCall;
 use lockstep_fuzz::client::{NEWEST, OLDEST, Reply, call};
-use lockstep_protocol::operation::{PAGE_MAX, Page, Query};
+use lockstep_protocol::operation::{ReadChannels, ReadHistory, ReadStars, ReadStarsOf, PAGE_MAX, Page, Query};
 
 const LISTS: [&str; 5] =
     ["/v1/channels/general/messages", "/v1/channels/general/stars", "/v1/channels", "/v1/cluster/changes", "/v1/stars"];
@@ -30,7 +30,7 @@ fn query(reply: &Reply) -> Option<Query> {
 
 fn page(query: &Query) -> Option<Page> {
     match query {
-        Query::History { page, .. } | Query::Stars { page, .. } | Query::StarsOf { page, .. } => Some(*page),
+        Query::History(ReadHistory { page, .. }) | Query::Stars(ReadStars { page, .. }) | Query::StarsOf(ReadStarsOf { page, .. }) => Some(*page),
         _ => None,
     }
 }
@@ -39,7 +39,7 @@ fn page(query: &Query) -> Option<Page> {
 fn follows(query: &Query) -> Query {
     let mut next = query.clone();
     match &mut next {
-        Query::History { page, .. } | Query::Stars { page, .. } | Query::StarsOf { page, .. } => {
+        Query::History(ReadHistory { page, .. }) | Query::Stars(ReadStars { page, .. }) | Query::StarsOf(ReadStarsOf { page, .. }) => {
             page.limit = 100;
             if page.ascending {
                 page.after = Some(NEWEST);
@@ -47,7 +47,7 @@ fn follows(query: &Query) -> Query {
                 page.before = Some(OLDEST);
             }
         }
-        Query::Channels { limit, after } => {
+        Query::Channels(ReadChannels { limit, after }) => {
             *limit = 100;
             *after = lockstep_protocol::operation::ChannelName::new("zebra").ok();
         }
@@ -71,7 +71,7 @@ fuzz_target!(|data: &[u8]| {
     }
     let cursor = reply.body["next"].as_str().expect("there is more").to_owned();
     let user = match &asked {
-        Query::Stars { user: Some(user), .. } => format!("&user={}", percent(user.as_str())),
+        Query::Stars(ReadStars { user: Some(user), .. }) => format!("&user={}", percent(user.as_str())),
         _ => String::new(),
     };
     let next = get(path, &format!("cursor={cursor}{user}")).expect("a query");

@@ -12,7 +12,7 @@ use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Address, Incarnation, Peer, Voter, WitnessName};
 use lockstep_protocol::invariant::{Checked, Invariant};
 use lockstep_protocol::machine::{Limits, Timing};
-use lockstep_protocol::operation::{Answer, ChannelName, Page, Query};
+use lockstep_protocol::operation::{ReadHistory, Answer, ChannelName, Page, Query};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route::MachineName;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
@@ -180,7 +180,7 @@ fn must(checked: Checked) {
 
 fn history() -> Query {
     let page = Page { limit: 10, before: None, after: None, ascending: false };
-    Query::History { channel: ChannelName::new("general").expect("a name"), page }
+    Query::History(ReadHistory { channel: ChannelName::new("general").expect("a name"), page })
 }
 
 fuzz_target!(|data: &[u8]| {

@@ -11,7 +11,7 @@ use lockstep_fuzz::messages::{node, peer};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{NodeId, Timestamp, WriteId};
 use lockstep_protocol::machine::{Limits, Note};
-use lockstep_protocol::operation::{ChannelName, ScopedKey, Operation, Page, Query, Star, Unstar};
+use lockstep_protocol::operation::{ReadChannels, ReadHistory, ReadMessage, ReadStars, ChannelName, ScopedKey, Operation, Page, Query, Star, Unstar};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route;
 use lockstep_protocol::storage::{Storage, StorageRequest, PaxosState};
@@ -53,10 +53,10 @@ fn query(bytes: &mut Unstructured<'_>) -> arbitrary::Result<Query> {
     let page = Page { limit: 2, before: None, after: None, ascending: bytes.arbitrary()? };
     let channel = ChannelName::new("general").expect("a name");
     Ok(match bytes.int_in_range(0..=3)? {
-        0 => Query::Stars { channel, user: None, page },
-        1 => Query::Channels { limit: 1, after: None },
-        2 => Query::Message { id: Timestamp(bytes.int_in_range(9..=12)?) },
-        _ => Query::History { channel, page },
+        0 => Query::Stars(ReadStars { channel, user: None, page }),
+        1 => Query::Channels(ReadChannels { limit: 1, after: None }),
+        2 => Query::Message(ReadMessage { id: Timestamp(bytes.int_in_range(9..=12)?) }),
+        _ => Query::History(ReadHistory { channel, page }),
     })
 }
 

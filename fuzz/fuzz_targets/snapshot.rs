@@ -10,7 +10,7 @@ use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{RequestId, SessionId, Timestamp, WriteId};
 use lockstep_protocol::message::Pair;
-use lockstep_protocol::operation::{ChannelName, Page, Query};
+use lockstep_protocol::operation::{ReadChannels, ReadHistory, ReadMessage, ReadStars, ChannelName, Page, Query};
 use lockstep_protocol::sim::disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::sync::chunk_checksum;
@@ -58,10 +58,10 @@ fn ask_all(storage: &mut Storage<SimDisk>) {
     let channel = ChannelName::new("general").expect("a name");
     let page = Page { limit: 10, before: None, after: None, ascending: false };
     let queries = [
-        Query::History { channel: channel.clone(), page },
-        Query::Stars { channel: channel.clone(), user: None, page },
-        Query::Channels { limit: 10, after: None },
-        Query::Message { id: Timestamp(10) },
+        Query::History(ReadHistory { channel: channel.clone(), page }),
+        Query::Stars(ReadStars { channel: channel.clone(), user: None, page }),
+        Query::Channels(ReadChannels { limit: 10, after: None }),
+        Query::Message(ReadMessage { id: Timestamp(10) }),
     ];
     for query in queries {
         let _ = storage.perform(vec![StorageRequest::Query { request: RequestId(1), query }]);

@@ -17,7 +17,7 @@ use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
-use lockstep_protocol::operation::{
+use lockstep_protocol::operation::{ReadAccess, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, 
     Action, Answer, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType,
     OpenConversation, Outcome, Query, Receipt, RemoveChannel, Text, Token, TokenKind, UserName,
 };
@@ -55,36 +55,36 @@ fn found(query: &Query) -> Found {
     let name = ChannelName::new("zebra").expect("a name");
     let channel = Channel { name, created_at: OLDEST, created_by: UserName::new("ada").expect("a name") };
     match query {
-        Query::History { page, .. }
-        | Query::WithoutHiddenReplies { page, .. }
-        | Query::Replies { page, .. }
-        | Query::Stars { page, .. } => {
+        Query::History(ReadHistory { page, .. })
+        | Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { page, .. })
+        | Query::Replies(ReadReplies { page, .. })
+        | Query::Stars(ReadStars { page, .. }) => {
             let mut messages = vec![message(NEWEST), message(OLDEST)];
             if page.ascending {
                 messages.reverse();
             }
             Found::Messages { messages: Messages::of(message(NEWEST).channel, &messages), has_more: true }
         }
-        Query::StarsOf { page, .. } | Query::Search { page, .. } => {
+        Query::StarsOf(ReadStarsOf { page, .. }) | Query::Search(ReadSearch { page, .. }) => {
             let mut messages = vec![message(NEWEST), message(OLDEST)];
             if page.ascending {
                 messages.reverse();
             }
             Found::MessagesAcrossChannels { messages, has_more: true }
         }
-        Query::Channels { .. } => Found::Channels { channels: vec![channel], has_more: true },
-        Query::Message { id } => Found::Message(message(*id)),
-        Query::Channel { .. } => Found::Channel(channel),
+        Query::Channels(_) => Found::Channels { channels: vec![channel], has_more: true },
+        Query::Message(ReadMessage { id }) => Found::Message(message(*id)),
+        Query::Channel(_) => Found::Channel(channel),
         Query::By(_, query) | Query::During(_, query) => found(query),
-        Query::Access => Found::Access { is_closed: false, account: None },
+        Query::Access(ReadAccess) => Found::Access { is_closed: false, account: None },
         Query::Password(_) => Found::Password(None),
-        Query::Accounts { .. } => Found::Accounts { accounts: Vec::new(), has_more: false },
+        Query::Accounts(_) => Found::Accounts { accounts: Vec::new(), has_more: false },
         Query::Tokens(_) => Found::Tokens(Vec::new()),
-        Query::Joined(_) | Query::PrivateChannels { .. } => Found::Conversations(Vec::new()),
-        Query::Members { .. } => Found::Members { members: Vec::new(), has_more: false },
-        Query::Audit { .. } => Found::Audit { entries: Vec::new(), has_more: false },
-        Query::File(id) => Found::File { file: File { id: *id, info: info() }, received: 3 },
-        Query::FilePart(..) => Found::FilePart(Packed(b"abc".to_vec())),
+        Query::Joined(_) | Query::PrivateChannels(_) => Found::Conversations(Vec::new()),
+        Query::Members(_) => Found::Members { members: Vec::new(), has_more: false },
+        Query::Audit(_) => Found::Audit { entries: Vec::new(), has_more: false },
+        Query::File(ReadFile { id }) => Found::File { file: File { id: *id, info: info() }, received: 3 },
+        Query::FilePart(_) => Found::FilePart(Packed(b"abc".to_vec())),
         Query::Expired(_) | Query::Due(_) => Found::ChannelsToExpire(Vec::new()),
         // No route sends this query.
         Query::Imports(_) => Found::ChannelsToExpire(Vec::new()),

@@ -13,7 +13,9 @@ use lockstep_protocol::lock::{LockOwner, LockTable, Mode, Resource};
 use lockstep_protocol::log::{LogRecord, seal, unseal};
 use lockstep_protocol::machine::{Effect, Input, Limits, Machine, Note, Timing};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
-use lockstep_protocol::operation::{ChannelName, Message, Operation, Page, Post, Query, ScopedKey, Text, UserName};
+use lockstep_protocol::operation::{
+    ChannelName, Message, Operation, Page, Post, Query, ReadHistory, ScopedKey, Text, UserName,
+};
 use lockstep_protocol::page::Messages;
 use lockstep_protocol::route;
 use lockstep_protocol::sim::node::Process;
@@ -125,7 +127,7 @@ impl Cluster {
 
     fn reads(&mut self, count: usize) -> Cost {
         let page = Page { limit: 1, before: None, after: None, ascending: false };
-        let query = Query::History { channel: channel(), page };
+        let query = Query::History(ReadHistory { channel: channel(), page });
         let asked = (0..count).map(|_| route::query(self.next(), query.clone())).collect();
         self.cost_of(count, asked)
     }

@@ -54,7 +54,7 @@ use crate::version::UNQUOTED_SINCE;
 use crate::view::View;
 use flight::{Flight, Stage};
 use leaving::Leaving;
-use lockstep_chat::mentions::mentioned;
+use lockstep_chat::unread::mentions::mentioned;
 use queue::{Clients, Pending, Queue};
 use slow::Laggard;
 use std::collections::VecDeque;

@@ -22,7 +22,6 @@ pub use private::Memberships;
 pub use read::{ENTRIES_BEHIND_MAX, read};
 
 use crate::ids::{Index, ViewNumber};
-use crate::operation::Note;
 pub use lockstep_chat::events::{ACCOUNTS, Change, Event, SINCE, Subject};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -90,15 +89,7 @@ impl FeedEvent {
     /// Approximate memory use.
     pub fn bytes(&self) -> usize {
         const OVERHEAD_BYTES: usize = 256;
-        const NAME_OVERHEAD_BYTES: usize = 24;
-        match &self.subject {
-            Subject::Message(message, notes) => {
-                let notes: usize = notes.iter().map(Note::bytes).sum();
-                OVERHEAD_BYTES + message.text.as_str().len() + NAME_OVERHEAD_BYTES * message.starred_by.len() + notes
-            }
-            Subject::WithDetails(_, details) => OVERHEAD_BYTES + details.bytes(),
-            Subject::Channel(_) | Subject::Account | Subject::User(_) => OVERHEAD_BYTES,
-        }
+        OVERHEAD_BYTES + self.subject.bytes()
     }
 }
 

@@ -68,4 +68,4 @@ pub mod verify;
 pub mod version;
 pub mod view;
 
-pub use lockstep_chat::{packed, page};
+pub use lockstep_chat::types::{packed, page};

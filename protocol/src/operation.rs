@@ -4,30 +4,28 @@
 
 use crate::ids::{Index, NodeId, Timestamp, ViewNumber};
 use crate::operator::OperatorAnswer;
-pub use lockstep_chat::accounts::{Account, Scope, Token, TokenKind, UserChange};
-pub use lockstep_chat::audit::{AccountChange, Act, AuditEntry};
-pub use lockstep_chat::caller::{Caller, Proof, TokenHash};
-pub use lockstep_chat::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
+pub use lockstep_chat::accounts::attributes::*;
+pub use lockstep_chat::accounts::audit::AuditEntry;
+pub use lockstep_chat::accounts::{Account, Token, UserChange};
+pub use lockstep_chat::channels::attributes::*;
+pub use lockstep_chat::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
 pub use lockstep_chat::export;
-pub use lockstep_chat::files::{FILE_BYTES_MAX, FILES_MAX, File, FileInfo, PART_BYTES_MAX};
-pub use lockstep_chat::imports::query::{ImportAnswer, ImportLink, ImportQuery};
+pub use lockstep_chat::files::{FILE_BYTES_MAX, FILES_MAX, PART_BYTES_MAX};
 pub use lockstep_chat::imports::records::{EMPTIED, ImportProgress, ImportedArchive, ImportedPerson};
 pub use lockstep_chat::imports::update::Difference;
-pub use lockstep_chat::mentions::mentioned;
-pub use lockstep_chat::model::*;
-use lockstep_chat::names::is_visible_ascii;
-pub use lockstep_chat::names::{
-    CHANNEL_BYTES_MAX, ChannelName, EXTRAS_BYTES_MAX, Emoji, Extras, FILE_NAME_CHARS_MAX, FileName, HANDLE_BYTES_MAX,
-    Invalid, LABEL_CHARS_MAX, Label, MimeType, PRIVATE_ID_DIGITS, Password, TEXT_CHARS_MAX, TOPIC_CHARS_MAX, Text,
-    Topic, USER_BYTES_MAX, UserName,
-};
-// Optional facts about a chat message, such as its edit time. Unrelated to `machine::Note`.
-pub use lockstep_chat::notes::{Note, Notes};
 pub use lockstep_chat::ops::*;
-pub use lockstep_chat::period::Period;
-pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, Reaction, USERS_BYTES_MAX};
+pub use lockstep_chat::reactions::{NAMES_BYTES_MAX, USERS_BYTES_MAX};
+pub use lockstep_chat::reads::*;
 pub use lockstep_chat::search::{Term, fold};
-pub use lockstep_chat::slack;
+pub use lockstep_chat::types::audit::{AccountChange, Act};
+pub use lockstep_chat::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
+pub use lockstep_chat::types::model::*;
+pub use lockstep_chat::types::names::*;
+// Optional facts about a chat message, such as its edit time. Unrelated to `machine::Note`.
+pub use lockstep_chat::types::notes::{File, FileInfo, Note, Notes, Reaction};
+pub use lockstep_chat::types::refusal::Refusal;
+pub use lockstep_chat::types::slack;
+pub use lockstep_chat::unread::mentions::mentioned;
 use serde::{Deserialize, Serialize};
 
 pub const KEY_BYTES_MAX: usize = 255;

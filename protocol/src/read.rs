@@ -21,7 +21,7 @@ use crate::ids::{Index, Millis, Now, Peer, RequestId, ViewNumber, Voter};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::machine::{Effects, Input, Machine, Note, Setup, misrouted};
 use crate::message::{PeerMessage, PeerMessage as P, Refusal};
-use crate::operation::{Answer, ChannelName, Found, OperationError, Query, Receipt};
+use crate::operation::{Answer, ChannelName, Found, OperationError, Query, Receipt, Target};
 use crate::status::NodeStatus;
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::view::View;
@@ -115,9 +115,7 @@ impl Reads {
         if self.reads.len() >= self.setup.limits.queue_ops_max {
             return out.answer(request, Answer::Failed(OperationError::Overloaded));
         }
-        let (_caller, inner) = query.split();
-        if let Query::Message { id } | Query::Replies { id, .. } = inner {
-            let id = *id;
+        if let Target::Message(id) = query.target() {
             self.put(request, Stage::Locating(query), self.lock_deadline(now));
             out.storage(StorageRequest::Locate { request, id });
         } else {
@@ -344,8 +342,7 @@ impl Reads {
 /// - Queries for a missing message. Only the store knows whether the caller may learn that it is missing.
 /// - Private conversations. Otherwise the response time would show strangers when somebody writes there.
 fn locks(query: &Query, located: Option<ChannelName>) -> Vec<(Resource, Mode)> {
-    let (_, query) = query.split();
-    if let Query::Channels { .. } = query {
+    if query.target() == Target::AllChannels {
         return vec![(Resource::Store, Mode::Shared)];
     }
     let channel = query.channel().cloned().or(located);

@@ -20,7 +20,7 @@ mod snapshot;
 #[cfg(all(test, feature = "sim"))]
 pub(crate) mod tests;
 
-pub use lockstep_chat::kv;
+pub use lockstep_chat::table::kv;
 pub(crate) use recover::is_half_installed;
 pub use serve::Storage;
 
@@ -31,7 +31,7 @@ use crate::message::Pair;
 use crate::operation::{ChannelName, Found, Operation, OperationError, Outcome, Query};
 use crate::version::{FIRST, LAYOUT_FIRST, NEWEST};
 use crate::view::View;
-use lockstep_chat::kv::TableError;
+use lockstep_chat::table::kv::TableError;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::sync::Arc;

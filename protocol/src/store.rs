@@ -30,8 +30,8 @@ use crate::operation::{Found, Operation, OperationError, Outcome, Query};
 use crate::storage::Verdict;
 use crate::version::FIRST;
 use answers::NewKeys;
-use lockstep_chat::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
-use lockstep_chat::overlay::{decode, encode};
+use lockstep_chat::table::kv::{Direction, KeyRange, Kv, Table, WriteBatch};
+use lockstep_chat::table::overlay::{decode, encode};
 use lockstep_chat::{Applier, Authorizer, Failure, Overlay, ReadKv, Result, StoredOutcome};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
@@ -164,7 +164,7 @@ fn validate_one(
     if let Some(verdict) = answers::known(store, operation)? {
         return Ok(verdict);
     }
-    if let Some(channel) = hints.known_valid(action) {
+    if let Some(channel) = action.known_valid(hints) {
         return Ok(Verdict::Valid(channel.clone()));
     }
     let validated = action.validate(store, &owner.user).and_then(|channel| {

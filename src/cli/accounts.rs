@@ -18,8 +18,8 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Act, Action, AddMemberAsOperator, AddUser, Answer, Caller, ChangeChannel, ChangeUser, ChannelChange,
     CloseCluster, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label, Operation, OperationError,
-    Outcome, PAGE_MAX, Proof, Query, RecordAct, Refusal, RevokeToken, Scope, ScopedKey, TokenHash, TokenKind,
-    UserChange, UserName,
+    Outcome, PAGE_MAX, Proof, Query, ReadAccess, ReadAccounts, ReadAudit, ReadTokens, RecordAct, Refusal, RevokeToken,
+    Scope, ScopedKey, TokenHash, TokenKind, UserChange, UserName,
 };
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -346,7 +346,7 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
             print(target.json, &json!({ "id": id.to_string(), "token": secret }), [secret.clone()]);
         }
         TokenCommand::List { handle } => {
-            let page = target.read(Query::Tokens(target.user(handle)?))?;
+            let page = target.read(Query::Tokens(ReadTokens { user: target.user(handle)? }))?;
             print(target.json, &page, rows(&page["tokens"], token_line));
         }
         TokenCommand::Revoke { handle, id } => {
@@ -381,7 +381,7 @@ pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
 /// Shows the audit trail, the newest entry last.
 pub fn audit(arguments: &Audit) -> Result<ExitCode, Failure> {
     let Audit { limit, target } = arguments;
-    let page = target.read(Query::Audit { limit: *limit, before: None })?;
+    let page = target.read(Query::Audit(ReadAudit { limit: *limit, before: None }))?;
     let mut lines = rows(&page["entries"], entry_line);
     lines.reverse();
     print(target.json, &page, lines);
@@ -468,7 +468,7 @@ async fn all_accounts(operator: &Operator) -> Result<Vec<Account>, Failure> {
     let mut all: Vec<Account> = Vec::new();
     loop {
         let after = all.last().map(|last| last.user.clone());
-        match read(operator, Query::Accounts { limit: PAGE_MAX, after }).await? {
+        match read(operator, Query::Accounts(ReadAccounts { limit: PAGE_MAX, after })).await? {
             Found::Accounts { accounts, .. } if !accounts.is_empty() => all.extend(accounts),
             _ => return Ok(all),
         }
@@ -481,7 +481,7 @@ pub(super) async fn is_known(operator: &Operator, user: &UserName) -> Result<boo
 
 /// Whether callers must prove who they are.
 pub async fn is_closed(operator: &Operator) -> Result<bool, Failure> {
-    Ok(matches!(read(operator, Query::Access).await?, Found::Access { is_closed: true, .. }))
+    Ok(matches!(read(operator, Query::Access(ReadAccess)).await?, Found::Access { is_closed: true, .. }))
 }
 
 pub(super) async fn write(operator: &Operator, action: impl Into<Action>) -> Result<Timestamp, Failure> {

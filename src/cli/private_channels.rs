@@ -5,7 +5,9 @@ use super::accounts::try_read;
 use super::operator::Operator;
 use super::terminal::safe;
 use lockstep_api::parse::names;
-use lockstep_protocol::operation::{ChannelName, Conversation, Found, Label, Query, UserName};
+use lockstep_protocol::operation::{
+    ChannelName, Conversation, Found, Label, Query, ReadChannel, ReadPrivateChannels, UserName,
+};
 use serde_json::{Value, json};
 
 /// All private channels, each with its first members who are not disabled. `None` before cluster version 10.
@@ -13,7 +15,7 @@ pub(super) async fn all(operator: &Operator) -> Result<Option<Vec<Conversation>>
     let mut all: Vec<Conversation> = Vec::new();
     loop {
         let after = all.last().map(|last| last.channel.name.clone());
-        match try_read(operator, Query::PrivateChannels { after }).await? {
+        match try_read(operator, Query::PrivateChannels(ReadPrivateChannels { after })).await? {
             Some(Found::Conversations(page)) if !page.is_empty() => all.extend(page),
             found => return Ok(found.map(|_| all)),
         }
@@ -46,7 +48,7 @@ pub(super) async fn find(operator: &Operator, typed: &str) -> Result<Option<Chan
         if name.is_private() {
             return Ok(Some(name));
         }
-        if try_read(operator, Query::Channel { channel: name.clone() }).await?.is_some() {
+        if try_read(operator, Query::Channel(ReadChannel { channel: name.clone() })).await?.is_some() {
             return Ok(Some(name));
         }
     }

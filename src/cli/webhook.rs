@@ -11,7 +11,7 @@ use lockstep_api::http::caller::{self, TOKEN_PREFIX};
 use lockstep_api::slack::TEAM;
 use lockstep_console::output::complain;
 use lockstep_protocol::operation::{
-    AddUser, ChannelName, CreateChannel, CreateToken, Found, Query, TokenKind, UserName, slack,
+    AddUser, ChannelName, CreateChannel, CreateToken, Found, Query, ReadJoined, TokenKind, UserName, slack,
 };
 use serde_json::json;
 use std::process::ExitCode;
@@ -96,6 +96,6 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
 }
 
 async fn is_member(operator: &Operator, channel: &ChannelName, user: &UserName) -> Result<bool, Failure> {
-    let joined = read(operator, Query::Joined(user.clone())).await?;
+    let joined = read(operator, Query::Joined(ReadJoined { user: user.clone() })).await?;
     Ok(matches!(joined, Found::Conversations(all) if all.iter().any(|one| one.channel.name == *channel)))
 }

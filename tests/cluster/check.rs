@@ -10,7 +10,9 @@ use super::load::Told;
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, Timestamp, Voter};
 use lockstep_protocol::log::{Batch, LogRecord};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::operation::{Action, Caller, ChannelName, Found, Page, Post, Proof, Query, UserName};
+use lockstep_protocol::operation::{
+    Action, Caller, ChannelName, Found, Page, Post, Proof, Query, ReadHistory, UserName,
+};
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -169,7 +171,8 @@ impl Disk {
 
 fn page(channel: &str, after: Option<Timestamp>) -> Query {
     let channel = ChannelName::new(channel).expect("a channel's name");
-    let history = Query::History { channel, page: Page { limit: 1_000, before: None, after, ascending: true } };
+    let history =
+        Query::History(ReadHistory { channel, page: Page { limit: 1_000, before: None, after, ascending: true } });
     Query::By(Caller { user: UserName::operator(), proof: Proof::Operator }, Box::new(history))
 }
 

@@ -15,7 +15,7 @@ use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{
     Action, Answer, Channel, ChannelName, CreateChannel, Found, Message, Operation, OperationError, Outcome, Page,
-    Post, Query, Receipt, Star, Text, Unstar, UserName,
+    Post, Query, ReadChannel, ReadHistory, ReadMessage, Receipt, Star, Text, Unstar, UserName,
 };
 use lockstep_protocol::page::Messages;
 use std::net::TcpListener;
@@ -88,14 +88,14 @@ impl Liar {
     fn read(&self, query: Query) -> Answer {
         let messages = &self.held.lock().unwrap_or_else(PoisonError::into_inner).messages;
         let found = match query {
-            Query::History { channel, page } => history(messages, &channel, page, self.lie == Lie::Stale),
-            Query::Message { id } => match messages.iter().find(|message| message.id == id) {
+            Query::History(ReadHistory { channel, page }) => history(messages, &channel, page, self.lie == Lie::Stale),
+            Query::Message(ReadMessage { id }) => match messages.iter().find(|message| message.id == id) {
                 Some(message) => Found::Message(message.clone()),
                 None => return Answer::Failed(OperationError::MessageNotFound { id }),
             },
-            Query::Channel { channel } => Found::Channel(created(channel)),
-            Query::StarsOf { .. } => Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false },
-            Query::Stars { .. } | Query::Channels { .. } => Found::Channels { channels: Vec::new(), has_more: false },
+            Query::Channel(ReadChannel { channel }) => Found::Channel(created(channel)),
+            Query::StarsOf(_) => Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false },
+            Query::Stars(_) | Query::Channels(_) => Found::Channels { channels: Vec::new(), has_more: false },
             other => panic!("the load has no {other:?}"),
         };
         Answer::Read(found, RECEIPT)

@@ -20,7 +20,7 @@ use futures_util::future::{BoxFuture, LocalBoxFuture, OptionFuture, join_all};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, ViewNumber, Voter};
-use lockstep_protocol::operation::{Answer, OperationError, Query};
+use lockstep_protocol::operation::{Answer, OperationError, Query, ReadAccess};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -199,7 +199,9 @@ impl Shared {
         let is_write = call.operation().is_some();
         // The gateway's own queries do not count as reads of clients.
         let is_own = match &call {
-            ClientCall::Read(query) => matches!(query.split().1, Query::Access | Query::Token(_) | Query::Password(_)),
+            ClientCall::Read(query) => {
+                matches!(query.split().1, Query::Access(ReadAccess) | Query::Token(_) | Query::Password(_))
+            }
             _ => false, // All writes come from clients.
         };
         let is_full = self.metrics.under_way.get() >= self.config.requests_max as u64;
@@ -396,6 +398,7 @@ mod tests {
     use crate::observe::tests::view;
     use lockstep_protocol::feed::Page;
     use lockstep_protocol::ids::ClusterId;
+    use lockstep_protocol::operation::ReadChannels;
     use lockstep_protocol::operation::{ChannelName, Found, Receipt};
     use lockstep_protocol::status::NodeStatus;
     use std::collections::BTreeMap;
@@ -552,7 +555,7 @@ mod tests {
     }
 
     fn read() -> ClientCall {
-        ClientCall::Read(Query::Channels { limit: 1, after: None })
+        ClientCall::Read(Query::Channels(ReadChannels { limit: 1, after: None }))
     }
 
     fn write() -> ClientCall {

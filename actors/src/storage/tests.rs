@@ -7,7 +7,8 @@ use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, RequestId, Sessio
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::{
-    Action, ChannelName, Found, LoggedOperation, Operation, Page, Query, ScopedKey, Star, UserName,
+    Action, ChannelName, Found, LoggedOperation, Operation, Page, Query, ReadHistory, ReadStarsOf, ScopedKey, Star,
+    UserName,
 };
 use lockstep_protocol::storage::StorageError;
 use lockstep_protocol::storage::kv::TableError;
@@ -313,7 +314,7 @@ fn s2_a_query_into_every_channel_sees_what_was_applied_before_it() {
         [write_log(entry), apply(entry)].into_iter().for_each(|request| handle.ask(request));
     }
     let page = Page { limit: 9, before: None, after: None, ascending: false };
-    let query = Query::StarsOf { user: UserName::new("bob").expect("a name"), page };
+    let query = Query::StarsOf(ReadStarsOf { user: UserName::new("bob").expect("a name"), page });
     handle.ask(StorageRequest::Query { request: RequestId(7), query });
     let answer = std::iter::from_fn(|| heard.recv_timeout(PATIENCE).ok()).find_map(|event| match event {
         StorageEvent::Queried { request: RequestId(7), found, index } => Some((found, index)),
@@ -422,7 +423,7 @@ fn section_4_a_million_messages_stay_small_and_quick() {
     eprintln!("written in {:?}, {} MiB resident", begun.elapsed(), resident_mib());
     let newest = |storage: &mut Storage<Engine>| {
         let page = Page { limit: 100, before: None, after: None, ascending: false };
-        let query = Query::History { channel: ChannelName::new("general").expect("a name"), page };
+        let query = Query::History(ReadHistory { channel: ChannelName::new("general").expect("a name"), page });
         let request = StorageRequest::Query { request: Default::default(), query };
         let begun = Instant::now();
         let mut events = storage.perform(vec![request]).expect("performs");

@@ -107,8 +107,7 @@ impl Frame {
                     + message.text.as_str().len()
                     + message.starred_by.iter().map(|name| name.as_str().len() + 16).sum::<usize>()
             }
-            Subject::WithDetails(_, details) => details.bytes(),
-            Subject::Channel(_) | Subject::Account | Subject::User(_) => 0,
+            other => other.bytes(),
         };
         OVERHEAD_BYTES + 2 * text
     }
@@ -120,7 +119,8 @@ impl Encoded {
             Subject::Message(message, notes) => (Some(MessageJson::in_event(message, notes)), None),
             Subject::Channel(channel) => (None, Some(channel.into())),
             Subject::WithDetails(channel, details) => (None, Some(ChannelJson::of(channel, Some(details)))),
-            Subject::Account | Subject::User(_) => (None, None),
+            Subject::DescribedChannel(one) => (None, Some(ChannelJson::of(&one.channel, one.details.as_ref()))),
+            Subject::Account | Subject::User(_) | Subject::Profile(_) => (None, None),
         };
         let (id, change) = (feed_event.id.to_string(), &feed_event.event.change);
         let event = EventJson {

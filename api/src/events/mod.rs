@@ -24,7 +24,7 @@ use crate::service::ClientService;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
 use lockstep_protocol::feed::{ACCOUNTS, Buffer, BufferLimits, Change, Feed, Follower, Heard, Memberships, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
-use lockstep_protocol::operation::{Answer, ChannelName, Found, OperationError, Proof, Query};
+use lockstep_protocol::operation::{Answer, ChannelName, Found, OperationError, Proof, Query, ReadAccess, ReadJoined};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -197,11 +197,12 @@ impl Shared {
     /// Checks that the caller may still read after `entry`, and returns the caller's private conversations.
     async fn authorize(&self, caller: &Caller<'_>, entry: Index) -> Result<Memberships, ApiError> {
         if caller.proof == Proof::Claimed {
-            self.ask(caller.attach_or_anonymous(Query::Access)?, entry).await?;
+            self.ask(caller.attach_or_anonymous(Query::Access(ReadAccess))?, entry).await?;
             return Ok(Memberships::default());
         }
         let user = names::user(caller.user.as_deref())?;
-        let (found, as_of) = self.ask(caller.attach_or_anonymous(Query::Joined(user.clone()))?, entry).await?;
+        let (found, as_of) =
+            self.ask(caller.attach_or_anonymous(Query::Joined(ReadJoined { user: user.clone() }))?, entry).await?;
         let Found::Conversations(all) = found else {
             return Err(ApiError::Internal("unexpected answer type for a query"));
         };

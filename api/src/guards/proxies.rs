@@ -3,7 +3,7 @@
 //! A forwarding proxy names the client's address in `X-Forwarded-For`. A sign-in proxy, such as that of a company's
 //! single sign-on, names the user in `Lockstep-User`. Neither role implies the other.
 //!
-//! Not here: what the user may do (`lockstep_chat::rights`).
+//! Not here: what the user may do (`lockstep_chat::access`).
 
 use actix_web::HttpRequest;
 use actix_web::http::header::X_FORWARDED_FOR;

@@ -14,7 +14,7 @@ use actix_web::HttpRequest;
 use actix_web::http::header::{AUTHORIZATION, HeaderMap};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Caller as QueryCaller, Invalid, OperationError, Proof, Query, Refusal, TokenHash, TokenKind, UserName,
+    Caller as QueryCaller, Invalid, OperationError, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind, UserName,
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::borrow::Cow;
@@ -154,7 +154,8 @@ const TIMEOUT: Duration = Duration::from_millis(200);
 /// Checks that the caller may see the cluster's state. A closed cluster requires a proof. If no primary answers
 /// within `TIMEOUT`, a sign-in proxy's user or any cached token is enough, even a revoked token.
 pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
-    let asked = tokio::time::timeout(TIMEOUT, service.read(caller.attach_or_anonymous(Query::Access)?)).await;
+    let asked =
+        tokio::time::timeout(TIMEOUT, service.read(caller.attach_or_anonymous(Query::Access(ReadAccess))?)).await;
     let is_known = match asked {
         Ok(Ok(_)) => return Ok(()),
         Ok(Err(failure @ Failure::Operation(OperationError::Refused(_)))) => return Err(failure.into()),
@@ -170,7 +171,7 @@ pub async fn may_see_cluster(service: &ClientService, caller: &Caller<'_>) -> Re
 /// Checks that the cluster knows the caller, whatever the scope of the token. This does not count as a use.
 pub async fn may_enter(service: &ClientService, caller: &Caller<'_>) -> Result<(), ApiError> {
     let Proof::Token(hash) = caller.proof else {
-        return Ok(service.read(caller.attach_or_anonymous(Query::Access)?).await.map(drop)?);
+        return Ok(service.read(caller.attach_or_anonymous(Query::Access(ReadAccess))?).await.map(drop)?);
     };
     match service.valid_token(hash).await?.kind {
         TokenKind::Link => Err(Failure::Operation(Refusal::Unauthenticated.into()).into()),

@@ -7,7 +7,8 @@ use crate::parse::instants::now;
 use crate::service::{ClientService, Failure};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Caller, ChannelName, Details, Expire, ExpireAt, Found, OperationError, Outcome, Proof, Query, UserName,
+    Caller, ChannelName, Details, Expire, ExpireAt, Found, OperationError, Outcome, Proof, Query, ReadDue, ReadExpired,
+    UserName,
 };
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -75,7 +76,7 @@ pub async fn run(service: ClientService) {
 /// One check: removes what has expired at `now`.
 pub async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
-        let channels = match due(service, Query::Due(now)).await {
+        let channels = match due(service, Query::Due(ReadDue { now })).await {
             Err(Failure::Operation(OperationError::UpgradeUnfinished)) => {
                 return remove_old_in_version_9(service, now).await;
             }
@@ -94,7 +95,7 @@ pub async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), F
 /// `Expire` trusts the clock of ids. So it is first sent for no channel, which shows whether that clock is ahead.
 async fn remove_old_in_version_9(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
     for _ in 0..ROUNDS_MAX {
-        let channels = due(service, Query::Expired(now)).await?;
+        let channels = due(service, Query::Expired(ReadExpired { now })).await?;
         if channels.is_empty() {
             break;
         }

@@ -297,6 +297,7 @@ impl<'a> Body<'a> {
             Found::Channel(channel) => Self::Channel { channel: described(channel) },
             Found::WithNotes(..)
             | Found::WithDetails(..)
+            | Found::WithAttributes(..)
             | Found::ScanStoppedAt(..)
             | Found::Access { .. }
             | Found::Token(_)

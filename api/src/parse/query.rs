@@ -13,7 +13,9 @@ use actix_web::web;
 use lockstep_protocol::feed::{ParsePositionError, Position};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChannelName, Emoji, FileName, Found, Invalid, PAGE_MAX, Page, Period, Query, Term, UserName,
+    ChannelName, Emoji, FileName, Found, Invalid, PAGE_MAX, Page, Period, Query, ReadAccounts, ReadAudit, ReadChannels,
+    ReadHistory, ReadMembers, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, Term,
+    UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -156,24 +158,28 @@ impl Parameters {
 impl List {
     fn query(self, page: Page) -> Query {
         match self {
-            Self::History { channel } => Query::History { channel, page },
-            Self::Stars { channel, user } => Query::Stars { channel, user, page },
-            Self::StarsOf { user } => Query::StarsOf { user, page },
-            Self::WithoutHiddenReplies { channel } => Query::WithoutHiddenReplies { channel, page },
-            Self::Replies { id } => Query::Replies { id, page },
-            Self::Search { terms } => Query::Search { terms, page },
+            Self::History { channel } => Query::History(ReadHistory { channel, page }),
+            Self::Stars { channel, user } => Query::Stars(ReadStars { channel, user, page }),
+            Self::StarsOf { user } => Query::StarsOf(ReadStarsOf { user, page }),
+            Self::WithoutHiddenReplies { channel } => {
+                Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, page })
+            }
+            Self::Replies { id } => Query::Replies(ReadReplies { id, page }),
+            Self::Search { terms } => Query::Search(ReadSearch { terms, page }),
         }
     }
 
     /// The reverse of `query`. `None` if the query is not for a page of messages.
     fn of(query: &Query) -> Option<(Self, Page)> {
         Some(match query.clone() {
-            Query::History { channel, page } => (Self::History { channel }, page),
-            Query::Stars { channel, user, page } => (Self::Stars { channel, user }, page),
-            Query::StarsOf { user, page } => (Self::StarsOf { user }, page),
-            Query::WithoutHiddenReplies { channel, page } => (Self::WithoutHiddenReplies { channel }, page),
-            Query::Replies { id, page } => (Self::Replies { id }, page),
-            Query::Search { terms, page } => (Self::Search { terms }, page),
+            Query::History(ReadHistory { channel, page }) => (Self::History { channel }, page),
+            Query::Stars(ReadStars { channel, user, page }) => (Self::Stars { channel, user }, page),
+            Query::StarsOf(ReadStarsOf { user, page }) => (Self::StarsOf { user }, page),
+            Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, page }) => {
+                (Self::WithoutHiddenReplies { channel }, page)
+            }
+            Query::Replies(ReadReplies { id, page }) => (Self::Replies { id }, page),
+            Query::Search(ReadSearch { terms, page }) => (Self::Search { terms }, page),
             _ => return None,
         })
     }
@@ -238,21 +244,21 @@ pub fn channels(query: &str) -> Result<Query, ApiError> {
         Some(Cursor::Channels { after }) => Some(after),
         Some(Cursor::Messages { .. } | Cursor::Dated { .. }) => return Err(not_ours().into()),
     };
-    Ok(Query::Channels { limit, after })
+    Ok(Query::Channels(ReadChannels { limit, after }))
 }
 
 /// `GET /v1/users`. The cursor is the last handle of the previous page.
 pub fn users(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let after = parameters.get("cursor")?.map(UserName::new).transpose().map_err(|_| not_ours())?;
-    Ok(Query::Accounts { limit: parameters.limit()?, after })
+    Ok(Query::Accounts(ReadAccounts { limit: parameters.limit()?, after }))
 }
 
 /// `GET /v1/channels/{channel}/members`. The cursor is the last name of the previous page.
 pub fn members(query: &str, channel: ChannelName) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let after = parameters.get("cursor")?.map(UserName::new).transpose().map_err(|_| not_ours())?;
-    Ok(Query::Members { channel, limit: parameters.limit()?, after })
+    Ok(Query::Members(ReadMembers { channel, limit: parameters.limit()?, after }))
 }
 
 /// `DELETE /v1/channels/{channel}/members`.
@@ -280,7 +286,7 @@ pub fn reaction(query: &str) -> Result<Emoji, ApiError> {
 pub fn audit(query: &str) -> Result<Query, ApiError> {
     let parameters = Parameters::of(query)?;
     let before = parameters.get("cursor")?.map(str::parse).transpose().map_err(|_| not_ours())?;
-    Ok(Query::Audit { limit: parameters.limit()?, before })
+    Ok(Query::Audit(ReadAudit { limit: parameters.limit()?, before }))
 }
 
 /// `GET /v1/events` and `GET /v1/socket`. `last` is the position that a browser sends when it reconnects. It overrides

@@ -14,7 +14,9 @@ use crate::service::tokens::{SessionLimits, Tokens};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::ViewNumber;
-use lockstep_protocol::operation::{Answer, Found, Operation, OperationError, Outcome, Proof, Query, Receipt, Refusal};
+use lockstep_protocol::operation::{
+    Answer, Found, Operation, OperationError, Outcome, Proof, Query, ReadAccess, Receipt, Refusal,
+};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -105,7 +107,7 @@ impl ClientService {
                 // exceptions, because an open cluster can refuse them with this error, too.
                 let needs_proof = matches!(
                     query.split().1,
-                    Query::Token(_) | Query::Tokens(_) | Query::Joined(_) | Query::Audit { .. } | Query::Expired(_)
+                    Query::Token(_) | Query::Tokens(_) | Query::Joined(_) | Query::Audit(_) | Query::Expired(_)
                 );
                 if failure.is_unauthenticated() && !has_proof && !needs_proof {
                     self.is_closed.store(true, Ordering::Relaxed);
@@ -118,7 +120,7 @@ impl ClientService {
 
     /// Asks whether the cluster is closed, and retries until it answers.
     pub async fn learn_access(&self) {
-        while self.ask(Query::Access).await.is_err() {
+        while self.ask(Query::Access(ReadAccess)).await.is_err() {
             tokio::time::sleep(LEARN_PAUSE).await;
         }
     }
@@ -131,7 +133,7 @@ impl ClientService {
     /// Whether the cluster is closed now. An open one may have been closed since it was asked last.
     pub async fn refresh_is_closed(&self) -> bool {
         if !self.is_closed() {
-            let _ = self.ask(Query::Access).await; // Without an answer, the cached state applies.
+            let _ = self.ask(Query::Access(ReadAccess)).await; // Without an answer, the cached state applies.
         }
         self.is_closed()
     }

@@ -109,6 +109,7 @@ mod tests {
     use super::*;
     use futures_util::FutureExt;
     use lockstep_protocol::ids::{Index, ViewNumber};
+    use lockstep_protocol::operation::ReadHistory;
     use lockstep_protocol::operation::{ChannelName, OperationError, Page};
     use lockstep_protocol::page::Messages;
     use std::cell::{Cell, RefCell};
@@ -140,7 +141,7 @@ mod tests {
 
     fn newest(channel: &str) -> Query {
         let page = Page { limit: 100, before: None, after: None, ascending: false };
-        Query::History { channel: ChannelName::new(channel).expect("a name"), page }
+        Query::History(ReadHistory { channel: ChannelName::new(channel).expect("a name"), page })
     }
 
     fn reading(index: u64) -> Arc<QueryResult> {

@@ -4,7 +4,9 @@
 use crate::parse::names;
 use crate::service::{ClientService, Failure};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Caller, ChannelName, MarkRead, Operation, OperationError, Proof, Query, UserName};
+use lockstep_protocol::operation::{
+    Caller, ChannelName, MarkRead, Operation, OperationError, Proof, Query, ReadAccess, UserName,
+};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -65,7 +67,7 @@ impl ClientService {
             // The caller's token may have been revoked since the last write.
             Some(_) => {
                 let caller = Caller { user: reader.0.clone(), proof: reader.1 };
-                self.read(Query::By(caller, Query::Access.into())).await?;
+                self.read(Query::By(caller, Query::Access(ReadAccess).into())).await?;
             }
             None => {}
         }

@@ -10,7 +10,7 @@ use crate::parse::names;
 use crate::service::{ClientService, Failure};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Found, Operation, Proof, Query, RecordTokenUse, Refusal, Token, TokenHash, TokenKind,
+    Found, Operation, Proof, Query, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind,
 };
 use std::collections::HashMap;
 use std::future::pending;
@@ -145,7 +145,7 @@ impl ClientService {
 
     /// Reads a token from the cluster. This does not count as a use.
     pub(crate) async fn stored_token(&self, hash: TokenHash) -> Result<Token, Failure> {
-        let reading = self.read(Query::Token(hash)).await?;
+        let reading = self.read(Query::Token(ReadToken { hash })).await?;
         let Found::Token(token) = &reading.found else {
             return Err(Failure::Internal("unexpected answer type for a token query"));
         };

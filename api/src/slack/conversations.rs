@@ -11,7 +11,8 @@ use crate::parse::names;
 use crate::v1::conversations::open_operation;
 use lockstep_protocol::operation::{
     CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, CreateChannel,
-    DIRECT_MEMBERS_MAX, Details, Found, Label, Opening, Outcome, PAGE_MAX, Query, Topic, UserName, slack,
+    DIRECT_MEMBERS_MAX, Details, Found, Label, Opening, Outcome, PAGE_MAX, Query, ReadAccounts, ReadChannel,
+    ReadChannels, ReadJoined, ReadMembers, Topic, UserName, slack,
 };
 use serde_json::{Value, json};
 
@@ -46,7 +47,7 @@ fn users_of(list: &str) -> Result<Vec<UserName>, SlackError> {
 
 impl SlackRequest<'_> {
     async fn described(&self, channel: ChannelName) -> Result<(Channel, Details), SlackError> {
-        let reading = self.read(Query::Channel { channel }).await?;
+        let reading = self.read(Query::Channel(ReadChannel { channel })).await?;
         let (found, details) = match &reading.found {
             Found::WithDetails(found, details) => (&**found, details.values().next().cloned()),
             found => (found, None),
@@ -56,7 +57,7 @@ impl SlackRequest<'_> {
     }
 
     async fn members_of(&self, channel: &ChannelName, limit: u32) -> Result<Vec<UserName>, SlackError> {
-        let query = Query::Members { channel: channel.clone(), limit, after: None };
+        let query = Query::Members(ReadMembers { channel: channel.clone(), limit, after: None });
         match &self.read(query).await?.found {
             Found::Members { members, .. } => Ok(members.clone()),
             _ => Err(unexpected_answer()),
@@ -121,8 +122,8 @@ impl SlackRequest<'_> {
     ) -> Result<(Vec<UserName>, Option<UserName>), SlackError> {
         let is_first = after.is_none();
         let query = match channel.is_private() {
-            true => Query::Members { channel: channel.clone(), limit, after },
-            false => Query::Accounts { limit, after },
+            true => Query::Members(ReadMembers { channel: channel.clone(), limit, after }),
+            false => Query::Accounts(ReadAccounts { limit, after }),
         };
         let reading = self.read(query).await?;
         let (members, last) = match &reading.found {
@@ -238,7 +239,7 @@ impl SlackRequest<'_> {
     }
 
     async fn private_channels(&self, after: Option<&ChannelName>) -> Result<Vec<Value>, SlackError> {
-        let reading = self.read_own(Query::Joined(self.me.clone())).await?;
+        let reading = self.read_own(Query::Joined(ReadJoined { user: self.me.clone() })).await?;
         let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
         let is_next = |name: &ChannelName| name.is_private() && after.is_none_or(|after| name > after);
         let next = all.iter().filter(|one| is_next(&one.channel.name));
@@ -251,7 +252,7 @@ impl SlackRequest<'_> {
         &self,
         after: Option<ChannelName>,
     ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
-        let reading = self.read(Query::Channels { limit: PAGE_MAX, after }).await?;
+        let reading = self.read(Query::Channels(ReadChannels { limit: PAGE_MAX, after })).await?;
         let (found, details) = match &reading.found {
             Found::WithDetails(found, details) => (&**found, Some(details)),
             found => (found, None),

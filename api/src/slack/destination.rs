@@ -7,7 +7,9 @@ use super::json::unwrap_found;
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel, unexpected_answer};
 use crate::service::pages::QueryResult;
-use lockstep_protocol::operation::{Caller, Channel, ChannelName, Found, Label, Page, Proof, Query, Term, slack};
+use lockstep_protocol::operation::{
+    Caller, Channel, ChannelName, Found, Label, Page, Proof, Query, ReadChannel, ReadJoined, ReadSearch, Term, slack,
+};
 use std::sync::Arc;
 
 /// How many channels of one title are searched for a message of the caller. Other users control their number.
@@ -27,7 +29,7 @@ impl SlackRequest<'_> {
         if proof == Proof::Claimed {
             return Ok(Vec::new());
         }
-        let reading = self.read_with(proof, Query::Joined(self.me.clone())).await?;
+        let reading = self.read_with(proof, Query::Joined(ReadJoined { user: self.me.clone() })).await?;
         let Found::Conversations(all) = &reading.found else { return Err(unexpected_answer()) };
         let title = title.to_lowercase();
         let is_title = |own: &Label| own.as_str().to_lowercase() == title;
@@ -61,7 +63,7 @@ impl SlackRequest<'_> {
     }
 
     async fn find_channel(&self, channel: ChannelName) -> Result<Option<Channel>, SlackError> {
-        let reading = match self.read_with(Proof::Gateway, Query::Channel { channel }).await {
+        let reading = match self.read_with(Proof::Gateway, Query::Channel(ReadChannel { channel })).await {
             Err(refused) if refused.code == "channel_not_found" => return Ok(None),
             reading => reading?,
         };
@@ -100,7 +102,7 @@ impl SlackRequest<'_> {
     async fn has_written_in(&self, channel: &ChannelName) -> Result<bool, SlackError> {
         let terms = vec![Term::From(self.me.clone()), Term::In(channel.clone())];
         let page = Page { limit: 1, before: None, after: None, ascending: false };
-        let reading = self.read_with(Proof::Gateway, Query::Search { terms, page }).await?;
+        let reading = self.read_with(Proof::Gateway, Query::Search(ReadSearch { terms, page })).await?;
         let Found::MessagesAcrossChannels { messages, has_more } = unwrap_found(&reading.found).0 else {
             return Err(unexpected_answer());
         };

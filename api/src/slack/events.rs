@@ -13,7 +13,8 @@ fn channel_of(subject: &Subject) -> Option<(&Channel, Option<&Details>)> {
     match subject {
         Subject::Channel(channel) => Some((channel, None)),
         Subject::WithDetails(channel, details) => Some((channel, Some(details))),
-        Subject::Message(..) | Subject::Account | Subject::User(_) => None,
+        Subject::DescribedChannel(one) => Some((&one.channel, one.details.as_ref())),
+        Subject::Message(..) | Subject::Account | Subject::User(_) | Subject::Profile(_) => None,
     }
 }
 

@@ -10,7 +10,7 @@ use crate::json::messages::notes_about;
 use crate::parse::json_size;
 use crate::service::pages::QueryResult;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Found, Note, Page, Query};
+use lockstep_protocol::operation::{Found, Note, Page, Query, ReadMessage, ReadReplies, ReadWithoutHiddenReplies};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -105,7 +105,7 @@ impl SlackRequest<'_> {
 
     pub async fn history(&self) -> Answer {
         let channel = self.channel()?;
-        let query = |page| Query::WithoutHiddenReplies { channel: channel.clone(), page };
+        let query = |page| Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel: channel.clone(), page });
         let (messages, next) = self.messages(self.page(false)?, query).await?;
         Ok(paged(json!({ "messages": messages, "pin_count": 0 }), next))
     }
@@ -119,7 +119,7 @@ impl SlackRequest<'_> {
             _ => None,
         });
         match first {
-            Some(id) => self.read(Query::Message { id }).await,
+            Some(id) => self.read(Query::Message(ReadMessage { id })).await,
             None => Ok(reading),
         }
     }
@@ -140,7 +140,7 @@ impl SlackRequest<'_> {
         if page.limit == 0 {
             return Ok(paged(json!({ "messages": messages }), Some(id.to_string())));
         }
-        let (replies, next) = self.messages(page, |page| Query::Replies { id, page }).await?;
+        let (replies, next) = self.messages(page, |page| Query::Replies(ReadReplies { id, page })).await?;
         messages.extend(replies);
         Ok(paged(json!({ "messages": messages }), next))
     }

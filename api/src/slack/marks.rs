@@ -10,7 +10,9 @@ use super::refused::SlackError;
 use super::request::{SlackRequest, channel, unexpected_answer};
 use crate::json::messages::notes_about;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{ChangeStar, ChannelName, Emoji, Found, Page, Query, React, slack};
+use lockstep_protocol::operation::{
+    ChangeStar, ChannelName, Emoji, Found, Page, Query, React, ReadStars, ReadStarsOf, slack,
+};
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Value, json};
 
@@ -58,8 +60,10 @@ impl SlackRequest<'_> {
     ) -> Result<(Vec<Value>, Option<Timestamp>), SlackError> {
         let user = self.me.clone();
         let reading = match channel {
-            Some(channel) => self.read(Query::Stars { channel: channel.clone(), user: Some(user), page }).await?,
-            None => self.read(Query::StarsOf { user, page }).await?,
+            Some(channel) => {
+                self.read(Query::Stars(ReadStars { channel: channel.clone(), user: Some(user), page })).await?
+            }
+            None => self.read(Query::StarsOf(ReadStarsOf { user, page })).await?,
         };
         let (found, notes, _) = unwrap_found(&reading.found);
         let item = |message: MessageRef<'_>| {

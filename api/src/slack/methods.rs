@@ -8,7 +8,7 @@ use super::{TEAM, TEAM_NAME};
 use crate::parse::instants::now;
 use crate::server::dispatch::ClientApi;
 use actix_web::{HttpRequest, web};
-use lockstep_protocol::operation::{Caller, Query, slack};
+use lockstep_protocol::operation::{Caller, Query, ReadAccess, slack};
 use serde_json::{Map, Value, json};
 
 pub type Answer = Result<Value, SlackError>;
@@ -74,7 +74,7 @@ impl SlackRequest<'_> {
 
     /// Asks the primary, because a token may be revoked.
     async fn check_token(&self) -> Result<(), SlackError> {
-        match self.read_own(Query::Access).await {
+        match self.read_own(Query::Access(ReadAccess)).await {
             Err(refused) if refused.code != "missing_scope" => Err(refused),
             _ => Ok(()), // A token that may only post is valid, too.
         }
@@ -95,7 +95,7 @@ impl SlackRequest<'_> {
     /// Returns the URL of a web socket, with the host that the client used. Any gateway behind this host can serve the
     /// socket.
     async fn connect(&self, kind: Kind) -> Answer {
-        self.read_own(Query::Access).await?;
+        self.read_own(Query::Access(ReadAccess)).await?;
         let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
         let ticket = self.api.tickets.issue(caller, kind, now()).ok_or_else(unexpected_answer)?;
         let (scheme, own) = self.api.url.split_once("://").unwrap_or(("http", &self.api.url));
@@ -108,7 +108,7 @@ impl SlackRequest<'_> {
     }
 
     async fn team(&self) -> Answer {
-        self.read_own(Query::Access).await?;
+        self.read_own(Query::Access(ReadAccess)).await?;
         Ok(
             json!({ "team": { "id": TEAM, "name": TEAM_NAME, "domain": "lockstep", "url": format!("{}/", self.api.url) } }),
         )

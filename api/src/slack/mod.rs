@@ -7,7 +7,7 @@
 //!
 //! - `parameters` come in the query, as a form, as JSON or as multipart/form-data.
 //! - Errors are HTTP 200 with `"ok": false` and one of Slack's codes (`refused`). The rate limit gives 429.
-//! - Channels and users have ids (`lockstep_chat::slack`).
+//! - Channels and users have ids (`lockstep_chat::types::slack`).
 //!
 //! Reading order: `request` (one request), `methods` (the table of methods), then a file for each group of methods.
 //! `destination` finds the channel of a post. `content` splits a post into a text and extras; `plain` turns blocks and

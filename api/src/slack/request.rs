@@ -12,8 +12,8 @@ use crate::service::{ClientService, Failure};
 use actix_web::HttpRequest;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Action, ChannelName, Found, IdempotencyKey, Operation, OperationError, Outcome, Proof, Query, Refusal, ScopedKey,
-    UserName, slack,
+    Action, ChannelName, Found, IdempotencyKey, Operation, OperationError, Outcome, Proof, Query, ReadMessage, Refusal,
+    ScopedKey, UserName, slack,
 };
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -134,7 +134,7 @@ impl<'a> SlackRequest<'a> {
     pub async fn find_message(&self, field: &str) -> Result<(Timestamp, Arc<QueryResult>), SlackError> {
         let (channel, text) = (self.channel()?, self.parameters.needed(field)?);
         let id = Timestamp::parse(text).map_err(|reason| SlackError::because("bad_timestamp", reason))?;
-        let reading = self.read(Query::Message { id }).await?;
+        let reading = self.read(Query::Message(ReadMessage { id })).await?;
         match unwrap_found(&reading.found).0 {
             Found::Message(message) if message.channel == channel => Ok((id, reading)),
             Found::Message(_) => Err(Failure::Operation(Refusal::MessageNotFound(id).into()).into()),

@@ -22,7 +22,7 @@ use crate::server::dispatch::ClientApi;
 use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_protocol::operation::{
-    Caller as QueryCaller, ChannelName, Found, OperationError, Proof, Query, Refusal, UserName, slack,
+    Caller as QueryCaller, ChannelName, Found, OperationError, Proof, Query, ReadMembers, Refusal, UserName, slack,
 };
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -190,7 +190,7 @@ impl Socket {
     async fn is_group(&mut self, channel: &ChannelName) -> bool {
         if channel.is_direct() && !self.groups.contains_key(channel) {
             let caller = QueryCaller { user: self.me.clone(), proof: Proof::Gateway };
-            let query = Query::Members { channel: channel.clone(), limit: 2, after: None };
+            let query = Query::Members(ReadMembers { channel: channel.clone(), limit: 2, after: None });
             if let Ok(reading) = self.api.service.read(Query::By(caller, query.into())).await {
                 self.groups.insert(channel.clone(), matches!(reading.found, Found::Members { has_more: true, .. }));
             }

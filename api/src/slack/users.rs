@@ -5,7 +5,7 @@ use super::json::user;
 use super::methods::Answer;
 use super::refused::SlackError;
 use super::request::{SlackRequest, unexpected_answer};
-use lockstep_protocol::operation::{Account, Found, Query, USER_BYTES_MAX, UserName, slack};
+use lockstep_protocol::operation::{Account, Found, Query, ReadAccounts, USER_BYTES_MAX, UserName, slack};
 use serde_json::json;
 
 /// The greatest possible name that sorts before `user`. The page after this name begins with the user's account.
@@ -29,7 +29,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn users(&self) -> Answer {
-        let query = Query::Accounts { limit: self.parameters.limit()?, after: self.user_before()? };
+        let query = Query::Accounts(ReadAccounts { limit: self.parameters.limit()?, after: self.user_before()? });
         let reading = self.read(query).await?;
         let Found::Accounts { accounts, has_more } = &reading.found else { return Err(unexpected_answer()) };
         let members: Vec<_> = accounts.iter().map(|account| user(&account.user, Some(account))).collect();
@@ -38,7 +38,7 @@ impl SlackRequest<'_> {
     }
 
     async fn account(&self, name: &UserName) -> Result<Option<Account>, SlackError> {
-        let reading = self.read(Query::Accounts { limit: 1, after: before(name) }).await?;
+        let reading = self.read(Query::Accounts(ReadAccounts { limit: 1, after: before(name) })).await?;
         let Found::Accounts { accounts, .. } = &reading.found else { return Err(unexpected_answer()) };
         Ok(accounts.first().filter(|account| account.user == *name).cloned())
     }

@@ -1,7 +1,7 @@
 //! The calls about accounts: users, their tokens, and the audit trail. A web socket cannot carry them, because some of
 //! them show a secret. `conversations.rs`, `files.rs` and `session.rs` share the helpers of this file.
 //!
-//! Not here: who may do what (`lockstep_chat::rights`), and sign-in (`session.rs`).
+//! Not here: who may do what (`lockstep_chat::access`), and sign-in (`session.rs`).
 
 use crate::call::routes::{Call, Match};
 use crate::error::ApiError;
@@ -19,7 +19,8 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Action, AddUser, ChangeUser, CreatePasswordLink, CreateToken, DisableUser, Found, Invalid, Label,
-    Operation, Outcome, Proof, Query, RevokeToken, Scope, Token, TokenHash, TokenKind, UserChange, UserName,
+    Operation, Outcome, Proof, Query, ReadAudit, ReadTokens, RevokeToken, Scope, Token, TokenHash, TokenKind,
+    UserChange, UserName,
 };
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -165,7 +166,7 @@ impl UserRequest<'_> {
         let query = match call {
             Call::Users => query::users(self.request.query_string())?,
             Call::Audit => query::audit(self.request.query_string())?,
-            _ => Query::Tokens(self.me.clone()),
+            _ => Query::Tokens(ReadTokens { user: self.me.clone() }),
         };
         let reading = self.api.service.read(self.caller.attach_if_authenticated(query)?).await?;
         let mut found = reading.found.clone();
@@ -187,7 +188,10 @@ impl UserRequest<'_> {
     async fn confirm_admin(&self, password: Option<String>) -> Result<(), ApiError> {
         let confirmed = self.confirm(password).await;
         if confirmed == Err(ApiError::PasswordNeeded) {
-            self.api.service.read(self.caller.asks_as(&self.me, Query::Audit { limit: 1, before: None })).await?;
+            self.api
+                .service
+                .read(self.caller.asks_as(&self.me, Query::Audit(ReadAudit { limit: 1, before: None })))
+                .await?;
         }
         confirmed
     }

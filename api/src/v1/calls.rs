@@ -18,7 +18,7 @@ use bytes::Bytes;
 use futures_util::future::join;
 use lockstep_protocol::operation::{
     Action, CreateChannel, DeleteMessage, EditMessage, Operation, OperationError, Outcome, Post, Proof, Query, React,
-    Receipt, RemoveChannel, RichPost, ScopedKey, Star, Unstar,
+    ReadChannel, ReadMessage, Receipt, RemoveChannel, RichPost, ScopedKey, Star, Unstar,
 };
 use serde::Serialize;
 use serde_json::json;
@@ -90,7 +90,7 @@ pub async fn answer(
         }
         Call::Star => write(service, request, Action::Star(Star { id: names::id(request.subject)? })).await,
         Call::Unstar => write(service, request, Action::Unstar(Unstar { id: names::id(request.subject)? })).await,
-        Call::Message => read(service, request, Query::Message { id: names::id(request.subject)? }).await,
+        Call::Message => read(service, request, Query::Message(ReadMessage { id: names::id(request.subject)? })).await,
         Call::Search => read(service, request, query::search(request.query)?).await,
         Call::Replies => read(service, request, query::replies(request.query, names::id(request.subject)?)?).await,
         Call::CreateChannel => {
@@ -101,7 +101,9 @@ pub async fn answer(
         Call::RemoveChannel => {
             write(service, request, RemoveChannel { channel: names::channel(request.subject)? }.into()).await
         }
-        Call::Channel => read(service, request, Query::Channel { channel: names::channel(request.subject)? }).await,
+        Call::Channel => {
+            read(service, request, Query::Channel(ReadChannel { channel: names::channel(request.subject)? })).await
+        }
         Call::Channels => read(service, request, query::channels(request.query)?).await,
         Call::Cluster => {
             let (report, allowed) = join(service.cluster(), caller::may_see_cluster(service, request.caller)).await;

@@ -1,6 +1,6 @@
 //! The calls about private conversations, and about a channel's members, title, topic and archiving.
 //!
-//! Not here: who may see what (`lockstep_chat::conversations`).
+//! Not here: who may see what (`lockstep_chat::channels`).
 
 use crate::call::routes::Call;
 use crate::error::ApiError;
@@ -14,8 +14,8 @@ use actix_web::http::StatusCode;
 use actix_web::{HttpResponse, web};
 use lockstep_protocol::operation::{
     AddMember, ChangeChannel, Channel, ChannelChange, ChannelName, Conversation, DIRECT_MEMBERS_MAX, Found, Invalid,
-    Label, OpenConversation, Opening, Operation, OperationError, Outcome, Query, Refusal, RemoveMember, Topic,
-    UserName,
+    Label, OpenConversation, Opening, Operation, OperationError, Outcome, Query, ReadJoined, Refusal, RemoveMember,
+    Topic, UserName,
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -59,7 +59,11 @@ impl UserRequest<'_> {
     }
 
     async fn list(&self) -> Result<HttpResponse, ApiError> {
-        let reading = self.api.service.read(self.caller.asks_as(&self.me, Query::Joined(self.me.clone()))).await?;
+        let reading = self
+            .api
+            .service
+            .read(self.caller.asks_as(&self.me, Query::Joined(ReadJoined { user: self.me.clone() })))
+            .await?;
         let Found::Conversations(all) = &reading.found else { return Err(UNEXPECTED_ANSWER) };
         let all: Vec<_> = all.iter().map(conversation_json).collect();
         Ok(HttpResponse::Ok().json(json!({ "user": self.me.as_str(), "conversations": all })))

@@ -29,7 +29,7 @@ use lockstep_net::acceptor;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     AddPart, BeginFile, Caller, CreateChannel, File, FileInfo, Found, IdempotencyKey, Invalid, MimeType, Operation,
-    OperationError, PART_BYTES_MAX, Proof, Query, Refusal,
+    OperationError, PART_BYTES_MAX, Proof, Query, ReadFile, ReadFilePart, Refusal,
 };
 use lockstep_protocol::packed::Packed;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
@@ -88,7 +88,7 @@ impl UserRequest<'_> {
             return Ok((id, 0));
         }
         for _ in 0..RESTARTS_MAX {
-            match self.find(self.as_uploader(Query::File(id))).await {
+            match self.find(self.as_uploader(Query::File(ReadFile { id }))).await {
                 Err(ApiError::Operation { error: OperationError::Refused(Refusal::FileNotFound(_)), .. }) => {
                     id = self.begin(begun, &format!("upload-after-{id}")).await?;
                 }
@@ -147,7 +147,7 @@ impl UserRequest<'_> {
     /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
     /// files.
     async fn compare(&self, (id, offset): (Timestamp, u32), part: &[u8]) -> Result<(), ApiError> {
-        match &self.api.service.read(self.as_uploader(Query::FilePart(id, offset))).await?.found {
+        match &self.api.service.read(self.as_uploader(Query::FilePart(ReadFilePart { id, offset }))).await?.found {
             Found::FilePart(stored) if stored.0 == part => Ok(()),
             _ => Err(ApiError::Operation { error: OperationError::KeyReused, key: None }),
         }
@@ -175,7 +175,8 @@ impl UserRequest<'_> {
 
     async fn download(&self) -> Result<HttpResponse, ApiError> {
         let id = names::id(self.subject)?;
-        let (File { info, .. }, received) = self.find(self.caller.attach_if_authenticated(Query::File(id))?).await?;
+        let (File { info, .. }, received) =
+            self.find(self.caller.attach_if_authenticated(Query::File(ReadFile { id }))?).await?;
         if received < info.bytes {
             let error = OperationError::Refused(Refusal::FileIncomplete(id));
             return Err(ApiError::Operation { error, key: None });
@@ -184,7 +185,7 @@ impl UserRequest<'_> {
         if is_cached(self.request, &tag) {
             return Ok(head(StatusCode::NOT_MODIFIED, tag, &info).finish());
         }
-        let first = self.caller.attach_if_authenticated(Query::FilePart(id, 0))?;
+        let first = self.caller.attach_if_authenticated(Query::FilePart(ReadFilePart { id, offset: 0 }))?;
         let parts = try_unfold((self.api.service.clone(), 0), move |(service, offset)| {
             next_part(service, first.clone(), (id, offset, info.bytes))
         });
@@ -238,8 +239,8 @@ async fn next_part(
         return Ok(None);
     }
     let query = match first {
-        Query::By(caller, _) => Query::By(caller, Query::FilePart(id, offset).into()),
-        _ => Query::FilePart(id, offset),
+        Query::By(caller, _) => Query::By(caller, Query::FilePart(ReadFilePart { id, offset }).into()),
+        _ => Query::FilePart(ReadFilePart { id, offset }),
     };
     let reading = service.read(query).await.map_err(|failure| io::Error::other(ApiError::from(failure).to_string()))?;
     match &reading.found {

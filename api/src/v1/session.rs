@@ -16,8 +16,8 @@ use crate::server::dispatch::ClientApi;
 use crate::v1::accounts;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_protocol::operation::{
-    Account, CreateToken, Found, Invalid, OperationError, Password, Proof, Query, RevokeToken, SetPassword, TokenKind,
-    UsePasswordLink, UserName,
+    Account, CreateToken, Found, Invalid, OperationError, Password, Proof, Query, ReadAccess, ReadPassword,
+    RevokeToken, SetPassword, TokenKind, UsePasswordLink, UserName,
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -69,7 +69,9 @@ type Access = (bool, Option<Account>);
 
 /// None if the cluster gives no answer within `TIMEOUT`, or fails with an error other than `Unauthenticated`.
 async fn access(api: &ClientApi, caller: &Caller<'_>) -> Result<Option<Access>, ApiError> {
-    let asked = tokio::time::timeout(TIMEOUT, api.service.read(caller.attach_if_authenticated(Query::Access)?)).await;
+    let asked =
+        tokio::time::timeout(TIMEOUT, api.service.read(caller.attach_if_authenticated(Query::Access(ReadAccess))?))
+            .await;
     match asked {
         Ok(Ok(reading)) => match &reading.found {
             Found::Access { is_closed, account } => Ok(Some((*is_closed, account.clone()))),
@@ -180,7 +182,7 @@ pub(crate) async fn confirm(
 }
 
 async fn stored(api: &ClientApi, user: &UserName) -> Result<Option<Password>, ApiError> {
-    let reading = api.service.read(Query::Password(user.clone())).await?;
+    let reading = api.service.read(Query::Password(ReadPassword { user: user.clone() })).await?;
     let Found::Password(stored) = &reading.found else {
         return Err(ApiError::Internal("unexpected answer type for a password query"));
     };

@@ -3,36 +3,18 @@
 //! A cluster is open until its operator closes it. An open cluster accepts every name without a proof. But changes to
 //! tokens, passwords and accounts always need a proof, because they stay valid after the cluster is closed.
 
-use crate::{
-    ChannelName, Failure, Overlay, Proof, Refusal, Result, Scope, Token, TokenHash, TokenKind, UserName, accounts,
-    require,
-};
-use std::collections::btree_map::{BTreeMap, Entry};
+pub mod ops;
+pub mod reads;
 
-/// The permission that an operation or a query needs. An operator has every permission.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Right<'a> {
-    /// Any user, unless the token may only post.
-    Read,
-    /// Any user, unless the token may only read or only post.
-    Write,
-    /// Any user, also with a post-only token. A webhook of a private channel posts only there. Other webhooks post to
-    /// all public channels.
-    Post(&'a ChannelName),
-    /// Continuing an upload, which needed `Post` for the file's channel.
-    ContinueUpload,
-    /// This user, or an admin.
-    OwnerOrAdmin(&'a UserName),
-    Admin,
-    /// The caller holds this password link.
-    Link(&'a TokenHash),
-    /// Creating a browser session, or changing a password. The caller needs `Proof::Gateway`.
-    Gateway,
-    /// The caller knows the cluster's secret.
-    Operator,
-    /// The caller holds this token.
-    Token(&'a TokenHash),
-}
+use crate::accounts::{self, Token};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::caller::{Proof, Scope, TokenHash, TokenKind};
+use crate::types::names::UserName;
+use crate::types::refusal::Refusal;
+use std::collections::btree_map::{BTreeMap, Entry};
 
 /// Checks callers against one state of the table, and caches the records that they share.
 pub struct Authorizer<'s> {

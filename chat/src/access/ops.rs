@@ -1,11 +1,19 @@
 //! Create a token, record its use, and revoke it.
 
-use super::{Operation, Validated};
-use crate::overlay::encode;
-use crate::{
-    AccountChange, ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, Timestamp, Token,
-    TokenHash, TokenKind, UserName, accounts, conversations, keys, require,
-};
+use crate::accounts::{self, Token, audit};
+use crate::channels::conversations;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::audit::AccountChange;
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Browser sessions per user. A further sign-in ends the oldest session.
@@ -23,6 +31,8 @@ pub struct CreateToken {
 }
 
 impl Operation for CreateToken {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         [b"t", self.user.as_str().as_bytes(), b"\0", &encode(&self.kind)].concat()
     }
@@ -42,7 +52,7 @@ impl Operation for CreateToken {
         if is_full { Err(Refusal::TooManyTokens.into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let Self { user, token, kind } = self;
         if **kind == TokenKind::Browser {
@@ -53,11 +63,8 @@ impl Operation for CreateToken {
             }
         }
         accounts::put_token(context.store, **token, &Token::new(user.clone(), context.at, (**kind).clone()));
-        context.audit_and_emit(AccountChange::TokenCreated {
-            user: user.clone(),
-            id: context.at,
-            kind: (**kind).clone(),
-        })
+        let change = AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() };
+        audit::add_and_emit(context, change)
     }
 }
 
@@ -70,6 +77,8 @@ pub struct RecordTokenUse {
 }
 
 impl Operation for RecordTokenUse {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         [&b"y"[..], &self.token.0].concat()
     }
@@ -83,7 +92,7 @@ impl Operation for RecordTokenUse {
         if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::Unauthenticated.into()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let mut token = accounts::token(context.store, &self.token)?.ok_or(Refusal::Unauthenticated)?;
         token.used_at = Some(context.at);
         context.store.put(keys::token(&self.token), encode(&token));
@@ -91,7 +100,7 @@ impl Operation for RecordTokenUse {
             account.seen_at = Some(context.at);
             accounts::put(context.store, &token.user, &account);
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
@@ -103,6 +112,10 @@ pub struct RevokeToken {
 }
 
 impl Operation for RevokeToken {
+    type Output = Done;
+
+    const MAY_REVOKE_OWN_TOKEN: bool = true;
+
     fn request_identity(&self) -> Vec<u8> {
         [b"v", &self.id.0.to_be_bytes()[..], self.user.as_str().as_bytes()].concat()
     }
@@ -116,8 +129,8 @@ impl Operation for RevokeToken {
         if is_there { Ok(ChannelName::accounts()) } else { Err(Refusal::TokenNotFound(self.id).into()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         require(accounts::revoke(context.store, &self.user, self.id)?, Refusal::TokenNotFound(self.id))?;
-        context.audit_and_emit(AccountChange::TokenRevoked { user: self.user.clone(), id: self.id })
+        audit::add_and_emit(context, AccountChange::TokenRevoked { user: self.user.clone(), id: self.id })
     }
 }

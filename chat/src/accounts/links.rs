@@ -1,9 +1,14 @@
 //! Remembers which admin made a password link, because the link must end with that admin's role.
 //!
-//! A link opens another user's account. Links from before [`crate::GUARDS_SINCE`] end only by their age.
+//! A link opens another user's account. Links from before `GUARDS_SINCE` end only by their age.
 
-use crate::overlay::{decode, encode};
-use crate::{Context, Result, Token, TokenHash, TokenKind, UserName, accounts, keys};
+use crate::accounts::{self, Token};
+use crate::request::context::Context;
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{decode, encode};
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::names::UserName;
 
 /// Stores a link for `user`, made by the caller.
 pub(crate) fn put(context: &mut Context<'_, '_, '_>, user: &UserName, link: TokenHash) {

@@ -1,45 +1,27 @@
-//! Accounts, and the tokens that authenticate their users. Permissions are in `rights.rs`.
+//! Accounts, and the tokens that authenticate their users. Permissions are in `access`.
 //!
 //! - An account never changes its name. It owns the messages and stars that are stored under this name.
 //! - Only the hash of a token is stored. Password links and browser sessions are tokens, too.
 //! - A disabled account has no tokens. So most requests need only the token's record.
 
-use crate::kv::Direction;
-use crate::overlay::{decode, encode};
-use crate::{
-    ChannelName, Failure, Found, Label, Overlay, Password, ReadKv, Refusal, Result, Timestamp, TokenHash, UserName,
-    keys, scan,
-};
+pub mod attributes;
+pub mod audit;
+pub(crate) mod links;
+pub mod ops;
+pub mod reads;
+
+use crate::table::failure::Failure;
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, decode, encode};
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::names::{Label, Password, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// How long a password link is valid.
 const LINK_LIFETIME_US: u64 = 7 * 24 * 3_600 * 1_000_000;
-
-/// The permissions of a program's token.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Scope {
-    /// All permissions of the user.
-    All,
-    Read,
-    Post,
-}
-
-/// Stored on disk: add new variants at the end.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum TokenKind {
-    /// A single-use link for setting a password.
-    Link,
-    /// The session of a browser.
-    Browser,
-    Program {
-        name: Label,
-        scope: Scope,
-    },
-    /// A program that may post to `channel`. If that one is public, it may post to any public channel.
-    Webhook {
-        channel: ChannelName,
-    },
-}
 
 /// A token, without its secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -100,7 +82,7 @@ impl Record {
         Self { added_at, is_admin, is_disabled: false, password: None, display_name: None, seen_at: None }
     }
 
-    fn named(&self, user: UserName) -> Account {
+    pub(crate) fn named(&self, user: UserName) -> Account {
         let Self { added_at, is_admin, is_disabled, ref password, ref display_name, seen_at } = *self;
         let (has_password, display_name) = (password.is_some(), display_name.clone());
         Account { user, added_at, is_admin, is_disabled, has_password, display_name, seen_at }
@@ -199,15 +181,6 @@ pub(crate) fn tokens(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Token>>
         found.extend(token(store, &decode(&key, &hash)?)?);
     }
     Ok(found)
-}
-
-/// A page of accounts, by name.
-pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&UserName>) -> Result<Found> {
-    let (accounts, has_more) = scan::page(kv, &keys::accounts(after), (limit, Direction::Forward), |key, value| {
-        let name = keys::name_of(key, 0, UserName::new)?;
-        Ok(decode::<Record>(key, value)?.named(name))
-    })?;
-    Ok(Found::Accounts { accounts, has_more })
 }
 
 pub(crate) fn find_account(store: &Overlay<'_>, user: &UserName) -> Result<Option<Account>> {

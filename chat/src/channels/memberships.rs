@@ -4,8 +4,12 @@
 //! - The records by user are the user's *list*. Reads of the list cost time, so other users cannot lengthen it at will.
 //! - The limits refuse only new memberships. Operators and imports are not limited.
 
-use crate::overlay::encode;
-use crate::{ChannelName, Failure, Overlay, Refusal, Result, UserName, keys, require};
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
 /// How many conversations a user can have. A list shows no more.
@@ -44,7 +48,7 @@ fn counts(store: &Overlay<'_>, user: &UserName) -> Result<Counts> {
     Ok(counts)
 }
 
-/// Stores the user's counts, so that later checks need no scan. Must not be called before [`crate::GUARDS_SINCE`].
+/// Stores the user's counts, so that later checks need no scan. Must not be called before `GUARDS_SINCE`.
 pub(crate) fn keep_counts(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     let counts = counts(store, user)?;
     store.put(keys::membership_counts(user), encode(&counts));

@@ -1,17 +1,23 @@
 //! Channels: one record each, under its name.
 
-use crate::kv::{Direction, Table};
-use crate::overlay::{decode, encode};
-use crate::scan::Capacity;
-use crate::{
-    Channel, ChannelName, Failure, Found, Overlay, ReadKv, Refusal, Result, Timestamp, UserName, conversations, keys,
-    memberships, scan,
-};
-use std::collections::BTreeSet;
-use std::ops::ControlFlow;
+pub mod attributes;
+pub mod conversations;
+pub mod memberships;
+pub mod ops;
+pub mod reads;
+
+use crate::request::read::Reader;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::model::Channel;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 
 /// Joins the name, which is in the key, with the stored record.
-fn named(name: ChannelName, (created_at, created_by): (Timestamp, UserName)) -> Channel {
+pub(crate) fn named(name: ChannelName, (created_at, created_by): (Timestamp, UserName)) -> Channel {
     Channel { name, created_at, created_by }
 }
 
@@ -50,20 +56,8 @@ pub(crate) fn find_or_create(
     Ok((named(name.clone(), record), true))
 }
 
-/// A page of public channels, by name.
-pub(crate) fn list(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<Found> {
-    let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
-    let (mut channels, mut room) = (Vec::new(), Capacity::of(limit));
-    kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
-        if removed.contains(&key[1..]) {
-            return Ok(ControlFlow::Continue(()));
-        }
-        let taken = room.take(value.len());
-        if taken.is_continue() {
-            channels.push(named(keys::name_of(key, 0, ChannelName::new)?, decode(key, value)?));
-        }
-        Ok(taken)
-    })?;
-    let names = Vec::from_iter(channels.iter().map(|channel| channel.name.clone()));
-    conversations::with_details(kv, Found::Channels { channels, has_more: room.has_more }, &names)
+/// The conversation, if it exists and the reader may see it.
+pub(crate) fn require_visible(store: &Overlay<'_>, reader: Reader<'_>, name: &ChannelName) -> Result<Channel, Failure> {
+    require(reader.may_see(store, name)?, Refusal::ChannelNotFound(name.clone()))?;
+    require_known(store, name)
 }

@@ -5,13 +5,19 @@
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
 //! - Until a message has it, only its uploader sees a file. `uploads.rs` limits such files.
 
-use crate::names::{FileName, MimeType};
-use crate::overlay::{damaged, encode};
-use crate::packed::Packed;
-use crate::query::Reader;
-use crate::{
-    ChannelName, Failure, Found, Overlay, Refusal, Result, Timestamp, UserName, accounts, keys, require, uploads,
-};
+pub mod ops;
+pub mod reads;
+pub(crate) mod uploads;
+
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, damaged, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::{File, FileInfo};
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 pub const FILE_BYTES_MAX: u32 = 10 << 20;
@@ -21,40 +27,17 @@ const PARTS_MAX: u32 = 100;
 /// How many files a message has at most.
 pub const FILES_MAX: usize = 10;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct FileInfo {
-    pub name: FileName,
-    pub kind: MimeType,
-    pub bytes: u32,
-    /// The width and height of an image.
-    pub pixels: Option<(u32, u32)>,
-}
-
-/// A file, as clients see it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct File {
-    pub id: Timestamp,
-    pub info: FileInfo,
-}
-
-impl File {
-    /// Approximate memory use in bytes.
-    pub fn weight(&self) -> usize {
-        size_of::<Self>() + self.info.name.as_str().len() + self.info.kind.as_str().len()
-    }
-}
-
 /// The stored record of a file. Its parts have records of their own.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Record {
     pub(crate) info: FileInfo,
     pub(crate) channel: ChannelName,
-    user: UserName,
+    pub(crate) user: UserName,
     /// The byte offset of each part.
     parts: Vec<u32>,
     /// The number of bytes stored so far.
     pub(crate) received: u32,
-    message: Option<Timestamp>,
+    pub(crate) message: Option<Timestamp>,
 }
 
 impl FileInfo {
@@ -163,21 +146,4 @@ pub(crate) fn attach(store: &mut Overlay<'_>, message: Timestamp, files: &[File]
         }
     }
     Ok(())
-}
-
-/// A file and its upload progress, if the reader may see it.
-pub(crate) fn state(store: &Overlay<'_>, reader: Reader<'_>, id: Timestamp) -> Result<Found, Failure> {
-    let Record { info, channel, user, received, message, .. } = find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
-    // An open cluster does not know its readers.
-    let is_foreign = matches!(reader, Reader::User(Some(reader)) if *reader != user);
-    let is_hidden = message.is_none() && is_foreign && accounts::is_closed(store)?;
-    require(!is_hidden && reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
-    Ok(Found::File { file: File { id, info }, received })
-}
-
-/// The part of a file that begins at this byte.
-pub(crate) fn part(store: &Overlay<'_>, reader: Reader<'_>, id: Timestamp, offset: u32) -> Result<Found, Failure> {
-    state(store, reader, id)?;
-    let part = store.get(&keys::file_part(id, offset))?.ok_or(Refusal::FileNotFound(id))?;
-    Ok(Found::FilePart(Packed(part)))
 }

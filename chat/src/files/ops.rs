@@ -1,13 +1,20 @@
-//! Upload a file in parts. `files.rs` stores them.
+//! Upload a file in parts. `mod.rs` stores them.
 
-use super::{Operation, Validated, channel_request};
-use crate::files::FileInfo;
-use crate::overlay::encode;
-use crate::packed::Packed;
-use crate::{
-    ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, Timestamp, UserName, conversations, files,
-    keys, require, uploads,
-};
+use crate::channels::conversations;
+use crate::files;
+use crate::files::uploads;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, channel_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::FileInfo;
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Begins a file that the caller will attach to a message in this channel. The timestamp of the operation
@@ -22,6 +29,12 @@ pub struct BeginFile {
 }
 
 impl Operation for BeginFile {
+    type Output = Done;
+
+    fn content_since(&self) -> u16 {
+        self.info.name.since()
+    }
+
     fn request_identity(&self) -> Vec<u8> {
         [&channel_request(b"G", &self.channel, "")[..], &encode(&self.info)].concat()
     }
@@ -36,16 +49,15 @@ impl Operation for BeginFile {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !context.is_newest || context.store.has(&keys::file(context.at))? {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        context.require_newest()?;
+        require(!context.store.has(&keys::file(context.at))?, Refusal::FileTaken(context.at))?;
         self.validate(context.store, context.user)?;
         if context.has_guards() {
             uploads::begin(context.store, context.at, context.user, &self.info, self.bytes_max)?;
         }
         files::begin(context.store, context.at, (&self.channel, context.user), &self.info)?;
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
@@ -75,6 +87,8 @@ impl AddPart {
 }
 
 impl Operation for AddPart {
+    type Output = Done;
+
     fn text_bytes(&self) -> usize {
         self.part.0.len()
     }
@@ -92,11 +106,11 @@ impl Operation for AddPart {
         Ok(self.check(store, user)?.0.channel)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let (record, is_new) = self.check(context.store, context.user)?;
         if is_new {
             files::append_part(context.store, self.id, record, &self.part)?;
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }

@@ -1,14 +1,18 @@
-//! The room that uploads take before a message has them. `files.rs` stores the files.
+//! The room that uploads take before a message has them. `mod.rs` stores the files.
 //!
 //! - An incomplete upload takes only the room of the bytes that have come. So announcing a large file costs nothing.
 //! - An upload is abandoned if it is incomplete after 30 minutes, or unattached after a day. `ExpireAt` removes it.
 //! - A user who exceeds the limits for unattached files loses the oldest ones. Other users are not affected.
 //!
-//! Files from before [`crate::GUARDS_SINCE`], and imported ones, take their whole room at once.
+//! Files from before `GUARDS_SINCE`, and imported ones, take their whole room at once.
 
-use crate::files::FileInfo;
-use crate::overlay::encode;
-use crate::{ChannelName, Overlay, Result, Timestamp, UserName, files, keys};
+use crate::files;
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::FileInfo;
+use crate::types::time::Timestamp;
 
 const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
 const UNATTACHED_US: u64 = 24 * 3_600 * 1_000_000;

@@ -2,16 +2,26 @@
 //!
 //! Only an undo removes these records. So a second import adds only new messages, and brings no deleted one back.
 
-#[path = "reads.rs"]
-pub mod query;
+pub mod ops;
+pub mod reads;
 pub mod records;
 pub(crate) mod undo;
 pub mod update;
 
-use crate::ops::{ImportedDetail, ImportedMessage};
-use crate::overlay::encode;
-use crate::threads::Visibility;
-use crate::{ChannelName, Context, Note, Overlay, ReadKv, Result, Timestamp, keys, notes, reactions, stars, threads};
+use crate::imports::ops::{ImportedDetail, ImportedMessage};
+use crate::request::context::Context;
+use crate::request::operation::Validated;
+use crate::table::failure::require;
+use crate::table::kv::{ReadKv, Result};
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{keys, notes};
+use crate::threads::{self, Visibility};
+use crate::types::model::MessageKey;
+use crate::types::names::ChannelName;
+use crate::types::notes::Note;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use crate::{channels, reactions, stars};
 
 /// The local id of the message that has the id `posted_at` at its source.
 pub(crate) fn id_of(store: &Overlay<'_>, channel: &ChannelName, posted_at: Timestamp) -> Result<Option<Timestamp>> {
@@ -31,7 +41,7 @@ pub(crate) fn id_if_kept(
 /// The instant from which retention counts: the original time of an imported message, and else its id.
 pub(crate) fn retained_since(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<Timestamp> {
     let notes = notes::of(&Overlay::new(kv), channel, id)?;
-    Ok(crate::export::source_id(kv, (channel, id), &notes)?.unwrap_or(id))
+    Ok(source_id(kv, (channel, id), &notes)?.unwrap_or(id))
 }
 
 /// Adds a message under this id. Returns false if it was imported before, or is gone.
@@ -89,4 +99,19 @@ pub(crate) fn add<'e>(
         threads::join(context.store, (channel, first), (id, message.posted_at), visibility)?;
     }
     Ok(true)
+}
+
+/// The channel, if it exists and has a source.
+pub(crate) fn require_imported(store: &Overlay<'_>, channel: &ChannelName) -> Validated {
+    let is_imported = channels::find(store, channel)?.is_some() && store.has(&keys::origin(channel))?;
+    require(is_imported, Refusal::ChannelNotFound(channel.clone()))?;
+    Ok(channel.clone())
+}
+
+/// The id of an imported message at its source. None for a message that was posted here.
+pub fn source_id(kv: &dyn ReadKv, (channel, id): MessageKey<'_>, notes: &[Note]) -> Result<Option<Timestamp>> {
+    let posted_at = notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None });
+    let Some(posted_at) = posted_at else { return Ok(None) };
+    let known = id_of(&Overlay::new(kv), channel, posted_at)?;
+    Ok(known.filter(|known| *known == id).map(|_| posted_at))
 }

@@ -2,19 +2,26 @@
 //!
 //! Only operators may ask. A list comes in pages. A page with fewer than [`PAGE_MAX`] items is the last one.
 
-use super::records::{self, ImportProgress, ImportedArchive, ImportedPerson, range};
-use super::update::{Difference, difference};
-use crate::files::File;
-use crate::kv::{Direction, KeyRange};
-use crate::model::PAGE_MAX;
-use crate::ops::{IMPORT_ITEMS_MAX, ImportedDetail, ImportedMessage};
-use crate::overlay::decode;
-use crate::query::Reader;
-use crate::scan::stop_if;
-use crate::{
-    ChannelName, Extras, Failure, Found, Label, MessageKey, Note, Overlay, Page, Result, Timestamp, UserName, channels,
-    conversations, export, files, history, keys, messages, notes, scan,
-};
+use crate::channels::conversations;
+use crate::files::reads::ReadFilePart;
+use crate::imports::ops::IMPORT_ITEMS_MAX;
+use crate::imports::ops::{ImportedDetail, ImportedMessage};
+use crate::imports::records::{self, ImportProgress, ImportedArchive, ImportedPerson, range};
+use crate::imports::update::{Difference, difference};
+use crate::messages::history;
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::{Direction, KeyRange, Result};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::scan::{self, stop_if};
+use crate::table::{blocks, keys, notes};
+use crate::types::model::{MessageKey, PAGE_MAX, Page};
+use crate::types::names::{ChannelName, Extras, Label, UserName};
+use crate::types::notes::{File, Note};
+use crate::types::packed::Packed;
+use crate::types::time::Timestamp;
+use crate::{channels, imports, reactions};
 use serde::{Deserialize, Serialize};
 
 /// The most ids on one page.
@@ -43,7 +50,7 @@ pub enum ImportQuery {
     Differences { channel: ChannelName, messages: Vec<ImportedMessage> },
     /// The first of these imported messages, as they are now. `None` stands for one that is gone.
     Copies { channel: ChannelName, posted_at: Vec<Timestamp> },
-    /// Like `Query::FilePart`, for any conversation.
+    /// Like [`ReadFilePart`], for any conversation.
     FilePart(Timestamp, u32),
 }
 
@@ -73,11 +80,36 @@ pub enum ImportAnswer {
     Pairs(Vec<(Timestamp, Timestamp)>),
     Differences(Vec<Difference>),
     Copies(Vec<Option<(ImportedMessage, Vec<File>)>>),
+    FilePart(Packed),
 }
 
-pub(crate) fn answer(store: &Overlay<'_>, query: &ImportQuery) -> Result<Found, Failure> {
+/// The records of earlier imports.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadImports {
+    pub query: Box<ImportQuery>,
+}
+
+impl Read for ReadImports {
+    type Output = ImportAnswer;
+
+    const COST: Cost = Cost::Page;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ImportAnswer, Failure> {
+        look_up(store, &self.query)
+    }
+}
+
+fn look_up(store: &Overlay<'_>, query: &ImportQuery) -> Result<ImportAnswer, Failure> {
     let (kv, page) = (store.kv(), (PAGE_MAX as usize, Direction::Forward));
-    let answer = match query {
+    Ok(match query {
         ImportQuery::Archives { after } => {
             let read = |key: &[u8], value: &[u8]| Ok((Timestamp(keys::number_of(key)?), decode(key, value)?));
             ImportAnswer::Archives(scan::take(kv, &range(&["r"], after.map(records::archive)), page, read)?)
@@ -100,7 +132,7 @@ pub(crate) fn answer(store: &Overlay<'_>, query: &ImportQuery) -> Result<Found, 
         }
         ImportQuery::Ids { channel, after } => {
             let (mut ids, page) = (Vec::new(), Page { limit: PAGE_MAX, before: None, after: *after, ascending: true });
-            messages::walk(kv, channel, &page, &mut |(id, ..), _| {
+            blocks::walk(kv, channel, &page, &mut |(id, ..), _| {
                 ids.push(id);
                 stop_if(ids.len() == IDS_MAX)
             })?;
@@ -117,9 +149,10 @@ pub(crate) fn answer(store: &Overlay<'_>, query: &ImportQuery) -> Result<Found, 
             ImportAnswer::Differences(all.collect::<Result<_>>()?)
         }
         ImportQuery::Copies { channel, posted_at } => copies(store, channel, posted_at)?,
-        ImportQuery::FilePart(id, offset) => return files::part(store, Reader::Unrestricted, *id, *offset),
-    };
-    Ok(Found::Imports(answer.into()))
+        ImportQuery::FilePart(id, offset) => {
+            ImportAnswer::FilePart(ReadFilePart { id: *id, offset: *offset }.answer(store, Reader::Unrestricted)?)
+        }
+    })
 }
 
 fn pairs(store: &Overlay<'_>, range: &KeyRange) -> Result<ImportAnswer> {
@@ -143,7 +176,7 @@ fn link(store: &Overlay<'_>, (channel, source): (ChannelName, Label)) -> Result<
 fn copies(store: &Overlay<'_>, channel: &ChannelName, wanted: &[Timestamp]) -> Result<ImportAnswer> {
     let (mut copies, mut bytes) = (Vec::new(), 0);
     for posted_at in wanted.iter().take(IMPORT_ITEMS_MAX) {
-        let id = super::id_if_kept(store, channel, *posted_at)?;
+        let id = imports::id_if_kept(store, channel, *posted_at)?;
         let copy = id.map(|id| copy(store, (channel, id), *posted_at)).transpose()?;
         bytes += copy.as_ref().map_or(0, |(message, _)| message.bytes());
         copies.push(copy);
@@ -157,19 +190,19 @@ fn copies(store: &Overlay<'_>, channel: &ChannelName, wanted: &[Timestamp]) -> R
 /// A message in the form that imports it into another conversation.
 fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Result<(ImportedMessage, Vec<File>)> {
     let (channel, id) = key;
-    let (message, _) = history::with_stars(store, messages::read(store, channel, id)?)?;
+    let (message, _) = history::with_stars(store, blocks::read(store, channel, id)?)?;
     let (all, mut with) = (notes::of(store, channel, id)?, Vec::new());
     for note in &all {
         match note {
             Note::Thread { first, is_shown } => {
-                let first = export::source_id(store.kv(), (channel, *first), &notes::of(store, channel, *first)?)?;
+                let first = imports::source_id(store.kv(), (channel, *first), &notes::of(store, channel, *first)?)?;
                 with.extend(first.map(|first| ImportedDetail::Reply { first, is_shown: *is_shown }));
             }
             Note::EditedAt(at) => with.push(ImportedDetail::EditedAt(*at)),
             Note::DeletedAt(at) => with.push(ImportedDetail::DeletedAt(*at)),
             Note::HasExtras => with.push(ImportedDetail::Extras(store.text(&keys::extras(channel, id), Extras::new)?)),
             Note::HasReactions => {
-                let reactions = export::reactions(store.kv(), key)?.into_iter();
+                let reactions = reactions::all(store, key)?.into_iter();
                 with.extend(reactions.map(|reaction| ImportedDetail::Reaction(reaction.name, reaction.users)));
             }
             Note::PostedAt(_) | Note::Replies { .. } | Note::Files(_) | Note::Reactions(_) | Note::Extras(_) => {}

@@ -2,9 +2,13 @@
 //!
 //! They exist from cluster version 10 on. A conversation of an earlier import has no [`ImportProgress`].
 
-use crate::keys::{compose, under};
-use crate::kv::KeyRange;
-use crate::{ChannelName, Label, MessageKey, Note, Overlay, Result, Timestamp, UserName};
+use crate::table::keys::{compose, under};
+use crate::table::kv::{KeyRange, Result};
+use crate::table::overlay::Overlay;
+use crate::types::model::MessageKey;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// One import of an archive. It has brought the messages from its start up to the next import of its workspace.

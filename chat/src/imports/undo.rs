@@ -4,13 +4,17 @@
 //! - A message that its author has edited here stays, unless it was copied to another conversation.
 //! - A message that was deleted here goes, but keeps its import record. So it never comes back.
 
-use super::{records, update};
-use crate::kv::{Direction, Table};
-use crate::overlay::encode;
-use crate::scan::stop_if;
-use crate::{
-    ChannelName, Context, MessageKey, Note, Overlay, Page, Result, Timestamp, keys, messages, notes, retention, stars,
-};
+use crate::imports::{records, update};
+use crate::request::context::Context;
+use crate::table::kv::{Direction, Result, Table};
+use crate::table::overlay::{Overlay, encode};
+use crate::table::scan::stop_if;
+use crate::table::{blocks, keys, notes};
+use crate::types::model::{MessageKey, Page};
+use crate::types::names::ChannelName;
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
+use crate::{imports, messages, stars};
 
 fn has_replies(notes: &[Note]) -> bool {
     notes.iter().any(|note| matches!(note, Note::Replies { .. }))
@@ -24,9 +28,9 @@ pub(crate) fn message(
     is_copied: bool,
 ) -> Result<bool> {
     let store = &mut *context.store;
-    let Some(id) = super::id_if_kept(store, channel, at)? else { return Ok(false) };
+    let Some(id) = imports::id_if_kept(store, channel, at)? else { return Ok(false) };
     // The message is missing if an earlier operation of this entry has imported it.
-    let Some(block) = messages::find_block(store, id)? else { return Ok(false) };
+    let Some(block) = blocks::find_block(store, id)? else { return Ok(false) };
     let (key, mut notes) = ((channel, id), notes::of(store, channel, id)?);
     let (is_changed_here, is_deleted) = (records::is_changed_here(store, key, &notes)?, notes::is_deleted(&notes));
     if is_changed_here && !is_deleted && !is_copied {
@@ -47,8 +51,8 @@ pub(crate) fn message(
 /// Removes a message without replies. With `may_return`, its import record goes, too.
 fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, may_return: bool) -> Result<()> {
     let notes = notes::of(store, channel, id)?;
-    messages::remove_one(store, id)?;
-    retention::remove(store, (channel, id))?;
+    blocks::remove_one(store, id)?;
+    messages::remove_records(store, (channel, id))?;
     store.delete(records::changed(channel, id));
     store.delete(records::changed_here(channel, id));
     store.delete(records::undone(channel, id));

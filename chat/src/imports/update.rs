@@ -2,13 +2,18 @@
 //!
 //! An edit or a deletion that a user made here always stays. An older archive changes no text.
 
-use super::records;
-use crate::ops::{ImportedDetail, ImportedMessage};
-use crate::overlay::encode;
-use crate::{
-    Change, ChannelName, Context, Emoji, MessageKey, Note, Overlay, Result, Timestamp, UserName, files, keys, messages,
-    notes, reactions, stars,
-};
+use crate::imports::ops::{ImportedDetail, ImportedMessage};
+use crate::imports::records;
+use crate::request::context::Context;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, keys, notes};
+use crate::types::events::Change;
+use crate::types::model::MessageKey;
+use crate::types::names::{ChannelName, Emoji, UserName};
+use crate::types::notes::Note;
+use crate::types::time::Timestamp;
+use crate::{files, imports, reactions, stars};
 use serde::{Deserialize, Serialize};
 
 /// The effect of importing a message. Sent between processes: add new variants at the end.
@@ -49,7 +54,7 @@ fn new_reactions<'m>(
 }
 
 pub(crate) fn difference(store: &Overlay<'_>, channel: &ChannelName, message: &ImportedMessage) -> Result<Difference> {
-    let Some(id) = super::id_of(store, channel, message.posted_at)? else { return Ok(Difference::New) };
+    let Some(id) = imports::id_of(store, channel, message.posted_at)? else { return Ok(Difference::New) };
     let notes = notes::of(store, channel, id)?;
     // Only a message that is gone has no notes.
     if notes.is_empty() {
@@ -75,12 +80,12 @@ pub(crate) fn apply(
         Difference::Emptied => (true, true),
         Difference::Changed { has_new_text, .. } => (false, has_new_text),
     };
-    let Some(id) = super::id_of(context.store, channel, message.posted_at)? else { return Ok(false) };
+    let Some(id) = imports::id_of(context.store, channel, message.posted_at)? else { return Ok(false) };
     // The message is missing if an earlier operation of this entry has imported it.
-    let Some(block) = messages::find_block(context.store, id)? else { return Ok(false) };
+    let Some(block) = blocks::find_block(context.store, id)? else { return Ok(false) };
     let (key, mut notes) = ((channel, id), notes::of(context.store, channel, id)?);
     if is_emptied {
-        messages::set_author(context.store, &block, id, &message.user)?;
+        blocks::set_author(context.store, &block, id, &message.user)?;
         context.store.put(records::undone(channel, id), encode(&context.at));
         for part in &message.with {
             let ImportedDetail::Stars(users) = part else { continue };
@@ -91,7 +96,7 @@ pub(crate) fn apply(
         empty(context.store, (&block, id), &mut notes, at)?;
         context.emit(Change::MessageDeleted { channel: channel.clone(), id });
     } else if has_new_text {
-        messages::set_text(context.store, &block, id, Some(&message.text))?;
+        blocks::set_text(context.store, &block, id, Some(&message.text))?;
         replace_notes(context.store, key, &mut notes, message);
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
     }
@@ -120,11 +125,11 @@ fn replace_notes(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, notes: 
 /// Turns a message into the placeholder of a deleted one. The caller stores the notes.
 pub(super) fn empty(
     store: &mut Overlay<'_>,
-    (block, id): (&messages::BlockRef, Timestamp),
+    (block, id): (&blocks::BlockRef, Timestamp),
     notes: &mut Vec<Note>,
     at: Timestamp,
 ) -> Result<()> {
-    messages::set_text(store, block, id, None)?;
+    blocks::set_text(store, block, id, None)?;
     notes::files(notes).iter().try_for_each(|file| files::remove(store, file.id))?;
     store.delete(keys::extras(&block.channel, id));
     reactions::clear(store, (&block.channel, id))?;

@@ -1,6 +1,7 @@
 //! The keys of a message's extras that repeat its text. An edit must not leave the old text in them.
 
-use crate::Extras;
+use crate::table::kv::Result;
+use crate::types::names::Extras;
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use std::fmt;

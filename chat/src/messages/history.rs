@@ -1,16 +1,19 @@
 //! Reads messages with their stars, one by one or as pages. A page is limited both in items and in bytes.
 //!
-//! The cost of a page does not grow with its channel, and star queries do not scan unstarred messages.
+//! The cost of a page does not grow with its channel.
 
-use crate::kv::{Direction, KeyRange, Table};
-use crate::model::PAGE_BYTES_MAX;
-use crate::overlay::decode;
-use crate::page::Messages;
-use crate::scan::{Capacity, stop_if};
+use crate::messages::answers::{MessageList, MessagePage};
+use crate::request::read::Selection;
+use crate::table::kv::{Direction, Result, Table};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::scan::{Capacity, stop_if};
+use crate::table::{blocks, keys};
 use crate::threads::HiddenReplies;
-use crate::{
-    ChannelName, Found, Message, Overlay, Page, Result, Text, Timestamp, UserName, keys, messages, page, scan, stars,
-};
+use crate::types::model::{Message, PAGE_BYTES_MAX, Page};
+use crate::types::names::{ChannelName, Text, UserName};
+use crate::types::page::{self, Messages};
+use crate::types::time::Timestamp;
+use crate::{messages, stars};
 use std::ops::ControlFlow;
 
 /// Adds the stars to a message. Also returns the number of bytes read for them.
@@ -23,12 +26,17 @@ pub(crate) fn with_stars(store: &Overlay<'_>, message: Message) -> Result<(Messa
 /// The minimum cost of a message that is read individually, because this takes several disk reads.
 const SINGLE_BYTES: usize = 4 << 10;
 
-pub(crate) fn page(store: &Overlay<'_>, channel: &ChannelName, page: &Page, hidden: &HiddenReplies) -> Result<Found> {
+pub(crate) fn page(
+    store: &Overlay<'_>,
+    channel: &ChannelName,
+    page: &Page,
+    hidden: &HiddenReplies,
+) -> Result<MessagePage> {
     let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Capacity::of(page.limit));
     let (mut has_edits, mut rest) = (false, *page);
     loop {
         let mut skip_to = None;
-        messages::walk(store.kv(), channel, &rest, &mut |record, packed| {
+        blocks::walk(store.kv(), channel, &rest, &mut |record, packed| {
             let (id, _, text) = record;
             if hidden.has(id) {
                 skip_to = hidden.end_of_long(id, page);
@@ -56,15 +64,15 @@ pub(crate) fn page(store: &Overlay<'_>, channel: &ChannelName, page: &Page, hidd
     for (id, users) in starred {
         shown.star(id, users);
     }
-    Ok(Found::Messages { messages: shown, has_more })
+    let known = messages::notes_of_page(store.kv(), &shown)?;
+    messages::with_notes(store, MessagePage::new(MessageList::OfChannel(shown), has_more), known)
 }
 
 /// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
 fn fill_in_edits(store: &Overlay<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
     let (mut edited, mut room) = (Messages::new(channel.clone()), Capacity::of(limit));
     for message in shown.iter() {
-        let later =
-            if message.text.is_empty() { Some(messages::edited_text(store, channel, message.id)?) } else { None };
+        let later = if message.text.is_empty() { Some(blocks::edited_text(store, channel, message.id)?) } else { None };
         let text = later.as_ref().map_or(message.text, Text::as_str);
         let packed = page::pack(std::iter::once((message.id, message.user, text)));
         if room.take(packed.len()).is_break() {
@@ -109,29 +117,19 @@ fn stars_of(
     Ok((starred, None))
 }
 
-/// A page of the messages that an index lists.
-pub(crate) fn page_from_index(
-    store: &Overlay<'_>,
-    channel: &ChannelName,
-    page: &Page,
-    range: &KeyRange,
-) -> Result<Found> {
-    let (ids, has_more) =
-        scan::page(store.kv(), range, (page.limit, keys::direction(page)), |key, _| keys::id_of(key))?;
-    let messages = read_each(store, ids.iter().map(|id| (*id, channel)))?;
-    let has_more = has_more || messages.len() < ids.len();
-    Ok(Found::Messages { messages: Messages::of(channel.clone(), &messages), has_more })
-}
-
-/// A page of these messages, as far as they fit.
-pub(crate) fn across_channels(
-    store: &Overlay<'_>,
-    found: &[(Timestamp, ChannelName)],
-    has_more: bool,
-) -> Result<Found> {
-    let messages = read_each(store, found.iter().map(|(id, channel)| (*id, channel)))?;
-    let has_more = has_more || messages.len() < found.len();
-    Ok(Found::MessagesAcrossChannels { messages, has_more })
+/// The page of the messages that a read has chosen, as far as they fit.
+pub(crate) fn selected(store: &Overlay<'_>, selection: Selection) -> Result<MessagePage> {
+    let Selection { channel, messages: chosen, has_more, stopped_at } = selection;
+    let read = read_each(store, chosen.iter().map(|(id, channel)| (*id, channel)))?;
+    let is_cut = read.len() < chosen.len();
+    let list = match channel {
+        Some(channel) => MessageList::OfChannel(Messages::of(channel, &read)),
+        None => MessageList::AcrossChannels(read),
+    };
+    // A page that was cut continues after its last message.
+    let page = MessagePage { stopped_at: stopped_at.filter(|_| !is_cut), ..MessagePage::new(list, has_more || is_cut) };
+    // No scan of notes: a year of other messages can lie between two chosen ones.
+    messages::with_notes(store, page, None)
 }
 
 /// Reads messages with their stars, up to the byte limit of a page.
@@ -144,7 +142,7 @@ fn read_each<'a>(
         if bytes >= PAGE_BYTES_MAX {
             break;
         }
-        let (message, read) = with_stars(store, messages::read(store, channel, id)?)?;
+        let (message, read) = with_stars(store, blocks::read(store, channel, id)?)?;
         bytes += (message.text.as_str().len() + read).max(SINGLE_BYTES);
         messages.push(message);
     }

@@ -1,11 +1,18 @@
 //! Applies the operations of one log entry. The result depends only on the table and the operations, so all replicas
 //! agree.
 
-use crate::messages::NewMessages;
-use crate::{
-    AccountChange, Action, Change, ChannelName, Event, Failure, GUARDS_SINCE, Hints, Outcome, Overlay, Result, Segment,
-    Timestamp, UserName, audit, events, messages, rights,
-};
+use crate::access;
+use crate::ops::Action;
+use crate::ops::outcome::Outcome;
+use crate::request::context::{Context, GUARDS_SINCE};
+use crate::table::blocks::{NewMessages, Segment};
+use crate::table::failure::Failure;
+use crate::table::hints::Hints;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::events::Event;
+use crate::types::names::UserName;
+use crate::types::time::Timestamp;
 
 /// Applies the operations of one log entry in order.
 pub struct Applier<'e> {
@@ -14,54 +21,6 @@ pub struct Applier<'e> {
     last: Timestamp,
     messages: NewMessages<'e>,
     events: Vec<Event>,
-}
-
-/// The context in which one operation is applied.
-pub struct Context<'t, 'k, 'e> {
-    /// The table, with the changes of the operations before this one.
-    pub store: &'t mut Overlay<'k>,
-    /// The new messages of this entry. They are written after its last operation.
-    pub(crate) messages: &'t mut NewMessages<'e>,
-    pub(crate) hints: &'t mut Hints,
-    events: &'t mut Vec<Event>,
-    /// The caller.
-    pub user: &'e UserName,
-    /// The timestamp of the operation. For a post, this is the message id.
-    pub at: Timestamp,
-    /// The cluster version.
-    pub version: u16,
-    /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id. The primary
-    /// ensures this. The check keeps a faulty entry from overwriting messages.
-    pub is_newest: bool,
-}
-
-impl Context<'_, '_, '_> {
-    /// Whether the cluster version has reached [`GUARDS_SINCE`].
-    pub(crate) fn has_guards(&self) -> bool {
-        self.version >= GUARDS_SINCE
-    }
-
-    /// Emits an event for clients.
-    pub(crate) fn emit(&mut self, change: Change) {
-        if self.version >= events::SINCE {
-            self.events.push(Event { at: self.at, user: self.user.clone(), change });
-        }
-    }
-
-    /// The newest message of a channel, including the posts of this entry.
-    pub(crate) fn last_message(&self, channel: &ChannelName) -> Result<Option<Timestamp>> {
-        match self.messages.last(channel) {
-            Some(id) => Ok(Some(id)),
-            None => messages::newest(self.store.kv(), channel, None),
-        }
-    }
-
-    /// Finishes an account operation: adds the change to the audit trail, and emits an event for gateways.
-    pub(crate) fn audit_and_emit(&mut self, change: AccountChange) -> Result<Outcome, Failure> {
-        audit::add(self, change.clone())?;
-        self.emit(Change::Account(change));
-        Ok(Outcome::Done(self.at))
-    }
 }
 
 impl<'e> Applier<'e> {
@@ -82,7 +41,7 @@ impl<'e> Applier<'e> {
         let (version, is_newest) = (self.version, first > self.last);
         self.last = self.last.max(at);
         let (messages, events) = (&mut self.messages, &mut self.events);
-        let applied = rights::check_role(store, user, action.right())
+        let applied = access::check_role(store, user, action.right())
             .and_then(|()| if version >= GUARDS_SINCE { action.check_limits(store, user) } else { Ok(()) })
             .and_then(|()| action.apply(&mut Context { store, messages, hints, events, user, at, version, is_newest }));
         Ok(Failure::separate_fatal(applied)?.unwrap_or(Outcome::Aborted))

@@ -1,13 +1,20 @@
 //! Random operations, for the simulator's clients.
 
-use super::{
-    AddPart, BeginFile, ChangeChannel, ChangeStar, CreateChannel, DeleteMessage, EditMessage, Expire, ExpireAt,
-    MarkRead, Post, PostPart, React, RemoveChannel, RichPost, Star, Unstar,
-};
-use crate::files::FileInfo;
-use crate::names::{FileName, MimeType};
-use crate::packed::Packed;
-use crate::{Action, ChannelChange, ChannelName, Emoji, Extras, TIMESTAMP_MAX, Text, Timestamp};
+use crate::channels::conversations::ChannelChange;
+use crate::channels::ops::{ChangeChannel, CreateChannel, RemoveChannel};
+use crate::files::ops::{AddPart, BeginFile};
+use crate::messages::ops::Post;
+use crate::messages::ops::{DeleteMessage, EditMessage};
+use crate::messages::ops::{PostPart, RichPost};
+use crate::ops::Action;
+use crate::reactions::ops::React;
+use crate::retention::ops::{Expire, ExpireAt};
+use crate::stars::ops::{ChangeStar, Star, Unstar};
+use crate::types::names::{ChannelName, Emoji, Extras, FileName, MimeType, Text};
+use crate::types::notes::FileInfo;
+use crate::types::packed::Packed;
+use crate::types::time::{TIMESTAMP_MAX, Timestamp};
+use crate::unread::ops::MarkRead;
 use fastrand::Rng;
 
 /// The objects that a random operation may refer to.

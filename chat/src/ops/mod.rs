@@ -1,108 +1,44 @@
-//! All operations, grouped by topic, and one list that names them.
+//! The list of all operations. Each one is defined in the folder of its feature.
 //!
-//! To add an operation, implement [`Operation`], and add a line at the end of the list. The position in the list is
-//! the operation's number in the log, on the wire and in backups. So never move or remove a line.
+//! The position in the list is the operation's number in the log, on the wire and in backups. So add a line only at
+//! the end, and never move or remove one.
 
-#[path = "../channels/ops/channel.rs"]
-mod channel;
+pub(crate) mod apply;
 #[cfg(feature = "sim")]
 pub mod draw;
-#[path = "../messages/ops/edit.rs"]
-mod edit;
-#[path = "../retention/ops.rs"]
-mod expire;
-#[path = "../imports/ops/import.rs"]
-mod import;
-#[path = "../imports/ops/import_file.rs"]
-mod import_file;
-#[path = "../unread/ops.rs"]
-mod mark_read;
-#[path = "../channels/ops/member.rs"]
-mod member;
-#[path = "../messages/ops/post.rs"]
-mod post;
-#[path = "../accounts/ops/record_act.rs"]
-mod record_act;
-#[path = "../imports/ops/reimport.rs"]
-mod reimport;
-#[path = "../messages/ops/rich_post.rs"]
-mod rich_post;
-#[path = "../stars/ops.rs"]
-mod star;
-#[path = "../access/ops.rs"]
-mod token;
-#[path = "../imports/ops/undo_import.rs"]
-mod undo_import;
-#[path = "../files/ops.rs"]
-mod upload;
-#[path = "../accounts/ops/user.rs"]
-mod user;
+pub(crate) mod outcome;
 
-pub use channel::{ChangeChannel, CreateChannel, OpenConversation, Opening, RemoveChannel};
-pub use edit::{DeleteMessage, EditMessage, React};
-pub use expire::{Expire, ExpireAt};
-pub use import::{BeginImport, Import, ImportedDetail, ImportedMessage, Origin};
-pub use import_file::{ImportFile, ImportedPart};
-pub use mark_read::MarkRead;
-pub use member::{AddMember, AddMemberAsOperator, RemoveMember};
-pub use post::Post;
-pub use record_act::RecordAct;
-pub use reimport::{
-    IMPORT_ITEMS_MAX, ImportConversation, ImportPeople, ImportReading, MarkImportRead, RecordImport, SourceChange,
-    UpdateImported,
-};
-pub use rich_post::{PostPart, RichPost};
-pub use star::{ChangeStar, Star, Unstar};
-pub use token::{CreateToken, RecordTokenUse, RevokeToken};
-pub use undo_import::{ReleaseImport, UndoImport};
-pub use upload::{AddPart, BeginFile};
-pub use user::{AddUser, ChangeUser, CloseCluster, CreatePasswordLink, DisableUser, SetPassword, UsePasswordLink};
+pub use crate::access::ops::*;
+pub use crate::accounts::ops::*;
+pub use crate::channels::ops::*;
+pub use crate::files::ops::*;
+pub use crate::imports::ops::*;
+pub use crate::messages::ops::*;
+pub use crate::reactions::ops::*;
+pub use crate::request::operation::Done;
+pub use crate::retention::ops::*;
+pub use crate::stars::ops::*;
+pub use crate::unread::ops::*;
+pub use outcome::{Outcome, WrittenMessage};
 
-use crate::{ChannelName, Context, Failure, Outcome, Overlay, Result, Right, UserName};
+use crate::ops::outcome::Output;
+use crate::request::context::Context;
+use crate::request::operation::{Operation, Validated};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::hints::Hints;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
+use std::fmt::Debug;
 
-/// The assumed batch weight, in bytes, of an operation whose answer is a stored message of unknown size.
-const MESSAGE_WEIGHT: usize = 4 << 10;
+/// An operation, as its caller sees it.
+pub trait TypedWrite: Into<Action> {
+    type Answer: Clone + Debug + Send + Sync + 'static;
 
-/// The result of validation: the channel to lock, or the refusal.
-type Validated = Result<ChannelName, Failure>;
-
-/// One kind of write.
-pub trait Operation {
-    /// Whether the answer is a stored message. Its size is unknown, so it adds `MESSAGE_WEIGHT` to the batch.
-    const RETURNS_STORED_MESSAGE: bool = false;
-
-    /// The size of the texts or file contents that the operation carries.
-    fn text_bytes(&self) -> usize {
-        0
-    }
-
-    /// How many message ids the operation uses, at least one: its own timestamp and those directly before it.
-    fn id_count(&self) -> u64 {
-        1
-    }
-
-    /// Bytes that identify the client's request. Requests with the same idempotency key are compared by them, so they
-    /// omit data that a gateway or the primary added. The first byte is a tag for the kind of operation: unique, and
-    /// never changed. A `RichPost` without parts from the client has the identity of its `Post`.
-    fn request_identity(&self) -> Vec<u8>;
-
-    /// The permission that the caller needs.
-    fn right(&self) -> Right<'_> {
-        Right::Write
-    }
-
-    /// Validates the operation before it is logged, and returns the channel to lock. Only committed data counts,
-    /// because other waiting operations may still be aborted.
-    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated;
-
-    /// Checks the limits of [`crate::GUARDS_SINCE`]. Runs after `validate`, and again before `apply`.
-    fn check_limits(&self, _store: &Overlay<'_>, _user: &UserName) -> Result<(), Failure> {
-        Ok(())
-    }
-
-    /// A refusal aborts the operation. Writes are not undone, so all checks must come before the first write.
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure>;
+    /// `None` for `Outcome::Aborted`, and if a faulty peer sent the outcome of another kind of operation.
+    fn decode(outcome: Outcome) -> Option<Self::Answer>;
 }
 
 macro_rules! operations {
@@ -116,15 +52,7 @@ macro_rules! operations {
         impl Action {
             /// The lowest cluster version that knows this operation and the names in it.
             pub fn since(&self) -> u16 {
-                let since = match self { $(Self::$operation(_) => $operation::SINCE),* };
-                match self {
-                    Self::Post(Post { channel, .. }) | Self::CreateChannel(CreateChannel { channel }) => {
-                        since.max(channel.since())
-                    }
-                    Self::BeginFile(begun) => since.max(begun.info.name.since()),
-                    Self::ImportFile(imported) => since.max(imported.part.info.name.since()),
-                    _ => since, // No other operation with a channel is older than private conversations.
-                }
+                match self { $(Self::$operation(operation) => operation.content_since().max($version)),* }
             }
 
             pub fn text_bytes(&self) -> usize {
@@ -133,8 +61,12 @@ macro_rules! operations {
 
             /// The bytes that count towards the size limit of a batch.
             pub fn weight(&self) -> usize {
-                let returns_message = match self { $(Self::$operation(_) => $operation::RETURNS_STORED_MESSAGE),* };
-                self.text_bytes() + if returns_message { MESSAGE_WEIGHT } else { 0 }
+                self.text_bytes() + match self { $(Self::$operation(_) => <$operation as Operation>::Output::WEIGHT),* }
+            }
+
+            /// Whether the operation may revoke the caller's own token.
+            pub fn may_revoke_own_token(&self) -> bool {
+                match self { $(Self::$operation(_) => $operation::MAY_REVOKE_OWN_TOKEN),* }
             }
 
             pub fn id_count(&self) -> u64 {
@@ -158,7 +90,7 @@ macro_rules! operations {
             }
 
             pub(crate) fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-                match self { $(Self::$operation(operation) => operation.apply(context)),* }
+                match self { $(Self::$operation(operation) => Ok(operation.apply(context)?.into_outcome(context.store)?)),* }
             }
         }
 
@@ -168,13 +100,21 @@ macro_rules! operations {
             }
         })*
 
+        $(impl TypedWrite for $operation {
+            type Answer = <<Self as Operation>::Output as Output>::Answer;
+
+            fn decode(outcome: Outcome) -> Option<Self::Answer> {
+                <Self as Operation>::Output::decode(outcome)
+            }
+        })*
+
         $(impl $operation {
             /// The cluster version that introduced the operation. The first release has version 8.
             pub const SINCE: u16 = $version;
         })*
 
         #[cfg(test)]
-        const NAMES: &[&str] = &[$(stringify!($operation)),*];
+        const VERSIONS: &[u16] = &[$($version),*];
     };
 }
 
@@ -220,12 +160,15 @@ operations! {
     MarkImportRead since 10,
     UndoImport since 10,
     ReleaseImport since 10,
+    SetAccountAttribute since 10,
+    SetChannelAttribute since 10,
 }
 
 impl Action {
-    /// Whether the operation may revoke the caller's own token. A retry must then still learn that it succeeded.
-    pub fn may_revoke_own_token(&self) -> bool {
-        matches!(self, Self::SetPassword(_) | Self::UsePasswordLink(_) | Self::RevokeToken(_) | Self::DisableUser(_))
+    /// The channel of an action that the hints know to be valid. `None` means unknown.
+    pub fn known_valid(&self, hints: &Hints) -> Option<&ChannelName> {
+        let Self::Post(post) = self else { return None };
+        hints.has_channel(&post.channel).then_some(&post.channel)
     }
 
     /// Compares the clients' requests, and ignores data that a gateway or the primary added.
@@ -234,16 +177,11 @@ impl Action {
     }
 }
 
-/// The bytes of a request about a channel.
-fn channel_request(kind: &[u8], channel: &ChannelName, text: &str) -> Vec<u8> {
-    [kind, channel.as_str().as_bytes(), b"\0", text.as_bytes()].concat()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::names::Text;
-    use crate::time::Timestamp;
+    use crate::types::names::Text;
+    use crate::types::time::Timestamp;
 
     fn channel() -> ChannelName {
         ChannelName::new("general").expect("a name")
@@ -253,53 +191,10 @@ mod tests {
         Post { channel: channel(), text: Text::new(text).expect("a text"), create_channel }.into()
     }
 
-    /// Existing logs contain these numbers, so a number is never reused.
+    /// `actors/tests/releases.rs` pins the numbers of each release.
     #[test]
-    fn an_operation_keeps_its_number_for_ever() {
-        let pinned = [
-            (0, "Post"),
-            (1, "Star"),
-            (2, "Unstar"),
-            (3, "CreateChannel"),
-            (4, "RemoveChannel"),
-            (5, "RichPost"),
-            (6, "CloseCluster"),
-            (7, "AddUser"),
-            (8, "CreatePasswordLink"),
-            (9, "DisableUser"),
-            (10, "SetPassword"),
-            (11, "CreateToken"),
-            (12, "RevokeToken"),
-            (13, "OpenConversation"),
-            (14, "AddMember"),
-            (15, "RemoveMember"),
-            (16, "ChangeChannel"),
-            (17, "ChangeUser"),
-            (18, "RecordTokenUse"),
-            (19, "AddMemberAsOperator"),
-            (20, "EditMessage"),
-            (21, "DeleteMessage"),
-            (22, "React"),
-            (23, "MarkRead"),
-            (24, "BeginFile"),
-            (25, "AddPart"),
-            (26, "Expire"),
-            (27, "ChangeStar"),
-            (28, "BeginImport"),
-            (29, "Import"),
-            (30, "ImportFile"),
-            (31, "UsePasswordLink"),
-            (32, "ExpireAt"),
-            (33, "RecordAct"),
-            (34, "RecordImport"),
-            (35, "ImportPeople"),
-            (36, "ImportConversation"),
-            (37, "UpdateImported"),
-            (38, "MarkImportRead"),
-            (39, "UndoImport"),
-            (40, "ReleaseImport"),
-        ];
-        assert_eq!(Vec::from_iter(NAMES.iter().copied().enumerate()), pinned);
+    fn operations_are_listed_in_the_order_of_their_versions() {
+        assert!(VERSIONS.is_sorted(), "an operation of a later version must not change the number of an earlier one");
         let first_release = [post("hi", true), Star { id: Timestamp(1) }.into(), Unstar { id: Timestamp(1) }.into()];
         assert!(first_release.iter().all(|action| action.since() == 8), "nodes of the first release know them");
     }

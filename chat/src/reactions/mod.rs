@@ -3,11 +3,15 @@
 //! They are stored like stars, with one bit per user. A note marks messages with reactions, so other messages cost no
 //! extra read.
 
-use crate::names::EMOJI_BYTES_MAX;
-use crate::overlay::encode;
-use crate::user_list::UserList;
-use crate::{Emoji, MessageKey, Overlay, Result, UserBitmap, UserName, keys};
-use serde::{Deserialize, Serialize};
+pub mod ops;
+
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::user_list::{UserBitmap, UserList};
+use crate::types::model::{MessageKey, STARS_MAX};
+use crate::types::names::{EMOJI_BYTES_MAX, Emoji, UserName};
+use crate::types::notes::{NAME_OVERHEAD_BYTES, Reaction};
 
 /// Distinct reactions per message.
 pub const NAMES_MAX: usize = 50;
@@ -18,26 +22,6 @@ pub const USERS_SHOWN_MAX: usize = 50;
 pub const USERS_BYTES_MAX: usize = 8 << 10;
 /// The maximum size of one message's reaction names.
 pub const NAMES_BYTES_MAX: usize = NAMES_MAX * (EMOJI_BYTES_MAX + NAME_OVERHEAD_BYTES);
-/// The overhead of one name, in memory and on the wire.
-pub(crate) const NAME_OVERHEAD_BYTES: usize = 16;
-
-/// A reaction, as clients see it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reaction {
-    pub name: Emoji,
-    pub count: u32,
-    /// May list fewer than `count` users.
-    pub users: Vec<UserName>,
-}
-
-impl Reaction {
-    /// Approximate memory use.
-    pub fn bytes(&self) -> usize {
-        let users = self.users.iter().map(|user| NAME_OVERHEAD_BYTES + user.as_str().len());
-        NAME_OVERHEAD_BYTES + self.name.as_str().len() + users.sum::<usize>()
-    }
-}
-
 /// The stored form: the users of each reaction, oldest reaction first.
 type Stored = Vec<(Emoji, UserBitmap)>;
 
@@ -71,7 +55,7 @@ pub(crate) fn lacking<'u>(
     }
     let is_lacking = |user: &&UserName| match known.iter().position(|known| known == *user) {
         Some(index) => given.is_none_or(|given| !given.has(index)) && all.iter().any(|(_, bitmap)| bitmap.has(index)),
-        None => known.len() < crate::model::STARS_MAX,
+        None => known.len() < STARS_MAX,
     };
     Ok(users.iter().filter(is_lacking).collect())
 }
@@ -146,4 +130,10 @@ pub(crate) fn shown(
         Reaction { name, count, users }
     });
     Ok(shown.collect())
+}
+
+/// The reactions of a message, with all their users.
+pub(crate) fn all(store: &Overlay<'_>, message: MessageKey<'_>) -> Result<Vec<Reaction>> {
+    let mut unlimited = usize::MAX;
+    shown(store, message, usize::MAX, &mut unlimited)
 }

@@ -1,164 +1,274 @@
-//! Answers queries: checks the caller, and calls the module for each kind. `history.rs` reads pages of messages.
+//! The list of all reads. Each one is defined in the folder of its feature.
 //!
-//! `protocol/src/read.rs` ensures that a query sees the last committed state.
+//! The position in the list is the read's number on the wire. So add a line only at the end, and never move or remove
+//! one. `protocol/src/read.rs` ensures that a read sees the last committed state.
 
-use crate::kv::{Direction, KeyRange, Table, Visit};
-use crate::messages::BlockRef;
-use crate::retention::Age;
-use crate::threads::HiddenReplies;
-use crate::{
-    Authorizer, Caller, Channel, ChannelName, Failure, Found, Overlay, Period, Proof, Query, ReadKv, Refusal, Result,
-    Right, Timestamp, UserName, accounts, audit, channels, conversations, files, history, keys, messages, notes,
-    period, require, retention, search, user_stars,
-};
+pub(crate) mod found;
+mod period;
+
+pub use crate::access::reads::*;
+pub use crate::accounts::reads::*;
+pub use crate::channels::reads::*;
+pub use crate::files::reads::*;
+pub use crate::imports::reads::*;
+pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
+pub use crate::messages::reads::*;
+pub use crate::request::read::Target;
+pub use crate::retention::reads::*;
+pub use crate::search::reads::*;
+pub use crate::stars::reads::*;
+pub use crate::threads::reads::*;
+pub use crate::unread::reads::*;
+pub use found::{AttributeLists, Found};
+
+use crate::access::Authorizer;
+use crate::reads::found::{Complete, WireAnswer};
+use crate::request::read::{Cost, Read, Reader};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, Visit};
+use crate::table::overlay::Overlay;
+use crate::types::caller::{Caller, Proof};
+use crate::types::model::{Page, Period};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use serde::{Deserialize, Serialize};
+use std::fmt::Debug;
+
+/// A read, as its caller sees it.
+pub trait TypedRead: Into<Query> + Clone {
+    type Answer: Clone + Debug + Send + Sync + 'static;
+
+    /// `None` if a faulty peer sent the answer to another kind of read.
+    fn decode(found: Found) -> Option<Self::Answer>;
+}
+
+/// The two wrappers stand between the reads, because their positions are their numbers.
+macro_rules! reads {
+    (
+        $($first:ident($first_read:ident) since $first_version:literal,)*
+        [By]
+        $($second:ident($second_read:ident) since $second_version:literal,)*
+        [During]
+        $($third:ident($third_read:ident) since $third_version:literal,)*
+    ) => {
+        /// A read of any kind. Each `limit` is 1 to `PAGE_MAX`. The bounds `before` and `after` are exclusive.
+        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        pub enum Query {
+            $($first($first_read),)*
+            /// Wraps a query with its caller.
+            By(Caller, Box<Self>),
+            $($second($second_read),)*
+            /// Wraps a query for a page of messages, and keeps only those that were posted in this period.
+            During(Period, Box<Self>),
+            $($third($third_read),)*
+        }
+
+        dispatch! {
+            $($first($first_read) since $first_version,)*
+            $($second($second_read) since $second_version,)*
+            $($third($third_read) since $third_version,)*
+        }
+    };
+}
+
+macro_rules! dispatch {
+    ($($variant:ident($read:ident) since $version:literal,)*) => {
+        impl Query {
+            /// The lowest cluster version that knows this query and the channel in it.
+            pub fn since(&self) -> u16 {
+                match self {
+                    $(Self::$variant(_) => self.channel().map_or(0, ChannelName::since).max($version),)*
+                    Self::By(_, query) => query.since().max(9),
+                    Self::During(_, query) => query.since().max(10),
+                }
+            }
+
+            pub fn target(&self) -> Target<'_> {
+                match self {
+                    $(Self::$variant(read) => read.target(),)*
+                    Self::By(_, query) | Self::During(_, query) => query.target(),
+                }
+            }
+
+            /// The bounds of a query for a page of messages, if it has no wrapper.
+            pub fn page_mut(&mut self) -> Option<&mut Page> {
+                match self {
+                    $(Self::$variant(read) => read.page_mut(),)*
+                    Self::By(..) | Self::During(..) => None,
+                }
+            }
+
+            /// The permission that this caller needs. `None` if the query is public, or if only gateways send it.
+            pub fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+                match self {
+                    $(Self::$variant(read) => read.right(caller),)*
+                    Self::By(_, query) | Self::During(_, query) => query.right(caller),
+                }
+            }
+
+            fn cost(&self) -> Cost {
+                match self {
+                    $(Self::$variant(_) => $read::COST,)*
+                    Self::By(_, query) => query.cost(),
+                    Self::During(..) => Cost::Scan,
+                }
+            }
+
+            /// Answers without checking the caller's permission. `reader` still limits the visible channels.
+            pub(crate) fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Found, Failure> {
+                match self {
+                    $(Self::$variant(read) => Ok(complete(read, store, reader)?.into()),)*
+                    Self::By(_, query) => query.answer(store, reader),
+                    Self::During(period, query) => period::find(store, reader, *period, query),
+                }
+            }
+        }
+
+        $(impl From<$read> for Query {
+            fn from(read: $read) -> Self {
+                Self::$variant(read)
+            }
+        })*
+
+        $(impl TypedRead for $read {
+            type Answer = <<Self as Read>::Output as Complete>::Answer;
+
+            fn decode(found: Found) -> Option<Self::Answer> {
+                WireAnswer::decode(found)
+            }
+        })*
+    };
+}
+
+reads! {
+    History(ReadHistory) since 8,
+    Stars(ReadStars) since 8,
+    Message(ReadMessage) since 8,
+    Channels(ReadChannels) since 8,
+    Channel(ReadChannel) since 8,
+    StarsOf(ReadStarsOf) since 9,
+    [By]
+    Access(ReadAccess) since 9,
+    Token(ReadToken) since 9,
+    Password(ReadPassword) since 9,
+    Accounts(ReadAccounts) since 9,
+    Joined(ReadJoined) since 9,
+    Members(ReadMembers) since 9,
+    Tokens(ReadTokens) since 9,
+    Audit(ReadAudit) since 9,
+    WithoutHiddenReplies(ReadWithoutHiddenReplies) since 9,
+    Replies(ReadReplies) since 9,
+    Search(ReadSearch) since 9,
+    File(ReadFile) since 9,
+    FilePart(ReadFilePart) since 9,
+    Expired(ReadExpired) since 9,
+    Due(ReadDue) since 10,
+    [During]
+    PrivateChannels(ReadPrivateChannels) since 10,
+    Imports(ReadImports) since 10,
+}
+
+impl Query {
+    /// Wraps the query with its caller.
+    #[must_use]
+    pub fn by(self, caller: Caller) -> Self {
+        Self::By(caller, Box::new(self))
+    }
+
+    /// Unwraps `By`.
+    pub fn split(&self) -> (Option<&Caller>, &Self) {
+        match self {
+            Self::By(caller, query) => (Some(caller), query.split().1),
+            query => (None, query),
+        }
+    }
+
+    /// The one channel that the query reads, if the query names it.
+    pub fn channel(&self) -> Option<&ChannelName> {
+        if let Target::Channel(channel) = self.target() { Some(channel) } else { None }
+    }
+
+    /// Whether the answer is a list or a part of a file.
+    pub fn is_page(&self) -> bool {
+        self.cost() >= Cost::Page
+    }
+
+    /// Whether the query may read far more than it returns.
+    pub fn is_long(&self) -> bool {
+        self.cost() == Cost::Scan
+    }
+}
+
+/// A read with its caller.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct By<R> {
+    pub caller: Caller,
+    pub read: R,
+}
+
+impl<R: Into<Query>> From<By<R>> for Query {
+    fn from(By { caller, read }: By<R>) -> Self {
+        read.into().by(caller)
+    }
+}
+
+impl<R: TypedRead> TypedRead for By<R> {
+    type Answer = R::Answer;
+
+    fn decode(found: Found) -> Option<Self::Answer> {
+        R::decode(found)
+    }
+}
+
+/// A read for a page of messages that keeps only those posted in a period. Wrap it in [`By`], never the reverse.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct During<R> {
+    pub period: Period,
+    pub read: R,
+}
+
+impl<R: Into<Query>> From<During<R>> for Query {
+    /// An unlimited period needs no wrapper, so the query also works before cluster version 10.
+    fn from(During { period, read }: During<R>) -> Self {
+        if period == Period::default() { read.into() } else { Self::During(period, Box::new(read.into())) }
+    }
+}
+
+impl<R: TypedRead<Answer = MessagePage>> TypedRead for During<R> {
+    type Answer = MessagePage;
+
+    fn decode(found: Found) -> Option<MessagePage> {
+        R::decode(found)
+    }
+}
 
 /// Checks the caller's permission, and answers the query.
 pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
     let (caller, query) = query.split();
     let store = Overlay::new(kv);
-    if let Some(right) = right(query, caller) {
+    if let Some(right) = query.right(caller.map(|caller| &caller.user)) {
         let anybody = UserName::anonymous();
         let caller = caller.map_or((&anybody, Proof::Claimed), |caller| (&caller.user, caller.proof));
         Authorizer::of(&store).check(caller, right)?;
     }
-    answer_with_notes(
-        kv,
-        query,
-        Reader::User(caller.filter(|caller| caller.proof != Proof::Claimed).map(|caller| &caller.user)),
-    )
+    let proven = caller.filter(|caller| caller.proof != Proof::Claimed);
+    query.answer(&store, Reader::User(proven.map(|caller| &caller.user)))
 }
 
-/// Decides which conversations a caller may see.
-#[derive(Clone, Copy)]
-pub(crate) enum Reader<'a> {
-    /// `None` for a caller without a proof, who sees only public channels.
-    User(Option<&'a UserName>),
-    /// Sees every conversation, as an export does. The calling code must restrict access.
-    Unrestricted,
-}
-
-impl Reader<'_> {
-    pub(crate) fn may_see(self, store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
-        match self {
-            Self::User(None) => Ok(!channel.is_private()),
-            Self::User(Some(user)) => conversations::may_see(store, channel, user),
-            Self::Unrestricted => Ok(true),
-        }
-    }
-
-    /// The block of a message, if the message exists and the reader may see it.
-    pub(crate) fn require_message(self, store: &Overlay<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
-        let block = messages::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
-        require(self.may_see(store, &block.channel)?, Refusal::MessageNotFound(id))?;
-        Ok(block)
-    }
-
-    pub(crate) fn require_visible(self, store: &Overlay<'_>, name: &ChannelName) -> Result<Channel, Failure> {
-        require(self.may_see(store, name)?, Refusal::ChannelNotFound(name.clone()))?;
-        channels::require_known(store, name)
-    }
-}
-
-/// The permission that a query needs. `None` if the query is public, or if only gateways send it.
-fn right<'q>(query: &'q Query, caller: Option<&Caller>) -> Option<Right<'q>> {
-    match query {
-        Query::Access => caller.map(|_| Right::Read),
-        Query::Token(_) | Query::Password(_) => None,
-        Query::Joined(user) if caller.is_some_and(|caller| caller.user == *user) => Some(Right::Read),
-        // `Right::OwnerOrAdmin` lets an admin list the private conversations of another user with `Joined`.
-        // Only the gateways prevent that: they always send `Joined` with the caller's own name.
-        Query::Tokens(user) | Query::Joined(user) => Some(Right::OwnerOrAdmin(user)),
-        Query::Audit { .. } => Some(Right::Admin),
-        Query::Expired(_) | Query::Due(_) | Query::PrivateChannels { .. } | Query::Imports(_) => Some(Right::Operator),
-        Query::History { .. }
-        | Query::Stars { .. }
-        | Query::StarsOf { .. }
-        | Query::Message { .. }
-        | Query::Channels { .. }
-        | Query::Channel { .. }
-        | Query::Accounts { .. }
-        | Query::Members { .. }
-        | Query::WithoutHiddenReplies { .. }
-        | Query::Replies { .. }
-        | Query::Search { .. }
-        | Query::File(_)
-        | Query::FilePart(..)
-        | Query::During(..)
-        | Query::By(..) => Some(Right::Read),
-    }
-}
-
-/// Answers a query without checking the caller's permission. `reader` still limits the visible channels.
-pub(crate) fn answer_with_notes(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
-    if let Query::During(period, query) = query.split().1 {
-        return period::find(kv, reader, *period, query);
-    }
-    let is_sparse = matches!(query.split().1, Query::Stars { .. } | Query::Replies { .. });
-    Ok(notes::add_to_found(kv, answer(kv, query, reader)?, is_sparse)?)
-}
-
-fn answer(kv: &dyn ReadKv, query: &Query, reader: Reader<'_>) -> Result<Found, Failure> {
-    let store = &Overlay::new(kv);
-    Ok(match query {
-        Query::History { channel, page } => {
-            reader.require_visible(store, channel)?;
-            history::page(store, channel, page, &HiddenReplies::default())?
-        }
-        Query::WithoutHiddenReplies { channel, page } => {
-            reader.require_visible(store, channel)?;
-            history::page(store, channel, page, &HiddenReplies::of(store, channel, page)?)?
-        }
-        Query::Replies { id, page } => {
-            let channel = reader.require_message(store, *id)?.channel;
-            history::page_from_index(store, &channel, page, &keys::replies(&channel, *id, page))?
-        }
-        Query::Stars { channel, user, page } => {
-            reader.require_visible(store, channel)?;
-            let of_user = user.as_ref().map(|user| keys::user_starred(channel, user, page));
-            history::page_from_index(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?
-        }
-        Query::Search { terms, page } => search::find(store, reader, terms, Period::default(), page)?,
-        Query::StarsOf { user, page } => user_stars::starred_by(store, reader, user, page)?,
-        Query::Expired(now) => retention::expired(kv, *now, Age::SinceId)?,
-        Query::Due(now) => retention::expired(kv, *now, Age::SincePosted)?,
-        Query::PrivateChannels { after } => conversations::private_channels(store, after.as_ref())?,
-        Query::Imports(query) => crate::imports::query::answer(store, query)?,
-        Query::File(id) => files::state(store, reader, *id)?,
-        Query::FilePart(id, offset) => files::part(store, reader, *id, *offset)?,
-        Query::Message { id } => {
-            let block = reader.require_message(store, *id)?;
-            Found::Message(history::with_stars(store, messages::read_at(store, &block, *id)?)?.0)
-        }
-        Query::Channels { limit, after } => channels::list(kv, *limit, after.as_ref())?,
-        Query::Channel { channel } => {
-            let found = Found::Channel(reader.require_visible(store, channel)?);
-            conversations::with_details(kv, found, std::slice::from_ref(channel))?
-        }
-        Query::Joined(user) => conversations::list(store, user)?,
-        Query::Members { channel, limit, after } => {
-            reader.require_visible(store, channel)?;
-            let (members, has_more) = conversations::members(kv, channel, *limit, after.as_ref())?;
-            Found::Members { members, has_more }
-        }
-        Query::Token(hash) => Found::Token(accounts::token(store, hash)?.ok_or(Refusal::Unauthenticated)?),
-        Query::Password(user) => Found::Password(accounts::find_active(store, user)?.and_then(|found| found.password)),
-        Query::Accounts { limit, after } => accounts::list(kv, *limit, after.as_ref())?,
-        Query::Tokens(user) => Found::Tokens(accounts::tokens(store, user)?),
-        Query::Audit { limit, before } => audit::list(kv, *limit, *before)?,
-        Query::Access => {
-            let account =
-                if let Reader::User(Some(user)) = reader { accounts::find_account(store, user)? } else { None };
-            Found::Access { is_closed: accounts::is_closed(store)?, account }
-        }
-        // `answer_with_notes` applies the period.
-        Query::By(_, query) | Query::During(_, query) => answer(kv, query, reader)?,
-    })
+/// Answers a read without checking the caller's permission.
+pub(crate) fn complete<R: Read<Output: Complete>>(
+    read: &R,
+    store: &Overlay<'_>,
+    reader: Reader<'_>,
+) -> Result<<R::Output as Complete>::Answer, Failure> {
+    Ok(read.answer(store, reader)?.complete(store)?)
 }
 
 /// The answer of an empty store, without a permission check. A joiner's storage gives it while it installs a
 /// snapshot. No client sees this answer: `protocol/src/read.rs` drops it, because the node does not serve.
 pub fn query_empty(query: &Query) -> Result<Found, Refusal> {
-    Failure::separate_fatal(answer(&Empty, query, Reader::Unrestricted))
+    Failure::separate_fatal(query.answer(&Overlay::new(&Empty), Reader::Unrestricted))
         .expect("an empty table has no engine and no damaged record")
 }
 

@@ -3,35 +3,27 @@
 //! A message was posted at its id or earlier, and only a `Note::PostedAt` says "earlier". So a message that was posted
 //! after an instant has a higher id, and the scan of notes finds late ids of early messages.
 
-use crate::kv::Table;
-use crate::model::{PAGE_BYTES_MAX, PAGE_MAX};
-use crate::overlay::decode;
-use crate::page::Messages;
-use crate::query::{Reader, answer_with_notes};
-use crate::scan::stop_if;
-use crate::{
-    ChannelName, Failure, Found, Message, Note, Notes, Overlay, Page, Query, ReadKv, Result, Timestamp, keys, notes,
-    search,
-};
-use serde::{Deserialize, Serialize};
+use crate::messages::answers::{MessageList, MessagePage};
+use crate::messages::history;
+use crate::reads::Query;
+use crate::reads::found::{Found, WireAnswer};
+use crate::request::read::Reader;
+use crate::search::reads::ReadSearch;
+use crate::table::failure::Failure;
+use crate::table::kv::{ReadKv, Result, Table};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::scan::stop_if;
+use crate::table::{keys, notes};
+use crate::types::model::{Message, PAGE_BYTES_MAX, PAGE_MAX, Page, Period};
+use crate::types::names::ChannelName;
+use crate::types::notes::{Note, Notes};
+use crate::types::time::Timestamp;
+use crate::{channels, search};
 
 /// How many pages one query reads to fill its own. Then the client continues with a cursor.
 const ROUNDS_MAX: usize = 10;
 /// How many notes one round scans.
 const SKIPPED_MAX: usize = 20_000;
-
-/// Both bounds are exclusive.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Period {
-    pub before: Option<Timestamp>,
-    pub after: Option<Timestamp>,
-}
-
-impl Period {
-    pub fn has(self, posted_at: Timestamp) -> bool {
-        self.before.is_none_or(|before| posted_at < before) && self.after.is_none_or(|after| posted_at > after)
-    }
-}
 
 /// The messages that a query has kept so far.
 #[derive(Default)]
@@ -57,36 +49,35 @@ impl Kept {
     }
 
     fn finish(self, has_more: bool, stopped_at: Option<Timestamp>) -> Found {
-        let found = Found::MessagesAcrossChannels { messages: self.messages, has_more };
-        let found = if self.notes.is_empty() { found } else { Found::WithNotes(found.into(), self.notes) };
-        match stopped_at {
-            Some(last) => Found::ScanStoppedAt(found.into(), last),
-            None => found,
-        }
+        MessagePage { messages: MessageList::AcrossChannels(self.messages), notes: self.notes, has_more, stopped_at }
+            .into()
     }
 }
 
 /// Answers `Query::During`. The page may end early, even empty.
-pub(crate) fn find(kv: &dyn ReadKv, reader: Reader<'_>, period: Period, query: &Query) -> Result<Found, Failure> {
+pub(crate) fn find(store: &Overlay<'_>, reader: Reader<'_>, period: Period, query: &Query) -> Result<Found, Failure> {
     let mut query = query.clone();
-    let Some(page) = query.page_mut() else { return answer_with_notes(kv, &query, reader) };
+    let Some(page) = query.page_mut() else { return query.answer(store, reader) };
     page.after = page.after.max(period.after);
-    let (mut rest, limit, store) = (*page, page.limit, Overlay::new(kv));
-    if let Query::Search { terms, page } = &query {
-        return Ok(notes::add_to_found(kv, search::find(&store, reader, terms, period, page)?, true)?);
+    let (mut rest, limit) = (*page, page.limit);
+    if let Query::Search(ReadSearch { terms, page }) = &query {
+        return Ok(history::selected(store, search::find(store, reader, terms, period, page)?)?.into());
     }
-    let channel = query.channel().map(|name| reader.require_visible(&store, name)).transpose()?;
+    let channel = query.channel().map(|name| channels::require_visible(store, reader, name)).transpose()?;
     let mut kept = Kept::default();
     for _ in 0..ROUNDS_MAX {
         if let Some(channel) = &channel {
-            rest = skip_late(kv, &channel.name, period, rest)?;
+            rest = skip_late(store.kv(), &channel.name, period, rest)?;
         }
         if let Some(page) = query.page_mut() {
             // One more message tells whether another page follows.
             *page = Page { limit: limit.saturating_add(1).clamp(100, PAGE_MAX), ..rest };
         }
-        let (messages, mut notes, has_more) = unpack(answer_with_notes(kv, &query, reader)?);
-        for message in messages {
+        let found = WireAnswer::decode(query.answer(store, reader)?);
+        let Some(MessagePage { messages, mut notes, has_more, .. }) = found else {
+            return Ok(kept.finish(false, None));
+        };
+        for message in messages.iter().filter_map(|message| message.to_message().ok()) {
             let (id, notes) = (message.id, notes.remove(&message.id).unwrap_or_default());
             if period.has(notes::posted_at(id, &notes)) && !kept.take(message, notes, limit) {
                 return Ok(kept.finish(true, None));
@@ -98,19 +89,6 @@ pub(crate) fn find(kv: &dyn ReadKv, reader: Reader<'_>, period: Period, query: &
         }
     }
     Ok(kept.finish(true, if rest.ascending { rest.after } else { rest.before }))
-}
-
-/// The messages of a page, their notes, and whether more follow.
-fn unpack(found: Found) -> (Vec<Message>, Notes, bool) {
-    let owned = |page: Messages| page.iter().filter_map(|message| message.to_message().ok()).collect();
-    match found {
-        Found::ScanStoppedAt(found, _) => unpack(*found),
-        found => match found.split() {
-            (Found::Messages { messages, has_more }, notes) => (owned(messages), notes, has_more),
-            (Found::MessagesAcrossChannels { messages, has_more }, notes) => (messages, notes, has_more),
-            (_, notes) => (Vec::new(), notes, false),
-        },
-    }
 }
 
 /// Moves the start of a page past messages that are too late for the period. Reads only notes, not messages.

@@ -1,12 +1,19 @@
-//! Remove expired messages and abandoned uploads. `retention.rs` decides which have expired.
+//! Remove expired messages and abandoned uploads. `mod.rs` decides which have expired.
 
-use super::{Operation, Validated, channel_request};
-use crate::retention::Age;
-use crate::{ChannelName, Context, Failure, Outcome, Overlay, Result, Right, Timestamp, UserName, retention, uploads};
+use crate::files::uploads;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, channel_request};
+use crate::request::right::Right;
+use crate::retention::{self, Age};
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Removes a limited number of messages that are beyond the retention period, and abandoned uploads in any channel.
-/// Each gateway sends it periodically, as an operator, for the channels that `Query::Due` lists.
+/// Each gateway sends it periodically, as an operator, for the channels that `ReadDue` lists.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ExpireAt {
     pub channel: ChannelName,
@@ -16,6 +23,8 @@ pub struct ExpireAt {
 }
 
 impl Operation for ExpireAt {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"Z", &self.channel, &self.now.to_string())
     }
@@ -29,7 +38,7 @@ impl Operation for ExpireAt {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         expire(context, &self.channel, self.now.min(context.at), Age::SincePosted)
     }
 }
@@ -41,6 +50,8 @@ pub struct Expire {
 }
 
 impl Operation for Expire {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"K", &self.channel, "")
     }
@@ -53,18 +64,13 @@ impl Operation for Expire {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         expire(context, &self.channel, context.at, Age::SinceId)
     }
 }
 
-fn expire(
-    context: &mut Context<'_, '_, '_>,
-    channel: &ChannelName,
-    now: Timestamp,
-    age: Age,
-) -> Result<Outcome, Failure> {
+fn expire(context: &mut Context<'_, '_, '_>, channel: &ChannelName, now: Timestamp, age: Age) -> Result<Done, Failure> {
     uploads::remove_abandoned(context.store, now)?;
     retention::remove_old(context.store, channel, now, age)?;
-    Ok(Outcome::Done(context.at))
+    Ok(context.done())
 }

@@ -6,13 +6,19 @@
 //! A search word matches the beginning of a word: `deploy` finds `deployed`. In scripts without spaces, it matches
 //! anywhere.
 
-use crate::model::PAGE_MAX;
-use crate::page::Record;
-use crate::query::Reader;
-use crate::scan::stop_if;
-use crate::{
-    ChannelName, Failure, Found, Overlay, Page, Period, Result, Timestamp, UserName, history, messages, notes,
-};
+pub mod reads;
+
+use crate::channels;
+use crate::request::read::{Reader, Selection};
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::table::scan::stop_if;
+use crate::table::{blocks, notes};
+use crate::types::model::{PAGE_MAX, Page, Period};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::page::Record;
+use crate::types::time::Timestamp;
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -137,7 +143,7 @@ impl Walk<'_> {
             return Ok(true);
         }
         self.work += LOOKUP_WORK;
-        let message = messages::read(self.store, channel, *id)?;
+        let message = blocks::read(self.store, channel, *id)?;
         Ok(self.matches(message.user.as_str(), message.text.as_str()))
     }
 
@@ -153,7 +159,7 @@ impl Walk<'_> {
     fn step_in(&mut self, channel: &ChannelName, before: Option<Timestamp>) -> Result<Step> {
         let page = Page { limit: PAGE_MAX, before, after: self.after, ascending: false };
         let mut step = Step::default();
-        messages::walk(self.store.kv(), channel, &page, &mut |record, _| {
+        blocks::walk(self.store.kv(), channel, &page, &mut |record, _| {
             step.scanned += 1;
             self.scan(channel, record, &mut step);
             step.last = (step.scanned == STEP || self.work >= WORK_MAX).then_some(record.0);
@@ -163,7 +169,7 @@ impl Walk<'_> {
     }
 
     fn step_in_all_channels(&mut self, before: Option<Timestamp>) -> Result<Step> {
-        let mut blocks = messages::blocks_before(self.store.kv(), before, STEP)?;
+        let mut blocks = blocks::blocks_before(self.store.kv(), before, STEP)?;
         blocks.sort_unstable_by_key(|(_, newest)| Reverse(*newest));
         let mut step = Step { last: blocks.iter().map(|(block_ref, _)| block_ref.oldest).min(), ..Step::default() };
         let after = self.after;
@@ -182,7 +188,7 @@ impl Walk<'_> {
                 continue;
             }
             let (key, block) = block_ref.read(self.store)?;
-            for record in messages::records(&key, &block) {
+            for record in blocks::records(&key, &block) {
                 let (record, _) = record?;
                 step.scanned += 1;
                 if is_wanted(record.0) {
@@ -208,8 +214,8 @@ pub(crate) fn find(
     terms: &[Term],
     period: Period,
     page: &Page,
-) -> Result<Found, Failure> {
-    let channel = channel_of(terms).map(|name| reader.require_visible(store, name)).transpose()?;
+) -> Result<Selection, Failure> {
+    let channel = channel_of(terms).map(|name| channels::require_visible(store, reader, name)).transpose()?;
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut walk = Walk { store, terms, reader, channels: BTreeMap::new(), after: page.after, period, work: 0 };
     let (mut found, mut scanned, mut before) = (Vec::new(), 0, page.before);
@@ -223,29 +229,26 @@ pub(crate) fn find(
         for candidate in step.found {
             if walk.confirm(&candidate)? {
                 if found.len() == limit {
-                    return Ok(history::across_channels(store, &found, true)?);
+                    return Ok(Selection::across_channels(found, true));
                 }
                 found.push((candidate.id, candidate.channel));
             }
             if walk.work >= work_max {
-                return Ok(stopped_at(store, &found, candidate.id)?);
+                return Ok(stopped_at(found, candidate.id));
             }
         }
         scanned += step.scanned;
-        let Some(last) = step.last else { return Ok(history::across_channels(store, &found, false)?) };
+        let Some(last) = step.last else { return Ok(Selection::across_channels(found, false)) };
         if scanned >= SCANNED_MAX || walk.work >= WORK_MAX {
-            return Ok(stopped_at(store, &found, last)?);
+            return Ok(stopped_at(found, last));
         }
         before = Some(last);
     }
 }
 
 /// A page whose scan ends early, at the id `last`.
-fn stopped_at(store: &Overlay<'_>, found: &[(Timestamp, ChannelName)], last: Timestamp) -> Result<Found> {
-    let page = history::across_channels(store, found, true)?;
-    // If the hits exceed the byte limit, the next page begins after the last returned message.
-    let is_cut = matches!(&page, Found::MessagesAcrossChannels { messages, .. } if messages.len() < found.len());
-    Ok(if is_cut { page } else { Found::ScanStoppedAt(page.into(), last) })
+fn stopped_at(found: Vec<(Timestamp, ChannelName)>, last: Timestamp) -> Selection {
+    Selection { stopped_at: Some(last), ..Selection::across_channels(found, true) }
 }
 
 #[cfg(test)]

@@ -1,12 +1,19 @@
-//! The stars of messages. Pages of starred messages are in `history.rs`.
+//! The stars of messages.
 //!
 //! Stars are a bitmap (`user_list.rs`). The stored answer for a retry (`recall.rs`) copies this bitmap instead of the
 //! names.
 
-use crate::overlay::encode;
-use crate::reactions::NAME_OVERHEAD_BYTES;
-use crate::user_list::UserList;
-use crate::{ChannelName, MessageKey, Overlay, Result, Timestamp, UserBitmap, UserName, keys};
+pub mod ops;
+pub mod reads;
+
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::user_list::{UserBitmap, UserList};
+use crate::types::model::MessageKey;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::NAME_OVERHEAD_BYTES;
+use crate::types::time::Timestamp;
 
 /// The current stars of a message.
 pub(crate) fn current(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<UserBitmap> {

@@ -1,10 +1,17 @@
 //! Star and unstar a message.
 
-use super::{Operation, Validated};
-use crate::{
-    Change, Context, Failure, Message, Outcome, Overlay, Refusal, Result, Timestamp, UserName, keys, messages, notes,
-    stars,
-};
+use crate::request::context::Context;
+use crate::request::operation::{ChangedMessage, Operation, Validated};
+use crate::request::read::Reader;
+use crate::stars;
+use crate::table::failure::Failure;
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::events::Change;
+use crate::types::names::UserName;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Stars a message for the caller. A second star changes nothing.
@@ -14,19 +21,19 @@ pub struct Star {
 }
 
 impl Operation for Star {
-    const RETURNS_STORED_MESSAGE: bool = true;
+    type Output = ChangedMessage;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"s"[..], &self.id.0.to_be_bytes()].concat()
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        let channel = messages::require_visible(store, self.id, user)?.channel;
+        let channel = Reader::user(user).require_message(store, self.id)?.channel;
         let has_room = stars::user_list((&channel, self.id)).has_room_for(store, user)?;
         if has_room { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         star(context, self.id, true)
     }
 }
@@ -38,17 +45,17 @@ pub struct Unstar {
 }
 
 impl Operation for Unstar {
-    const RETURNS_STORED_MESSAGE: bool = true;
+    type Output = ChangedMessage;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"u"[..], &self.id.0.to_be_bytes()].concat()
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        Ok(messages::require_visible(store, self.id, user)?.channel)
+        Ok(Reader::user(user).require_message(store, self.id)?.channel)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         star(context, self.id, false)
     }
 }
@@ -61,7 +68,7 @@ pub struct ChangeStar {
 }
 
 impl Operation for ChangeStar {
-    const RETURNS_STORED_MESSAGE: bool = true;
+    type Output = ChangedMessage;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"j"[..], &self.id.0.to_be_bytes(), &[u8::from(self.on)]].concat()
@@ -74,16 +81,16 @@ impl Operation for ChangeStar {
         if is_change { Ok(channel) } else { Err(Refusal::NothingToChange(id).into()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         self.validate(context.store, context.user)?;
         star(context, self.id, self.on)
     }
 }
 
-/// Applies a star or an unstar, and returns the updated message.
-fn star(context: &mut Context<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<Outcome, Failure> {
+/// Applies a star or an unstar.
+fn star(context: &mut Context<'_, '_, '_>, id: Timestamp, starred: bool) -> Result<ChangedMessage, Failure> {
     // An operation before this one may have removed the user from the channel.
-    let block = messages::require_visible(context.store, id, context.user)?;
+    let block = Reader::user(context.user).require_message(context.store, id)?;
     let (starred_by, is_changed) =
         stars::set(context.store, (&block.channel, id), context.user, starred)?.ok_or(Refusal::TooManyStars(id))?;
     if is_changed {
@@ -93,6 +100,5 @@ fn star(context: &mut Context<'_, '_, '_>, id: Timestamp, starred: bool) -> Resu
             false => Change::MessageUnstarred { channel, id },
         });
     }
-    let message = messages::read_at(context.store, &block, id)?;
-    Ok(notes::add_to_outcome(context.store, Outcome::Message(Message { starred_by, ..message }))?)
+    Ok(ChangedMessage { block, id, starred_by: Some(starred_by) })
 }

@@ -1,18 +1,75 @@
-//! One user's starred messages across all channels. The stars of one channel are in `history.rs`.
-//!
-//! There is no index for this query. The scan visits each channel that has stars, and looks up the user's stars there.
-//! This costs two seeks for each such channel, regardless of its messages and of other users' stars.
+//! Read starred messages. These reads do not scan unstarred messages.
 
-use crate::kv::{Direction, Table};
-use crate::model::PAGE_MAX;
-use crate::query::Reader;
-use crate::scan::stop_if;
-use crate::{Found, Overlay, Page, Result, UserName, history, keys, scan};
+use crate::channels;
+use crate::request::read::{Cost, Read, Reader, Selection, Target};
+use crate::table::failure::Failure;
+use crate::table::keys;
+use crate::table::kv::{Direction, Result, Table};
+use crate::table::overlay::Overlay;
+use crate::table::scan::{self, stop_if};
+use crate::types::model::{PAGE_MAX, Page};
+use crate::types::names::{ChannelName, UserName};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
-/// Skips channels that the reader may not see.
-pub(crate) fn starred_by(store: &Overlay<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Found> {
+/// The starred messages of a channel. With `user`, only this user's stars count.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadStars {
+    pub channel: ChannelName,
+    pub user: Option<UserName>,
+    pub page: Page,
+}
+
+impl Read for ReadStars {
+    type Output = Selection;
+
+    const COST: Cost = Cost::Page;
+
+    fn target(&self) -> Target<'_> {
+        Target::Channel(&self.channel)
+    }
+
+    fn page_mut(&mut self) -> Option<&mut Page> {
+        Some(&mut self.page)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Selection, Failure> {
+        let Self { channel, user, page } = self;
+        channels::require_visible(store, reader, channel)?;
+        let of_user = user.as_ref().map(|user| keys::user_starred(channel, user, page));
+        Ok(Selection::from_index(store, channel, page, &of_user.unwrap_or_else(|| keys::starred(channel, page)))?)
+    }
+}
+
+/// A user's starred messages in all channels that the reader may see.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadStarsOf {
+    pub user: UserName,
+    pub page: Page,
+}
+
+impl Read for ReadStarsOf {
+    type Output = Selection;
+
+    const COST: Cost = Cost::Scan;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn page_mut(&mut self) -> Option<&mut Page> {
+        Some(&mut self.page)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Selection, Failure> {
+        Ok(starred_by(store, reader, &self.user, &self.page)?)
+    }
+}
+
+/// There is no index for this read. The scan visits each channel that has stars, and looks up the user's stars there.
+/// This costs two seeks for each such channel, regardless of its messages and of other users' stars.
+fn starred_by(store: &Overlay<'_>, reader: Reader<'_>, user: &UserName, page: &Page) -> Result<Selection> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
     let mut chosen = BTreeMap::new();
     let mut rest = keys::user_stars(None);
@@ -41,5 +98,5 @@ pub(crate) fn starred_by(store: &Overlay<'_>, reader: Reader<'_>, user: &UserNam
         chosen.reverse();
     }
     chosen.truncate(limit);
-    history::across_channels(store, &chosen, has_more)
+    Ok(Selection::across_channels(chosen, has_more))
 }

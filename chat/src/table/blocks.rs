@@ -9,18 +9,17 @@
 //! - A segment holds one range of ids for all channels. New blocks sort after all older segments, however many channels
 //!   exist. So the engine, an LSM tree, never merges them with older segments during compaction.
 //!
-//! `history.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
+//! `messages/history.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
 
-use crate::kv::{Direction, KeyRange, Table};
-use crate::overlay::{damaged, decode, encode};
-use crate::page::{MessageRef, Record};
-use crate::query::Reader;
-use crate::retention::Age;
-use crate::scan::stop_if;
-use crate::{
-    ChannelName, Failure, Hints, Message, Overlay, Page, ReadKv, Result, TableError, Text, Timestamp, UserName, keys,
-    page, scan,
-};
+use crate::table::hints::Hints;
+use crate::table::keys;
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, TableError};
+use crate::table::overlay::{Overlay, damaged, decode, encode};
+use crate::table::scan::{self, stop_if};
+use crate::types::model::{Message, Page};
+use crate::types::names::{ChannelName, Text, UserName};
+use crate::types::page::{self, MessageRef, Record};
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -56,9 +55,6 @@ impl Segment {
 /// For each channel and each of its blocks, the ages of the messages, oldest first. An age is the number of
 /// microseconds before the entry's newest message id.
 type EntryIndex<'a> = Vec<(&'a str, Vec<Vec<u64>>)>;
-
-/// The channel and the id of a message. The keys of its records consist of them.
-pub(crate) type MessageKey<'m> = (&'m ChannelName, Timestamp);
 
 /// Identifies the block that holds a message.
 pub(crate) struct BlockRef {
@@ -152,16 +148,13 @@ pub(crate) fn find_block(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Bl
     Ok(found.flatten())
 }
 
-/// The block of a message, if the message exists and the user may see it.
-pub(crate) fn require_visible(store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<BlockRef, Failure> {
-    Reader::User(Some(user)).require_message(store, id)
-}
-
 /// A channel's oldest blocks that hold no message younger than `cutoff`. Stops once they hold `messages_max` messages.
+/// `age_begins` gives the instant from which the age of a message counts.
 pub(crate) fn old_blocks(
     kv: &dyn ReadKv,
     channel: &ChannelName,
-    (cutoff, age): (Timestamp, Age),
+    cutoff: Timestamp,
+    age_begins: impl Fn(Timestamp) -> Result<Timestamp>,
     messages_max: usize,
 ) -> Result<Vec<BlockRef>> {
     let (mut blocks, mut scanned) = (Vec::new(), 0);
@@ -180,7 +173,7 @@ pub(crate) fn old_blocks(
     let mut found = Vec::new();
     for (block_ref, ids) in blocks {
         for id in ids.into_iter().filter(|id| *id > cutoff) {
-            if age.begins(kv, channel, id)? > cutoff {
+            if age_begins(id)? > cutoff {
                 return Ok(found);
             }
         }

@@ -1,6 +1,7 @@
 //! The error of a check, an operation or a query. One type lets `?` pass on both refusals and storage errors.
 
-use crate::{Refusal, Result, TableError};
+use crate::table::kv::{Result, TableError};
+use crate::types::refusal::Refusal;
 
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {

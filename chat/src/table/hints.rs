@@ -2,7 +2,8 @@
 //!
 //! Replicas may have different hints. So hints must affect only speed, never the contents of the store.
 
-use crate::{Action, ChannelName, Timestamp};
+use crate::types::names::ChannelName;
+use crate::types::time::Timestamp;
 use std::collections::BTreeSet;
 
 /// A set of channels is cleared when it would exceed this size.
@@ -37,12 +38,6 @@ impl Hints {
 
     pub(crate) fn forget_channel(&mut self, name: &ChannelName) {
         self.channels.remove(name);
-    }
-
-    /// The channel of an action that is known to be valid. `None` means unknown.
-    pub fn known_valid<'a>(&self, action: &'a Action) -> Option<&'a ChannelName> {
-        let Action::Post(post) = action else { return None };
-        self.has_channel(&post.channel).then_some(&post.channel)
     }
 
     /// False means unknown.

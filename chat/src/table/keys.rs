@@ -5,7 +5,7 @@
 //! scan forward faster than backward.
 //!
 //! - A *block* holds messages of one log entry in one channel.
-//! - A *segment* holds all blocks of one range of ids (`messages.rs`).
+//! - A *segment* holds all blocks of one range of ids (`blocks.rs`).
 //! - A *hidden reply* appears only in its thread. A *run* is a sequence of consecutive hidden replies in a channel.
 //!
 //! | key | value |
@@ -14,24 +14,27 @@
 //! | `d` channel | the same for a private conversation |
 //! | `d` `+`, channel | the channel's `Details`: title, topic, archive flag and retention period |
 //! | `d` `-`, channel | the same for a private conversation |
+//! | `C` `+`, channel | the channel's attributes; absent if it has none |
+//! | `C` `-`, channel | the same for a private conversation |
 //! | `h` channel, id | nothing: the channel has or had messages in the segment that begins with this id |
 //! | `i` id | the segment and blocks of the messages of one log entry, under the newest id |
 //! | `j` number | an entry of the audit trail; the number of the newest one is under `j` alone |
 //! | `l` channel | nothing: the channel was removed |
 //! | `m` segment, channel, id | a block of messages, without stars, under the oldest id |
-//! | `o` channel, id | notes about the message: [`crate::notes`] |
+//! | `o` channel, id | notes about the message: `types/notes.rs` |
 //! | `p` user | the user's account |
+//! | `D` user | the account's attributes; absent if it has none |
 //! | `q` user, id | the hash of one of the user's tokens |
 //! | `r` `m`, channel, user | nothing: the user is a member of the channel |
 //! | `r` `j`, user, channel | the same, by user |
-//! | `s` channel, id | the bitmap of current stars (`stars.rs`); absent if empty |
+//! | `s` channel, id | the bitmap of current stars (`stars`); absent if empty |
 //! | `u` channel, user, id | nothing: this user stars it |
 //! | `w` channel, id, part | some of the users who ever starred it, in order (`user_list.rs`) |
 //! | `R` channel, id | the message's reactions: a bitmap of users for each name |
 //! | `W` channel, id, part | some of the users who ever reacted to it, in order |
 //! | `T` channel, id | the message's text after an edit |
 //! | `A` channel, first id, id | nothing: this message is a reply in the thread of the first one |
-//! | `H` channel, id | for a hidden reply, the oldest reply of its run (`threads.rs`) |
+//! | `H` channel, id | for a hidden reply, the oldest reply of its run (`threads`) |
 //! | `B` channel, id | the newest reply of the run that begins with this id |
 //! | `L` user, channel | the last message of the conversation that the user has read |
 //! | `M` user, channel, id | nothing: the message mentions the user |
@@ -61,9 +64,12 @@
 //! The letters `a`, `b`, `e`, `f`, `g`, `k`, `n`, `t`, `v` and `x` belong to the crate `protocol`. A letter never
 //! changes its meaning.
 
-use crate::kv::{Direction, KeyRange};
-use crate::overlay::damaged;
-use crate::{ChannelName, Invalid, Label, Page, Result, Timestamp, TokenHash, UserName};
+use crate::table::kv::{Direction, KeyRange, Result};
+use crate::table::overlay::damaged;
+use crate::types::caller::TokenHash;
+use crate::types::model::Page;
+use crate::types::names::{ChannelName, Invalid, Label, UserName};
+use crate::types::time::Timestamp;
 
 const ID_BYTES: usize = 8;
 
@@ -89,7 +95,7 @@ fn message_key(kind: u8, channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(kind, &[channel.as_str()], Some(newest_first(id)))
 }
 
-fn inclusive(first: Vec<u8>, last: &[u8]) -> KeyRange {
+pub(crate) fn inclusive(first: Vec<u8>, last: &[u8]) -> KeyRange {
     KeyRange { from: first, to: Some(KeyRange::after(last).from) }
 }
 
@@ -116,9 +122,8 @@ pub(crate) fn details(name: &ChannelName) -> Vec<u8> {
     compose(b'd', &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
 }
 
-/// The `Details` of the channels from `first` to `last`, both included. Both must be public, or both private.
-pub(crate) fn details_between(first: &ChannelName, last: &ChannelName) -> KeyRange {
-    inclusive(details(first), &details(last))
+pub(crate) fn channel_attributes(name: &ChannelName) -> Vec<u8> {
+    compose(b'C', &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
 }
 
 /// Covers both public and private conversations.
@@ -401,6 +406,10 @@ pub(crate) fn read_position(user: &UserName, channel: &ChannelName) -> Vec<u8> {
 
 pub(crate) fn account(user: &UserName) -> Vec<u8> {
     compose(b'p', &[user.as_str()], None)
+}
+
+pub(crate) fn account_attributes(user: &UserName) -> Vec<u8> {
+    compose(b'D', &[user.as_str()], None)
 }
 
 /// The accounts after this one, by name.

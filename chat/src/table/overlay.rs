@@ -1,10 +1,11 @@
 //! An overlay on the store table that buffers the writes of one log entry.
 //!
 //! Each operation of a batch sees the writes of the earlier ones, except when it reads through `Overlay::kv`.
-//! New messages enter the overlay only after the last operation (`apply.rs`). All writes reach the disk atomically.
+//! New messages enter the overlay only after the last operation (`ops/apply.rs`). All writes reach the disk atomically.
 
-use crate::kv::{Direction, KeyRange, Table, WriteBatch};
-use crate::{Invalid, ReadKv, Result, TableError, scan};
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, TableError, WriteBatch};
+use crate::table::scan;
+use crate::types::names::Invalid;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -1,8 +1,10 @@
 //! Scans of the store table that collect a result. The function `read` decodes one pair, and must not read the table.
 
-use crate::kv::{Direction, KeyRange, Table};
-use crate::model::{PAGE_BYTES_MAX, PAGE_MAX};
-use crate::{ReadKv, Result};
+use crate::table::keys;
+use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table};
+use crate::table::overlay::decode;
+use crate::types::model::{PAGE_BYTES_MAX, PAGE_MAX};
+use serde::de::DeserializeOwned;
 use std::ops::ControlFlow;
 
 pub fn stop_if(is_done: bool) -> ControlFlow<()> {
@@ -85,4 +87,17 @@ pub(crate) fn page<T>(
         Ok(taken)
     })?;
     Ok((found, room.has_more))
+}
+
+/// The record under each of these sorted keys, if there is one. Takes one scan, so the keys must lie close together.
+pub(crate) fn each<T: DeserializeOwned>(kv: &dyn ReadKv, keys: &[Vec<u8>]) -> Result<Vec<Option<T>>> {
+    let mut found: Vec<_> = keys.iter().map(|_| None).collect();
+    let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return Ok(found) };
+    kv.scan(Table::Store, &keys::inclusive(first.clone(), last), Direction::Forward, &mut |key, value| {
+        if let Ok(index) = keys.binary_search_by(|wanted| wanted.as_slice().cmp(key)) {
+            found[index] = Some(decode(key, value)?);
+        }
+        Ok(ControlFlow::Continue(()))
+    })?;
+    Ok(found)
 }

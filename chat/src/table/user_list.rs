@@ -4,9 +4,11 @@
 //! over these indexes. So a change writes only a few names, however many users there are. A list has at most
 //! [`STARS_MAX`] users, which bounds the size of each write and answer.
 
-use crate::model::STARS_MAX;
-use crate::overlay::{damaged, encode};
-use crate::{MessageKey, Overlay, Result, UserName, keys};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, damaged, encode};
+use crate::types::model::{MessageKey, STARS_MAX};
+use crate::types::names::UserName;
 use serde::{Deserialize, Serialize};
 
 /// How many users one record holds.

@@ -6,14 +6,19 @@
 //! - One index lists the replies of each thread. Another lists the *hidden* replies, which the channel does not show.
 //!   So a page can skip them without reading notes.
 
-use crate::kv::Table;
-use crate::model::PAGE_MAX;
-use crate::overlay::{decode, encode};
-use crate::scan::stop_if;
-use crate::{
-    ChannelName, Failure, MessageKey, Note, Overlay, Page, Refusal, Result, Timestamp, UserName, keys, messages, notes,
-    require,
-};
+pub mod reads;
+
+use crate::request::read::Reader;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::{Result, Table};
+use crate::table::overlay::{Overlay, decode, encode};
+use crate::table::scan::stop_if;
+use crate::table::{blocks, keys, notes};
+use crate::types::model::{MessageKey, PAGE_MAX, Page};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::Note;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
 const LONG_RUN: u32 = 100;
@@ -26,12 +31,12 @@ pub(crate) fn first(
     (channel, user): (&ChannelName, &UserName),
     to: Timestamp,
 ) -> Result<Timestamp, Failure> {
-    require(messages::require_visible(store, to, user)?.channel == *channel, Refusal::ThreadElsewhere(to))?;
+    require(Reader::user(user).require_message(store, to)?.channel == *channel, Refusal::ThreadElsewhere(to))?;
     let notes = notes::of(store, channel, to)?;
     let first = notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None });
     let Some(first) = first else { return Ok(to) };
     // The first message may have expired while its replies still exist.
-    require(messages::find_block(store, first)?.is_some(), Refusal::MessageNotFound(first))?;
+    require(blocks::find_block(store, first)?.is_some(), Refusal::MessageNotFound(first))?;
     Ok(first)
 }
 
@@ -88,7 +93,7 @@ pub(crate) fn forget(store: &mut Overlay<'_>, channel: &ChannelName, id: Timesta
 pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
     let mut before = None;
     // Two runs are adjacent only after the undo of an import.
-    while let Some(newest) = messages::newest(store.kv(), channel, before)? {
+    while let Some(newest) = blocks::newest(store.kv(), channel, before)? {
         let Some(oldest) = store.read(&keys::hidden(channel, newest))? else { return Ok(Some(newest)) };
         before = Some(oldest);
     }

@@ -1,6 +1,6 @@
-//! The caller of a request, and the proof of the caller's identity.
+//! The caller of a request, the proof of the caller's identity, and the kinds of token.
 
-use crate::UserName;
+use crate::types::names::{ChannelName, Label, UserName};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -33,4 +33,30 @@ impl fmt::Debug for TokenHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "TokenHash({:02x}{:02x}..)", self.0[0], self.0[1])
     }
+}
+
+/// The permissions of a program's token.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Scope {
+    /// All permissions of the user.
+    All,
+    Read,
+    Post,
+}
+
+/// Stored on disk: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum TokenKind {
+    /// A single-use link for setting a password.
+    Link,
+    /// The session of a browser.
+    Browser,
+    Program {
+        name: Label,
+        scope: Scope,
+    },
+    /// A program that may post to `channel`. If that one is public, it may post to any public channel.
+    Webhook {
+        channel: ChannelName,
+    },
 }

@@ -2,6 +2,7 @@
 //!
 //! Limits that end in `_CHARS_MAX` count Unicode scalar values.
 
+use crate::table::kv::Result;
 use serde::de::Visitor;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -37,9 +38,9 @@ macro_rules! checked_text {
         $crate::checked_text! { $(#[$doc])* $name }
 
         impl $name {
-            pub fn new(text: &str) -> Result<Self, $crate::Invalid> {
+            pub fn new(text: &str) -> Result<Self, $crate::types::names::Invalid> {
                 let is_valid: fn(&str) -> bool = $is_valid;
-                if is_valid(text) { Ok(Self(text.into())) } else { Err($crate::Invalid::new($field, $reason)) }
+                if is_valid(text) { Ok(Self(text.into())) } else { Err($crate::types::names::Invalid::new($field, $reason)) }
             }
         }
     };
@@ -72,7 +73,7 @@ macro_rules! checked_text {
 
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                deserializer.deserialize_str($crate::names::Checked(Self::$check))
+                deserializer.deserialize_str($crate::types::names::Checked(Self::$check))
             }
         }
     };
@@ -132,6 +133,12 @@ checked_text! {
     error: ("topic", "a topic has 1 to 250 characters, and no line breaks"),
 }
 checked_text! {
+    /// The purpose of a conversation: 1 to 250 characters, none of them a control character.
+    Purpose,
+    valid: |text| is_line_in_chars(text, PURPOSE_CHARS_MAX),
+    error: ("purpose", "a purpose has 1 to 250 characters, and no line breaks"),
+}
+checked_text! {
     /// The argon2 hash of a password in the PHC format, which is visible ASCII.
     Password,
     valid: |text| text.starts_with("$argon2") && is_visible_ascii(text, 255),
@@ -165,6 +172,7 @@ pub const MIME_TYPE_BYTES_MAX: usize = 100;
 pub const EMOJI_BYTES_MAX: usize = 80;
 pub const LABEL_CHARS_MAX: usize = 80;
 pub const TOPIC_CHARS_MAX: usize = 250;
+pub const PURPOSE_CHARS_MAX: usize = 250;
 pub const HANDLE_BYTES_MAX: usize = 40;
 
 /// Whether a text consists of a-z, 0-9 and `punctuation`, and begins with a letter or digit.

@@ -2,10 +2,13 @@
 //!
 //! One buffer avoids hundreds of small allocations for a page of 100 messages.
 //!
-//! The store uses the same encoding (`messages.rs`). `history.rs` selects the messages of a page.
+//! The store uses the same encoding (`blocks.rs`). `messages/history.rs` selects the messages of a page.
 
-use crate::packed::Packed;
-use crate::{ChannelName, Invalid, Message, Text, Timestamp, UserName};
+use crate::table::kv::Result;
+use crate::types::model::Message;
+use crate::types::names::{ChannelName, Invalid, Text, UserName};
+use crate::types::packed::Packed;
+use crate::types::time::Timestamp;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use simdutf8::basic::from_utf8;
@@ -35,6 +38,12 @@ pub struct MessageRef<'a> {
     pub text: &'a str,
     /// Sorted by name.
     pub starred_by: &'a [UserName],
+}
+
+impl<'a> From<&'a Message> for MessageRef<'a> {
+    fn from(Message { id, channel, user, text, starred_by }: &'a Message) -> Self {
+        Self { id: *id, channel, user: user.as_str(), text: text.as_str(), starred_by }
+    }
 }
 
 impl MessageRef<'_> {
@@ -223,7 +232,7 @@ mod tests {
         assert!(!refused(&one("ada", "hello")));
         assert!(refused(&one("a b", "hello")), "no user's name");
         assert!(!refused(&one("ada", "")), "a deleted message has no text");
-        assert!(refused(&one("ada", &"x".repeat(crate::names::TEXT_CHARS_MAX + 1))), "too long");
+        assert!(refused(&one("ada", &"x".repeat(crate::types::names::TEXT_CHARS_MAX + 1))), "too long");
         assert!(refused(&one("ada", "hello")[..6]), "cut short");
         assert!(refused(&[one("ada", "hello"), vec![1, 3]].concat()), "and half a message more");
         assert!(refused(&[1, 1, 0xff, 1, b'x']), "no text at all");
@@ -239,7 +248,7 @@ mod tests {
 
     #[test]
     fn a_page_takes_the_longest_name_beside_the_shortest_text() {
-        let long = "x".repeat(crate::names::USER_BYTES_MAX);
+        let long = "x".repeat(crate::types::names::USER_BYTES_MAX);
         let page = Messages::of(channel(), &[message(7, &long, "h", &[])]);
         let arrived: Messages = postcard::from_bytes(&postcard::to_stdvec(&page).expect("encodes")).expect("decodes");
         assert_eq!(arrived.iter().map(|read| (read.user, read.text)).collect::<Vec<_>>(), [(long.as_str(), "h")]);

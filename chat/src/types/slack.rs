@@ -5,8 +5,7 @@
 //! pads short ids, because some clients mistake a short id for a name. The name of a private conversation is an id
 //! already.
 
-use crate::names::is_private_id;
-use crate::{ChannelName, UserName};
+use crate::types::names::{ChannelName, UserName, is_private_id};
 use std::fmt::Write as _;
 
 /// The minimum length of an id, including its prefix.

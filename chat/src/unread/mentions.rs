@@ -1,10 +1,15 @@
 //! Finds the users whom a text mentions, stores these mentions, and counts the unread ones.
 
-use crate::overlay::encode;
-use crate::{
-    ChannelName, Context, MessageKey, Overlay, Page, ReadKv, Result, Timestamp, UserName, accounts, conversations,
-    keys, messages, notes, scan, slack,
-};
+use crate::accounts;
+use crate::channels::conversations;
+use crate::request::context::Context;
+use crate::table::kv::{ReadKv, Result};
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, keys, notes, scan};
+use crate::types::model::{MessageKey, Page};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::slack;
+use crate::types::time::Timestamp;
 
 /// Mentions per message. Further names are plain text.
 const MENTIONED_MAX: usize = 50;
@@ -55,7 +60,7 @@ pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, user
     Ok(())
 }
 
-/// Removes the mentions of a message. Those from before [`crate::GUARDS_SINCE`] cannot be found, and stay.
+/// Removes the mentions of a message. Those from before `GUARDS_SINCE` cannot be found, and stay.
 pub(crate) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     let key = keys::mentioned_by(channel, id);
     if let Some(users) = store.read::<Vec<UserName>>(&key)? {
@@ -73,7 +78,7 @@ pub(crate) fn count_unread(
     after: Option<Timestamp>,
 ) -> Result<u32> {
     // The record of a mention stays when its message is deleted, and an old one also when it expires.
-    let Some(oldest) = messages::oldest(kv, channel)? else { return Ok(0) };
+    let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
     let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
     // The limit of this page is not used.
     let (mut count, mut page) = (0, Page { limit: 0, before: None, after, ascending: false });

@@ -1,10 +1,15 @@
 //! Record how far a user has read a conversation.
 
-use super::{Operation, Validated, channel_request};
-use crate::overlay::encode;
-use crate::{
-    Change, ChannelName, Context, Failure, Outcome, Overlay, Result, Timestamp, UserName, conversations, keys,
-};
+use crate::channels::conversations;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, channel_request};
+use crate::table::failure::Failure;
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Sets the caller's read position to message `id`. The position may move back, to mark messages as unread.
@@ -15,6 +20,8 @@ pub struct MarkRead {
 }
 
 impl Operation for MarkRead {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"f", &self.channel, &self.id.to_string())
     }
@@ -25,7 +32,7 @@ impl Operation for MarkRead {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { channel, id } = self;
         self.validate(context.store, context.user)?;
         let key = keys::read_position(context.user, channel);
@@ -33,6 +40,6 @@ impl Operation for MarkRead {
             context.store.put(key, encode(id));
             context.emit(Change::ConversationRead { channel: channel.clone(), reader: context.user.clone(), id: *id });
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }

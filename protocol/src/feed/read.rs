@@ -4,7 +4,7 @@ use super::{Feed, FeedEvent, Page, Position};
 use crate::ids::{Index, ViewNumber};
 use crate::storage::is_half_installed;
 use crate::store::{self, events};
-use lockstep_chat::kv::{ReadKv, TableError};
+use lockstep_chat::table::kv::{ReadKv, TableError};
 use lockstep_chat::{Event, Subjects};
 use std::ops::ControlFlow;
 

@@ -4,7 +4,7 @@ use super::*;
 use crate::change::Cause;
 use crate::ids::{Address, Ballot, ClusterId, Incarnation, NodeId, Timestamp, WitnessName};
 use crate::machine::{Effect, Limits, Timing};
-use crate::operation::Page;
+use crate::operation::{Page, ReadChannel, ReadChannels, ReadHistory, ReadMessage};
 use crate::testing::observed;
 use crate::view::Seat;
 
@@ -46,7 +46,10 @@ fn name(text: &str) -> ChannelName {
 }
 
 fn history(text: &str) -> Query {
-    Query::History { channel: name(text), page: Page { limit: 10, before: None, after: None, ascending: false } }
+    Query::History(ReadHistory {
+        channel: name(text),
+        page: Page { limit: 10, before: None, after: None, ascending: false },
+    })
 }
 
 fn found() -> Found {
@@ -330,7 +333,7 @@ fn r10_a_primary_that_stops_serving_answers_not_primary() {
 #[test]
 fn section_6_a_message_is_located_and_its_absence_is_confirmed_too() {
     let mut story = Story::serving(&view(5, 3, &[3], &[]));
-    let query = Query::Message { id: Timestamp(77) };
+    let query = Query::Message(ReadMessage { id: Timestamp(77) });
     assert_eq!(story.read(0, 1, query.clone()), ["locate 1 77"]);
     let located = Input::Storage(StorageEvent::Located { request: RequestId(1), channel: Some(name("b")) });
     assert_eq!(story.hears(0, located), ["acquire 1: store IntentShared, b Shared"]);
@@ -351,8 +354,8 @@ fn section_6_a_message_is_located_and_its_absence_is_confirmed_too() {
 #[test]
 fn section_6_lists_of_channels_lock_the_store_and_one_channel_its_name() {
     let mut story = Story::serving(&view(5, 3, &[3], &[]));
-    assert_eq!(story.read(0, 1, Query::Channels { limit: 9, after: None }), ["acquire 1: store Shared"]);
-    let one = Query::Channel { channel: name("b") };
+    assert_eq!(story.read(0, 1, Query::Channels(ReadChannels { limit: 9, after: None })), ["acquire 1: store Shared"]);
+    let one = Query::Channel(ReadChannel { channel: name("b") });
     assert_eq!(story.read(0, 2, one), ["acquire 2: store IntentShared, b Shared"]);
 }
 

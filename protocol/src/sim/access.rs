@@ -6,9 +6,10 @@
 
 use crate::ids::Index;
 use crate::operation::{
-    Action, AddMember, AddMemberAsOperator, AddUser, Caller, ChangeChannel, ChangeUser, Channel, ChannelChange,
-    ChannelName, CloseCluster, Details, Found, Label, OpenConversation, Opening, Post, Proof, Refusal, RemoveMember,
-    Text, TokenHash, UserChange, UserName,
+    AccountAttribute, AccountAttributes, Action, AddMember, AddMemberAsOperator, AddUser, Caller, ChangeChannel,
+    ChangeUser, Channel, ChannelAttribute, ChannelAttributes, ChannelChange, ChannelName, CloseCluster,
+    DescribedChannel, Details, Label, OpenConversation, Opening, Post, Proof, Refusal, RemoveMember, Text, TokenHash,
+    UserChange, UserName,
 };
 use fastrand::Rng;
 use std::collections::BTreeMap;
@@ -31,6 +32,8 @@ pub struct Access {
     accounts: BTreeMap<UserName, Index>,
     members: BTreeMap<(ChannelName, UserName), Changes>,
     details: BTreeMap<ChannelName, Vec<(Index, Option<Details>)>>,
+    channel_attributes: BTreeMap<ChannelName, Vec<(Index, ChannelAttributes)>>,
+    account_attributes: BTreeMap<UserName, AccountAttributes>,
 }
 
 impl Access {
@@ -127,6 +130,7 @@ impl Access {
     pub fn reset(&mut self, channel: &ChannelName, at: Index, title: Option<Label>) {
         let details = Details { title, retention_us: self.details(channel, at).retention_us, ..Details::default() };
         self.details.entry(channel.clone()).or_default().push((at, (details != Details::default()).then_some(details)));
+        self.channel_attributes.entry(channel.clone()).or_default().push((at, ChannelAttributes::default()));
     }
 
     /// The details of a channel after this entry. None if it never had any.
@@ -145,21 +149,27 @@ impl Access {
             || later.into_iter().any(|(_, details)| details.as_ref().is_some_and(|details| details.is_archived))
     }
 
-    /// The answer to a query for one channel after this entry.
-    pub fn described(&self, channel: &Channel, at: Index) -> Found {
-        self.with_details(Found::Channel(channel.clone()), [&channel.name], at)
+    /// A channel with its details and attributes after this entry.
+    pub fn described(&self, channel: &Channel, at: Index) -> DescribedChannel {
+        let (details, attributes) = (self.known_details(&channel.name, at), self.attributes(&channel.name, at));
+        DescribedChannel { channel: channel.clone(), details, attributes }
     }
 
-    /// Adds the details of these channels at `at` to the answer.
-    pub fn with_details<'c>(
-        &self,
-        found: Found,
-        channels: impl IntoIterator<Item = &'c ChannelName>,
-        at: Index,
-    ) -> Found {
-        let known = channels.into_iter().filter_map(|name| Some((name.clone(), self.known_details(name, at)?)));
-        let known: BTreeMap<_, _> = known.collect();
-        if known.is_empty() { found } else { Found::WithDetails(found.into(), known) }
+    pub fn attributes(&self, channel: &ChannelName, at: Index) -> ChannelAttributes {
+        self.channel_attributes.get(channel).and_then(|all| value_at(all, at)).cloned().unwrap_or_default()
+    }
+
+    /// Returns false if nothing changes.
+    pub fn set_channel_attribute(&mut self, channel: &ChannelName, at: Index, attribute: &ChannelAttribute) -> bool {
+        let mut attributes = self.attributes(channel, at);
+        let is_changed = attributes.set(attribute.clone());
+        self.channel_attributes.entry(channel.clone()).or_default().push((at, attributes));
+        is_changed
+    }
+
+    /// Returns false if nothing changes.
+    pub fn set_account_attribute(&mut self, user: &UserName, attribute: &AccountAttribute) -> bool {
+        self.account_attributes.entry(user.clone()).or_default().set(attribute.clone())
     }
 
     /// Whether the user may change channels after this entry.

@@ -23,7 +23,7 @@ use crate::log::{Batch, Entry};
 use crate::machine::Timing;
 use crate::operation::{
     Action, Answer, Caller, ChannelName, Found, LoggedOperation, Message, Operation, OperationError, Outcome, Proof,
-    Query, Receipt, Refusal, STARS_MAX, ScopedKey, UserName,
+    Query, ReadMessage, ReadReplies, Receipt, Refusal, STARS_MAX, ScopedKey, UserName,
 };
 use crate::operator::{OperatorAnswer, OperatorCall};
 use crate::view::View;
@@ -208,11 +208,11 @@ impl Checker {
     /// A copy of a query reached a node.
     pub fn read_came(&mut self, query: &Query) -> Asked {
         let channel = match query.split().1 {
-            Query::Message { id } | Query::Replies { id, .. } => self.oracle.channel_of(*id),
-            Query::Members { .. } => None,
+            Query::Message(ReadMessage { id }) | Query::Replies(ReadReplies { id, .. }) => self.oracle.channel_of(*id),
+            Query::Members(_) => None,
             query => query.channel(),
         };
-        let lacks_message = matches!(query, Query::Message { .. } | Query::Replies { .. }) && channel.is_none();
+        let lacks_message = matches!(query, Query::Message(_) | Query::Replies(_)) && channel.is_none();
         let reported = if lacks_message { Index(0) } else { self.events.known(channel) };
         Asked::Read { query: query.clone(), floor: self.floor.max(reported) }
     }

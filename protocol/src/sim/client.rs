@@ -19,15 +19,16 @@ use crate::ids::{RequestId, Timestamp, ViewNumber, Voter};
 use crate::invariant::Checked;
 use crate::machine::Limits;
 use crate::operation::{
-    Action, Answer, Caller, ChannelName, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query, ScopedKey,
-    Term, Text, UserName,
+    Action, Answer, Caller, ChannelName, Operation, OperationError, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
+    ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadJoined, ReadMembers, ReadMessage, ReadReplies, ReadSearch,
+    ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, ScopedKey, Term, Text, UserName,
 };
 use crate::operator::OperatorCall;
 use crate::route::{self, Delivery};
 use crate::version::FIRST;
 use fastrand::Rng;
 use lockstep_chat::ops::draw::Targets;
-use lockstep_chat::rights::Right;
+use lockstep_chat::request::right::Right;
 
 #[derive(Clone, Debug, PartialEq)]
 enum CallKind {
@@ -150,15 +151,19 @@ impl Clients {
     fn draw_reader(&self, rng: &mut Rng, query: Query) -> Query {
         let user = self.users[rng.usize(0..self.users.len())].clone();
         let query = match query {
-            Query::History { page, .. } if rng.bool() => Query::History { channel: draw_channel(rng), page },
-            Query::WithoutHiddenReplies { page, .. } => {
-                Query::WithoutHiddenReplies { channel: draw_channel(rng), page }
+            Query::History(ReadHistory { page, .. }) if rng.bool() => {
+                Query::History(ReadHistory { channel: draw_channel(rng), page })
             }
-            Query::Stars { user, page, .. } if rng.bool() => Query::Stars { channel: draw_channel(rng), user, page },
-            Query::Channel { .. } if rng.bool() => {
-                Query::Members { channel: draw_channel(rng), limit: PAGE_MAX, after: None }
+            Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { page, .. }) => {
+                Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel: draw_channel(rng), page })
             }
-            Query::Channels { .. } if rng.bool() => Query::Joined(user.clone()),
+            Query::Stars(ReadStars { user, page, .. }) if rng.bool() => {
+                Query::Stars(ReadStars { channel: draw_channel(rng), user, page })
+            }
+            Query::Channel(_) if rng.bool() => {
+                Query::Members(ReadMembers { channel: draw_channel(rng), limit: PAGE_MAX, after: None })
+            }
+            Query::Channels(_) if rng.bool() => Query::Joined(ReadJoined { user: user.clone() }),
             query => query,
         };
         Query::By(Caller { user, proof: Proof::Gateway }, Box::new(query))
@@ -190,19 +195,26 @@ impl Clients {
             ascending: rng.bool(),
         };
         Some(match rng.u8(0..15) {
-            0..=4 => Query::History { channel, page },
-            5 | 6 => Query::Stars { channel, user, page },
-            7 => Query::Message { id: self.draw_id(rng) },
-            8 => Query::Channels { limit: rng.u32(1..5), after: rng.bool().then_some(channel) },
-            9 => Query::Channel { channel },
-            10 => Query::WithoutHiddenReplies { channel, page },
-            11 => Query::Replies { id: self.draw_id(rng), page },
-            12 => Query::Search { terms: draw_terms(rng, channel, user), page: Page { ascending: false, ..page } },
+            0..=4 => Query::History(ReadHistory { channel, page }),
+            5 | 6 => Query::Stars(ReadStars { channel, user, page }),
+            7 => Query::Message(ReadMessage { id: self.draw_id(rng) }),
+            8 => Query::Channels(ReadChannels { limit: rng.u32(1..5), after: rng.bool().then_some(channel) }),
+            9 => Query::Channel(ReadChannel { channel }),
+            10 => Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, page }),
+            11 => Query::Replies(ReadReplies { id: self.draw_id(rng), page }),
+            12 => Query::Search(ReadSearch {
+                terms: draw_terms(rng, channel, user),
+                page: Page { ascending: false, ..page },
+            }),
             13 => {
                 let file = oracle.uploads.draw(rng)?;
-                if rng.bool() { Query::File(file.id) } else { Query::FilePart(file.id, 0) }
+                if rng.bool() {
+                    Query::File(ReadFile { id: file.id })
+                } else {
+                    Query::FilePart(ReadFilePart { id: file.id, offset: 0 })
+                }
             }
-            _ => Query::StarsOf { user: user.unwrap_or_else(|| self.users[0].clone()), page },
+            _ => Query::StarsOf(ReadStarsOf { user: user.unwrap_or_else(|| self.users[0].clone()), page }),
         })
     }
 }

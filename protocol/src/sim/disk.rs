@@ -6,7 +6,7 @@
 //!
 //! Not here: a disk that is copied or rolled back (section 1).
 
-use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, TableError, Visit, WriteBatch};
+use lockstep_chat::table::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, TableError, Visit, WriteBatch};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Bound;

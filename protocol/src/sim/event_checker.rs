@@ -7,7 +7,9 @@ use super::followers::EventKey;
 use crate::feed::{ACCOUNTS, Change, Event, FeedEvent, Page, Position, Subject};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::invariant::{Checked, Invariant, Violation, require};
-use crate::operation::{Channel, ChannelName, Found, Note, OperationError, Query, Text, UserName};
+use crate::operation::{
+    Channel, ChannelName, Found, Note, NotedMessage, OperationError, Query, ReadMessage, Text, UserName,
+};
 use std::collections::BTreeMap;
 
 /// The events of a run, and which view each entry belongs to.
@@ -119,30 +121,26 @@ impl Checker {
         page.events.iter().try_for_each(|item| {
             let channel = item.event.change.channel();
             let expected = match message_of(&item.event) {
-                Some(id) => self.oracle.query_all(&Query::Message { id }, applied),
+                Some(id) => self.oracle.query_all(&Query::Message(ReadMessage { id }), applied),
                 None if *channel == *ACCOUNTS => return Ok(()), // The oracle does not model the subjects of accounts.
                 None => {
                     let known = self.oracle.channel_or_removed(channel).cloned();
                     // Events of private conversations show no titles.
                     let shown = |known: Channel| match channel.is_private() {
                         true => Found::Channel(known),
-                        false => self.oracle.access.described(&known, applied),
+                        false => self.oracle.access.described(&known, applied).into(),
                     };
                     known.map(shown).ok_or_else(|| OperationError::ChannelNotFound { channel: channel.clone() })
                 }
             };
             let shown = match &item.subject {
-                Subject::Channel(channel) => Found::Channel(channel.clone()),
-                Subject::WithDetails(channel, details) => {
-                    let details = BTreeMap::from([(channel.name.clone(), details.clone())]);
-                    Found::WithDetails(Found::Channel(channel.clone()).into(), details)
-                }
-                Subject::Account | Subject::User(_) => return Ok(()),
-                Subject::Message(message, notes) if notes.is_empty() => Found::Message(message.clone()),
                 Subject::Message(message, notes) => {
-                    let notes = BTreeMap::from([(message.id, notes.clone())]);
-                    Found::WithNotes(Box::new(Found::Message(message.clone())), notes)
+                    NotedMessage { message: message.clone(), notes: notes.clone() }.into()
                 }
+                other => match other.channel() {
+                    Some(channel) => Found::from(channel),
+                    None => return Ok(()),
+                },
             };
             let expected = expected.map(|found| without_later_changes(found, item.event.at));
             require(expected.as_ref() == Ok(&shown), Invariant::Missed, || {

@@ -97,8 +97,9 @@ impl World {
     fn read_feed(&mut self, node: usize, after: Option<Position>) -> Result<Option<Feed>, Violation> {
         let bytes_max = self.followers.rng.usize(1..4_000);
         let Some(process) = self.nodes[node].process.as_ref() else { return Ok(None) };
-        let wrong =
-            |error: lockstep_chat::kv::TableError| Violation::new(Invariant::Stopped, format!("events: {error}"));
+        let wrong = |error: lockstep_chat::table::kv::TableError| {
+            Violation::new(Invariant::Stopped, format!("events: {error}"))
+        };
         let feed = process.storage.feed(after, bytes_max).map_err(wrong)?;
         if let Feed::Page(page) = &feed {
             self.checker.read_events(page, process.storage.applied().0)?;

@@ -15,7 +15,8 @@ use crate::operation::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, File,
     LoggedOperation, MarkRead, Message, Note, OpenConversation, Operation, Outcome, Post, PostPart, React, Reaction,
-    Refusal, RemoveChannel, RemoveMember, RichPost, Star, Text, Unstar, UserName,
+    Refusal, RemoveChannel, RemoveMember, RichPost, SetAccountAttribute, SetChannelAttribute, Star, Text, Unstar,
+    UserName,
 };
 use std::collections::BTreeMap;
 
@@ -218,6 +219,8 @@ impl Oracle {
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
             Action::MarkRead(read) => Some(self.mark_read(index, logged, read)),
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
+            Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, user, set)),
+            Action::SetAccountAttribute(set) => done_if(self.set_account_attribute(index, set)),
             Action::CreatePasswordLink(_)
             | Action::DisableUser(_)
             | Action::SetPassword(_)
@@ -348,6 +351,28 @@ impl Oracle {
         self.access.describe(channel, index, details);
         self.change = Some(Change::ChannelChanged { channel: channel.clone() });
         Outcome::Done(logged.at)
+    }
+
+    /// Returns false if the operation is aborted.
+    fn set_channel_attribute(&mut self, index: Index, user: &UserName, set: &SetChannelAttribute) -> bool {
+        let SetChannelAttribute { channel, attribute } = set;
+        let may = self.has_channel(channel, index)
+            && self.access.sees(channel, user, index)
+            && self.access.manages(user, index);
+        if may && self.access.set_channel_attribute(channel, index, attribute) {
+            self.change = Some(Change::ChannelChanged { channel: channel.clone() });
+        }
+        may
+    }
+
+    /// Returns false if the operation is aborted.
+    fn set_account_attribute(&mut self, index: Index, set: &SetAccountAttribute) -> bool {
+        let SetAccountAttribute { user, attribute } = set;
+        let may = self.access.has_account(user, index);
+        if may && self.access.set_account_attribute(user, attribute) {
+            self.change = Some(Change::UserChanged { user: user.clone() });
+        }
+        may
     }
 
     /// Adds or removes a member. Returns false if the channel's members are fixed.

@@ -13,7 +13,10 @@ use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Hash, RequestId, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
-use crate::operation::{Caller, Found, PAGE_MAX, Page, Proof, Query, Term};
+use crate::operation::{
+    Caller, Found, PAGE_MAX, Page, Proof, Query, ReadChannels, ReadHistory, ReadSearch, ReadStars, ReadStarsOf,
+    ReadWithoutHiddenReplies, Term,
+};
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::store::VIEWS_MAX;
 use crate::view::View;
@@ -237,15 +240,15 @@ impl World {
     /// S1: checks every channel and message of a replica against the decided log.
     fn compare_with_oracle(&mut self, index: usize, view: &View) -> Checked {
         let page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
-        let mut queries: Vec<Query> = vec![Query::Channels { limit: PAGE_MAX, after: None }];
+        let mut queries: Vec<Query> = vec![Query::Channels(ReadChannels { limit: PAGE_MAX, after: None })];
         for channel in self.checker.oracle.channels() {
-            queries.push(Query::History { channel: channel.clone(), page });
-            queries.push(Query::WithoutHiddenReplies { channel: channel.clone(), page });
-            queries.push(Query::Stars { channel: channel.clone(), user: None, page });
+            queries.push(Query::History(ReadHistory { channel: channel.clone(), page }));
+            queries.push(Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel: channel.clone(), page }));
+            queries.push(Query::Stars(ReadStars { channel: channel.clone(), user: None, page }));
         }
-        queries.extend(self.clients.users.iter().map(|user| Query::StarsOf { user: user.clone(), page }));
+        queries.extend(self.clients.users.iter().map(|user| Query::StarsOf(ReadStarsOf { user: user.clone(), page })));
         let terms = vec![Term::Words("text".into())];
-        queries.push(Query::Search { terms, page: Page { ascending: false, ..page } });
+        queries.push(Query::Search(ReadSearch { terms, page: Page { ascending: false, ..page } }));
         if let Some(user) = self.clients.users.first().filter(|_| self.plan.has_accounts) {
             let caller = Caller { user: user.clone(), proof: Proof::Operator };
             queries = queries.into_iter().map(|query| Query::By(caller.clone(), Box::new(query))).collect();

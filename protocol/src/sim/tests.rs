@@ -12,7 +12,7 @@ use crate::log::{Batch, Entry};
 use crate::machine::Timing;
 use crate::operation::{
     Action, Answer, ChannelName, Found, LoggedOperation, Message, Operation, OperationError, Outcome, Page, Post,
-    Query, Receipt, ScopedKey, Text, UserName,
+    Query, ReadHistory, Receipt, ScopedKey, Text, UserName,
 };
 use crate::page::Messages;
 use crate::storage::PaxosState;
@@ -44,7 +44,7 @@ fn message(key: &str, at: u64) -> Message {
 
 fn history() -> Query {
     let page = Page { limit: 10, before: None, after: None, ascending: true };
-    Query::History { channel: channel(), page }
+    Query::History(ReadHistory { channel: channel(), page })
 }
 
 fn found(messages: Vec<Message>) -> Found {

@@ -2,10 +2,12 @@
 
 use super::access::Access;
 use crate::ids::{Index, Timestamp};
-use crate::operation::{AddPart, BeginFile, ChannelName, File, FileInfo, Found, Query, Refusal, UserName};
+use crate::operation::{
+    AddPart, BeginFile, ChannelName, File, FileInfo, Found, Query, ReadFilePart, Refusal, UserName,
+};
 use fastrand::Rng;
 use lockstep_chat::ops::draw::DrawnFile;
-use lockstep_chat::packed::Packed;
+use lockstep_chat::types::packed::Packed;
 use std::collections::BTreeMap;
 
 const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
@@ -162,7 +164,9 @@ impl Uploads {
         match refusal {
             Refusal::FileNotFound(id) => there(id).is_none_or(|upload| {
                 let is_unavailable = match query {
-                    Some(Query::FilePart(_, offset)) => self.find(*id, Some(*offset), floor, |_| true).is_none(),
+                    Some(Query::FilePart(ReadFilePart { offset, .. })) => {
+                        self.find(*id, Some(*offset), floor, |_| true).is_none()
+                    }
                     Some(_) => false,
                     None => upload.user != *user, // Only the uploader may extend or attach a file.
                 };
@@ -198,7 +202,8 @@ impl Uploads {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_chat::names::{FileName, MimeType};
+    use crate::operation::ReadFile;
+    use lockstep_chat::types::names::{FileName, MimeType};
 
     #[test]
     fn a_visible_file_is_missing_only_where_no_part_begins() {
@@ -213,8 +218,8 @@ mod tests {
             uploads.explain(&Refusal::FileNotFound(id), (user, query.as_ref()), Index(floor), &access)
         };
         assert!(explains(&ada, None, 0) && !explains(&ada, None, 1) && explains(&bob, None, 1));
-        assert!(!explains(&bob, Some(Query::File(id)), 2));
-        let part = |offset| Some(Query::FilePart(id, offset));
+        assert!(!explains(&bob, Some(Query::File(ReadFile { id })), 2));
+        let part = |offset| Some(Query::FilePart(ReadFilePart { id, offset }));
         assert!(explains(&ada, part(0), 1) && !explains(&ada, part(0), 2) && explains(&ada, part(1), 2));
     }
 }

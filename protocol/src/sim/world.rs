@@ -512,7 +512,7 @@ impl World {
     }
 
     /// Ends the process after a disk error. An error that the plan did not inject is a violation.
-    fn disk_failed(&mut self, node: usize, error: &lockstep_chat::kv::TableError) -> Checked {
+    fn disk_failed(&mut self, node: usize, error: &lockstep_chat::table::kv::TableError) -> Checked {
         let Node { me, disk, disk_away, .. } = &mut self.nodes[node];
         let (case, away_us) = match disk_away.take() {
             Some(away_us) if disk.failed_at_flush() => (Case::FailedFlushes, away_us),

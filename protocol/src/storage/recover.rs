@@ -15,7 +15,7 @@ use crate::storage::slots::{LogTable, checked_tail};
 use crate::storage::{Identity, LAYOUTS, PaxosState, Recovered, Storage, StorageError};
 use crate::store::{self, Hints};
 use crate::version::FIRST;
-use lockstep_chat::kv::{Kv, ReadKv, Table, TableError, WriteBatch};
+use lockstep_chat::table::kv::{Kv, ReadKv, Table, TableError, WriteBatch};
 use serde::Deserialize;
 
 pub(super) const IDENTITY: &[u8] = b"identity";

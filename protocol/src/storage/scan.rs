@@ -8,7 +8,7 @@ use crate::log::Entry;
 use crate::storage::slots;
 use crate::store::{self, State};
 use crate::verify::Scan;
-use lockstep_chat::kv::{Direction, KeyRange, ReadKv, Table, TableError};
+use lockstep_chat::table::kv::{Direction, KeyRange, ReadKv, Table, TableError};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 

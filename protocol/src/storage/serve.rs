@@ -16,7 +16,7 @@ use crate::storage::recover::{VOTE, write_meta};
 use crate::storage::slots::{self, LogTable};
 use crate::storage::{StorageEvent, StorageRequest, Writer};
 use crate::store::{self, Hints, State};
-use lockstep_chat::kv::{Kv, TableError, WriteBatch};
+use lockstep_chat::table::kv::{Kv, TableError, WriteBatch};
 use std::sync::Arc;
 
 /// The answer to a request. `Unpin`, `DropTail`, `InstallBegin` and ignored stale requests have none.

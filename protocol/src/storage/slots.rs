@@ -15,7 +15,7 @@ use crate::machine::Limits;
 use crate::storage::recover::LAYOUT;
 use crate::store::State;
 use crate::version::layout;
-use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, WriteBatch};
+use lockstep_chat::table::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, WriteBatch};
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
 use std::sync::Arc;

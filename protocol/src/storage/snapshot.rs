@@ -16,8 +16,8 @@ use crate::storage::{Storage, StorageEvent, Writer};
 use crate::store::keys::VERSION;
 use crate::store::{self, Hints, State};
 use crate::version::layout;
-use lockstep_chat::kv::{KeyRange, Kv, Table, TableError, WriteBatch};
-use lockstep_chat::overlay::decode;
+use lockstep_chat::table::kv::{KeyRange, Kv, Table, TableError, WriteBatch};
+use lockstep_chat::table::overlay::decode;
 use std::ops::ControlFlow;
 
 impl<K: Kv> Storage<K> {

@@ -16,7 +16,7 @@ use crate::storage::StorageError;
 use crate::storage::scan::scan;
 use crate::storage::{LAYOUTS, PaxosState, Recovered, Storage, StorageEvent, StorageRequest, Writer};
 use crate::view::{Seat, View};
-use lockstep_chat::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
+use lockstep_chat::table::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 

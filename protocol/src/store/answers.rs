@@ -11,10 +11,10 @@ use crate::ids::{Index, Timestamp};
 use crate::operation::{Operation, OperationError, ScopedKey};
 use crate::storage::Verdict;
 use crate::version::UNQUOTED_SINCE;
-use lockstep_chat::keys::number_of;
-use lockstep_chat::kv::{Direction, KeyRange, Table};
-use lockstep_chat::overlay::{damaged, encode};
-use lockstep_chat::scan::stop_if;
+use lockstep_chat::table::keys::number_of;
+use lockstep_chat::table::kv::{Direction, KeyRange, Table};
+use lockstep_chat::table::overlay::{damaged, encode};
+use lockstep_chat::table::scan::stop_if;
 use lockstep_chat::{Overlay, Result, StoredOutcome, recall};
 use serde::{Deserialize, Serialize};
 

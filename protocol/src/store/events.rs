@@ -10,10 +10,11 @@
 use super::keys;
 use super::views::make_room;
 use crate::ids::{Index, ViewNumber};
-use lockstep_chat::keys::number_of;
-use lockstep_chat::kv::{Direction, KeyRange, Table};
-use lockstep_chat::overlay::{decode, encode};
-use lockstep_chat::{Event, Overlay, ReadKv, Result, scan};
+use lockstep_chat::table::keys::number_of;
+use lockstep_chat::table::kv::{Direction, KeyRange, Table};
+use lockstep_chat::table::overlay::{decode, encode};
+use lockstep_chat::table::scan;
+use lockstep_chat::{Event, Overlay, ReadKv, Result};
 use std::ops::ControlFlow;
 
 pub(super) fn put(changes: &mut Overlay<'_>, entry: Index, events: &[Event]) {

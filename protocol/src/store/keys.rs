@@ -1,4 +1,4 @@
-//! The key layout of replication state in the store table. The other keys are in `lockstep_chat::keys`.
+//! The key layout of replication state in the store table. The other keys are in `lockstep_chat::table::keys`.
 //!
 //! | key | value |
 //! | --- | --- |
@@ -22,9 +22,9 @@
 use crate::ids::{Incarnation, Index, Timestamp, ViewNumber, Voter};
 use crate::operation::ScopedKey;
 use lockstep_chat::Result;
-use lockstep_chat::keys::{compose, number_of};
-use lockstep_chat::kv::KeyRange;
-use lockstep_chat::overlay::{damaged, encode};
+use lockstep_chat::table::keys::{compose, number_of};
+use lockstep_chat::table::kv::KeyRange;
+use lockstep_chat::table::overlay::{damaged, encode};
 
 /// The letters of the table above.
 pub(super) const PREFIXES: &[u8] = b"abefgkntvx";

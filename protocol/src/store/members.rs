@@ -9,8 +9,9 @@ use super::keys;
 use crate::ids::Voter;
 use crate::member::{Member, Members};
 use crate::view::View;
-use lockstep_chat::overlay::{decode, encode};
-use lockstep_chat::{Overlay, ReadKv, Result, scan};
+use lockstep_chat::table::overlay::{decode, encode};
+use lockstep_chat::table::scan;
+use lockstep_chat::{Overlay, ReadKv, Result};
 
 /// Records the voters of a view as members. A removed member stays removed, even if the view still lists it.
 pub(super) fn listed(changes: &mut Overlay<'_>, view: &View) -> Result<()> {

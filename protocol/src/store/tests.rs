@@ -4,17 +4,17 @@ use crate::ids::{Index, Timestamp};
 use crate::log::Batch;
 use crate::operation::{
     Action, Channel, ChannelName, CreateChannel, Found, LoggedOperation, Message, Note, Operation, OperationError,
-    Outcome, PAGE_BYTES_MAX, Page, Post, PostPart, Query, Refusal, RemoveChannel, RichPost, Star, Text, Unstar,
-    UserName,
+    Outcome, PAGE_BYTES_MAX, Page, Post, PostPart, Query, ReadChannel, ReadChannels, ReadHistory, ReadMessage,
+    ReadStars, ReadStarsOf, Refusal, RemoveChannel, RichPost, Star, Text, Unstar, UserName,
 };
 use crate::sim::disk::SimDisk;
 use crate::storage::Verdict;
 use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
 use crate::storage::tests::{History, channel, owner, posting};
 use crate::store::{Hints, State, apply, digest, locate, query, state, validate};
-use lockstep_chat::keys::compose;
-use lockstep_chat::kv::TableError;
-use lockstep_chat::overlay::encode;
+use lockstep_chat::table::keys::compose;
+use lockstep_chat::table::kv::TableError;
+use lockstep_chat::table::overlay::encode;
 
 mod accounts;
 mod conversations;
@@ -29,7 +29,7 @@ mod search;
 mod threads;
 mod unread;
 
-/// The key of a message's stars, as documented in `lockstep_chat::keys`.
+/// The key of a message's stars, as documented in `lockstep_chat::table::keys`.
 fn stars_key(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b's', &[channel.as_str()], Some(!id.0))
 }
@@ -80,7 +80,7 @@ impl Bench {
     }
 
     fn message(&self, id: u64) -> Message {
-        match self.ask(Query::Message { id: Timestamp(id) }).expect("a message").split().0 {
+        match self.ask(Query::Message(ReadMessage { id: Timestamp(id) })).expect("a message").split().0 {
             Found::Message(message) => message,
             other => panic!("{other:?}"),
         }
@@ -121,7 +121,7 @@ fn page(limit: u32) -> Page {
 }
 
 fn history(name: &str, page: Page) -> Query {
-    Query::History { channel: channel(name), page }
+    Query::History(ReadHistory { channel: channel(name), page })
 }
 
 fn posted(id: u64, by: &str, to: &str, text: &str, stars: &[&str]) -> Message {
@@ -145,7 +145,10 @@ fn r3_a_post_is_a_message_under_its_instant_and_creates_its_channel() {
     );
     assert_eq!(bench.message(10), first);
     let expected = Channel { name: channel("general"), created_at: Timestamp(10), created_by: user("ada") };
-    assert_eq!(bench.ask(Query::Channel { channel: channel("general") }), Ok(Found::Channel(expected.clone())));
+    assert_eq!(
+        bench.ask(Query::Channel(ReadChannel { channel: channel("general") })),
+        Ok(Found::Channel(expected.clone()))
+    );
     let outcomes = bench.run(20, vec![creating("bob", "k3", "general"), creating("bob", "k4", "other")]);
     let other = Channel { name: channel("other"), created_at: Timestamp(21), created_by: user("bob") };
     assert_eq!(
@@ -173,7 +176,7 @@ fn api_a_star_twice_is_one_and_names_are_sorted() {
     assert_eq!(bench.message(10), posted(10, "ada", "general", "hi", &["ada", "eve"]));
     let both = vec![starring("ada", "u1", 10, false), starring("eve", "u2", 10, false)];
     bench.run(30, both);
-    let all = Query::Stars { channel: channel("general"), user: None, page: page(9) };
+    let all = Query::Stars(ReadStars { channel: channel("general"), user: None, page: page(9) });
     assert_eq!(bench.ids(all), (vec![], false));
 }
 
@@ -276,7 +279,7 @@ fn api_pages_respect_their_bounds_for_any_block_layout() {
         for (id, _) in &posted {
             bench.run(1_000 + id, vec![starring("ada", &format!("star-{id}"), *id, true)]);
         }
-        let stars = Query::Stars { channel: channel("other"), user: None, page: page(100) };
+        let stars = Query::Stars(ReadStars { channel: channel("other"), user: None, page: page(100) });
         let (ids, _) = bench.ids(history("other", page(100)));
         assert_eq!(bench.ids(stars), (ids, false));
     }
@@ -354,7 +357,7 @@ fn api_a_page_is_bounded_in_bytes_and_the_next_goes_on() {
     let all: Vec<u64> = (10..30).collect();
     for ascending in [true, false] {
         let first = Page { limit: 100, before: None, after: None, ascending };
-        let stars = Query::Stars { channel: channel("general"), user: None, page: first };
+        let stars = Query::Stars(ReadStars { channel: channel("general"), user: None, page: first });
         let (shown, has_more) = bench.ids(history("general", first));
         assert_eq!((shown.len(), has_more), (7, true), "of 160,000 bytes each");
         assert_eq!(bench.ids(stars), (shown.clone(), true), "of starred ones likewise");
@@ -391,7 +394,7 @@ fn api_the_user_names_of_removed_stars_count_towards_the_page_limit() {
         bench.disk.write(batch).expect("writes");
     }
     assert_eq!(bench.message(10).starred_by.len(), 1);
-    let stars = Query::Stars { channel: channel("general"), user: None, page: page(100) };
+    let stars = Query::Stars(ReadStars { channel: channel("general"), user: None, page: page(100) });
     for (asked, shown) in [(history("general", page(100)), 10), (stars, 11)] {
         let (ids, has_more) = bench.ids(asked);
         assert_eq!((ids.len(), has_more), (shown, true));
@@ -406,7 +409,7 @@ fn s1_a_star_whose_name_is_gone_is_damage() {
     let mut batch = WriteBatch::default();
     batch.delete(Table::Store, starrers_key(&channel("general"), Timestamp(10), 0));
     bench.disk.write(batch).expect("writes");
-    let found = query(&bench.disk, &Query::Message { id: Timestamp(10) });
+    let found = query(&bench.disk, &Query::Message(ReadMessage { id: Timestamp(10) }));
     assert!(matches!(found, Err(TableError::Damaged { .. })), "{found:?}");
 }
 
@@ -431,7 +434,8 @@ fn api_stars_are_found_by_channel_and_by_user() {
     for (n, (by, id)) in [("ada", 20), ("bob", 20), ("ada", 50), ("bob", 80), ("ada", 21)].into_iter().enumerate() {
         bench.run(200 + n as u64, vec![starring(by, &format!("s{n}"), id, true)]);
     }
-    let stars = |by: Option<&str>, page| Query::Stars { channel: channel("general"), user: by.map(user), page };
+    let stars =
+        |by: Option<&str>, page| Query::Stars(ReadStars { channel: channel("general"), user: by.map(user), page });
     assert_eq!(bench.ids(stars(None, page(9))), (vec![80, 50, 20], false));
     assert_eq!(bench.ids(stars(None, page(2))), (vec![80, 50], true));
     assert_eq!(bench.ids(stars(Some("ada"), page(9))), (vec![50, 20], false));
@@ -454,7 +458,7 @@ fn api_a_users_stars_are_found_in_all_channels() {
     let own = [100, 101, 105, 106, 119, 138, 139];
     bench.run(200, own.iter().map(|id| starring("bo", &format!("s{id}"), *id, true)).collect());
     bench.run(300, [102, 103, 139].iter().map(|id| starring("bob", &format!("s{id}"), *id, true)).collect());
-    let stars = |page| Query::StarsOf { user: user("bo"), page };
+    let stars = |page| Query::StarsOf(ReadStarsOf { user: user("bo"), page });
     let find = |page: Page| {
         let within = |id: &u64| page.before.is_none_or(|b| *id < b.0) && page.after.is_none_or(|a| *id > a.0);
         let mut all: Vec<u64> = own.into_iter().filter(within).collect();
@@ -476,7 +480,7 @@ fn api_a_users_stars_are_found_in_all_channels() {
     assert_eq!(messages, [posted(139, "ada", "c", "hi", &["bo", "bob"])]);
     bench.run(400, vec![starring("bo", "u", 139, false)]);
     assert_eq!(bench.ids(stars(page(1))), (vec![138], true));
-    assert_eq!(bench.ids(Query::StarsOf { user: user("b"), page: page(9) }), (vec![], false));
+    assert_eq!(bench.ids(Query::StarsOf(ReadStarsOf { user: user("b"), page: page(9) })), (vec![], false));
 }
 
 #[test]
@@ -484,18 +488,20 @@ fn api_unknown_channels_and_messages_are_not_found() {
     let bench = filled(1);
     let missing = || OperationError::ChannelNotFound { channel: channel("nowhere") };
     assert_eq!(bench.ask(history("nowhere", page(1))), Err(missing()));
-    let stars = Query::Stars { channel: channel("nowhere"), user: None, page: page(1) };
+    let stars = Query::Stars(ReadStars { channel: channel("nowhere"), user: None, page: page(1) });
     assert_eq!(bench.ask(stars), Err(missing()));
-    assert_eq!(bench.ask(Query::Channel { channel: channel("nowhere") }), Err(missing()));
+    assert_eq!(bench.ask(Query::Channel(ReadChannel { channel: channel("nowhere") })), Err(missing()));
     let id = Timestamp(5);
-    assert_eq!(bench.ask(Query::Message { id }), Err(OperationError::MessageNotFound { id }));
+    assert_eq!(bench.ask(Query::Message(ReadMessage { id })), Err(OperationError::MessageNotFound { id }));
 }
 
 #[test]
 fn api_channels_are_listed_by_name() {
     let mut bench = Bench::new();
     bench.run(10, ["b", "a", "a-b", "c"].map(|name| creating("ada", &format!("k-{name}"), name)).to_vec());
-    let list = |limit, after: Option<&str>| match bench.ask(Query::Channels { limit, after: after.map(channel) }) {
+    let list = |limit, after: Option<&str>| match bench
+        .ask(Query::Channels(ReadChannels { limit, after: after.map(channel) }))
+    {
         Ok(Found::Channels { channels, has_more }) => {
             (channels.iter().map(|c| c.name.to_string()).collect::<Vec<_>>().join(" "), has_more)
         }
@@ -574,7 +580,7 @@ fn r2_validation_sees_only_committed_data() {
             Verdict::Failed(OperationError::MessageNotFound { id: Timestamp(11) }),
         ]
     );
-    assert!(bench.ask(Query::Channel { channel: channel("new") }).is_err(), "examining changes nothing");
+    assert!(bench.ask(Query::Channel(ReadChannel { channel: channel("new") })).is_err(), "examining changes nothing");
 }
 
 #[test]
@@ -610,7 +616,7 @@ fn s5_an_invalid_operation_has_no_effect_on_any_replica() {
     let own = vec![posting("eve", "e", "general", "hi"), starring("eve", "f", 30, true)];
     assert!(matches!(bench.run(30, own)[..], [Outcome::Message(_), Outcome::Aborted]), "it was not there for R-2");
     assert_eq!(bench.message(10).user, user("ada"));
-    assert!(bench.ask(Query::Channel { channel: channel("new") }).is_err());
+    assert!(bench.ask(Query::Channel(ReadChannel { channel: channel("new") })).is_err());
 }
 
 fn is_known(bench: &Bench, key: u64) -> bool {
@@ -663,7 +669,7 @@ fn s5_a_damaged_store_is_an_error_and_not_a_panic() {
     batch.put(crate::storage::kv::Table::Store, key.clone(), vec![0xff]);
     bench.disk.write(batch.clone()).expect("writes");
     let damaged = |bench: &Bench| {
-        let found = query(&bench.disk, &Query::Message { id: Timestamp(10) });
+        let found = query(&bench.disk, &Query::Message(ReadMessage { id: Timestamp(10) }));
         matches!(found, Err(TableError::Damaged { place, .. }) if place.contains("general"))
     };
     assert!(damaged(&bench));
@@ -790,7 +796,7 @@ fn api_other_users_stars_count_towards_the_limit_of_a_users_star_page() {
     bench.run(10, (0..16).map(|n| posting("ada", &format!("k{n}"), "general", "hi")).collect());
     let users = crowd(1_000, 80);
     (10..26).for_each(|id| starred_by(&mut bench, id, &users));
-    let starred = |page| Query::Stars { channel: channel("general"), user: Some(users[0].clone()), page };
+    let starred = |page| Query::Stars(ReadStars { channel: channel("general"), user: Some(users[0].clone()), page });
     let (ids, has_more) = bench.ids(starred(page(99)));
     assert_eq!((ids.len(), has_more), (11, true), "96,000 bytes of names each");
     assert_eq!(bench.ids(starred(Page { before: Some(Timestamp(12)), ..page(99) })), (vec![11, 10], false));
@@ -834,14 +840,14 @@ fn api_an_empty_channel_is_removed_and_comes_back_with_a_post() {
 
     let removed = bench.run(20, vec![remove("r1", &typo)]);
     assert!(matches!(&removed[..], [Outcome::Channel { created: false, .. }]), "{removed:?}");
-    let names = |bench: &Bench| match query(&bench.disk, &Query::Channels { limit: 10, after: None }) {
+    let names = |bench: &Bench| match query(&bench.disk, &Query::Channels(ReadChannels { limit: 10, after: None })) {
         Ok(Ok(Found::Channels { channels, .. })) => {
             channels.into_iter().map(|channel| channel.name).collect::<Vec<_>>()
         }
         other => panic!("{other:?}"),
     };
     assert_eq!(names(&bench), std::slice::from_ref(&general));
-    let gone = query(&bench.disk, &Query::Channel { channel: typo.clone() }).expect("reads");
+    let gone = query(&bench.disk, &Query::Channel(ReadChannel { channel: typo.clone() })).expect("reads");
     assert_eq!(gone, Err(OperationError::ChannelNotFound { channel: typo.clone() }));
     let again = refused(&bench, &create("c")).expect("examines").remove(0);
     assert!(
@@ -896,8 +902,8 @@ fn api_a_note_about_a_message_comes_with_every_answer_that_shows_it() {
     assert!(matches!(&known, Verdict::Known(outcome, _) if has_it(outcome)), "the client sent a plain post: {known:?}");
     assert!(has_it(&bench.run(30, vec![starring("bob", "s", 20, true)])[0]));
     assert!(!has_it(&bench.run(40, vec![starring("bob", "t", 10, true)])[0]), "it is about one message");
-    let stars = Query::StarsOf { user: user("bob"), page: page(10) };
-    for query in [history("general", page(10)), stars, Query::Message { id: Timestamp(20) }] {
+    let stars = Query::StarsOf(ReadStarsOf { user: user("bob"), page: page(10) });
+    for query in [history("general", page(10)), stars, Query::Message(ReadMessage { id: Timestamp(20) })] {
         let Found::WithNotes(_, found) = bench.ask(query.clone()).expect("finds") else { panic!("{query:?}") };
         assert_eq!(found, [(Timestamp(20), notes.clone())].into());
     }

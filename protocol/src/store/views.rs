@@ -7,9 +7,10 @@
 use super::keys;
 use crate::change::{Change, ViewStats};
 use crate::view::View;
-use lockstep_chat::kv::{Direction, KeyRange};
-use lockstep_chat::overlay::{decode, encode};
-use lockstep_chat::{Overlay, ReadKv, Result, scan};
+use lockstep_chat::table::kv::{Direction, KeyRange};
+use lockstep_chat::table::overlay::{decode, encode};
+use lockstep_chat::table::scan;
+use lockstep_chat::{Overlay, ReadKv, Result};
 
 /// How many view changes are kept. It also limits the records of each view's first entry (`events.rs`).
 pub const VIEWS_MAX: usize = 1_000;
@@ -60,7 +61,7 @@ pub(super) mod tests {
     use crate::sim::disk::SimDisk;
     use crate::store::{Hints, apply, state};
     use crate::testing::view;
-    use lockstep_chat::kv::Kv;
+    use lockstep_chat::table::kv::Kv;
 
     /// Applies one more entry.
     pub(in crate::store) fn enter(disk: &mut SimDisk, batch: Batch) {

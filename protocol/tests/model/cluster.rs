@@ -15,7 +15,9 @@ use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Voter, WitnessN
 use lockstep_protocol::invariant::{Invariant, Violation};
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::Lane;
-use lockstep_protocol::operation::{Answer, ChannelName, Operation, Outcome, Page, Post, Query, ScopedKey, Text};
+use lockstep_protocol::operation::{
+    Answer, ChannelName, Operation, Outcome, Page, Post, Query, ReadHistory, ScopedKey, Text,
+};
 use lockstep_protocol::route::MachineName;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
 use stateright::{Model, Property};
@@ -356,7 +358,7 @@ fn post() -> Operation {
 
 fn history() -> Query {
     let page = Page { limit: 10, before: None, after: None, ascending: true };
-    Query::History { channel: ChannelName::new("general").expect("a name"), page }
+    Query::History(ReadHistory { channel: ChannelName::new("general").expect("a name"), page })
 }
 
 impl Cluster {

@@ -15,7 +15,7 @@
 use super::play::{Play, Told, split};
 use super::words;
 use lockstep_protocol::ids::RequestId;
-use lockstep_protocol::operation::{ChannelName, Found, Page, Query};
+use lockstep_protocol::operation::{ChannelName, Found, Page, Query, ReadHistory};
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 
 fn demand(holds: bool, what: impl FnOnce() -> String) -> Told {
@@ -105,7 +105,7 @@ impl Play {
         let place = self.place(name)?;
         let channel = ChannelName::new("general").map_err(|error| error.to_string())?;
         let page = Page { limit: 100, before: None, after: None, ascending: true };
-        let query = Query::History { channel, page };
+        let query = Query::History(ReadHistory { channel, page });
         let events = self.stage.ask_disk(place, vec![StorageRequest::Query { request: RequestId(0), query }])?;
         let texts: Vec<String> = match events.into_iter().next() {
             Some(StorageEvent::Queried { found: Ok(Found::Messages { messages, .. }), .. }) => {

@@ -35,7 +35,7 @@ use lockstep_protocol::log::Entry;
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::PeerMessage;
 use lockstep_protocol::operation::{
-    Action, Answer, ChannelName, Operation, Outcome, Page, Post, Query, ScopedKey, Star, Text,
+    Action, Answer, ChannelName, Operation, Outcome, Page, Post, Query, ReadHistory, ScopedKey, Star, Text,
 };
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
@@ -264,7 +264,7 @@ impl Play {
             }
             ["read", label, "at", name] => {
                 let page = Page { limit: 100, before: None, after: None, ascending: true };
-                let (node, query) = (self.place(name)?, Query::History { channel: general()?, page });
+                let (node, query) = (self.place(name)?, Query::History(ReadHistory { channel: general()?, page }));
                 self.asks(label, |stage| stage.read(node, query))
             }
             ["remove", gone, "at", name] => {

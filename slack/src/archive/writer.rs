@@ -13,7 +13,8 @@ use lockstep_api::slack::json::{Renderer, unwrap_found, user};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::export::{self, ExportedConversation};
 use lockstep_protocol::operation::{
-    ChannelName, File as Attached, Found, Note, PAGE_MAX, Page, Query, UserName, slack,
+    ChannelName, File as Attached, Found, Note, PAGE_MAX, Page, Query, ReadFilePart, ReadHistory, ReadReplies,
+    UserName, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
@@ -111,7 +112,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         let exported_at = lockstep_api::parse::instants::now().to_string();
         let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
-        for ExportedConversation { channel, details, members } in channels {
+        for ExportedConversation { channel, details, members, .. } in channels {
             self.users.extend(members.iter().cloned().chain([channel.created_by.clone()]));
             let mut json = Renderer { me: &self.me, url: "" }.channel(channel, details, members);
             let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
@@ -150,7 +151,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         let kv = self.kv;
         walk(
             kv,
-            |page| Query::History { channel: name.clone(), page },
+            |page| Query::History(ReadHistory { channel: name.clone(), page }),
             |message, notes| self.message(&mut channel, message, notes),
         )?;
         self.end_day(&mut channel)
@@ -221,7 +222,9 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     fn contents(&mut self, files: &[Attached], shown: &Value) -> Result<(), ExportError> {
         for (position, Attached { id, info }) in files.iter().enumerate() {
             let mut content = Vec::new();
-            while let Ok(Found::FilePart(part)) = export::query(self.kv, &Query::FilePart(*id, content.len() as u32))? {
+            while let Ok(Found::FilePart(part)) =
+                export::query(self.kv, &Query::FilePart(ReadFilePart { id: *id, offset: content.len() as u32 }))?
+            {
                 content.extend(part.0);
             }
             // An interrupted import can leave a part of a file.
@@ -248,7 +251,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         let kv = self.kv;
         walk(
             kv,
-            |page| Query::Replies { id, page },
+            |page| Query::Replies(ReadReplies { id, page }),
             |reply, notes| {
                 if notes.iter().any(|note| matches!(note, Note::DeletedAt(_))) {
                     return Ok(());
@@ -279,7 +282,7 @@ pub fn lines<K: ReadKv>(
 ) -> Result<u64, ExportError> {
     let (mut out, mut count) = (BufWriter::new(file), 0);
     for ExportedConversation { channel, .. } in channels {
-        let query = |page| Query::History { channel: channel.name.clone(), page };
+        let query = |page| Query::History(ReadHistory { channel: channel.name.clone(), page });
         walk(kv, query, |message, notes| {
             out.write_all(&lockstep_api::json::messages::line(message, notes).map_err(io::Error::from)?)?;
             out.write_all(b"\n")?;

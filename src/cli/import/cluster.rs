@@ -8,8 +8,8 @@ use lockstep_api::parse::names::fresh_key;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     Account, Act, Action, Answer, Caller, ChannelName, EMPTIED, Found, ImportAnswer, ImportLink, ImportQuery,
-    ImportedArchive, ImportedPerson, Operation, OperationError, Outcome, PAGE_MAX, Proof, Query, Refusal, ScopedKey,
-    UserName,
+    ImportedArchive, ImportedPerson, Operation, OperationError, Outcome, PAGE_MAX, Proof, Query, ReadAccess,
+    ReadAccounts, ReadImports, Refusal, ScopedKey, UserName,
 };
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -116,7 +116,7 @@ impl Cluster {
 
     /// None without a cluster.
     pub async fn ask(&self, query: ImportQuery) -> Result<Option<ImportAnswer>, Failure> {
-        match self.read(Query::Imports(query.into())).await? {
+        match self.read(Query::Imports(ReadImports { query: query.into() })).await? {
             Some(Found::Imports(answer)) => Ok(Some(*answer)),
             Some(_) => Err(unexpected()),
             None => Ok(None),
@@ -142,13 +142,13 @@ impl Cluster {
     }
 
     pub async fn is_closed(&self) -> Result<bool, Failure> {
-        Ok(!matches!(self.read(Query::Access).await?, Some(Found::Access { is_closed: false, .. })))
+        Ok(!matches!(self.read(Query::Access(ReadAccess)).await?, Some(Found::Access { is_closed: false, .. })))
     }
 
     pub async fn accounts(&self) -> Result<BTreeMap<UserName, Account>, Failure> {
         let mut all = BTreeMap::<UserName, Account>::new();
         loop {
-            let query = Query::Accounts { limit: PAGE_MAX, after: all.keys().next_back().cloned() };
+            let query = Query::Accounts(ReadAccounts { limit: PAGE_MAX, after: all.keys().next_back().cloned() });
             let Some(Found::Accounts { accounts, has_more }) = self.read(query).await? else { return Ok(all) };
             all.extend(accounts.into_iter().map(|account| (account.user.clone(), account)));
             if !has_more {

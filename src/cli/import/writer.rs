@@ -8,10 +8,10 @@ use lockstep_api::parse::media_type::MediaType;
 use lockstep_api::v1::files::kind_of;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, Found, IMPORT_ITEMS_MAX, Import,
-    ImportAnswer, ImportConversation, ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail,
-    ImportedMessage, ImportedPart, ImportedPerson, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Query, Refusal,
-    ReleaseImport, SourceChange, Text, UpdateImported, UserName,
+    ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import, ImportAnswer,
+    ImportConversation, ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage,
+    ImportedPart, ImportedPerson, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Refusal, ReleaseImport,
+    SourceChange, Text, UpdateImported, UserName,
 };
 use lockstep_protocol::packed::Packed;
 use lockstep_slack::archive::message::Upload;
@@ -116,8 +116,8 @@ impl<'c> Writer<'c> {
         let mut content = Vec::new();
         loop {
             let query = ImportQuery::FilePart(file.id, u32::try_from(content.len()).map_err(stopped)?);
-            match self.cluster.read(Query::Imports(query.into())).await? {
-                Some(Found::FilePart(part)) if !part.0.is_empty() => content.extend(part.0),
+            match self.cluster.ask(query).await? {
+                Some(ImportAnswer::FilePart(part)) if !part.0.is_empty() => content.extend(part.0),
                 _ => break,
             }
         }

@@ -12,7 +12,7 @@ use lockstep_net::acceptor::count_activity;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
 use lockstep_protocol::ids::{Index, ViewNumber};
-use lockstep_protocol::operation::{Answer, File, FileInfo, FileName, Found, MimeType, Query, Receipt};
+use lockstep_protocol::operation::{Answer, File, FileInfo, FileName, Found, MimeType, Query, ReadFile, Receipt};
 use lockstep_protocol::packed::Packed;
 use std::future::pending;
 use std::sync::Arc;
@@ -26,8 +26,8 @@ impl GatewayHandle for OneFile {
         let (name, kind) = (FileName::new("a").expect("a name"), MimeType::new("text/plain").expect("a type"));
         let info = FileInfo { name, kind, bytes: 3, pixels: None };
         let found = match call {
-            ClientCall::Read(Query::File(id)) => Found::File { file: File { id, info }, received: 3 },
-            ClientCall::Read(Query::FilePart(..)) => Found::FilePart(Packed(b"x".to_vec())),
+            ClientCall::Read(Query::File(ReadFile { id })) => Found::File { file: File { id, info }, received: 3 },
+            ClientCall::Read(Query::FilePart(_)) => Found::FilePart(Packed(b"x".to_vec())),
             _ => Found::Access { is_closed: false, account: None },
         };
         async { Answer::Read(found, Receipt { view: ViewNumber(1), index: Index(1), copies: 0 }) }.boxed()

@@ -47,7 +47,7 @@ impl GatewayHandle for Fake {
     /// Answers `Query::Access` by itself, so that tests need not prepare this answer.
     fn call(&self, call: ClientCall) -> BoxFuture<'static, Answer> {
         if let ClientCall::Read(query) = &call
-            && let Query::Access = query.split().1
+            && let Query::Access(_) = query.split().1
         {
             let is_closed = *self.is_closed.lock().expect("access");
             let found = Found::Access { is_closed, account: None };

@@ -6,7 +6,9 @@ use flate2::write::GzEncoder;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::ClientCall;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::{Action, Answer, ChannelName, Found, OperationError, Post, Query};
+use lockstep_protocol::operation::{
+    Action, Answer, ChannelName, Found, OperationError, Post, Query, ReadChannel, ReadHistory,
+};
 use std::io::Write;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -258,7 +260,7 @@ async fn a_channel_is_found_by_the_name_that_people_write() {
     let server = Server::start();
     let private = server.will_answer(Answer::Failed(error)).get("/v1/channels/GABCDEFGHIJKLMNOPQRST").await;
     private.is_problem(404, "channel_not_found");
-    assert_eq!(server.calls(), [ClientCall::Read(Query::Channel { channel })]);
+    assert_eq!(server.calls(), [ClientCall::Read(Query::Channel(ReadChannel { channel }))]);
 }
 
 #[actix_rt::test]
@@ -296,7 +298,7 @@ async fn a_page_begins_and_ends_at_instants_as_people_write_them() {
     }
     for call in server.calls() {
         let ClientCall::Read(Query::During(period, query)) = &call else { panic!("{call:?}") };
-        let Query::History { page, .. } = &**query else { panic!("{call:?}") };
+        let Query::History(ReadHistory { page, .. }) = &**query else { panic!("{call:?}") };
         // Numbers select by id, and dates by the time of posting.
         assert_eq!(page.after.xor(period.after), Some(Timestamp(1_700_000_000_000_000)));
         assert_eq!((page.before, period.before), (None, Some(Timestamp(1_700_006_400_000_000))));

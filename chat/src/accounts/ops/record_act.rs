@@ -1,9 +1,15 @@
 //! Record in the audit trail what happened outside of the log.
 
-use super::{Operation, Validated};
-use crate::audit::Act;
-use crate::overlay::encode;
-use crate::{AccountChange, ChannelName, Context, Failure, Outcome, Overlay, Result, Right, UserName, accounts, audit};
+use crate::accounts;
+use crate::accounts::audit;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::audit::{AccountChange, Act};
+use crate::types::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 
 /// Adds an entry to the audit trail. Commands and gateways send it, never users.
@@ -14,6 +20,8 @@ pub struct RecordAct {
 }
 
 impl Operation for RecordAct {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         [&b"Y"[..], &encode(&self.act)].concat()
     }
@@ -26,7 +34,7 @@ impl Operation for RecordAct {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let mut act = (*self.act).clone();
         match &mut act {
             Act::Restore => accounts::sign_out_everybody(context.store)?,
@@ -40,10 +48,10 @@ impl Operation for RecordAct {
             // `CreateToken` has added the entry, without the address.
             &mut Act::SignIn { id, .. } => {
                 audit::amend(context.store, id, AccountChange::Reported(act))?;
-                return Ok(Outcome::Done(context.at));
+                return Ok(context.done());
             }
         }
         audit::add(context, AccountChange::Reported(act))?;
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }

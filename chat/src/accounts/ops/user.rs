@@ -1,12 +1,18 @@
 //! Add, change and disable accounts, and make the cluster require them.
 
-use super::{Operation, Validated};
-use crate::accounts::{Record, UserChange};
-use crate::overlay::encode;
-use crate::{
-    AccountChange, Change, ChannelName, Context, Failure, Outcome, Overlay, Password, Refusal, Result, Right,
-    TokenHash, TokenKind, UserName, accounts, keys, links, require,
-};
+use crate::accounts::{self, Record, UserChange, audit, links};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::audit::AccountChange;
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, Password, UserName};
+use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
 /// Adds an account, with a link for its first password. Messages and stars that are stored under this name belong to
@@ -20,6 +26,8 @@ pub struct AddUser {
 }
 
 impl Operation for AddUser {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         [&b"a"[..], &[u8::from(self.is_admin)], self.user.as_str().as_bytes()].concat()
     }
@@ -37,12 +45,12 @@ impl Operation for AddUser {
         require(self.user != UserName::operator(), Refusal::HandleReserved(self.user.clone()))
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { user, is_admin, link } = self;
         self.validate(context.store, context.user)?;
         accounts::put(context.store, user, &Record::new(context.at, *is_admin));
         links::put(context, user, **link);
-        context.audit_and_emit(AccountChange::Added { user: user.clone(), is_admin: *is_admin })
+        audit::add_and_emit(context, AccountChange::Added { user: user.clone(), is_admin: *is_admin })
     }
 }
 
@@ -55,6 +63,8 @@ pub struct CreatePasswordLink {
 }
 
 impl Operation for CreatePasswordLink {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         [b"l", self.user.as_str().as_bytes()].concat()
     }
@@ -68,24 +78,25 @@ impl Operation for CreatePasswordLink {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { user, link } = self;
         let mut account = accounts::require_known(context.store, user)?;
         account.is_disabled = false;
         accounts::put(context.store, user, &account);
         accounts::revoke_all(context.store, user, |kind| *kind == TokenKind::Link)?;
         links::put(context, user, **link);
-        context.audit_and_emit(AccountChange::Linked { user: user.clone() })
+        audit::add_and_emit(context, AccountChange::Linked { user: user.clone() })
     }
 }
 
 /// Sets the caller's password, and revokes the password links and browser sessions. Tokens of programs stay valid.
-fn set_password(context: &mut Context<'_, '_, '_>, password: &Password) -> Result<Outcome, Failure> {
+fn set_password(context: &mut Context<'_, '_, '_>, password: &Password) -> Result<Done, Failure> {
     let mut account = accounts::require_active(context.store, context.user)?;
     account.password = Some(password.clone());
     accounts::put(context.store, context.user, &account);
     accounts::revoke_all(context.store, context.user, |kind| matches!(kind, TokenKind::Link | TokenKind::Browser))?;
-    context.audit_and_emit(AccountChange::PasswordSet { user: context.user.clone() })
+    let user = context.user.clone();
+    audit::add_and_emit(context, AccountChange::PasswordSet { user })
 }
 
 /// Replaces a password that the caller knows.
@@ -98,6 +109,10 @@ pub struct SetPassword {
 }
 
 impl Operation for SetPassword {
+    type Output = Done;
+
+    const MAY_REVOKE_OWN_TOKEN: bool = true;
+
     /// Omits the hashes, because their random salts differ even for the same password.
     fn request_identity(&self) -> Vec<u8> {
         b"w".to_vec()
@@ -113,7 +128,7 @@ impl Operation for SetPassword {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         set_password(context, &self.password)
     }
@@ -130,6 +145,10 @@ pub struct UsePasswordLink {
 }
 
 impl Operation for UsePasswordLink {
+    type Output = Done;
+
+    const MAY_REVOKE_OWN_TOKEN: bool = true;
+
     fn request_identity(&self) -> Vec<u8> {
         b"W".to_vec()
     }
@@ -144,7 +163,7 @@ impl Operation for UsePasswordLink {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         set_password(context, &self.password)
     }
@@ -158,6 +177,8 @@ pub struct ChangeUser {
 }
 
 impl Operation for ChangeUser {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         [&b"e"[..], self.user.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
     }
@@ -179,7 +200,7 @@ impl Operation for ChangeUser {
         if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let mut account = accounts::require_known(context.store, &self.user)?;
         let user = self.user.clone();
@@ -193,11 +214,11 @@ impl Operation for ChangeUser {
                 if !is_admin {
                     links::revoke_made_by(context, &user)?;
                 }
-                context.audit_and_emit(AccountChange::RoleChanged { user, is_admin })?;
+                audit::add_and_emit(context, AccountChange::RoleChanged { user, is_admin })?;
             }
         }
         accounts::put(context.store, &self.user, &account);
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
@@ -209,6 +230,10 @@ pub struct DisableUser {
 }
 
 impl Operation for DisableUser {
+    type Output = Done;
+
+    const MAY_REVOKE_OWN_TOKEN: bool = true;
+
     fn request_identity(&self) -> Vec<u8> {
         [b"d", self.user.as_str().as_bytes()].concat()
     }
@@ -223,7 +248,7 @@ impl Operation for DisableUser {
         if is_last { Err(Refusal::LastAdmin(self.user.clone()).into()) } else { Ok(ChannelName::accounts()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         // An operation before this one may have disabled the other admins.
         self.validate(context.store, context.user)?;
         let mut account = accounts::require_known(context.store, &self.user)?;
@@ -231,7 +256,7 @@ impl Operation for DisableUser {
         accounts::put(context.store, &self.user, &account);
         accounts::revoke_all(context.store, &self.user, |_| true)?;
         links::revoke_made_by(context, &self.user)?;
-        context.audit_and_emit(AccountChange::Disabled { user: self.user.clone() })
+        audit::add_and_emit(context, AccountChange::Disabled { user: self.user.clone() })
     }
 }
 
@@ -241,6 +266,8 @@ impl Operation for DisableUser {
 pub struct CloseCluster {}
 
 impl Operation for CloseCluster {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         b"k".to_vec()
     }
@@ -253,11 +280,11 @@ impl Operation for CloseCluster {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         if accounts::is_closed(context.store)? {
-            return Ok(Outcome::Done(context.at));
+            return Ok(context.done());
         }
         context.store.put(keys::CLOSED.to_vec(), Vec::new());
-        context.audit_and_emit(AccountChange::Closed)
+        audit::add_and_emit(context, AccountChange::Closed)
     }
 }

@@ -1,12 +1,21 @@
 //! Create, change and remove channels and private conversations.
 
-use super::{Operation, Validated, channel_request};
-use crate::conversations::DIRECT_MEMBERS_MAX;
-use crate::overlay::encode;
-use crate::{
-    AccountChange, Change, ChannelChange, ChannelName, Context, Details, Failure, Label, Outcome, Overlay, Refusal,
-    Result, Right, UserName, accounts, audit, channels, conversations, keys, memberships, messages, require,
-};
+use crate::accounts::audit;
+use crate::channels::conversations::{self, ChannelChange, DIRECT_MEMBERS_MAX, Details};
+use crate::channels::memberships;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, channel_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, keys};
+use crate::types::audit::AccountChange;
+use crate::types::events::Change;
+use crate::types::model::Channel;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::refusal::Refusal;
+use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
 
 /// Creates a public channel. If it exists, nothing changes. A private name is refused: see [`OpenConversation`].
@@ -16,6 +25,12 @@ pub struct CreateChannel {
 }
 
 impl Operation for CreateChannel {
+    type Output = WrittenChannel;
+
+    fn content_since(&self) -> u16 {
+        self.channel.since()
+    }
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"c", &self.channel, "")
     }
@@ -25,12 +40,12 @@ impl Operation for CreateChannel {
         if channel.is_private() { Err(Refusal::ChannelNotFound(channel).into()) } else { Ok(channel) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
         let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
         if created {
             context.emit(Change::ChannelCreated { channel: self.channel.clone() });
         }
-        Ok(Outcome::Channel { channel, created })
+        Ok(WrittenChannel { channel, created })
     }
 }
 
@@ -53,6 +68,8 @@ pub struct OpenConversation {
 }
 
 impl Operation for OpenConversation {
+    type Output = WrittenChannel;
+
     fn request_identity(&self) -> Vec<u8> {
         let title = self.opening.title.as_ref().map_or("", Label::as_str);
         let members: Vec<_> = self.opening.members.iter().map(UserName::as_str).collect();
@@ -78,7 +95,7 @@ impl Operation for OpenConversation {
         self.opening.members.iter().try_for_each(|member| memberships::require_room(store, &self.channel, member, user))
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
         self.validate(context.store, context.user)?;
         let (channel, created) = channels::find_or_create(context.store, &self.channel, context.user, context.at)?;
         if created {
@@ -96,7 +113,7 @@ impl Operation for OpenConversation {
             conversations::reset_details(context.store, &self.channel, details)?;
             context.emit(Change::ConversationOpened { channel: self.channel.clone(), members: members.clone() });
         }
-        Ok(Outcome::Channel { channel, created })
+        Ok(WrittenChannel { channel, created })
     }
 }
 
@@ -116,6 +133,8 @@ impl ChangeChannel {
 }
 
 impl Operation for ChangeChannel {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         [&b"h"[..], self.channel.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
     }
@@ -134,7 +153,7 @@ impl Operation for ChangeChannel {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
         match &*self.change {
@@ -151,7 +170,7 @@ impl Operation for ChangeChannel {
         conversations::put_details(context.store, &self.channel, &details);
         context.hints.forget_channel(&self.channel); // The channel may be archived now.
         context.emit(Change::ChannelChanged { channel: self.channel.clone() });
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
@@ -163,6 +182,8 @@ pub struct RemoveChannel {
 }
 
 impl Operation for RemoveChannel {
+    type Output = WrittenChannel;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"r", &self.channel, "")
     }
@@ -170,15 +191,15 @@ impl Operation for RemoveChannel {
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let found = conversations::require_visible(store, &self.channel, user)?;
         require(found.created_by == *user || accounts::may_manage(store, user)?, Refusal::AdminNeeded)?;
-        require(!messages::ever_had_messages(store.kv(), &self.channel)?, Refusal::ChannelNotEmpty(found.name))?;
+        require(!blocks::ever_had_messages(store.kv(), &self.channel)?, Refusal::ChannelNotEmpty(found.name))?;
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
         let Self { channel: name } = self;
         // An earlier operation may have removed the channel, posted to it, or ended the caller's membership.
         let channel = conversations::require_visible(context.store, name, context.user)?;
-        let is_used = context.messages.last(name).is_some() || messages::ever_had_messages(context.store.kv(), name)?;
+        let is_used = context.messages.last(name).is_some() || blocks::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         context.store.put(keys::removed(name), Vec::new()); // The record, members and read positions stay.
         if context.has_guards() {
@@ -187,6 +208,14 @@ impl Operation for RemoveChannel {
         conversations::reset_details(context.store, name, Details::default())?;
         context.hints.forget_channel(name);
         context.emit(Change::ChannelRemoved { channel: name.clone() });
-        Ok(Outcome::Channel { channel, created: false })
+        Ok(WrittenChannel { channel, created: false })
     }
+}
+
+/// The result of a write that creates or removes a channel.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WrittenChannel {
+    pub channel: Channel,
+    /// False if the channel existed already. For an import, it says whether the import is new.
+    pub created: bool,
 }

@@ -1,10 +1,18 @@
 //! Add and remove the members of a channel.
 
-use super::{Operation, Validated, channel_request};
-use crate::{
-    AccountChange, Change, ChannelName, Context, Failure, Outcome, Overlay, Refusal, Result, Right, UserName, accounts,
-    audit, channels, conversations, memberships, require,
-};
+use crate::accounts::audit;
+use crate::channels::{conversations, memberships};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, channel_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::audit::AccountChange;
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use crate::{accounts, channels};
 use serde::{Deserialize, Serialize};
 
 /// In a public channel, users can add only themselves. In a private channel, members add others.
@@ -15,6 +23,8 @@ pub struct AddMember {
 }
 
 impl Operation for AddMember {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"m", &self.channel, self.member.as_str())
     }
@@ -34,7 +44,7 @@ impl Operation for AddMember {
         memberships::require_room(store, &self.channel, &self.member, user)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         admit(context, &self.channel, &self.member)
     }
@@ -48,6 +58,8 @@ pub struct AddMemberAsOperator {
 }
 
 impl Operation for AddMemberAsOperator {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"g", &self.channel, self.member.as_str())
     }
@@ -63,7 +75,7 @@ impl Operation for AddMemberAsOperator {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let Self { channel, member } = self;
         if context.has_guards() && !conversations::is_member(context.store, channel, member)? {
@@ -82,6 +94,8 @@ pub struct RemoveMember {
 }
 
 impl Operation for RemoveMember {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"n", &self.channel, self.member.as_str())
     }
@@ -95,19 +109,19 @@ impl Operation for RemoveMember {
         if may_remove { Ok(channel.clone()) } else { Err(Refusal::AdminNeeded.into()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { channel, member } = self;
         self.validate(context.store, context.user)?;
         if conversations::is_member(context.store, channel, member)? {
             memberships::remove_member(context.store, channel, member)?;
             context.emit(Change::MemberRemoved { channel: channel.clone(), member: member.clone() });
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
 /// Finishes an operation that adds a member. Adding an existing member is not an error.
-fn admit(context: &mut Context<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Outcome, Failure> {
+fn admit(context: &mut Context<'_, '_, '_>, channel: &ChannelName, member: &UserName) -> Result<Done, Failure> {
     if !conversations::is_member(context.store, channel, member)? {
         if context.has_guards() {
             memberships::keep_counts(context.store, member)?;
@@ -115,5 +129,5 @@ fn admit(context: &mut Context<'_, '_, '_>, channel: &ChannelName, member: &User
         memberships::add_member(context.store, channel, member)?;
         context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
     }
-    Ok(Outcome::Done(context.at))
+    Ok(context.done())
 }

@@ -1,12 +1,20 @@
 //! Import a channel and its messages from another program. `import_file.rs` adds their files.
 
-use super::{Operation, Validated, channel_request};
-use crate::names::USER_BYTES_MAX;
-use crate::overlay::encode;
-use crate::{
-    Change, ChannelName, Context, Details, Emoji, Extras, Failure, Label, Outcome, Overlay, Refusal, Result, Right,
-    Text, Timestamp, UserName, accounts, channels, conversations, imports, keys, memberships, messages, require,
-};
+use crate::channels::conversations::{self, Details};
+use crate::channels::memberships;
+use crate::channels::ops::WrittenChannel;
+use crate::request::context::Context;
+use crate::request::operation::{Operation, Validated, channel_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, keys};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, Emoji, Extras, Label, Text, USER_BYTES_MAX, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use crate::{accounts, channels, imports};
 use serde::{Deserialize, Serialize};
 
 /// A channel of another program.
@@ -32,6 +40,8 @@ pub struct BeginImport {
 }
 
 impl Operation for BeginImport {
+    type Output = WrittenChannel;
+
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"q", &self.channel, self.origin.source.as_str())
     }
@@ -49,21 +59,20 @@ impl Operation for BeginImport {
         }
         let channel = self.channel.clone();
         require(!channel.is_private() || accounts::is_closed(store)?, Refusal::ClusterOpen)?;
-        let is_used = channels::find(store, &channel)?.is_some() && messages::ever_had_messages(store.kv(), &channel)?;
+        let is_used = channels::find(store, &channel)?.is_some() && blocks::ever_had_messages(store.kv(), &channel)?;
         let is_taken = is_used || store.has(&keys::origin(&channel))?;
         if is_taken { Err(Refusal::ChannelTaken(channel).into()) } else { Ok(channel) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
         let (channel, origin) = (&self.validate(context.store, context.user)?, &self.origin);
         if context.store.has(&keys::import_of(&origin.source))?
             && let Some(channel) = channels::find(context.store, channel)?
         {
-            return Ok(Outcome::Channel { channel, created: false });
+            return Ok(WrittenChannel { channel, created: false });
         }
-        if context.messages.last(channel).is_some() {
-            return Ok(Outcome::Aborted); // Somebody posts to it in the same entry.
-        }
+        // Somebody may post to it in the same entry.
+        require(context.messages.last(channel).is_none(), Refusal::ChannelTaken(channel.clone()))?;
         let (made, _) = channels::find_or_create(context.store, channel, &origin.created_by, context.at)?;
         context.store.put(keys::import_of(&origin.source), encode(channel));
         context.store.put(keys::origin(channel), encode(&origin.source));
@@ -74,7 +83,7 @@ impl Operation for BeginImport {
             true => Change::ConversationOpened { channel, members: origin.members.clone() },
             false => Change::ChannelCreated { channel },
         });
-        Ok(Outcome::Channel { channel: made, created: true })
+        Ok(WrittenChannel { channel: made, created: true })
     }
 }
 
@@ -129,13 +138,15 @@ pub enum ImportedDetail {
 /// Emits one `MessagesImported` event, and stores no mentions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Import {
-    /// The channel, as [`super::BeginImport`] has made it.
+    /// The channel, as [`BeginImport`] has made it.
     pub channel: ChannelName,
     /// The messages get consecutive ids. The last id is the timestamp of the operation.
     pub messages: Vec<ImportedMessage>,
 }
 
 impl Operation for Import {
+    type Output = Imported;
+
     fn text_bytes(&self) -> usize {
         self.messages.iter().map(ImportedMessage::bytes).sum()
     }
@@ -159,10 +170,8 @@ impl Operation for Import {
         if is_begun { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !context.is_newest {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Imported, Failure> {
+        context.require_newest()?;
         self.validate(context.store, context.user)?;
         let (mut id, mut count) = (Timestamp(context.at.0 - self.id_count()), 0);
         for message in &self.messages {
@@ -172,6 +181,13 @@ impl Operation for Import {
         if count > 0 {
             context.emit(Change::MessagesImported { channel: self.channel.clone() });
         }
-        Ok(Outcome::Imported(count))
+        Ok(Imported { count })
     }
+}
+
+/// The result of a write that imports or removes messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Imported {
+    /// The number of messages that the write affected.
+    pub count: u32,
 }

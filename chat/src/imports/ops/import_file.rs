@@ -1,13 +1,19 @@
 //! Import a part of a file.
 
-use super::{Operation, Validated};
-use crate::files::{FILES_MAX, File, FileInfo};
-use crate::overlay::encode;
-use crate::packed::Packed;
-use crate::{
-    ChannelName, Context, Failure, Note, Outcome, Overlay, Refusal, Result, Right, Timestamp, UserName, files, imports,
-    notes, require,
-};
+use crate::files::{self, FILES_MAX};
+use crate::imports;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::notes;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::notes::{File, FileInfo, Note};
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Adds the next part of a file to an imported message. The first part also attaches the file.
@@ -57,6 +63,12 @@ impl ImportFile {
 }
 
 impl Operation for ImportFile {
+    type Output = Done;
+
+    fn content_since(&self) -> u16 {
+        self.part.info.name.since()
+    }
+
     fn text_bytes(&self) -> usize {
         self.part.content.0.len()
     }
@@ -73,12 +85,10 @@ impl Operation for ImportFile {
         self.check(store).map(|_| self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Self { channel, part } = self;
         let (id, mut notes) = self.check(context.store)?;
-        if !context.is_newest {
-            return Ok(Outcome::Aborted);
-        }
+        context.require_newest()?;
         let mut files = notes::files(&notes).to_vec();
         let file = files.get(part.position).map_or(context.at, |file| file.id);
         if part.position == files.len() {
@@ -92,6 +102,6 @@ impl Operation for ImportFile {
         if let Some(record) = files::find(context.store, file)? {
             files::append_part(context.store, file, record, &part.content)?;
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }

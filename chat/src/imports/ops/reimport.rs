@@ -1,16 +1,25 @@
 //! The operations that let an import follow its source: its people, its members, and its changed messages.
 //!
-//! The command compares the archive with the cluster (`imports/query.rs`), and sends only the differences.
+//! The command compares the archive with the cluster (`imports/reads.rs`), and sends only the differences.
 
-use super::{ImportedMessage, Operation, Origin, Validated};
-use crate::accounts::Record;
+use crate::accounts::{self, Record, audit};
+use crate::channels;
+use crate::channels::{conversations, memberships};
+use crate::imports::ops::{Imported, ImportedMessage, Origin};
 use crate::imports::records::{self, ImportProgress, ImportedArchive, ImportedPerson};
-use crate::imports::update;
-use crate::overlay::encode;
-use crate::{
-    AccountChange, Change, ChannelName, Context, Failure, Label, Outcome, Overlay, Refusal, Result, Right, Timestamp,
-    UserName, accounts, channels, conversations, keys, memberships, require,
-};
+use crate::imports::{require_imported, update};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::audit::AccountChange;
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// An operation of an import ignores the items of a list beyond this number. That bounds its work.
@@ -18,18 +27,6 @@ pub const IMPORT_ITEMS_MAX: usize = 500;
 
 /// Roughly the size of a person or a member in the log.
 const PERSON_BYTES: usize = 100;
-
-/// The identity of a request whose fields all come from the client.
-pub(super) fn whole_request(tag: &[u8], request: &impl Serialize) -> Vec<u8> {
-    [tag, &xxhash_rust::xxh3::xxh3_128(&encode(request)).to_be_bytes()].concat()
-}
-
-/// The channel, if it exists and has a source.
-pub(super) fn require_imported(store: &Overlay<'_>, channel: &ChannelName) -> Validated {
-    let is_imported = channels::find(store, channel)?.is_some() && store.has(&keys::origin(channel))?;
-    require(is_imported, Refusal::ChannelNotFound(channel.clone()))?;
-    Ok(channel.clone())
-}
 
 /// Records that the import of an archive begins.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -39,6 +36,8 @@ pub struct RecordImport {
 }
 
 impl Operation for RecordImport {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"A", self)
     }
@@ -51,9 +50,9 @@ impl Operation for RecordImport {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         context.store.put(records::archive(context.at), encode(&self.archive));
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
@@ -65,6 +64,8 @@ pub struct ImportPeople {
 }
 
 impl Operation for ImportPeople {
+    type Output = Done;
+
     fn text_bytes(&self) -> usize {
         self.people.len() * PERSON_BYTES
     }
@@ -83,7 +84,7 @@ impl Operation for ImportPeople {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         for person in self.people.iter().take(IMPORT_ITEMS_MAX) {
             let ImportedPerson { source, user, name, is_disabled } = person;
@@ -93,9 +94,9 @@ impl Operation for ImportPeople {
                 let mut account = Record::new(context.at, false);
                 (account.display_name, account.is_disabled) = (name.clone(), *is_disabled);
                 accounts::put(context.store, user, &account);
-                context.audit_and_emit(AccountChange::Added { user: user.clone(), is_admin: false })?;
+                audit::add_and_emit(context, AccountChange::Added { user: user.clone(), is_admin: false })?;
                 if *is_disabled {
-                    context.audit_and_emit(AccountChange::Disabled { user: user.clone() })?;
+                    audit::add_and_emit(context, AccountChange::Disabled { user: user.clone() })?;
                 }
                 continue;
             };
@@ -105,7 +106,7 @@ impl Operation for ImportPeople {
                 context.emit(Change::UserChanged { user: user.clone() });
             }
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
@@ -157,6 +158,8 @@ impl ImportConversation {
 }
 
 impl Operation for ImportConversation {
+    type Output = Done;
+
     fn text_bytes(&self) -> usize {
         (self.change.origin.members.len() + self.change.leaving.len()) * PERSON_BYTES
     }
@@ -179,7 +182,7 @@ impl Operation for ImportConversation {
         Ok(channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let channel = &self.validate(context.store, context.user)?;
         let is_created = self.link(context)?;
         let is_opened = is_created && channel.is_private();
@@ -205,7 +208,7 @@ impl Operation for ImportConversation {
                 }
             }
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }
 
@@ -217,6 +220,8 @@ pub struct UpdateImported {
 }
 
 impl Operation for UpdateImported {
+    type Output = Imported;
+
     fn text_bytes(&self) -> usize {
         self.messages.iter().map(ImportedMessage::bytes).sum()
     }
@@ -233,7 +238,7 @@ impl Operation for UpdateImported {
         require_imported(store, &self.channel)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Imported, Failure> {
         let (channel, mut count) = (self.validate(context.store, context.user)?, 0);
         for message in self.messages.iter().take(IMPORT_ITEMS_MAX) {
             count += u32::from(update::apply(context, &channel, message)?);
@@ -241,7 +246,7 @@ impl Operation for UpdateImported {
         if count > 0 {
             context.emit(Change::MessagesImported { channel });
         }
-        Ok(Outcome::Imported(count))
+        Ok(Imported { count })
     }
 }
 
@@ -279,6 +284,8 @@ impl MarkImportRead {
 }
 
 impl Operation for MarkImportRead {
+    type Output = Done;
+
     fn text_bytes(&self) -> usize {
         self.reading.members.len() * PERSON_BYTES
     }
@@ -298,12 +305,12 @@ impl Operation for MarkImportRead {
         Ok(ChannelName::accounts())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let channel = require_imported(context.store, &self.channel)?;
         for (reader, id) in self.moves(context.store)? {
             context.store.put(keys::read_position(reader, &channel), encode(&id));
             context.emit(Change::ConversationRead { channel: channel.clone(), reader: reader.clone(), id });
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }

@@ -1,16 +1,26 @@
 //! Remove imported messages, and separate a conversation from its source. The rules are in `imports/undo.rs`.
 
-use super::reimport::{IMPORT_ITEMS_MAX, require_imported, whole_request};
-use super::{Operation, Validated};
+use crate::channels;
+use crate::channels::conversations::{self, Details};
+use crate::channels::memberships;
+use crate::imports::ops::IMPORT_ITEMS_MAX;
+use crate::imports::ops::Imported;
 use crate::imports::records::{self, ImportProgress};
-use crate::imports::undo;
-use crate::{
-    Change, ChannelName, Context, Details, Failure, Label, Outcome, Overlay, Refusal, Result, Right, Timestamp,
-    UserName, channels, conversations, keys, memberships,
-};
+use crate::imports::{require_imported, undo};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Removes imported messages. The outcome `Imported` has their number.
+/// Removes imported messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct UndoImport {
     pub channel: ChannelName,
@@ -21,6 +31,8 @@ pub struct UndoImport {
 }
 
 impl Operation for UndoImport {
+    type Output = Imported;
+
     /// The work is in the stored messages, so they count with an assumed size.
     fn text_bytes(&self) -> usize {
         self.posted_at.len() * 256
@@ -38,7 +50,7 @@ impl Operation for UndoImport {
         require_imported(store, &self.channel)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Imported, Failure> {
         let (channel, mut count) = (self.validate(context.store, context.user)?, 0);
         for at in self.posted_at.iter().take(IMPORT_ITEMS_MAX) {
             count += u32::from(undo::message(context, &channel, *at, self.is_copied)?);
@@ -46,7 +58,7 @@ impl Operation for UndoImport {
         if count > 0 {
             context.emit(Change::MessagesImported { channel });
         }
-        Ok(Outcome::Imported(count))
+        Ok(Imported { count })
     }
 }
 
@@ -65,6 +77,8 @@ impl ReleaseImport {
 }
 
 impl Operation for ReleaseImport {
+    type Output = Done;
+
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"J", self)
     }
@@ -77,7 +91,7 @@ impl Operation for ReleaseImport {
         self.source(store).map(|_| self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let (channel, target) = (&self.channel, keys::import_of(&self.source(context.store)?));
         let progress = context.store.read(&records::progress(channel))?.unwrap_or(ImportProgress::UNKNOWN);
         if !self.keeps_source {
@@ -95,6 +109,6 @@ impl Operation for ReleaseImport {
             context.hints.forget_channel(channel);
             context.emit(Change::ChannelRemoved { channel: channel.clone() });
         }
-        Ok(Outcome::Done(context.at))
+        Ok(context.done())
     }
 }

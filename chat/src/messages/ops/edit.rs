@@ -1,45 +1,25 @@
-//! Edit a message, delete it, or react to it.
+//! Edit or delete a message.
 //!
 //! A deleted message keeps its id, author and stars, because answers to repeated requests refer to them. Its text is
 //! removed from the table at once. Logs and old files of the engine keep the text for longer.
 
-use super::{Operation, Validated};
-use crate::extras::without_content;
-use crate::messages::BlockRef;
-use crate::overlay::encode;
-use crate::reactions::Update;
-use crate::{
-    AccountChange, Change, Context, Emoji, Extras, Failure, Note, Outcome, Overlay, Refusal, Result, Text, Timestamp,
-    UserName, accounts, audit, conversations, files, history, keys, messages, notes, reactions, require,
-};
+use crate::accounts::audit;
+use crate::channels::conversations;
+use crate::messages::extras::without_content;
+use crate::request::context::Context;
+use crate::request::operation::{ChangedMessage, MessageToChange, Operation, Validated};
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{blocks, keys, notes};
+use crate::types::audit::AccountChange;
+use crate::types::events::Change;
+use crate::types::names::{Extras, Text, UserName};
+use crate::types::notes::Note;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use crate::{accounts, files, reactions};
 use serde::{Deserialize, Serialize};
-
-/// A message that an operation is about to change.
-struct MessageToChange {
-    block: BlockRef,
-    author: UserName,
-    notes: Vec<Note>,
-}
-
-impl MessageToChange {
-    /// Finds a message that the user may see.
-    fn find(store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<Self, Failure> {
-        let block = messages::require_visible(store, id, user)?;
-        let author = messages::read_at(store, &block, id)?.user;
-        let notes = notes::of(store, &block.channel, id)?;
-        Ok(Self { block, author, notes })
-    }
-
-    fn edited_at(&self) -> Option<Timestamp> {
-        self.notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None })
-    }
-}
-
-/// The answer to a change: the updated message. It is read after the writes, so it must not refuse.
-fn updated(store: &Overlay<'_>, block: &BlockRef, id: Timestamp) -> Result<Outcome> {
-    let (message, _) = history::with_stars(store, messages::read_at(store, block, id)?)?;
-    notes::add_to_outcome(store, Outcome::Message(message))
-}
 
 /// Only the author may edit a message. An edit does not change whom the message mentions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -61,13 +41,15 @@ impl EditMessage {
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
         conversations::require_unarchived(store, &message.block.channel)?;
-        require(self.known_edit.is_none_or(|known| known == message.edited_at()), Refusal::EditedMeanwhile(self.id))?;
+        let edited_at =
+            message.notes.iter().find_map(|note| if let Note::EditedAt(at) = note { Some(*at) } else { None });
+        require(self.known_edit.is_none_or(|known| known == edited_at), Refusal::EditedMeanwhile(self.id))?;
         Ok(message)
     }
 }
 
 impl Operation for EditMessage {
-    const RETURNS_STORED_MESSAGE: bool = true;
+    type Output = ChangedMessage;
 
     fn text_bytes(&self) -> usize {
         let extras = self.extras.as_deref().and_then(Option::as_ref);
@@ -83,10 +65,10 @@ impl Operation for EditMessage {
         Ok(self.check(store, user)?.block.channel)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
         let (channel, id) = (&block.channel, self.id);
-        messages::set_text(context.store, &block, id, Some(&self.text))?;
+        blocks::set_text(context.store, &block, id, Some(&self.text))?;
         notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         notes.push(Note::EditedAt(context.at));
         let mut extras = self.extras.as_deref().cloned();
@@ -100,7 +82,7 @@ impl Operation for EditMessage {
         }
         notes::put(context.store, channel, id, notes);
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
-        Ok(updated(context.store, &block, id)?)
+        Ok(ChangedMessage { block, id, starred_by: None })
     }
 }
 
@@ -120,7 +102,7 @@ impl DeleteMessage {
 }
 
 impl Operation for DeleteMessage {
-    const RETURNS_STORED_MESSAGE: bool = true;
+    type Output = ChangedMessage;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"z"[..], &self.id.0.to_be_bytes()].concat()
@@ -130,11 +112,11 @@ impl Operation for DeleteMessage {
         Ok(self.check(store, user)?.block.channel)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         let MessageToChange { block, author, mut notes } = self.check(context.store, context.user)?;
         let (channel, id) = (&block.channel, self.id);
         if !notes::is_deleted(&notes) {
-            messages::set_text(context.store, &block, id, None)?;
+            blocks::set_text(context.store, &block, id, None)?;
             notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
             context.store.delete(keys::extras(channel, id));
             reactions::clear(context.store, (channel, id))?;
@@ -146,57 +128,6 @@ impl Operation for DeleteMessage {
             }
             context.emit(Change::MessageDeleted { channel: channel.clone(), id });
         }
-        Ok(updated(context.store, &block, id)?)
-    }
-}
-
-/// Adds (`on`) or removes the caller's reaction to a message. Idempotent.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct React {
-    pub id: Timestamp,
-    pub name: Emoji,
-    pub on: bool,
-    /// Refuse the operation if it would change nothing. Slack's clients expect this.
-    pub refuse_if_unchanged: bool,
-}
-
-impl React {
-    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
-        let message = MessageToChange::find(store, self.id, user)?;
-        require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
-        conversations::require_unarchived(store, &message.block.channel)?;
-        let (target, name) = ((&message.block.channel, self.id), &self.name);
-        if self.refuse_if_unchanged {
-            require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
-        }
-        require(!self.on || reactions::has_room_for(store, target, user, name)?, Refusal::TooManyReactions(self.id))?;
-        Ok(message)
-    }
-}
-
-impl Operation for React {
-    const RETURNS_STORED_MESSAGE: bool = true;
-
-    fn request_identity(&self) -> Vec<u8> {
-        let kind = u8::from(self.on) + 2 * u8::from(self.refuse_if_unchanged);
-        [&b"i"[..], &self.id.0.to_be_bytes(), &[kind], self.name.as_str().as_bytes()].concat()
-    }
-
-    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        Ok(self.check(store, user)?.block.channel)
-    }
-
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
-        let Self { id, ref name, on, .. } = *self;
-        let update = reactions::set(context.store, (&block.channel, id), (context.user, name, on))?;
-        let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;
-        if is_changed {
-            notes.retain(|note| *note != Note::HasReactions);
-            notes.extend(has_any.then_some(Note::HasReactions));
-            notes::put(context.store, &block.channel, id, notes);
-            context.emit(Change::MessageReacted { channel: block.channel.clone(), id, name: name.clone(), on });
-        }
-        Ok(updated(context.store, &block, id)?)
+        Ok(ChangedMessage { block, id, starred_by: None })
     }
 }

@@ -1,14 +1,29 @@
 //! Post a message.
 
-use super::{Operation, Validated, channel_request};
-use crate::{
-    Change, ChannelName, Context, Failure, Message, Outcome, Overlay, Result, Right, Text, UserName, channels,
-    conversations,
-};
+use crate::channels;
+use crate::channels::conversations;
+use crate::request::context::Context;
+use crate::request::operation::{Operation, Validated, channel_request};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::events::Change;
+use crate::types::model::Message;
+use crate::types::names::{ChannelName, Text, UserName};
+use crate::types::notes::Note;
 use serde::{Deserialize, Serialize};
 
 /// From this cluster version on, the answer says whether a post created its channel.
 const FIRST_MESSAGES_SINCE: u16 = 9;
+
+/// The result of a post.
+pub struct PostedMessage {
+    pub(crate) message: Message,
+    pub(crate) notes: Vec<Note>,
+    /// Whether the post created its channel.
+    pub(crate) is_first: bool,
+}
 
 /// The timestamp of the operation becomes the message id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -21,6 +36,12 @@ pub struct Post {
 }
 
 impl Operation for Post {
+    type Output = PostedMessage;
+
+    fn content_since(&self) -> u16 {
+        self.channel.since()
+    }
+
     fn text_bytes(&self) -> usize {
         self.text.as_str().len()
     }
@@ -42,10 +63,8 @@ impl Operation for Post {
         Ok(self.channel.clone())
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
-        if !context.is_newest {
-            return Ok(Outcome::Aborted);
-        }
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<PostedMessage, Failure> {
+        context.require_newest()?;
         let Self { channel, text, create_channel } = self;
         let mut is_first = false;
         if !context.hints.has_channel(channel) {
@@ -65,6 +84,6 @@ impl Operation for Post {
         context.messages.add(channel, (context.at, context.user.as_str(), text.as_str()));
         let (id, channel, user, text) = (context.at, channel.clone(), context.user.clone(), text.clone());
         let message = Message { id, channel, user, text, starred_by: Vec::new() };
-        Ok(if is_first { Outcome::FirstMessage(message) } else { Outcome::Message(message) })
+        Ok(PostedMessage { message, notes: Vec::new(), is_first })
     }
 }

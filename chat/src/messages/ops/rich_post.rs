@@ -1,13 +1,19 @@
 //! Post a message with more than a text.
 
-use super::{Operation, Post, Validated};
-use crate::files::File;
-use crate::overlay::encode;
-use crate::threads::Visibility;
-use crate::{
-    Context, Extras, Failure, Note, Outcome, Overlay, Result, Right, Timestamp, UserName, files, keys, mentions, notes,
-    threads,
-};
+use crate::messages::ops::{Post, PostedMessage};
+use crate::request::context::Context;
+use crate::request::operation::{Operation, Validated};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::table::{keys, notes};
+use crate::threads::{self, Visibility};
+use crate::types::names::{Extras, UserName};
+use crate::types::notes::{File, Note};
+use crate::types::time::Timestamp;
+use crate::unread::mentions;
+use crate::{files, messages};
 use serde::{Deserialize, Serialize};
 
 /// Posts a message with additional parts. A plain message uses [`Post`], which keeps the encoding of the first release.
@@ -81,10 +87,13 @@ impl RichPost {
 }
 
 impl Operation for RichPost {
+    type Output = PostedMessage;
+
     fn text_bytes(&self) -> usize {
         self.post.text_bytes() + self.extras().map_or(0, |extras| extras.as_str().len())
     }
 
+    /// Without parts from the client, this is the identity of the `Post`.
     fn request_identity(&self) -> Vec<u8> {
         let sent: Vec<_> = self.with.iter().filter(|part| part.is_from_client()).collect();
         if sent.is_empty() {
@@ -104,17 +113,14 @@ impl Operation for RichPost {
         Ok(channel)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<PostedMessage, Failure> {
         let Resolved { thread, files } = self.resolve(context.store, context.user)?;
         // Read this first, because the post itself becomes the last message.
         let visibility = match thread {
             Some((_, false)) => Visibility::Hidden { previous: context.last_message(&self.post.channel)? },
             Some(_) | None => Visibility::Shown,
         };
-        let outcome = self.post.apply(context)?;
-        if outcome.message().is_none() {
-            return Ok(outcome);
-        }
+        let posted = self.post.apply(context)?;
         let (channel, posted_at) = (&self.post.channel, self.posted_at());
         let mut message_notes: Vec<_> = posted_at.map(Note::PostedAt).into_iter().collect();
         if let Some((first, is_shown)) = thread {
@@ -134,6 +140,6 @@ impl Operation for RichPost {
             mentions::put(context, channel, users)?;
         }
         notes::put(context.store, channel, context.at, message_notes);
-        Ok(notes::add_to_outcome(context.store, outcome)?)
+        Ok(PostedMessage { notes: messages::shown_notes(context.store, (channel, context.at))?, ..posted })
     }
 }

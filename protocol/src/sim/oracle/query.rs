@@ -3,8 +3,9 @@
 use super::{Oracle, Posted};
 use crate::ids::Index;
 use crate::operation::{
-    Channel, ChannelName, Conversation, Found, Message, Notes, OperationError, Page, Proof, Query, Refusal, Term,
-    UserName,
+    Channel, ChannelName, ChannelPage, Conversation, Found, ListedConversation, Message, Notes, OperationError, Page,
+    Proof, Query, ReadAccess, ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadJoined, ReadMembers,
+    ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, Refusal, Term, UserName,
 };
 use crate::page::Messages;
 use crate::sim::access::value_at;
@@ -35,7 +36,7 @@ impl Oracle {
         if self.access.is_closed(at) && !is_known {
             return Err(Refusal::Unauthenticated.into());
         }
-        if let (Query::File(id) | Query::FilePart(id, _), Some(caller)) = (query, caller)
+        if let (Query::File(ReadFile { id }) | Query::FilePart(ReadFilePart { id, .. }), Some(caller)) = (query, caller)
             && self.access.is_closed(at)
             && self.uploads.is_foreign_draft(*id, &caller.user, at)
         {
@@ -57,20 +58,22 @@ impl Oracle {
             |id| self.messages.get(&id).filter(|posted| is_seen(posted)).ok_or(OperationError::MessageNotFound { id });
         let file = |id, offset| self.uploads.find(id, offset, at, sees).ok_or(Refusal::FileNotFound(id));
         match query {
-            Query::History { channel, page } => Ok(self.page(visible(channel)?, *page, at, |_| true)),
-            Query::WithoutHiddenReplies { channel, page } => {
+            Query::History(ReadHistory { channel, page }) => Ok(self.page(visible(channel)?, *page, at, |_| true)),
+            Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, page }) => {
                 Ok(self.page(visible(channel)?, *page, at, |posted| posted.thread.is_none_or(|(_, is_shown)| is_shown)))
             }
-            Query::Replies { id, page } => {
+            Query::Replies(ReadReplies { id, page }) => {
                 let channel = &message(*id)?.message.channel;
                 Ok(self
                     .page(visible(channel)?, *page, at, |posted| posted.thread.is_some_and(|(first, _)| first == *id)))
             }
-            Query::Stars { channel, user, page } => Ok(self.page(visible(channel)?, *page, at, |posted| match user {
-                Some(user) => posted.is_starred_by(user, at),
-                None => posted.stars.keys().any(|user| posted.is_starred_by(user, at)),
-            })),
-            Query::Search { terms, page } => {
+            Query::Stars(ReadStars { channel, user, page }) => {
+                Ok(self.page(visible(channel)?, *page, at, |posted| match user {
+                    Some(user) => posted.is_starred_by(user, at),
+                    None => posted.stars.keys().any(|user| posted.is_starred_by(user, at)),
+                }))
+            }
+            Query::Search(ReadSearch { terms, page }) => {
                 for term in terms {
                     if let Term::In(channel) = term {
                         visible(channel)?;
@@ -78,34 +81,34 @@ impl Oracle {
                 }
                 Ok(self.page_of_all(*page, at, |posted| is_seen(posted) && has_all(&posted.at(at), terms)))
             }
-            Query::StarsOf { user, page } => {
+            Query::StarsOf(ReadStarsOf { user, page }) => {
                 Ok(self.page_of_all(*page, at, |posted| posted.is_starred_by(user, at) && is_seen(posted)))
             }
-            Query::Message { id } => {
+            Query::Message(ReadMessage { id }) => {
                 message(*id).map(|posted| Self::noted(Found::Message(posted.at(at)), [posted], at))
             }
-            Query::File(id) => Ok(file(*id, None)?),
-            Query::FilePart(id, offset) => Ok(file(*id, Some(*offset))?),
-            Query::Channels { limit, after } => Ok(self.list(*limit, after.as_ref(), at)),
-            Query::Channel { channel } => Ok(self.access.described(visible(channel)?, at)),
+            Query::File(ReadFile { id }) => Ok(file(*id, None)?),
+            Query::FilePart(ReadFilePart { id, offset }) => Ok(file(*id, Some(*offset))?),
+            Query::Channels(ReadChannels { limit, after }) => Ok(self.list(*limit, after.as_ref(), at)),
+            Query::Channel(ReadChannel { channel }) => Ok(self.access.described(visible(channel)?, at).into()),
             Query::By(_, query) => self.answer(query, sees, at),
-            Query::Members { channel, .. } => {
+            Query::Members(ReadMembers { channel, .. }) => {
                 visible(channel)?;
                 Ok(Found::Members { members: self.access.members(channel, at), has_more: false })
             }
-            Query::Joined(user) => {
+            Query::Joined(ReadJoined { user }) => {
                 let joined = self.access.joined(user, at).filter(|channel| self.has_channel(channel, at));
-                Ok(Found::Conversations(joined.filter_map(|channel| self.conversation(user, channel, at)).collect()))
+                Ok(Vec::from_iter(joined.filter_map(|channel| self.conversation(user, channel, at))).into())
             }
             // The simulator's clients do not ask these.
-            Query::Access => Ok(Found::Access { is_closed: false, account: None }),
+            Query::Access(ReadAccess) => Ok(Found::Access { is_closed: false, account: None }),
             Query::Token(_) => Err(Refusal::Unauthenticated.into()),
             Query::Password(_) => Ok(Found::Password(None)),
-            Query::Accounts { .. } => Ok(Found::Accounts { accounts: Vec::new(), has_more: false }),
+            Query::Accounts(_) => Ok(Found::Accounts { accounts: Vec::new(), has_more: false }),
             Query::Tokens(_) => Ok(Found::Tokens(Vec::new())),
-            Query::Audit { .. } => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
+            Query::Audit(_) => Ok(Found::Audit { entries: Vec::new(), has_more: false }),
             Query::Expired(_) | Query::Due(_) => Ok(Found::ChannelsToExpire(Vec::new())),
-            Query::PrivateChannels { .. } => Ok(Found::Conversations(Vec::new())),
+            Query::PrivateChannels(_) => Ok(Found::Conversations(Vec::new())),
             Query::During(_, query) => self.answer(query, sees, at),
             Query::Imports(_) => Err(Refusal::AdminNeeded.into()),
         }
@@ -117,21 +120,22 @@ impl Oracle {
         Self::noted(Found::MessagesAcrossChannels { messages, has_more }, found, at)
     }
 
-    fn conversation(&self, user: &UserName, name: &ChannelName, at: Index) -> Option<Conversation> {
+    fn conversation(&self, user: &UserName, name: &ChannelName, at: Index) -> Option<ListedConversation> {
         let posted = || self.messages.values().filter(|posted| posted.message.channel == *name && posted.is_there(at));
         let shown = posted().filter(|posted| posted.thread.is_none_or(|(_, is_shown)| is_shown));
         let reads = self.reads.get(&(user.clone(), name.clone()));
         let read = reads.and_then(|reads| value_at(reads, at)).copied();
         let unread = posted().filter(|posted| read.is_none_or(|read| posted.message.id > read));
         let mentions = unread.filter(|posted| posted.mentions.contains(user) && !posted.is_deleted(at));
-        Some(Conversation {
+        let conversation = Conversation {
             channel: self.channels.get(name)?.channel.clone(),
             details: self.access.details(name, at),
             members: if name.is_direct() { self.access.members(name, at) } else { Vec::new() },
             newest: shown.map(|posted| posted.message.id).max(),
             read,
             mentions: u32::try_from(mentions.count()).ok()?,
-        })
+        };
+        Some(ListedConversation { conversation, attributes: self.access.attributes(name, at) })
     }
 
     fn noted<'a>(found: Found, messages: impl IntoIterator<Item = &'a Posted>, at: Index) -> Found {
@@ -148,11 +152,9 @@ impl Oracle {
     fn list(&self, limit: u32, after: Option<&ChannelName>, at: Index) -> Found {
         let there = self.channels.values().filter(|known| known.is_there(at) && !known.channel.name.is_private());
         let there = there.map(|known| &known.channel);
-        let mut wanted = there.filter(|channel| after.is_none_or(|after| channel.name > *after)).cloned();
-        let channels: Vec<Channel> = wanted.by_ref().take(limit as usize).collect();
-        let names: Vec<_> = channels.iter().map(|channel| channel.name.clone()).collect();
-        let found = Found::Channels { channels, has_more: wanted.next().is_some() };
-        self.access.with_details(found, &names, at)
+        let mut wanted = there.filter(|channel| after.is_none_or(|after| channel.name > *after));
+        let channels = wanted.by_ref().take(limit as usize).map(|channel| self.access.described(channel, at)).collect();
+        ChannelPage { channels, has_more: wanted.next().is_some() }.into()
     }
 
     fn page(&self, channel: &Channel, page: Page, at: Index, wanted: impl Fn(&Posted) -> bool) -> Found {

@@ -3,14 +3,14 @@
 use super::*;
 use crate::ids::{RequestId, SessionId};
 use crate::log::seal;
-use crate::operation::Query;
+use crate::operation::{Query, ReadChannel};
 
 #[test]
 fn section_4_needs_flush_matches_the_actual_flushes() {
     let history = posts(3);
     let e = &history.entries;
     let (session, request, write) = (SessionId(1), RequestId(1), WriteId(1));
-    let query = Query::Channel { channel: channel("general") };
+    let query = Query::Channel(ReadChannel { channel: channel("general") });
     let stats = vec![
         write_vote(1, None),
         write_log(&e[0], 0),

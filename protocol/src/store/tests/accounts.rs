@@ -6,7 +6,8 @@ use crate::log::Batch;
 use crate::operation::{
     Account, Action, AddUser, Caller, ChangeUser, CloseCluster, CreateChannel, CreatePasswordLink, CreateToken,
     DisableUser, Found, Label, OpenConversation, Opening, Operation, OperationError, Outcome, Password, Proof, Query,
-    RecordTokenUse, Refusal, RevokeToken, Scope, SetPassword, TokenHash, TokenKind, UsePasswordLink, UserChange,
+    ReadAccess, ReadAccounts, ReadAudit, ReadChannels, ReadTokens, RecordTokenUse, Refusal, RevokeToken, Scope,
+    SetPassword, TokenHash, TokenKind, UsePasswordLink, UserChange,
 };
 use crate::storage::Verdict;
 use crate::storage::tests::{channel, owner, posting};
@@ -102,7 +103,7 @@ impl Cluster {
     }
 
     fn reads(&self, by: &str, proof: Proof) -> bool {
-        let query = Query::Channels { limit: 10, after: None };
+        let query = Query::Channels(ReadChannels { limit: 10, after: None });
         self.bench.ask(Query::By(Caller { user: user(by), proof }, Box::new(query))).is_ok()
     }
 }
@@ -118,7 +119,7 @@ fn create(name: &str) -> CreateChannel {
 #[test]
 fn rights_a_name_is_enough_in_an_open_cluster_and_nothing_in_a_closed_one() {
     let mut cluster = Cluster::open();
-    let bare = Query::Channels { limit: 10, after: None };
+    let bare = Query::Channels(ReadChannels { limit: 10, after: None });
     cluster.try_it("ada", Proof::Claimed, create("general")).expect("created");
     let early = CreateToken { user: user("ada"), token: token(1).into(), kind: program(Scope::All).into() };
     assert_eq!(cluster.try_it("ada", Proof::Claimed, early), refused(Refusal::Unauthenticated), "it would last");
@@ -210,7 +211,9 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
     for number in [2, 4] {
         assert!(!cluster.reads("bob", Proof::Token(token(number))), "{number}");
     }
-    assert!(!cluster.reads("bob", Proof::Gateway) || !cluster.bench.ask(Query::Access).is_ok_and(is_closed));
+    assert!(
+        !cluster.reads("bob", Proof::Gateway) || !cluster.bench.ask(Query::Access(ReadAccess)).is_ok_and(is_closed)
+    );
     cluster.done("ada", Proof::Token(token(1)), CreatePasswordLink { user: user("bob"), link: token(5).into() });
     let set = cluster.operation("bob", Proof::Token(token(5)), use_link(5));
     cluster.bench.run(cluster.at, vec![set.clone()]);
@@ -312,8 +315,10 @@ fn rights_users_choose_their_display_names_and_admins_choose_admins() {
     assert_eq!(cluster.try_it("ada", ada, ends()), refused(Refusal::LastAdmin(user("ada"))));
     cluster.done("ada", ada, change("bob", UserChange::Admin(true)));
     cluster.done("ada", ada, ends());
-    let list =
-        Query::By(Caller { user: user("bob"), proof: bob }, Box::new(Query::Accounts { limit: 10, after: None }));
+    let list = Query::By(
+        Caller { user: user("bob"), proof: bob },
+        Box::new(Query::Accounts(ReadAccounts { limit: 10, after: None })),
+    );
     let Ok(Found::Accounts { accounts, .. }) = cluster.bench.ask(list) else { panic!("no list") };
     let shown = |account: &Account| (account.is_admin, account.display_name.as_ref().map(ToString::to_string));
     assert_eq!(accounts.iter().map(shown).collect::<Vec<_>>(), [(false, None), (true, Some("Боб".to_owned()))]);
@@ -329,9 +334,9 @@ fn rights_a_token_notes_its_own_use_alone() {
     let at = cluster.done("ada", Proof::Token(token(1)), used(1));
     let caller = Caller { user: user("ada"), proof: Proof::Token(token(1)) };
     let ask = |query: Query| cluster.bench.ask(Query::By(caller.clone(), Box::new(query)));
-    let Ok(Found::Tokens(tokens)) = ask(Query::Tokens(user("ada"))) else { panic!("no tokens") };
+    let Ok(Found::Tokens(tokens)) = ask(Query::Tokens(ReadTokens { user: user("ada") })) else { panic!("no tokens") };
     assert_eq!(tokens.iter().map(|token| token.used_at).collect::<Vec<_>>(), [Some(at)]);
-    let Ok(Found::Accounts { accounts, .. }) = ask(Query::Accounts { limit: 10, after: None }) else {
+    let Ok(Found::Accounts { accounts, .. }) = ask(Query::Accounts(ReadAccounts { limit: 10, after: None })) else {
         panic!("no accounts")
     };
     assert_eq!(accounts.iter().map(|account| account.seen_at).collect::<Vec<_>>(), [Some(at), None]);
@@ -344,7 +349,7 @@ fn rights_admins_read_the_audit_trail() {
     cluster.signed_in("bob", false, 2);
     let trail = |name: &str, number: u8| {
         let caller = Caller { user: user(name), proof: Proof::Token(token(number)) };
-        Query::By(caller, Box::new(Query::Audit { limit: 3, before: None }))
+        Query::By(caller, Box::new(Query::Audit(ReadAudit { limit: 3, before: None })))
     };
     assert_eq!(cluster.bench.ask(trail("bob", 2)), Err(Refusal::AdminNeeded.into()));
     let Ok(Found::Audit { entries, has_more }) = cluster.bench.ask(trail("ada", 1)) else { panic!("no trail") };

@@ -5,8 +5,9 @@ use super::user;
 use crate::ids::Timestamp;
 use crate::operation::{
     Action, AddMember, AddMemberAsOperator, Caller, ChangeChannel, ChannelChange, ChannelName, CloseCluster, Found,
-    Label, OpenConversation, Opening, OperationError, Outcome, Page, Post, Proof, Query, Refusal, RemoveMember, Star,
-    Text, Topic,
+    Label, OpenConversation, Opening, OperationError, Outcome, Page, Post, Proof, Query, ReadChannel, ReadChannels,
+    ReadHistory, ReadJoined, ReadMembers, ReadMessage, ReadStars, ReadStarsOf, Refusal, RemoveMember, Star, Text,
+    Topic,
 };
 use crate::storage::Verdict;
 use crate::storage::tests::channel;
@@ -65,11 +66,11 @@ fn rights_to_others_a_private_conversation_does_not_exist() {
     let nowhere = ChannelName::of_private([8; 20]);
     let queries = |channel: &ChannelName, id: Timestamp| {
         [
-            Query::History { channel: channel.clone(), page: ALL },
-            Query::Stars { channel: channel.clone(), user: None, page: ALL },
-            Query::Channel { channel: channel.clone() },
-            Query::Members { channel: channel.clone(), limit: 10, after: None },
-            Query::Message { id },
+            Query::History(ReadHistory { channel: channel.clone(), page: ALL }),
+            Query::Stars(ReadStars { channel: channel.clone(), user: None, page: ALL }),
+            Query::Channel(ReadChannel { channel: channel.clone() }),
+            Query::Members(ReadMembers { channel: channel.clone(), limit: 10, after: None }),
+            Query::Message(ReadMessage { id }),
         ]
     };
     for (query, nothing) in queries(&secret, id).into_iter().zip(queries(&nowhere, Timestamp(5))) {
@@ -93,11 +94,16 @@ fn rights_to_others_a_private_conversation_does_not_exist() {
         };
         assert_eq!(cluster.try_it("eve", by("eve"), write.clone()), refused(expected), "{write:?}");
     }
-    let listed = cluster.asks("eve", Query::Channels { limit: 10, after: None });
+    let listed = cluster.asks("eve", Query::Channels(ReadChannels { limit: 10, after: None }));
     assert_eq!(listed, Ok(Found::Channels { channels: Vec::new(), has_more: false }));
-    assert_eq!(cluster.asks("eve", Query::Joined(user("eve"))), Ok(Found::Conversations(Vec::new())));
-    assert_eq!(cluster.asks("eve", Query::Joined(user("bob"))), Err(Refusal::AdminNeeded.into()));
-    let Ok(Found::Conversations(own)) = cluster.asks("bob", Query::Joined(user("bob"))) else { panic!("no list") };
+    assert_eq!(
+        cluster.asks("eve", Query::Joined(ReadJoined { user: user("eve") })),
+        Ok(Found::Conversations(Vec::new()))
+    );
+    assert_eq!(cluster.asks("eve", Query::Joined(ReadJoined { user: user("bob") })), Err(Refusal::AdminNeeded.into()));
+    let Ok(Found::Conversations(own)) = cluster.asks("bob", Query::Joined(ReadJoined { user: user("bob") })) else {
+        panic!("no list")
+    };
     assert_eq!(
         (own.len(), own[0].details.title.as_ref().map(Label::as_str), own[0].newest),
         (1, Some("Plans"), Some(id))
@@ -133,14 +139,15 @@ fn rights_a_removed_member_loses_access_even_for_operations_in_flight() {
         "{outcomes:?}"
     );
 
-    assert!(cluster.asks("bob", Query::History { channel: secret.clone(), page: ALL }).is_err());
-    let stars = cluster.asks("bob", Query::StarsOf { user: user("bob"), page: ALL });
+    assert!(cluster.asks("bob", Query::History(ReadHistory { channel: secret.clone(), page: ALL })).is_err());
+    let stars = cluster.asks("bob", Query::StarsOf(ReadStarsOf { user: user("bob"), page: ALL }));
     assert_eq!(stars, Ok(Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false }));
     let again = cluster.bench.validate(&[first]).remove(0);
     assert!(matches!(again, Verdict::Known(Outcome::Done(known), _) if known == id), "the id, and no text: {again:?}");
 
     cluster.done("ada", by("ada"), AddMember { channel: secret.clone(), member: user("bob") });
-    let Ok(Found::Messages { messages, .. }) = cluster.asks("bob", Query::History { channel: secret, page: ALL })
+    let Ok(Found::Messages { messages, .. }) =
+        cluster.asks("bob", Query::History(ReadHistory { channel: secret, page: ALL }))
     else {
         panic!("a new member sees all earlier messages")
     };
@@ -161,7 +168,9 @@ fn rights_a_direct_conversation_is_one_for_its_members_and_keeps_them() {
     assert_eq!(cluster.try_it("bob", by("bob"), add), refused(Refusal::MembersFixed));
     let leave = RemoveMember { channel: direct.clone(), member: user("bob") };
     assert_eq!(cluster.try_it("bob", by("bob"), leave), refused(Refusal::MembersFixed));
-    let Ok(Found::Conversations(own)) = cluster.asks("eve", Query::Joined(user("eve"))) else { panic!("no list") };
+    let Ok(Found::Conversations(own)) = cluster.asks("eve", Query::Joined(ReadJoined { user: user("eve") })) else {
+        panic!("no list")
+    };
     assert_eq!(own[0].members, [user("bob"), user("eve")]);
 }
 
@@ -177,7 +186,7 @@ fn rights_nobody_posts_to_an_archived_channel() {
     cluster.at += 10;
     assert_eq!(cluster.bench.run(cluster.at, vec![on_its_way]), [Outcome::Aborted]);
     assert_eq!(cluster.posts("bob", &general, "x"), Err(Refusal::ChannelArchived(general.clone()).into()));
-    assert!(cluster.asks("bob", Query::History { channel: general.clone(), page: ALL }).is_ok());
+    assert!(cluster.asks("bob", Query::History(ReadHistory { channel: general.clone(), page: ALL })).is_ok());
     cluster.done("ada", by("ada"), archive(false));
     cluster.posts("bob", &general, "again").expect("posted");
 }
@@ -194,7 +203,7 @@ fn rights_an_operator_adds_a_member_to_a_channel_that_all_have_left() {
     let unknown = cluster.try_it("operator", Proof::Operator, admit("nobody"));
     assert_eq!(unknown, refused(Refusal::UserNotFound(user("nobody"))));
     cluster.done("operator", Proof::Operator, admit("eve"));
-    let history = Query::History { channel: secret.clone(), page: ALL };
+    let history = Query::History(ReadHistory { channel: secret.clone(), page: ALL });
     assert!(
         matches!(cluster.asks("eve", history.clone()), Ok(Found::Messages { messages, .. }) if messages.len() == 1)
     );
@@ -210,12 +219,15 @@ fn api_a_channel_is_shown_with_its_title_and_topic() {
     }
     let topic = ChannelChange::Topic(Some(Topic::new("Releases").expect("a topic")));
     cluster.done("ada", by("ada"), ChangeChannel { channel: general.clone(), change: topic.into() });
-    for query in [Query::Channel { channel: general.clone() }, Query::Channels { limit: 10, after: None }] {
+    for query in [
+        Query::Channel(ReadChannel { channel: general.clone() }),
+        Query::Channels(ReadChannels { limit: 10, after: None }),
+    ] {
         let Ok(Found::WithDetails(_, details)) = cluster.asks("bob", query.clone()) else { panic!("{query:?}") };
         let topics: Vec<_> = details.iter().map(|(name, of)| (name, of.topic.as_ref().map(Topic::as_str))).collect();
         assert_eq!(topics, [(&general, Some("Releases"))], "{query:?}");
     }
-    assert!(matches!(cluster.asks("bob", Query::Channel { channel: random }), Ok(Found::Channel(_))));
+    assert!(matches!(cluster.asks("bob", Query::Channel(ReadChannel { channel: random })), Ok(Found::Channel(_))));
 }
 
 #[test]

@@ -6,8 +6,8 @@ use crate::feed::{Change, Event, Subject};
 use crate::ids::Timestamp;
 use crate::operation::{
     Action, AddUser, AuditEntry, Caller, ChangeStar, ChannelName, DeleteMessage, EditMessage, Emoji, Extras, Found,
-    Message, Note, Notes, OperationError, Outcome, Page, Proof, Query, React, Reaction, Refusal, Star, Text, TokenHash,
-    UserName,
+    Message, Note, Notes, OperationError, Outcome, Page, Proof, Query, React, Reaction, ReadAudit, ReadHistory,
+    ReadMessage, Refusal, Star, Text, TokenHash, UserName,
 };
 use crate::storage::Verdict;
 use crate::storage::kv::{Direction, KeyRange, ReadKv, Table};
@@ -33,7 +33,7 @@ impl Cluster {
     }
 
     fn read(&self, id: Timestamp) -> (Message, Notes) {
-        let (found, notes) = self.bench.ask(Query::Message { id }).expect("there").split();
+        let (found, notes) = self.bench.ask(Query::Message(ReadMessage { id })).expect("there").split();
         let Found::Message(message) = found else { panic!("{found:?}") };
         (message, notes)
     }
@@ -63,7 +63,7 @@ fn holds(bench: &Bench, secret: &str) -> bool {
 fn history(cluster: &Cluster) -> Vec<(String, Vec<Note>)> {
     let page = Page { limit: 10, before: None, after: None, ascending: true };
     let (found, notes) =
-        cluster.bench.ask(Query::History { channel: channel("general"), page }).expect("there").split();
+        cluster.bench.ask(Query::History(ReadHistory { channel: channel("general"), page })).expect("there").split();
     let Found::Messages { messages, .. } = found else { panic!("{found:?}") };
     messages.iter().map(|one| (one.text.to_owned(), notes.get(&one.id).cloned().unwrap_or_default())).collect()
 }
@@ -257,7 +257,7 @@ fn edits_an_admin_deletes_the_messages_of_others_and_the_trail_says_so() {
     let trail = |cluster: &Cluster| {
         let query = Query::By(
             Caller { user: user("ada"), proof: Proof::Gateway },
-            Box::new(Query::Audit { limit: 1, before: None }),
+            Box::new(Query::Audit(ReadAudit { limit: 1, before: None })),
         );
         match cluster.bench.ask(query) {
             Ok(Found::Audit { entries, .. }) => entries,

@@ -5,7 +5,7 @@ use super::page;
 use crate::ids::Timestamp;
 use crate::operation::{
     AddPart, BeginFile, EXTRAS_BYTES_MAX, Expire, Extras, FileInfo, FileName, Found, MimeType, Outcome, Post, PostPart,
-    Proof, Query, Refusal, RichPost, Text,
+    Proof, Query, ReadFile, ReadFilePart, ReadHistory, Refusal, RichPost, Text,
 };
 use crate::packed::Packed;
 use crate::storage::tests::channel;
@@ -35,7 +35,7 @@ impl Cluster {
     }
 
     fn is_there(&self, id: Timestamp) -> bool {
-        self.bench.ask(Query::File(id)).is_ok()
+        self.bench.ask(Query::File(ReadFile { id })).is_ok()
     }
 }
 
@@ -70,7 +70,7 @@ fn files_without_a_message_expire_after_a_day_and_free_their_space() {
     cluster.done("operator", Proof::Operator, Expire { channel: channel("general") });
     assert_eq!(cluster.expired(cluster.at), []);
     assert!(!cluster.is_there(unused) && cluster.is_there(used));
-    assert!(cluster.bench.ask(Query::FilePart(unused, 0)).is_err());
+    assert!(cluster.bench.ask(Query::FilePart(ReadFilePart { id: unused, offset: 0 })).is_err());
     cluster.done("ada", Proof::Claimed, begin(900));
 }
 
@@ -84,8 +84,10 @@ fn a_page_ends_before_its_extras_are_too_much() {
     }
     let (mut seen, mut before) = (0, None);
     loop {
-        let asked =
-            Query::History { channel: channel("general"), page: crate::operation::Page { before, ..page(100) } };
+        let asked = Query::History(ReadHistory {
+            channel: channel("general"),
+            page: crate::operation::Page { before, ..page(100) },
+        });
         let (found, notes) = cluster.bench.ask(asked).expect("found").split();
         let Found::Messages { messages, has_more } = found else { panic!("a page") };
         assert!(notes.len() <= 32, "an answer of {} extras", notes.len());

@@ -7,14 +7,15 @@ use crate::operation::{
     AccountChange, Act, Action, AddMember, AddMemberAsOperator, AddPart, AddUser, BeginFile, Caller, ChangeChannel,
     ChangeUser, ChannelChange, ChannelName, CloseCluster, CreatePasswordLink, CreateToken, DisableUser, EditMessage,
     Expire, ExpireAt, Extras, FileInfo, FileName, Found, MimeType, Note, OpenConversation, Opening, Operation,
-    OperationError, Outcome, Page, Post, PostPart, Proof, Query, RecordAct, Refusal, RemoveChannel, RemoveMember,
-    RichPost, Term, Text, TokenKind, UserChange,
+    OperationError, Outcome, Page, Post, PostPart, Proof, Query, ReadAudit, ReadDue, ReadFile, ReadFilePart,
+    ReadJoined, ReadSearch, ReadToken, RecordAct, Refusal, RemoveChannel, RemoveMember, RichPost, Term, Text,
+    TokenKind, UserChange,
 };
 use crate::packed::Packed;
 use crate::storage::kv::KeyRange;
 use crate::storage::tests::{channel, owner};
 use lockstep_chat::Overlay;
-use lockstep_chat::memberships::ADDED_MAX;
+use lockstep_chat::channels::memberships::ADDED_MAX;
 
 const MINUTE_US: u64 = 60_000_000;
 const DAY_US: u64 = 24 * 60 * MINUTE_US;
@@ -87,7 +88,7 @@ impl Cluster {
     }
 
     fn last_audit(&self) -> AccountChange {
-        match self.read_by("ada", Query::Audit { limit: 1, before: None }) {
+        match self.read_by("ada", Query::Audit(ReadAudit { limit: 1, before: None })) {
             Ok(Found::Audit { mut entries, .. }) => entries.remove(0).change,
             other => panic!("{other:?}"),
         }
@@ -108,7 +109,7 @@ fn retention_keeps_young_messages_after_a_clock_was_ahead() {
     assert_eq!(cluster.texts(), ["after it", "of today"]);
     let later = today + 31 * DAY_US;
     assert_eq!(
-        cluster.read_by("operator", Query::Due(Timestamp(later))),
+        cluster.read_by("operator", Query::Due(ReadDue { now: Timestamp(later) })),
         Ok(Found::ChannelsToExpire(vec![channel("general")]))
     );
     cluster.expire_at(later);
@@ -167,7 +168,8 @@ fn a_cancelled_upload_takes_only_the_room_of_its_bytes_and_only_for_minutes() {
     cluster.at += 31 * MINUTE_US;
     cluster.expire_at(cluster.at);
     assert!(
-        cluster.read_by("eve", Query::File(cancelled)).is_err() && cluster.read_by("bob", Query::File(whole)).is_ok()
+        cluster.read_by("eve", Query::File(ReadFile { id: cancelled })).is_err()
+            && cluster.read_by("bob", Query::File(ReadFile { id: whole })).is_ok()
     );
     assert_eq!(cluster.by("eve", begin(101, 1_000)), refused(Refusal::FilesFull));
     cluster.by("bob", post("general", "a file", vec![PostPart::Files(vec![whole])])).expect("posted");
@@ -180,7 +182,7 @@ fn a_user_with_too_many_unattached_files_loses_the_oldest_and_nobody_else_loses_
     let mut cluster = Cluster::team(10);
     let bobs = cluster.done("bob", Proof::Gateway, begin(1, u64::MAX));
     let eves: Vec<_> = (0..21).map(|_| cluster.done("eve", Proof::Gateway, begin(10 << 20, u64::MAX))).collect();
-    let is_there = |name, id| cluster.read_by(name, Query::File(id)).is_ok();
+    let is_there = |name, id| cluster.read_by(name, Query::File(ReadFile { id })).is_ok();
     assert_eq!([is_there("bob", bobs), is_there("eve", eves[0]), is_there("eve", eves[1])], [true, false, true]);
 }
 
@@ -202,7 +204,8 @@ fn only_its_uploader_sees_a_file_before_it_is_posted() {
     let id = cluster.done("bob", Proof::Gateway, begin(1, 1_000));
     cluster.done("bob", Proof::Gateway, part(id, 0, 1));
     let sees = |cluster: &Cluster, name| {
-        [Query::File(id), Query::FilePart(id, 0)].map(|query| cluster.read_by(name, query).is_ok())
+        [Query::File(ReadFile { id }), Query::FilePart(ReadFilePart { id, offset: 0 })]
+            .map(|query| cluster.read_by(name, query).is_ok())
     };
     assert_eq!((sees(&cluster, "bob"), sees(&cluster, "ada")), ([true; 2], [false; 2]));
     cluster.by("bob", post("general", "a file", vec![PostPart::Files(vec![id])])).expect("posted");
@@ -221,7 +224,8 @@ fn the_links_of_an_admin_end_with_the_role() {
             cluster.by("ada", CreatePasswordLink { user: user("eve"), link: token(52).into() }).expect("a link");
             cluster.by("root", CreatePasswordLink { user: user("eve"), link: token(53).into() }).expect("a later link");
             cluster.operate(end.clone());
-            let valid = [50, 51, 53, 2].map(|number| cluster.bench.ask(Query::Token(token(number))).is_ok());
+            let valid = [50, 51, 53, 2]
+                .map(|number| cluster.bench.ask(Query::Token(ReadToken { hash: token(number) })).is_ok());
             assert_eq!(valid, [is_valid, is_valid, true, true], "version {version}: {end:?}");
         }
     }
@@ -241,7 +245,7 @@ fn others_cannot_add_a_user_to_ever_more_private_channels() {
         cluster.by("eve", opening(number)).expect("opened");
     }
     cluster.upgrade(10);
-    let joined = |cluster: &Cluster| match cluster.read_by("bob", Query::Joined(user("bob"))) {
+    let joined = |cluster: &Cluster| match cluster.read_by("bob", Query::Joined(ReadJoined { user: user("bob") })) {
         Ok(Found::Conversations(all)) => all.len(),
         other => panic!("{other:?}"),
     };
@@ -284,8 +288,9 @@ fn a_long_phrase_uses_up_the_budget_of_a_search_sooner() {
     for _ in 0..20 {
         cluster.try_it("ada", Proof::Claimed, post("general", &"a ".repeat(19_000), Vec::new())).expect("posted");
     }
-    let search =
-        |words: String| cluster.bench.ask(Query::Search { terms: vec![Term::Words(words.into())], page: page(10) });
+    let search = |words: String| {
+        cluster.bench.ask(Query::Search(ReadSearch { terms: vec![Term::Words(words.into())], page: page(10) }))
+    };
     assert!(matches!(search("a ".repeat(7_000) + "b"), Ok(Found::ScanStoppedAt(..))));
     assert!(matches!(search("a b".into()), Ok(Found::MessagesAcrossChannels { has_more: false, .. })));
 }
@@ -309,14 +314,18 @@ fn a_restore_ends_sessions_and_links_but_not_the_tokens_of_programs() {
     let kind = TokenKind::Webhook { channel: channel("general") }.into();
     cluster.operate(CreateToken { user: user("bob"), token: token(51).into(), kind });
     cluster.operate(RecordAct { act: Act::Restore.into() });
-    assert_eq!([1, 50, 51].map(|number| cluster.bench.ask(Query::Token(token(number))).is_ok()), [false, false, true]);
+    assert_eq!(
+        [1, 50, 51].map(|number| cluster.bench.ask(Query::Token(ReadToken { hash: token(number) })).is_ok()),
+        [false, false, true]
+    );
     assert_eq!(cluster.last_audit(), AccountChange::Reported(Act::Restore));
 }
 
 #[test]
 fn new_entries_do_not_push_young_ones_out_of_the_audit_trail() {
     let mut cluster = Cluster::team(10);
-    let first = |cluster: &Cluster| match cluster.read_by("ada", Query::Audit { limit: 10, before: Some(4) }) {
+    let first = |cluster: &Cluster| match cluster.read_by("ada", Query::Audit(ReadAudit { limit: 10, before: Some(4) }))
+    {
         Ok(Found::Audit { entries, .. }) => entries.last().map(|entry| entry.number),
         other => panic!("{other:?}"),
     };
@@ -343,7 +352,9 @@ fn a_search_page_ends_after_its_budget_and_the_next_pages_miss_nothing() {
     for (terms, expected) in [(vec![needle], Vec::from_iter((100..108).rev())), (in_one, vec![107, 105, 103, 101])] {
         let (mut found, mut pages, mut before) = (Vec::new(), 0, None);
         while pages == 0 || before.is_some() {
-            let answer = cluster.bench.ask(Query::Search { terms: terms.clone(), page: Page { before, ..page(100) } });
+            let answer = cluster
+                .bench
+                .ask(Query::Search(ReadSearch { terms: terms.clone(), page: Page { before, ..page(100) } }));
             let answer = match answer.expect("a page") {
                 Found::ScanStoppedAt(answer, last) => (*answer, Some(last)),
                 answer => (answer, None),

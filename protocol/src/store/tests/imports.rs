@@ -5,12 +5,13 @@ use super::{page, user};
 use crate::ids::Timestamp;
 use crate::operation::{
     BeginImport, ChangeChannel, ChannelChange, ChannelName, CloseCluster, CreateChannel, Found, Import, ImportedDetail,
-    ImportedMessage, Note, Origin, Outcome, Proof, Query, Refusal, RemoveChannel, Text,
+    ImportedMessage, Note, Origin, Outcome, Proof, Query, ReadChannel, ReadHistory, ReadMessage, Refusal,
+    RemoveChannel, Text,
 };
 use crate::storage::tests::{channel, posting};
 use crate::store::events;
 use lockstep_chat::Change;
-use lockstep_chat::names::Label;
+use lockstep_chat::types::names::Label;
 use std::ops::ControlFlow;
 
 fn begin(to: &ChannelName, source: &str, members: &[&str]) -> BeginImport {
@@ -47,11 +48,11 @@ impl Cluster {
     }
 
     pub(super) fn general(&self) -> Vec<u64> {
-        self.bench.ids(Query::History { channel: channel("general"), page: page(10) }).0
+        self.bench.ids(Query::History(ReadHistory { channel: channel("general"), page: page(10) })).0
     }
 
     fn notes_of(&self, id: u64) -> Vec<Note> {
-        let (_, mut notes) = self.bench.ask(Query::Message { id: Timestamp(id) }).expect("there").split();
+        let (_, mut notes) = self.bench.ask(Query::Message(ReadMessage { id: Timestamp(id) })).expect("there").split();
         notes.remove(&Timestamp(id)).unwrap_or_default()
     }
 }
@@ -84,7 +85,7 @@ fn an_import_keeps_the_retention_of_an_empty_channel() {
     assert!(matches!(created, Ok(Outcome::Channel { created: true, .. })), "{created:?}");
     cluster.done("operator", Proof::Operator, ChangeChannel { channel: general.clone(), change });
     cluster.begun("general", "slack:T1:C1");
-    let found = cluster.bench.ask(Query::Channel { channel: general.clone() });
+    let found = cluster.bench.ask(Query::Channel(ReadChannel { channel: general.clone() }));
     let Ok(Found::WithDetails(_, details)) = found else { panic!("{found:?}") };
     assert_eq!(details[&general].retention_us, Some(1_000_000));
 }

@@ -3,7 +3,9 @@
 use super::accounts::Cluster;
 use super::{history, page, user};
 use crate::ids::Timestamp;
-use crate::operation::{Found, Page, Period, Post, PostPart, Proof, Query, RichPost, Star, Term, Text};
+use crate::operation::{
+    Found, Page, Period, Post, PostPart, Proof, Query, ReadSearch, ReadStars, ReadStarsOf, RichPost, Star, Term, Text,
+};
 use crate::storage::tests::channel;
 use fastrand::Rng;
 
@@ -48,9 +50,15 @@ fn a_period_selects_exactly_the_messages_that_were_posted_in_it() {
         let period = Period { before: bound(), after: bound() };
         let page = Page { ascending: round % 5 != 0 && rng.bool(), ..page([7, 100, 1_000][rng.usize(0..3)]) };
         let (query, only_starred) = match round % 5 {
-            0 => (Query::Search { terms: vec![Term::Words("hi".into())], page: Page { limit: 1_000, ..page } }, false),
-            1 => (Query::StarsOf { user: user("ada"), page }, true),
-            2 => (Query::Stars { channel: channel("general"), user: None, page }, true),
+            0 => (
+                Query::Search(ReadSearch {
+                    terms: vec![Term::Words("hi".into())],
+                    page: Page { limit: 1_000, ..page },
+                }),
+                false,
+            ),
+            1 => (Query::StarsOf(ReadStarsOf { user: user("ada"), page }), true),
+            2 => (Query::Stars(ReadStars { channel: channel("general"), user: None, page }), true),
             _ => (history("general", page), false),
         };
         let wanted =

@@ -7,7 +7,7 @@ use crate::ids::Timestamp;
 use crate::log::Batch;
 use crate::operation::{
     Caller, Found, Import, ImportPeople, ImportQuery, ImportedPerson, Label, Outcome, Post, PostPart, Proof, Query,
-    Refusal, RichPost, Text, UndoImport,
+    ReadImports, ReadMessage, ReadWithoutHiddenReplies, Refusal, RichPost, Text, UndoImport,
 };
 use crate::storage::tests::{channel, posting};
 
@@ -49,7 +49,7 @@ fn an_undo_keeps_a_post_that_shares_its_block() {
     let outcomes = cluster.bench.run(300, [vec![operation], stars.to_vec()].concat());
     assert!(matches!(outcomes[..], [Outcome::Imported(2), Outcome::Aborted, Outcome::Aborted, Outcome::Message(_)]));
     assert_eq!((cluster.general(), cluster.bench.message(mine).starred_by), (vec![mine], vec![user("bob")]));
-    assert!(cluster.bench.ask(Query::Message { id: Timestamp(oldest) }).is_err());
+    assert!(cluster.bench.ask(Query::Message(ReadMessage { id: Timestamp(oldest) })).is_err());
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn replies_stay_hidden_when_an_undo_removes_the_messages_between_them() {
         cluster.imported("general", vec![message(at, vec![])]);
     }
     assert_eq!(cluster.try_it("operator", Proof::Operator, undo(&[6, 5, 4, 3, 2])), Ok(Outcome::Imported(5)));
-    let shown = Query::WithoutHiddenReplies { channel: channel("general"), page: page(1) };
+    let shown = Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel: channel("general"), page: page(1) });
     assert_eq!(cluster.bench.ids(shown), (vec![first], false));
 }
 
@@ -83,7 +83,7 @@ fn only_operators_ask_about_imports_and_nobody_is_imported_as_the_operator() {
     let mut cluster = cluster();
     cluster.signed_in("ada", true, 1);
     let ask = |proof| {
-        let query = Query::Imports(ImportQuery::Links { after: None }.into());
+        let query = Query::Imports(ReadImports { query: ImportQuery::Links { after: None }.into() });
         cluster.bench.ask(Query::By(Caller { user: user("ada"), proof }, query.into()))
     };
     assert!(matches!(ask(Proof::Operator), Ok(Found::Imports(_))));

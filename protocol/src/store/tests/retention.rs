@@ -6,8 +6,8 @@ use crate::feed::{self, Feed, Position};
 use crate::ids::{Index, Timestamp, ViewNumber};
 use crate::operation::{
     Action, Caller, ChangeChannel, ChannelChange, ChannelName, CloseCluster, CreateChannel, Expire, Found,
-    OpenConversation, Opening, Operation, Outcome, Post, PostPart, Proof, Query, Refusal, RemoveChannel, RichPost,
-    Star, Term, Text,
+    OpenConversation, Opening, Operation, Outcome, Post, PostPart, Proof, Query, ReadChannels, ReadExpired,
+    ReadHistory, ReadSearch, ReadStarsOf, Refusal, RemoveChannel, RichPost, Star, Term, Text,
 };
 use crate::storage::tests::{channel, owner};
 use crate::store::Verdict;
@@ -28,7 +28,7 @@ fn ids(cluster: &Cluster, asked: Query) -> Vec<u64> {
 impl Cluster {
     pub(super) fn expired(&self, at: u64) -> Vec<ChannelName> {
         let caller = Caller { user: owner("operator", "x").user, proof: Proof::Operator };
-        match self.bench.ask(Query::By(caller, Query::Expired(Timestamp(at)).into())) {
+        match self.bench.ask(Query::By(caller, Query::Expired(ReadExpired { now: Timestamp(at) }).into())) {
             Ok(Found::ChannelsToExpire(names)) => names,
             other => panic!("{other:?}"),
         }
@@ -60,12 +60,12 @@ fn retention_removes_old_messages_and_everything_that_refers_to_them() {
     assert!(cluster.expired(young).is_empty(), "for ever is the default");
     cluster.expires();
 
-    let history = |name| Query::History { channel: channel(name), page: page(10) };
+    let history = |name| Query::History(ReadHistory { channel: channel(name), page: page(10) });
     assert_eq!((ids(&cluster, history("general")), ids(&cluster, history("random"))), (vec![young], vec![old + 1]));
-    let words = Query::Search { terms: vec![Term::Words("old".into())], page: page(10) };
+    let words = Query::Search(ReadSearch { terms: vec![Term::Words("old".into())], page: page(10) });
     assert_eq!(ids(&cluster, words), [old + 1]);
     let user = owner("bob", "x").user;
-    assert!(ids(&cluster, Query::StarsOf { user: user.clone(), page: page(10) }).is_empty());
+    assert!(ids(&cluster, Query::StarsOf(ReadStarsOf { user: user.clone(), page: page(10) })).is_empty());
     let mut try_it = |action| cluster.try_it("ada", Proof::Claimed, action);
     let gone = Err(Refusal::MessageNotFound(Timestamp(old)).into());
     assert_eq!(try_it(post("general", "late", vec![reply])), gone);
@@ -113,7 +113,7 @@ fn retention_outlasts_the_removal_of_an_empty_channel() {
     }
     cluster.expires();
     by_ada(&mut cluster, RemoveChannel { channel: channel("general") }.into());
-    let listed = cluster.bench.ask(Query::Channels { limit: 10, after: None });
+    let listed = cluster.bench.ask(Query::Channels(ReadChannels { limit: 10, after: None }));
     assert!(matches!(listed, Ok(Found::Channels { .. })), "a removed channel shows no details: {listed:?}");
     by_ada(&mut cluster, post("general", "old", Vec::new()).into());
     assert_eq!(cluster.expired(cluster.at + 2 * KEPT_US), [channel("general")]);

@@ -3,8 +3,8 @@
 use super::page;
 use crate::ids::Timestamp;
 use crate::operation::{
-    Action, DeleteMessage, EditMessage, Found, Operation, OperationError, Page, Post, Query, Refusal, Term, Text,
-    UserName,
+    Action, DeleteMessage, EditMessage, Found, Operation, OperationError, Page, Post, Query, ReadSearch, Refusal, Term,
+    Text, UserName,
 };
 use crate::storage::tests::{channel, owner};
 use crate::store::tests::Bench;
@@ -16,7 +16,7 @@ fn posting(key: &str, to: &str, text: &str) -> Operation {
 }
 
 fn search(terms: &[Term], page: Page) -> Query {
-    Query::Search { terms: terms.to_vec(), page }
+    Query::Search(ReadSearch { terms: terms.to_vec(), page })
 }
 
 fn words(text: &str) -> Term {

@@ -4,8 +4,8 @@ use super::accounts::Cluster;
 use super::page;
 use crate::ids::Timestamp;
 use crate::operation::{
-    Action, Found, Note, Operation, OperationError, Outcome, Page, Post, PostPart, Proof, Query, Refusal, RichPost,
-    Star, Text,
+    Action, Found, Note, Operation, OperationError, Outcome, Page, Post, PostPart, Proof, Query, ReadHistory,
+    ReadMessage, ReadReplies, ReadWithoutHiddenReplies, Refusal, RichPost, Star, Text,
 };
 use crate::page::Messages;
 use crate::storage::tests::{channel, owner};
@@ -30,7 +30,7 @@ impl Cluster {
     }
 
     fn notes(&self, id: u64) -> Vec<Note> {
-        let (_, mut notes) = self.bench.ask(Query::Message { id: Timestamp(id) }).expect("there").split();
+        let (_, mut notes) = self.bench.ask(Query::Message(ReadMessage { id: Timestamp(id) })).expect("there").split();
         notes.remove(&Timestamp(id)).unwrap_or_default()
     }
 
@@ -43,7 +43,7 @@ impl Cluster {
 }
 
 fn without_replies(page: Page) -> Query {
-    Query::WithoutHiddenReplies { channel: channel("general"), page }
+    Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel: channel("general"), page })
 }
 
 #[test]
@@ -56,10 +56,10 @@ fn threads_a_reply_joins_the_thread_of_the_message_that_it_answers() {
     let thread = |is_shown| vec![Note::Thread { first: Timestamp(first), is_shown }];
     assert_eq!((cluster.notes(second), cluster.notes(third)), (thread(false), thread(true)));
     assert_eq!(cluster.notes(first), [Note::Replies { count: 2, last_at: Timestamp(third) }]);
-    let replies = |id| Query::Replies { id: Timestamp(id), page: page(10) };
+    let replies = |id| Query::Replies(ReadReplies { id: Timestamp(id), page: page(10) });
     assert_eq!((cluster.listed(replies(first)), cluster.listed(replies(other))), (vec![third, second], vec![]));
     assert_eq!(cluster.listed(without_replies(page(10))), [other, third, first]);
-    let all = Query::History { channel: channel("general"), page: page(10) };
+    let all = Query::History(ReadHistory { channel: channel("general"), page: page(10) });
     assert_eq!(cluster.listed(all), [other, third, second, first], "older programs see every message");
 }
 

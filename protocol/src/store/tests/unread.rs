@@ -5,7 +5,7 @@ use super::user;
 use crate::ids::Timestamp;
 use crate::operation::{
     AddMember, Caller, CloseCluster, DeleteMessage, Found, MarkRead, OperationError, Post, PostPart, Proof, Query,
-    Refusal, RichPost, Text,
+    ReadJoined, Refusal, RichPost, Text,
 };
 use crate::storage::tests::channel;
 
@@ -23,7 +23,7 @@ impl Cluster {
 
     /// How far ada has read the channel, and how many later messages mention her.
     fn news(&self) -> (Option<Timestamp>, u32) {
-        let query = Query::Joined(user("ada"));
+        let query = Query::Joined(ReadJoined { user: user("ada") });
         let found = self.bench.ask(Query::By(Caller { user: user("ada"), proof: ADA }, Box::new(query)));
         let Ok(Found::Conversations(all)) = found else { panic!("{found:?}") };
         let [one] = &all[..] else { panic!("{all:?}") };

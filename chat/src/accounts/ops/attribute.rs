@@ -1,0 +1,55 @@
+//! Set or remove an attribute of an account.
+
+use crate::accounts;
+use crate::accounts::attributes::{AccountAttribute, AccountAttributes};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, UserName};
+use serde::{Deserialize, Serialize};
+
+/// The attribute's rules say whether the caller must be an admin. Idempotent.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct SetAccountAttribute {
+    pub user: UserName,
+    /// Boxed to keep `Action` small.
+    pub attribute: Box<AccountAttribute>,
+}
+
+impl Operation for SetAccountAttribute {
+    type Output = Done;
+
+    fn content_since(&self) -> u16 {
+        self.attribute.since()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        whole_request(b"SetAccountAttribute", self)
+    }
+
+    fn right(&self) -> Right<'_> {
+        if self.attribute.rules().needs_admin { Right::Admin } else { Right::OwnerOrAdmin(&self.user) }
+    }
+
+    /// The account may be disabled, as the accounts of imported bots are.
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        accounts::require_known(store, &self.user)?;
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+        let key = keys::account_attributes(&self.user);
+        let mut attributes: AccountAttributes = context.store.read(&key)?.unwrap_or_default();
+        if attributes.set((*self.attribute).clone()) {
+            context.store.set(key, (!attributes.is_empty()).then(|| encode(&attributes)));
+            context.emit(Change::UserChanged { user: self.user.clone() });
+        }
+        Ok(context.done())
+    }
+}

@@ -1,0 +1,13 @@
+//! The attributes of a conversation. Everybody who may see the conversation sees them.
+
+use crate::types::names::Purpose;
+
+crate::types::attributes::attributes! {
+    /// One attribute of a conversation. `None` removes it.
+    pub enum ChannelAttribute;
+    /// All attributes of a conversation.
+    pub struct ChannelAttributes;
+
+    /// The lasting reason for the conversation, beside its changing topic.
+    Purpose(purpose: Purpose) since 10,
+}

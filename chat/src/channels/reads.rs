@@ -1,0 +1,187 @@
+//! Read channels and their members. A user's own list of conversations is in `unread`.
+
+use crate::channels::attributes::ChannelAttributes;
+use crate::channels::conversations::{self, Conversation, Details};
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::keys;
+use crate::table::kv::{Direction, ReadKv, Result, Table};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::scan::{self, Capacity};
+use crate::types::model::Channel;
+use crate::types::names::{ChannelName, UserName};
+use crate::{accounts, channels};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
+/// How many private channels a page for operators has, and how many members of each it names.
+const OVERVIEW_MAX: (usize, usize) = (100, 20);
+
+/// A channel with its changeable properties.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DescribedChannel {
+    pub channel: Channel,
+    /// Most channels have none.
+    pub details: Option<Details>,
+    pub attributes: ChannelAttributes,
+}
+
+impl DescribedChannel {
+    pub(crate) fn of(store: &Overlay<'_>, channel: Channel) -> Result<Self> {
+        let details = store.read(&keys::details(&channel.name))?;
+        Ok(Self { details, attributes: conversations::attributes(store, &channel.name)?, channel })
+    }
+}
+
+/// One channel or private conversation.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadChannel {
+    pub channel: ChannelName,
+}
+
+impl Read for ReadChannel {
+    type Output = DescribedChannel;
+
+    const COST: Cost = Cost::Record;
+
+    fn target(&self) -> Target<'_> {
+        Target::Channel(&self.channel)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<DescribedChannel, Failure> {
+        Ok(DescribedChannel::of(store, channels::require_visible(store, reader, &self.channel)?)?)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChannelPage {
+    /// Sorted by name.
+    pub channels: Vec<DescribedChannel>,
+    pub has_more: bool,
+}
+
+/// The public channels, by name.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadChannels {
+    pub limit: u32,
+    pub after: Option<ChannelName>,
+}
+
+impl Read for ReadChannels {
+    type Output = ChannelPage;
+
+    const COST: Cost = Cost::Page;
+
+    fn target(&self) -> Target<'_> {
+        Target::AllChannels
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ChannelPage, Failure> {
+        let (channels, has_more) = public_channels(store.kv(), self.limit, self.after.as_ref())?;
+        let each = |key: fn(&ChannelName) -> Vec<u8>| Vec::from_iter(channels.iter().map(|channel| key(&channel.name)));
+        let details = scan::each(store.kv(), &each(keys::details))?;
+        let attributes = scan::each(store.kv(), &each(keys::channel_attributes))?;
+        let channels = channels.into_iter().zip(details).zip(attributes).map(|((channel, details), attributes)| {
+            DescribedChannel { channel, details, attributes: attributes.unwrap_or_default() }
+        });
+        Ok(ChannelPage { channels: channels.collect(), has_more })
+    }
+}
+
+fn public_channels(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<(Vec<Channel>, bool)> {
+    let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
+    let (mut channels, mut room) = (Vec::new(), Capacity::of(limit));
+    kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
+        if removed.contains(&key[1..]) {
+            return Ok(ControlFlow::Continue(()));
+        }
+        let taken = room.take(value.len());
+        if taken.is_continue() {
+            channels.push(channels::named(keys::name_of(key, 0, ChannelName::new)?, decode(key, value)?));
+        }
+        Ok(taken)
+    })?;
+    Ok((channels, room.has_more))
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MemberPage {
+    /// Sorted by name.
+    pub members: Vec<UserName>,
+    pub has_more: bool,
+}
+
+/// The members of a channel, by name.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadMembers {
+    pub channel: ChannelName,
+    pub limit: u32,
+    pub after: Option<UserName>,
+}
+
+impl Read for ReadMembers {
+    type Output = MemberPage;
+
+    const COST: Cost = Cost::Page;
+
+    fn target(&self) -> Target<'_> {
+        Target::Channel(&self.channel)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<MemberPage, Failure> {
+        channels::require_visible(store, reader, &self.channel)?;
+        let (members, has_more) = conversations::members(store.kv(), &self.channel, self.limit, self.after.as_ref())?;
+        Ok(MemberPage { members, has_more })
+    }
+}
+
+/// A conversation in a list, with its attributes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListedConversation {
+    pub conversation: Conversation,
+    pub attributes: ChannelAttributes,
+}
+
+/// The next private channels after this one, each with its first members who are not disabled. An empty list is the
+/// end. For operators.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadPrivateChannels {
+    pub after: Option<ChannelName>,
+}
+
+impl Read for ReadPrivateChannels {
+    type Output = Vec<ListedConversation>;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
+        let (channels_max, members_max) = OVERVIEW_MAX;
+        let (mut listed, mut after) = (Vec::new(), self.after.clone());
+        while listed.len() < channels_max {
+            let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
+            after = scan::first(store.kv(), &keys::titled_channels(after.as_ref()), Direction::Forward, name_of)?;
+            let Some(name) = &after else { break };
+            let Some(channel) = channels::find(store, name)? else { continue };
+            let mut members = Vec::new();
+            for member in scan::all(store.kv(), &keys::members(name, None), |key, _| keys::member_of(key))? {
+                if members.len() < members_max && accounts::find_active(store, &member)?.is_some() {
+                    members.push(member);
+                }
+            }
+            let details = conversations::details(store, name)?;
+            let conversation = Conversation { channel, details, members, newest: None, read: None, mentions: 0 };
+            listed.push(ListedConversation { conversation, attributes: conversations::attributes(store, name)? });
+        }
+        Ok(listed)
+    }
+}

@@ -1,0 +1,70 @@
+//! Read the properties and the parts of a file.
+
+use crate::request::read::{Cost, Read, Reader, Target};
+use crate::table::failure::{Failure, require};
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::notes::File;
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use crate::{accounts, files};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FileState {
+    pub file: File,
+    /// The number of bytes stored so far.
+    pub received: u32,
+}
+
+/// A file and the progress of its upload.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadFile {
+    pub id: Timestamp,
+}
+
+impl Read for ReadFile {
+    type Output = FileState;
+
+    const COST: Cost = Cost::Record;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<FileState, Failure> {
+        let id = self.id;
+        let files::Record { info, channel, user, received, message, .. } =
+            files::find(store, id)?.ok_or(Refusal::FileNotFound(id))?;
+        // An open cluster does not know its readers.
+        let is_foreign = matches!(reader, Reader::User(Some(reader)) if *reader != user);
+        let is_hidden = message.is_none() && is_foreign && accounts::is_closed(store)?;
+        require(!is_hidden && reader.may_see(store, &channel)?, Refusal::FileNotFound(id))?;
+        Ok(FileState { file: File { id, info }, received })
+    }
+}
+
+/// The part of a file that begins at the byte `offset`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadFilePart {
+    pub id: Timestamp,
+    pub offset: u32,
+}
+
+impl Read for ReadFilePart {
+    type Output = Packed;
+
+    const COST: Cost = Cost::Page;
+
+    fn target(&self) -> Target<'_> {
+        Target::Unlocked
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Packed, Failure> {
+        let Self { id, offset } = *self;
+        ReadFile { id }.answer(store, reader)?;
+        Ok(Packed(store.get(&keys::file_part(id, offset))?.ok_or(Refusal::FileNotFound(id))?))
+    }
+}

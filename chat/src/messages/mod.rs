@@ -1,0 +1,130 @@
+//! Whole messages: posts, edits and pages. A message combines its block with the records of the features below.
+
+pub mod answers;
+pub(crate) mod extras;
+pub(crate) mod history;
+pub mod ops;
+pub mod reads;
+
+use crate::messages::answers::{MessagePage, NotedMessage};
+use crate::reactions::{self, USERS_BYTES_MAX, USERS_SHOWN_MAX};
+use crate::table::blocks::{self, BlockRef};
+use crate::table::kv::{Direction, ReadKv, Result, Table};
+use crate::table::overlay::{Overlay, decode};
+use crate::table::scan::stop_if;
+use crate::table::{keys, notes};
+use crate::types::model::{Message, MessageKey, PAGE_BYTES_MAX};
+use crate::types::names::{Extras, UserName};
+use crate::types::notes::{Note, Notes};
+use crate::types::page::{MessageRef, Messages};
+use crate::types::time::Timestamp;
+use crate::unread::mentions;
+use crate::{files, stars, threads};
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+/// Reads a message as clients see it. `starred_by` saves reading its stars.
+pub(crate) fn read(
+    store: &Overlay<'_>,
+    block: &BlockRef,
+    id: Timestamp,
+    starred_by: Option<Vec<UserName>>,
+) -> Result<NotedMessage> {
+    let message = blocks::read_at(store, block, id)?;
+    let message = match starred_by {
+        Some(starred_by) => Message { starred_by, ..message },
+        None => history::with_stars(store, message)?.0,
+    };
+    Ok(NotedMessage { message, notes: shown_notes(store, (&block.channel, id))? })
+}
+
+/// The notes of one message, as clients see them.
+pub(crate) fn shown_notes(store: &Overlay<'_>, message: MessageKey<'_>) -> Result<Vec<Note>> {
+    let (mut notes, mut room) = (notes::of(store, message.0, message.1)?, USERS_BYTES_MAX);
+    complete(store, message, &mut notes, &mut room)?;
+    Ok(notes)
+}
+
+/// Replaces `HasExtras` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
+fn complete(store: &Overlay<'_>, message: MessageKey<'_>, notes: &mut [Note], room: &mut usize) -> Result<()> {
+    for note in notes {
+        match note {
+            Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, USERS_SHOWN_MAX, room)?),
+            Note::HasExtras => *note = Note::Extras(store.text(&keys::extras(message.0, message.1), Extras::new)?),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Adds the notes to a page. They are read one by one, unless they are `known`. The page ends before the first message
+/// whose extras and files do not fit.
+pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: Option<Notes>) -> Result<MessagePage> {
+    if known.as_ref().is_some_and(Notes::is_empty) {
+        return Ok(page);
+    }
+    let (mut room, mut bytes, mut full_at) = (PAGE_BYTES_MAX, 0, None);
+    for MessageRef { id, channel, .. } in page.messages.iter() {
+        let mut notes = match &mut known {
+            Some(known) => known.remove(&id).unwrap_or_default(),
+            None => notes::of(store, channel, id)?,
+        };
+        if notes.is_empty() {
+            continue;
+        }
+        complete(store, (channel, id), &mut notes, &mut room)?;
+        let long = notes.iter().filter(|note| matches!(note, Note::Extras(_) | Note::Files(_)));
+        bytes += long.map(Note::bytes).sum::<usize>();
+        if bytes > PAGE_BYTES_MAX {
+            full_at = Some(id);
+            break;
+        }
+        page.notes.insert(id, notes);
+    }
+    if let Some(id) = full_at {
+        page.messages.cut_at(id);
+        (page.has_more, page.stopped_at) = (true, None);
+    }
+    Ok(page)
+}
+
+/// How many notes of hidden replies `notes_of_page` scans before it gives up.
+const SKIPPED_NOTES_MAX: u32 = 500;
+
+/// Reads the notes of adjacent messages with one scan. `None` if too many hidden replies lie between them.
+pub(crate) fn notes_of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Option<Notes>> {
+    let ids = || messages.iter().map(|message| message.id);
+    let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return Ok(Some(Notes::new())) };
+    // Most pages have no notes at all.
+    let shown = LazyCell::new(|| ids().collect::<BTreeSet<_>>());
+    let (range, mut notes, mut others) = (keys::notes_between(messages.channel(), oldest, newest), Notes::new(), 0);
+    kv.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
+        match keys::id_of(key).ok().filter(|id| shown.contains(id)) {
+            Some(id) => drop(notes.insert(id, decode(key, value)?)),
+            None => others += 1,
+        }
+        Ok(stop_if(others > SKIPPED_NOTES_MAX))
+    })?;
+    Ok((others <= SKIPPED_NOTES_MAX).then_some(notes))
+}
+
+/// Removes the records that belong to a message. The caller removes the message from its block.
+pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
+    for note in notes::of(store, channel, id)? {
+        match note {
+            Note::Files(all) => all.iter().try_for_each(|file| files::remove(store, file.id))?,
+            Note::Thread { first, .. } => {
+                store.delete(keys::reply(channel, first, id));
+                threads::forget(store, channel, id)?;
+            }
+            _ => {} // The records of other notes, if any, are removed below.
+        }
+    }
+    mentions::remove(store, (channel, id))?;
+    reactions::clear(store, (channel, id))?;
+    stars::clear(store, (channel, id))?;
+    for key in [keys::notes(channel, id), keys::text(channel, id), keys::extras(channel, id)] {
+        store.delete(key);
+    }
+    Ok(())
+}

@@ -1,0 +1,67 @@
+//! React to a message.
+
+use crate::channels::conversations;
+use crate::reactions::{self, Update};
+use crate::request::context::Context;
+use crate::request::operation::{ChangedMessage, MessageToChange, Operation, Validated};
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::notes;
+use crate::table::overlay::Overlay;
+use crate::types::events::Change;
+use crate::types::names::{Emoji, UserName};
+use crate::types::notes::Note;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Adds (`on`) or removes the caller's reaction to a message. Idempotent.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct React {
+    pub id: Timestamp,
+    pub name: Emoji,
+    pub on: bool,
+    /// Refuse the operation if it would change nothing. Slack's clients expect this.
+    pub refuse_if_unchanged: bool,
+}
+
+impl React {
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+        let message = MessageToChange::find(store, self.id, user)?;
+        require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
+        conversations::require_unarchived(store, &message.block.channel)?;
+        let (target, name) = ((&message.block.channel, self.id), &self.name);
+        if self.refuse_if_unchanged {
+            require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
+        }
+        require(!self.on || reactions::has_room_for(store, target, user, name)?, Refusal::TooManyReactions(self.id))?;
+        Ok(message)
+    }
+}
+
+impl Operation for React {
+    type Output = ChangedMessage;
+
+    fn request_identity(&self) -> Vec<u8> {
+        let kind = u8::from(self.on) + 2 * u8::from(self.refuse_if_unchanged);
+        [&b"i"[..], &self.id.0.to_be_bytes(), &[kind], self.name.as_str().as_bytes()].concat()
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        Ok(self.check(store, user)?.block.channel)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
+        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
+        let Self { id, ref name, on, .. } = *self;
+        let update = reactions::set(context.store, (&block.channel, id), (context.user, name, on))?;
+        let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;
+        if is_changed {
+            notes.retain(|note| *note != Note::HasReactions);
+            notes.extend(has_any.then_some(Note::HasReactions));
+            notes::put(context.store, &block.channel, id, notes);
+            context.emit(Change::MessageReacted { channel: block.channel.clone(), id, name: name.clone(), on });
+        }
+        Ok(ChangedMessage { block, id, starred_by: None })
+    }
+}

@@ -1,0 +1,378 @@
+//! The answer to a read as it crosses the wire, and its conversions from and to the typed answers.
+//!
+//! A released variant never gains a field. So later data comes in wrappers, which only this file needs to know.
+
+use crate::access::reads::Access;
+use crate::accounts::attributes::{AccountAttributes, Profile};
+use crate::accounts::audit::AuditEntry;
+use crate::accounts::reads::{AccountPage, AuditPage};
+use crate::accounts::{Account, Token};
+use crate::channels::attributes::ChannelAttributes;
+use crate::channels::conversations::{Conversation, Details};
+use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
+use crate::files::reads::FileState;
+use crate::imports::reads::ImportAnswer;
+use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
+use crate::messages::history;
+use crate::request::read::Selection;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::model::{Channel, Message};
+use crate::types::names::{ChannelName, Password, UserName};
+use crate::types::notes::{File, Notes};
+use crate::types::packed::Packed;
+use crate::types::page::Messages;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The answer to a read. Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Found {
+    /// Messages of one channel, in the requested order.
+    Messages {
+        messages: Messages,
+        has_more: bool,
+    },
+    /// Sorted by name.
+    Channels {
+        channels: Vec<Channel>,
+        has_more: bool,
+    },
+    Message(Message),
+    Channel(Channel),
+    /// Wraps a result with the notes of its messages.
+    WithNotes(Box<Self>, Notes),
+    /// Messages of several channels, in the requested order.
+    MessagesAcrossChannels {
+        messages: Vec<Message>,
+        has_more: bool,
+    },
+    /// Whether callers must authenticate, and the caller's account.
+    Access {
+        is_closed: bool,
+        account: Option<Account>,
+    },
+    Token(Token),
+    Password(Option<Password>),
+    /// Sorted by name.
+    Accounts {
+        accounts: Vec<Account>,
+        has_more: bool,
+    },
+    Conversations(Vec<Conversation>),
+    /// Sorted by name.
+    Members {
+        members: Vec<UserName>,
+        has_more: bool,
+    },
+    /// Newest first.
+    Tokens(Vec<Token>),
+    /// Newest first.
+    Audit {
+        entries: Vec<AuditEntry>,
+        has_more: bool,
+    },
+    /// Wraps a result with the details of its channels.
+    WithDetails(Box<Self>, BTreeMap<ChannelName, Details>),
+    /// A page whose scan stopped early, at this message. The next page continues from there.
+    ScanStoppedAt(Box<Self>, Timestamp),
+    /// `received` is the number of bytes stored so far.
+    File {
+        file: File,
+        received: u32,
+    },
+    FilePart(Packed),
+    ChannelsToExpire(Vec<ChannelName>),
+    Imports(Box<ImportAnswer>),
+    /// Wraps a result with the attributes of its accounts and conversations. No attribute exists before cluster
+    /// version 10, so older processes never get this variant.
+    WithAttributes(Box<Self>, Box<AttributeLists>),
+}
+
+impl Found {
+    /// Unwraps `WithNotes`.
+    pub fn split(self) -> (Self, Notes) {
+        match self {
+            Self::WithNotes(found, notes) => (*found, notes),
+            found => (found, Notes::new()),
+        }
+    }
+
+    fn with_notes(self, notes: Notes) -> Self {
+        if notes.is_empty() { self } else { Self::WithNotes(Box::new(self), notes) }
+    }
+
+    fn wrap(self, Wrapped { details, attributes }: Wrapped) -> Self {
+        let found = if details.is_empty() { self } else { Self::WithDetails(Box::new(self), details) };
+        if attributes == AttributeLists::default() {
+            found
+        } else {
+            Self::WithAttributes(found.into(), attributes.into())
+        }
+    }
+
+    fn unwrapped(self) -> (Self, Wrapped) {
+        let (found, attributes) = match self {
+            Self::WithAttributes(found, attributes) => (*found, *attributes),
+            found => (found, AttributeLists::default()),
+        };
+        match found {
+            Self::WithDetails(found, details) => (*found, Wrapped { details, attributes }),
+            found => (found, Wrapped { details: BTreeMap::new(), attributes }),
+        }
+    }
+}
+
+/// The attributes in an answer. Accounts and conversations without attributes have no entry.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AttributeLists {
+    pub accounts: BTreeMap<UserName, AccountAttributes>,
+    pub channels: BTreeMap<ChannelName, ChannelAttributes>,
+}
+
+/// The parts of accounts and conversations that travel in wrappers.
+#[derive(Default)]
+struct Wrapped {
+    details: BTreeMap<ChannelName, Details>,
+    attributes: AttributeLists,
+}
+
+impl Wrapped {
+    fn split_profile(&mut self, Profile { account, attributes }: Profile) -> Account {
+        self.attributes.accounts.extend((!attributes.is_empty()).then(|| (account.user.clone(), attributes)));
+        account
+    }
+
+    fn profile(&mut self, account: Account) -> Profile {
+        Profile { attributes: self.attributes.accounts.remove(&account.user).unwrap_or_default(), account }
+    }
+
+    fn put_attributes(&mut self, channel: &Channel, attributes: ChannelAttributes) {
+        self.attributes.channels.extend((!attributes.is_empty()).then(|| (channel.name.clone(), attributes)));
+    }
+
+    fn take_attributes(&mut self, channel: &Channel) -> ChannelAttributes {
+        self.attributes.channels.remove(&channel.name).unwrap_or_default()
+    }
+
+    fn split_channel(&mut self, DescribedChannel { channel, details, attributes }: DescribedChannel) -> Channel {
+        self.details.extend(details.map(|details| (channel.name.clone(), details)));
+        self.put_attributes(&channel, attributes);
+        channel
+    }
+
+    fn channel(&mut self, channel: Channel) -> DescribedChannel {
+        DescribedChannel {
+            details: self.details.remove(&channel.name),
+            attributes: self.take_attributes(&channel),
+            channel,
+        }
+    }
+}
+
+/// An answer that has a form on the wire.
+pub trait WireAnswer: Into<Found> {
+    fn decode(found: Found) -> Option<Self>;
+}
+
+/// A result that `Read::answer` may return.
+pub trait Complete {
+    /// The result as the caller gets it.
+    type Answer: WireAnswer;
+
+    fn complete(self, store: &Overlay<'_>) -> Result<Self::Answer>;
+}
+
+impl<A: WireAnswer> Complete for A {
+    type Answer = Self;
+
+    fn complete(self, _: &Overlay<'_>) -> Result<Self> {
+        Ok(self)
+    }
+}
+
+impl Complete for Selection {
+    type Answer = MessagePage;
+
+    fn complete(self, store: &Overlay<'_>) -> Result<MessagePage> {
+        history::selected(store, self)
+    }
+}
+
+/// Implements [`WireAnswer`] for types without wrappers: either the whole content of a variant, or a struct with the
+/// variant's fields.
+macro_rules! plain_answers {
+    ($($variant:ident($answer:ty) $({ $($field:ident),* })?,)*) => {
+        $(plain_answers!(@one $variant, $answer, $({ $($field),* })?);)*
+    };
+    (@one $variant:ident, $answer:ty,) => {
+        impl From<$answer> for Found {
+            fn from(answer: $answer) -> Self {
+                Self::$variant(answer)
+            }
+        }
+
+        impl WireAnswer for $answer {
+            fn decode(found: Found) -> Option<Self> {
+                if let Found::$variant(answer) = found { Some(answer) } else { None }
+            }
+        }
+    };
+    (@one $variant:ident, $answer:ty, { $($field:ident),* }) => {
+        impl From<$answer> for Found {
+            fn from(answer: $answer) -> Self {
+                Self::$variant { $($field: answer.$field),* }
+            }
+        }
+
+        impl WireAnswer for $answer {
+            fn decode(found: Found) -> Option<Self> {
+                if let Found::$variant { $($field),* } = found { Some(Self { $($field),* }) } else { None }
+            }
+        }
+    };
+}
+
+plain_answers! {
+    Token(Token),
+    Password(Option<Password>),
+    Members(MemberPage) { members, has_more },
+    Tokens(Vec<Token>),
+    Audit(AuditPage) { entries, has_more },
+    File(FileState) { file, received },
+    FilePart(Packed),
+    ChannelsToExpire(Vec<ChannelName>),
+}
+
+impl From<ImportAnswer> for Found {
+    fn from(answer: ImportAnswer) -> Self {
+        Self::Imports(answer.into())
+    }
+}
+
+impl WireAnswer for ImportAnswer {
+    fn decode(found: Found) -> Option<Self> {
+        if let Found::Imports(answer) = found { Some(*answer) } else { None }
+    }
+}
+
+impl From<MessagePage> for Found {
+    fn from(MessagePage { messages, notes, has_more, stopped_at }: MessagePage) -> Self {
+        let found = match messages {
+            MessageList::OfChannel(messages) => Self::Messages { messages, has_more },
+            MessageList::AcrossChannels(messages) => Self::MessagesAcrossChannels { messages, has_more },
+        };
+        let found = found.with_notes(notes);
+        if let Some(last) = stopped_at { Self::ScanStoppedAt(found.into(), last) } else { found }
+    }
+}
+
+impl WireAnswer for MessagePage {
+    fn decode(found: Found) -> Option<Self> {
+        let ((found, notes), stopped_at) = match found {
+            Found::ScanStoppedAt(found, last) => (found.split(), Some(last)),
+            found => (found.split(), None),
+        };
+        let (messages, has_more) = match found {
+            Found::Messages { messages, has_more } => (MessageList::OfChannel(messages), has_more),
+            Found::MessagesAcrossChannels { messages, has_more } => (MessageList::AcrossChannels(messages), has_more),
+            _ => return None,
+        };
+        Some(Self { messages, notes, has_more, stopped_at })
+    }
+}
+
+impl From<NotedMessage> for Found {
+    fn from(NotedMessage { message, notes }: NotedMessage) -> Self {
+        let notes = Notes::from_iter((!notes.is_empty()).then_some((message.id, notes)));
+        Self::Message(message).with_notes(notes)
+    }
+}
+
+impl WireAnswer for NotedMessage {
+    fn decode(found: Found) -> Option<Self> {
+        let (Found::Message(message), mut notes) = found.split() else { return None };
+        Some(Self { notes: notes.remove(&message.id).unwrap_or_default(), message })
+    }
+}
+
+impl From<DescribedChannel> for Found {
+    fn from(channel: DescribedChannel) -> Self {
+        let mut wrapped = Wrapped::default();
+        Self::Channel(wrapped.split_channel(channel)).wrap(wrapped)
+    }
+}
+
+impl WireAnswer for DescribedChannel {
+    fn decode(found: Found) -> Option<Self> {
+        let (Found::Channel(channel), mut wrapped) = found.unwrapped() else { return None };
+        Some(wrapped.channel(channel))
+    }
+}
+
+impl From<ChannelPage> for Found {
+    fn from(ChannelPage { channels, has_more }: ChannelPage) -> Self {
+        let mut wrapped = Wrapped::default();
+        let channels = channels.into_iter().map(|channel| wrapped.split_channel(channel)).collect();
+        Self::Channels { channels, has_more }.wrap(wrapped)
+    }
+}
+
+impl WireAnswer for ChannelPage {
+    fn decode(found: Found) -> Option<Self> {
+        let (Found::Channels { channels, has_more }, mut wrapped) = found.unwrapped() else { return None };
+        Some(Self { channels: channels.into_iter().map(|channel| wrapped.channel(channel)).collect(), has_more })
+    }
+}
+
+impl From<Vec<ListedConversation>> for Found {
+    fn from(listed: Vec<ListedConversation>) -> Self {
+        let mut wrapped = Wrapped::default();
+        let conversations = listed.into_iter().map(|ListedConversation { conversation, attributes }| {
+            wrapped.put_attributes(&conversation.channel, attributes);
+            conversation
+        });
+        Self::Conversations(conversations.collect()).wrap(wrapped)
+    }
+}
+
+impl WireAnswer for Vec<ListedConversation> {
+    fn decode(found: Found) -> Option<Self> {
+        let (Found::Conversations(conversations), mut wrapped) = found.unwrapped() else { return None };
+        let listed = conversations.into_iter().map(|conversation| ListedConversation {
+            attributes: wrapped.take_attributes(&conversation.channel),
+            conversation,
+        });
+        Some(listed.collect())
+    }
+}
+
+impl From<Access> for Found {
+    fn from(Access { is_closed, profile }: Access) -> Self {
+        let mut wrapped = Wrapped::default();
+        Self::Access { is_closed, account: profile.map(|profile| wrapped.split_profile(profile)) }.wrap(wrapped)
+    }
+}
+
+impl WireAnswer for Access {
+    fn decode(found: Found) -> Option<Self> {
+        let (Found::Access { is_closed, account }, mut wrapped) = found.unwrapped() else { return None };
+        Some(Self { is_closed, profile: account.map(|account| wrapped.profile(account)) })
+    }
+}
+
+impl From<AccountPage> for Found {
+    fn from(AccountPage { profiles, has_more }: AccountPage) -> Self {
+        let mut wrapped = Wrapped::default();
+        let accounts = profiles.into_iter().map(|profile| wrapped.split_profile(profile)).collect();
+        Self::Accounts { accounts, has_more }.wrap(wrapped)
+    }
+}
+
+impl WireAnswer for AccountPage {
+    fn decode(found: Found) -> Option<Self> {
+        let (Found::Accounts { accounts, has_more }, mut wrapped) = found.unwrapped() else { return None };
+        Some(Self { profiles: accounts.into_iter().map(|account| wrapped.profile(account)).collect(), has_more })
+    }
+}

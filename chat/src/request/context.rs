@@ -1,0 +1,67 @@
+//! The context in which an operation is applied.
+
+use crate::request::operation::Done;
+use crate::table::blocks::{self, NewMessages};
+use crate::table::failure::{Failure, require};
+use crate::table::hints::Hints;
+use crate::table::kv::Result;
+use crate::table::overlay::Overlay;
+use crate::types::events::{self, Change, Event};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+
+/// From this cluster version on, operations obey `Operation::check_limits`. Some also keep further records, or do more.
+/// Entries of earlier versions apply as they always did.
+pub const GUARDS_SINCE: u16 = 10;
+
+/// The context in which one operation is applied.
+pub struct Context<'t, 'k, 'e> {
+    /// The table, with the changes of the operations before this one.
+    pub store: &'t mut Overlay<'k>,
+    /// The new messages of this entry. They are written after its last operation.
+    pub(crate) messages: &'t mut NewMessages<'e>,
+    pub(crate) hints: &'t mut Hints,
+    pub(crate) events: &'t mut Vec<Event>,
+    /// The caller.
+    pub user: &'e UserName,
+    /// The timestamp of the operation. For a post, this is the message id.
+    pub at: Timestamp,
+    /// The cluster version.
+    pub version: u16,
+    /// Whether `at` is higher than all earlier timestamps. Only then may it become a message id. The primary
+    /// ensures this. The check keeps a faulty entry from overwriting messages.
+    pub(crate) is_newest: bool,
+}
+
+impl Context<'_, '_, '_> {
+    /// Whether the cluster version has reached [`GUARDS_SINCE`].
+    pub(crate) fn has_guards(&self) -> bool {
+        self.version >= GUARDS_SINCE
+    }
+
+    /// Aborts an operation whose timestamp cannot become an id. Clients never see a refusal of `apply`.
+    pub(crate) fn require_newest(&self) -> Result<(), Failure> {
+        require(self.is_newest, Refusal::NothingToChange(self.at))
+    }
+
+    /// The result of an operation that has nothing more to tell.
+    pub(crate) fn done(&self) -> Done {
+        Done { at: self.at }
+    }
+
+    /// Emits an event for clients.
+    pub(crate) fn emit(&mut self, change: Change) {
+        if self.version >= events::SINCE {
+            self.events.push(Event { at: self.at, user: self.user.clone(), change });
+        }
+    }
+
+    /// The newest message of a channel, including the posts of this entry.
+    pub(crate) fn last_message(&self, channel: &ChannelName) -> Result<Option<Timestamp>> {
+        match self.messages.last(channel) {
+            Some(id) => Ok(Some(id)),
+            None => blocks::newest(self.store.kv(), channel, None),
+        }
+    }
+}

@@ -1,0 +1,6 @@
+//! The traits that each operation and each read implements, and the values that they work with.
+
+pub mod context;
+pub mod operation;
+pub mod read;
+pub mod right;

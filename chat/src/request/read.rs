@@ -1,0 +1,117 @@
+//! The trait of all reads, and the reader, who decides which conversations a read may show.
+
+use crate::request::right::Right;
+use crate::table::blocks::{self, BlockRef};
+use crate::table::failure::{Failure, require};
+use crate::table::kv::{KeyRange, Result};
+use crate::table::overlay::Overlay;
+use crate::table::{keys, scan};
+use crate::types::model::Page;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+
+/// One kind of read.
+pub trait Read {
+    /// The result: a [`Selection`], or a type that `reads/found.rs` can send.
+    type Output;
+
+    const COST: Cost;
+
+    /// The permission that the caller needs. `None` if the read is public, or if only gateways send it.
+    fn right(&self, _caller: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Read)
+    }
+
+    fn target(&self) -> Target<'_>;
+
+    /// The bounds of a read for a page of messages. A period can limit such a read.
+    fn page_mut(&mut self) -> Option<&mut Page> {
+        None
+    }
+
+    /// Runs on the primary, after the check of `right`.
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Self::Output, Failure>;
+}
+
+/// The size of a read's answer and work. Nodes and gateways schedule reads by it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Cost {
+    /// A few records.
+    Record,
+    /// A list or a part of a file. Texts, stars and notes have separate budgets of `PAGE_BYTES_MAX`.
+    Page,
+    /// A page that may read far more than it returns, such as all channels. It must not delay writes.
+    Scan,
+}
+
+/// The part of the store whose running writes a read waits for. Every read sees all confirmed writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target<'a> {
+    Channel(&'a ChannelName),
+    /// The channel of this message.
+    Message(Timestamp),
+    /// The list of channels.
+    AllChannels,
+    /// The read waits for no write. For accounts, files, and reads that span many channels.
+    Unlocked,
+}
+
+/// The messages that a read has chosen, in the order of their page. The caller gets as many as fit on a page.
+pub struct Selection {
+    /// Set if the read covers only this channel. Such a page stays packed.
+    pub(crate) channel: Option<ChannelName>,
+    pub(crate) messages: Vec<(Timestamp, ChannelName)>,
+    pub(crate) has_more: bool,
+    /// The id at which the scan ended early.
+    pub(crate) stopped_at: Option<Timestamp>,
+}
+
+impl Selection {
+    pub(crate) fn across_channels(messages: Vec<(Timestamp, ChannelName)>, has_more: bool) -> Self {
+        Self { channel: None, messages, has_more, stopped_at: None }
+    }
+
+    /// A page of the messages that an index of one channel lists. Each key ends with an inverted id.
+    pub(crate) fn from_index(
+        store: &Overlay<'_>,
+        channel: &ChannelName,
+        page: &Page,
+        range: &KeyRange,
+    ) -> Result<Self> {
+        let entry = |key: &[u8], _: &[u8]| Ok((keys::id_of(key)?, channel.clone()));
+        let (messages, has_more) = scan::page(store.kv(), range, (page.limit, keys::direction(page)), entry)?;
+        Ok(Self { channel: Some(channel.clone()), messages, has_more, stopped_at: None })
+    }
+}
+
+/// Decides which conversations a caller may see.
+#[derive(Clone, Copy)]
+pub enum Reader<'a> {
+    /// `None` for a caller without a proof, who sees only public channels.
+    User(Option<&'a UserName>),
+    /// Sees every conversation, as an export does. The calling code must restrict access.
+    Unrestricted,
+}
+
+impl<'a> Reader<'a> {
+    pub(crate) fn user(user: &'a UserName) -> Self {
+        Self::User(Some(user))
+    }
+
+    /// Does not check that the conversation exists.
+    pub(crate) fn may_see(self, store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
+        match self {
+            Self::User(None) => Ok(!channel.is_private()),
+            Self::User(Some(user)) => Ok(!channel.is_private() || store.has(&keys::member(channel, user))?),
+            Self::Unrestricted => Ok(true),
+        }
+    }
+
+    /// The block of a message, if the message exists and the reader may see it.
+    pub(crate) fn require_message(self, store: &Overlay<'_>, id: Timestamp) -> Result<BlockRef, Failure> {
+        let block = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?;
+        require(self.may_see(store, &block.channel)?, Refusal::MessageNotFound(id))?;
+        Ok(block)
+    }
+}

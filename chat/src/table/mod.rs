@@ -1,0 +1,11 @@
+//! The table: its interface, its keys, and the records that several features share. This folder imports only `types`.
+
+pub mod blocks;
+pub mod failure;
+pub mod hints;
+pub mod keys;
+pub mod kv;
+pub(crate) mod notes;
+pub mod overlay;
+pub mod scan;
+pub mod user_list;

@@ -1,0 +1,30 @@
+//! The record that holds the notes of a message. Most messages have none.
+
+use crate::table::keys;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::ChannelName;
+use crate::types::notes::{File, Note};
+use crate::types::time::Timestamp;
+
+pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {
+    Ok(store.read(&keys::notes(channel, id))?.unwrap_or_default())
+}
+
+pub(crate) fn put(store: &mut Overlay<'_>, channel: &ChannelName, id: Timestamp, mut notes: Vec<Note>) {
+    notes.sort_by_key(Note::rank);
+    store.set(keys::notes(channel, id), (!notes.is_empty()).then(|| encode(&notes)));
+}
+
+pub(crate) fn is_deleted(notes: &[Note]) -> bool {
+    notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))
+}
+
+/// The time of posting of the message with this id and these notes.
+pub(crate) fn posted_at(id: Timestamp, notes: &[Note]) -> Timestamp {
+    notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None }).unwrap_or(id)
+}
+
+pub(crate) fn files(notes: &[Note]) -> &[File] {
+    notes.iter().find_map(|note| if let Note::Files(all) = note { Some(&all[..]) } else { None }).unwrap_or_default()
+}

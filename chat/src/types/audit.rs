@@ -1,0 +1,132 @@
+//! The changes that the audit trail records. Gateways also get most of them as events.
+
+use crate::types::caller::TokenKind;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Stored on disk: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AccountChange {
+    /// Callers must authenticate from now on.
+    Closed,
+    Added {
+        user: UserName,
+        is_admin: bool,
+    },
+    /// A password link was created.
+    Linked {
+        user: UserName,
+    },
+    /// Also revokes all tokens of the user.
+    Disabled {
+        user: UserName,
+    },
+    /// Also ends the user's browser sessions.
+    PasswordSet {
+        user: UserName,
+    },
+    /// A new browser token means a sign-in.
+    TokenCreated {
+        user: UserName,
+        id: Timestamp,
+        kind: TokenKind,
+    },
+    TokenRevoked {
+        user: UserName,
+        id: Timestamp,
+    },
+    RoleChanged {
+        user: UserName,
+        is_admin: bool,
+    },
+    /// An admin deleted a message that `user` wrote.
+    MessageDeleted {
+        user: UserName,
+        id: Timestamp,
+    },
+    /// An operator let `user` into a conversation.
+    Admitted {
+        user: UserName,
+        channel: ChannelName,
+    },
+    /// `None` keeps messages forever.
+    RetentionSet {
+        channel: ChannelName,
+        retention_us: Option<u64>,
+    },
+    Reported(Act),
+}
+
+/// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Act {
+    Backup,
+    Export {
+        with_private: bool,
+    },
+    Import,
+    ImportUndo,
+    /// Also ends all browser sessions and password links, because some may have ended after the backup.
+    Restore,
+    /// The browser with the token `id` signed in from this network address.
+    SignIn {
+        user: UserName,
+        id: Timestamp,
+        address: Label,
+    },
+    /// Wrong passwords from this network address began a pause. `user` is the handle that was tried, if it exists.
+    SignInPause {
+        user: Option<UserName>,
+        address: Label,
+    },
+}
+
+impl AccountChange {
+    /// A stable name for programs.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Closed => "cluster_closed",
+            Self::Added { .. } => "user_added",
+            Self::Linked { .. } => "link_created",
+            Self::Disabled { .. } => "user_disabled",
+            Self::PasswordSet { .. } => "password_set",
+            Self::TokenCreated { kind: TokenKind::Browser, .. } => "signed_in",
+            Self::TokenCreated { .. } => "token_created",
+            Self::TokenRevoked { .. } => "token_revoked",
+            Self::MessageDeleted { .. } => "message_deleted",
+            Self::RoleChanged { is_admin: true, .. } => "admin_made",
+            Self::RoleChanged { is_admin: false, .. } => "admin_ended",
+            Self::Admitted { .. } => "member_admitted",
+            Self::RetentionSet { .. } => "retention_set",
+            Self::Reported(Act::Backup) => "backup_started",
+            Self::Reported(Act::Export { with_private: false }) => "export_started",
+            Self::Reported(Act::Export { with_private: true }) => "private_export_started",
+            Self::Reported(Act::Import) => "import_started",
+            Self::Reported(Act::ImportUndo) => "import_undo_started",
+            Self::Reported(Act::Restore) => "backup_restored",
+            Self::Reported(Act::SignIn { .. }) => "signed_in",
+            Self::Reported(Act::SignInPause { .. }) => "sign_in_paused",
+        }
+    }
+
+    /// The affected user. `None` if the change affects all users.
+    pub fn user(&self) -> Option<&UserName> {
+        match self {
+            Self::Closed
+            | Self::RetentionSet { .. }
+            | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
+            Self::Reported(Act::SignInPause { user, .. }) => user.as_ref(),
+            Self::Added { user, .. }
+            | Self::Linked { user }
+            | Self::Disabled { user }
+            | Self::PasswordSet { user }
+            | Self::TokenCreated { user, .. }
+            | Self::TokenRevoked { user, .. }
+            | Self::RoleChanged { user, .. }
+            | Self::Admitted { user, .. }
+            | Self::Reported(Act::SignIn { user, .. })
+            | Self::MessageDeleted { user, .. } => Some(user),
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! The stored form of an event. It names the change and holds no text, so the record stays small.
+
+use crate::types::audit::AccountChange;
+use crate::types::names::{ChannelName, Emoji, UserName};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::sync::LazyLock;
+
+/// The cluster version that introduced events.
+pub const SINCE: u16 = 9;
+
+/// The change that one operation made. A repeated star, reaction or membership has no event. `ChangeChannel` and
+/// `ChangeUser` emit one even if the value is unchanged.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Event {
+    /// The timestamp of the operation. For a post, this is the message id.
+    pub at: Timestamp,
+    /// The acting user.
+    pub user: UserName,
+    pub change: Change,
+}
+
+/// Stored on disk: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Change {
+    /// `is_first` means that the post created the channel.
+    MessagePosted {
+        channel: ChannelName,
+        is_first: bool,
+    },
+    MessageStarred {
+        channel: ChannelName,
+        id: Timestamp,
+    },
+    MessageUnstarred {
+        channel: ChannelName,
+        id: Timestamp,
+    },
+    /// Not emitted if a post created the channel.
+    ChannelCreated {
+        channel: ChannelName,
+    },
+    ChannelRemoved {
+        channel: ChannelName,
+    },
+    /// Gateways use it themselves, and do not pass it on to clients.
+    Account(AccountChange),
+    /// A private conversation began.
+    ConversationOpened {
+        channel: ChannelName,
+        members: Vec<UserName>,
+    },
+    MemberAdded {
+        channel: ChannelName,
+        member: UserName,
+    },
+    MemberRemoved {
+        channel: ChannelName,
+        member: UserName,
+    },
+    /// A field of the channel's `Details`, or an attribute, changed.
+    ChannelChanged {
+        channel: ChannelName,
+    },
+    /// The display name or an attribute changed.
+    UserChanged {
+        user: UserName,
+    },
+    MessageEdited {
+        channel: ChannelName,
+        id: Timestamp,
+    },
+    MessageDeleted {
+        channel: ChannelName,
+        id: Timestamp,
+    },
+    /// A reaction was added (`on`) or removed.
+    MessageReacted {
+        channel: ChannelName,
+        id: Timestamp,
+        name: Emoji,
+        on: bool,
+    },
+    /// `reader` has read the conversation up to message `id`. Sent only to this user.
+    ConversationRead {
+        channel: ChannelName,
+        reader: UserName,
+        id: Timestamp,
+    },
+    MessagesImported {
+        channel: ChannelName,
+    },
+}
+
+/// The pseudo-channel of account events.
+pub static ACCOUNTS: LazyLock<ChannelName> = LazyLock::new(ChannelName::accounts);
+
+impl Change {
+    pub fn account(&self) -> Option<&AccountChange> {
+        if let Self::Account(change) = self { Some(change) } else { None }
+    }
+
+    /// A stable name for programs.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::MessagePosted { .. } => "message_posted",
+            Self::MessageStarred { .. } => "message_starred",
+            Self::MessageUnstarred { .. } => "message_unstarred",
+            Self::MessageEdited { .. } => "message_edited",
+            Self::MessageDeleted { .. } => "message_deleted",
+            Self::MessageReacted { on: true, .. } => "reaction_added",
+            Self::MessageReacted { on: false, .. } => "reaction_removed",
+            Self::ChannelCreated { .. } => "channel_created",
+            Self::ChannelRemoved { .. } => "channel_removed",
+            Self::Account(change) => change.name(),
+            Self::ConversationOpened { .. } => "conversation_opened",
+            Self::MemberAdded { .. } => "member_added",
+            Self::MemberRemoved { .. } => "member_removed",
+            Self::ChannelChanged { .. } => "channel_changed",
+            Self::UserChanged { .. } => "user_changed",
+            Self::ConversationRead { .. } => "conversation_read",
+            Self::MessagesImported { .. } => "messages_imported",
+        }
+    }
+
+    pub fn channel(&self) -> &ChannelName {
+        match self {
+            Self::MessagePosted { channel, .. }
+            | Self::MessageStarred { channel, .. }
+            | Self::MessageUnstarred { channel, .. }
+            | Self::MessageEdited { channel, .. }
+            | Self::MessageDeleted { channel, .. }
+            | Self::MessageReacted { channel, .. }
+            | Self::ChannelCreated { channel }
+            | Self::ChannelRemoved { channel }
+            | Self::ConversationOpened { channel, .. }
+            | Self::MemberAdded { channel, .. }
+            | Self::MemberRemoved { channel, .. }
+            | Self::ChannelChanged { channel }
+            | Self::MessagesImported { channel }
+            | Self::ConversationRead { channel, .. } => channel,
+            Self::Account(_) | Self::UserChanged { .. } => &ACCOUNTS,
+        }
+    }
+}

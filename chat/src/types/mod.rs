@@ -1,0 +1,14 @@
+//! The types that several features share. This folder imports nothing else of the crate.
+
+pub(crate) mod attributes;
+pub mod audit;
+pub mod caller;
+pub mod events;
+pub mod model;
+pub mod names;
+pub mod notes;
+pub mod packed;
+pub mod page;
+pub mod refusal;
+pub mod slack;
+pub mod time;

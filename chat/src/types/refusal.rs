@@ -1,0 +1,132 @@
+//! The reasons for which an operation or a read is refused.
+
+use crate::types::model::STARS_MAX;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// Why the current state does not allow an operation or a query. Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+pub enum Refusal {
+    #[error("there is no channel {0}")]
+    ChannelNotFound(ChannelName),
+    #[error("there is no message {0}")]
+    MessageNotFound(Timestamp),
+    /// [`STARS_MAX`] other users have starred the message.
+    #[error("message {0} was starred by {STARS_MAX} users, and no other can star it")]
+    TooManyStars(Timestamp),
+    #[error("channel {0} has messages, and only an empty channel can be removed")]
+    ChannelNotEmpty(ChannelName),
+    #[error("sign in, or send a token that is valid")]
+    Unauthenticated,
+    #[error("only an admin may do this")]
+    AdminNeeded,
+    /// The token may only read, or only post.
+    #[error("this token does not allow it; use another one")]
+    TokenTooWeak,
+    #[error("there is no user {0}")]
+    UserNotFound(UserName),
+    #[error("there is a user {0} already; choose another handle, or make a new link for this user")]
+    UserExists(UserName),
+    /// Without this user, nobody could manage accounts.
+    #[error("{0} is the last admin; add another one first")]
+    LastAdmin(UserName),
+    #[error("this user has too many tokens; revoke one first")]
+    TooManyTokens,
+    #[error("channel {0} is archived; an admin can change that")]
+    ChannelArchived(ChannelName),
+    /// The cluster requires no authentication, so anybody could read private conversations.
+    #[error("private conversations need a closed cluster; an operator closes it with `lockstep auth on`")]
+    ClusterOpen,
+    #[error("the members of a direct conversation never change; begin another one")]
+    MembersFixed,
+    #[error("there is no token {0}; it may be revoked already")]
+    TokenNotFound(Timestamp),
+    #[error(
+        "message {0} belongs to another user; only its author can edit it, and its author or an admin can delete it"
+    )]
+    NotAuthor(Timestamp),
+    #[error("message {0} was deleted")]
+    MessageDeleted(Timestamp),
+    #[error("message {0} was edited meanwhile; read it again, and then edit it")]
+    EditedMeanwhile(Timestamp),
+    #[error("message {0} has as many reactions as a message can have: 50 names, and 1,000 users")]
+    TooManyReactions(Timestamp),
+    #[error("message {0} is in another channel; post the reply to the channel of that message")]
+    ThreadElsewhere(Timestamp),
+    /// Also returned if the caller may not use or see the file.
+    #[error("there is no file {0}; upload it to the channel of the message, and post the message within a day")]
+    FileNotFound(Timestamp),
+    #[error("file {0} is not complete; send the same upload again, with its idempotency key")]
+    FileIncomplete(Timestamp),
+    #[error("file {0} belongs to another message; upload it again for this one")]
+    FileTaken(Timestamp),
+    /// The parts of a file come in order.
+    #[error(
+        "the next part for {0} must begin at byte {1}; a part has at most 512 KiB and, unless it is the last, at \
+         least 1% of the file"
+    )]
+    PartMisplaced(Timestamp, u32),
+    #[error("the file storage is full; delete messages with files, or raise the setting files.max_bytes")]
+    FilesFull,
+    /// The channel has messages that do not come from the source of this import.
+    #[error("channel {0} has other messages already; import into a channel with another name")]
+    ChannelTaken(ChannelName),
+    /// The write would have no effect. Only imports, and Slack-style stars and reactions, are refused for this.
+    #[error("message {0} already has the requested state")]
+    NothingToChange(Timestamp),
+    #[error(
+        "{0} cannot be added: a user has at most 10,000 conversations, 1,000 private channels by others, and 1,000 group \
+         conversations that you began; use an existing conversation, or ask this user to leave some"
+    )]
+    TooManyConversations(UserName),
+    #[error("the handle {0} stands for the command line in the audit trail; choose another handle")]
+    HandleReserved(UserName),
+}
+
+impl Refusal {
+    /// A stable name for programs.
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::ChannelNotFound(_) => "channel_not_found",
+            Self::MessageNotFound(_) => "message_not_found",
+            Self::TooManyStars(_) => "too_many_stars",
+            Self::ChannelNotEmpty(_) => "channel_not_empty",
+            Self::Unauthenticated => "unauthenticated",
+            Self::AdminNeeded => "admin_needed",
+            Self::TokenTooWeak => "token_too_weak",
+            Self::UserNotFound(_) => "user_not_found",
+            Self::UserExists(_) => "user_exists",
+            Self::LastAdmin(_) => "last_admin",
+            Self::TooManyTokens => "too_many_tokens",
+            Self::ChannelArchived(_) => "channel_archived",
+            Self::ClusterOpen => "cluster_open",
+            Self::MembersFixed => "members_fixed",
+            Self::TokenNotFound(_) => "token_not_found",
+            Self::NotAuthor(_) => "not_author",
+            Self::MessageDeleted(_) => "message_deleted",
+            Self::EditedMeanwhile(_) => "edited_meanwhile",
+            Self::TooManyReactions(_) => "too_many_reactions",
+            Self::ThreadElsewhere(_) => "thread_elsewhere",
+            Self::FileNotFound(_) => "file_not_found",
+            Self::FileIncomplete(_) => "file_incomplete",
+            Self::FileTaken(_) => "file_taken",
+            Self::PartMisplaced(..) => "part_misplaced",
+            Self::FilesFull => "files_full",
+            Self::ChannelTaken(_) => "channel_taken",
+            Self::NothingToChange(_) => "nothing_to_change",
+            Self::TooManyConversations(_) => "too_many_conversations",
+            Self::HandleReserved(_) => "handle_reserved",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_refusal_for_a_message_of_another_user_also_explains_deletions() {
+        assert!(Refusal::NotAuthor(Timestamp(1)).to_string().contains("an admin can delete it"));
+    }
+}
