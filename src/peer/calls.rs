@@ -14,12 +14,12 @@ use crate::peer::http::{self as peer_http, Refusals, RequestFailed};
 use crate::peer::key::PeerKey;
 use crate::peer::upkeep::{Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
 use bytes::Bytes;
+use data_encoding::HEXLOWER;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use lockstep_actors::gateway::{
     CallFailed, CallReplies, CallReply, CallRequest, CertificateSeen, ClientCall, Leading, NodePort, NodeReport,
 };
-use lockstep_api::parse::hex;
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Feed, Position};
@@ -212,7 +212,7 @@ impl CallClient {
         ticket: u64,
         from: &CopyFrom,
     ) -> LocalBoxFuture<'static, Result<Copied, CallFailed>> {
-        let from = hex::encode(&postcard::to_stdvec(from).unwrap_or_default());
+        let from = HEXLOWER.encode(&postcard::to_stdvec(from).unwrap_or_default());
         let read = |body: &[u8]| postcard::from_bytes(body).ok();
         self.ask_within(COPY_TIMEOUT, of, &format!("copy?ticket={ticket}&from={from}"), read)
     }

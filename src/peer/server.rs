@@ -41,11 +41,11 @@ use actix_web::{App, FromRequest, HttpRequest, HttpResponse, ResponseError, web}
 use actix_ws::{Message as Frame, MessageStream, Session};
 use bytes::Bytes;
 use constant_time_eq::constant_time_eq;
+use data_encoding::HEXLOWER_PERMISSIVE;
 use futures_util::stream::unfold;
 use futures_util::{Stream, StreamExt};
 use lockstep_actors::Node;
 use lockstep_actors::gateway::{CallRequest, DiskReport};
-use lockstep_api::parse::hex;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_protocol::feed::ParsePositionError;
@@ -404,7 +404,7 @@ struct Part {
 }
 
 async fn copy(api: web::Data<PeerApi>, query: web::Query<Part>) -> Result<HttpResponse, PeerRefused> {
-    let from = hex::decode(&query.from).unwrap_or_default();
+    let from = HEXLOWER_PERMISSIVE.decode(query.from.as_bytes()).unwrap_or_default();
     let from = postcard::from_bytes(&from).map_err(PeerRefused::Malformed)?;
     let part = api.node()?.copy(query.ticket, from).await;
     encoded_in(Vec::with_capacity(serialized_size(&part).unwrap_or_default()), &part)
