@@ -2,9 +2,9 @@
 //! decisions, and `lockstep-actors` executes them. Neither of them knows sockets or settings files.
 //! This crate gets the types of `lockstep-chat` as re-exports, most of them from `lockstep_protocol::operation`.
 //!
-//! Reading order: [`settings`], then the processes ([`node`], [`gateway`]), their ports ([`peer`], [`metrics`]), and the
+//! Reading order: [`settings`], then the processes ([`node`], [`gateway`]), their [`metrics`], and the
 //! commands ([`cli`]). [`mod@backup`] defines the backup file, and [`system`] queries the operating system. A gateway
-//! mounts `lockstep-api`, `lockstep-slack` and `lockstep-web` at its client port.
+//! mounts `lockstep-api`, `lockstep-slack` and `lockstep-web` at its client port. The peer port is `lockstep-peer`.
 
 pub mod backup;
 pub mod cli;
@@ -12,6 +12,5 @@ pub mod gateway;
 pub mod metrics;
 pub mod node;
 mod panics;
-pub mod peer;
 pub mod settings;
 pub mod system;

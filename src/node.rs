@@ -6,17 +6,17 @@
 
 use crate::metrics::server as metrics_server;
 use crate::metrics::sources::{NodeSource, Sources};
-use crate::peer::certificates::Certificates;
-use crate::peer::key::PeerKey;
-use crate::peer::outbox::PeerClient;
-use crate::peer::quorum::log_missing_voters;
-use crate::peer::server::{self as peer, PeerApi};
 use crate::system::unix_seconds;
 use actix_rt::time::sleep;
 use actix_rt::{Arbiter, ArbiterHandle};
 use lockstep_actors::executor::{End, OnEnd};
 use lockstep_actors::{Arbiters, Node, NodeConfig, open};
 use lockstep_net::acceptor::Server;
+use lockstep_peer::certificates::Certificates;
+use lockstep_peer::key::PeerKey;
+use lockstep_peer::outbox::PeerClient;
+use lockstep_peer::quorum::log_missing_voters;
+use lockstep_peer::server::{self as peer, PeerApi};
 use std::net::{SocketAddr, TcpListener};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -195,12 +195,12 @@ impl Running {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::peer::calls::CallClient;
-    use crate::peer::http::{self as peer_http, RequestFailed};
     use bytes::Bytes;
     use futures_util::{SinkExt, StreamExt};
     use lockstep_actors::engine::FaultPlan;
     use lockstep_actors::gateway::{ClientCall, NodePort};
+    use lockstep_peer::calls::CallClient;
+    use lockstep_peer::http::{self as peer_http, RequestFailed};
     use lockstep_protocol::ids::{Address, ClusterId, NodeId, ViewNumber, Voter};
     use lockstep_protocol::machine::{Limits, Timing};
     use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};

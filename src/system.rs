@@ -1,14 +1,11 @@
-//! Reads the resource use of this process for metrics and status reports: memory, CPU time, open files and disk space.
+//! Reads the resource use of this process for metrics: memory, CPU time and open files.
 //! Also raises the limit on open files.
 //!
 //! A figure is left out if the system does not provide it, for example on another kernel.
 
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage, setrlimit};
-use nix::sys::statvfs::statvfs;
 use nix::sys::time::TimeValLike;
 use nix::unistd::{SysconfVar, sysconf};
-use std::os::unix::fs::MetadataExt;
-use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -51,32 +48,6 @@ pub fn raise_open_files_max() -> Option<u64> {
     Some(most)
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct DiskUsage {
-    pub size_bytes: u64,
-    /// The space that is available to this user.
-    pub free_bytes: u64,
-}
-
-/// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.
-pub fn disk_usage(directory: &Path) -> Option<DiskUsage> {
-    let room = statvfs(directory).ok()?;
-    let block_bytes = room.fragment_size();
-    let bytes = |blocks: u64| blocks.saturating_mul(block_bytes);
-    Some(DiskUsage { size_bytes: bytes(room.blocks()), free_bytes: bytes(room.blocks_available()) })
-}
-
-/// The disk usage of a directory and its subdirectories. Skips files that vanish during the scan. Blocks if the disk
-/// hangs.
-pub fn used_bytes(directory: &Path) -> u64 {
-    let Ok(found) = std::fs::read_dir(directory) else { return 0 };
-    let sizes = found.flatten().filter_map(|entry| {
-        let metadata = entry.metadata().ok()?; // Does not follow symbolic links.
-        Some(if metadata.is_dir() { used_bytes(&entry.path()) } else { metadata.blocks().saturating_mul(512) })
-    });
-    sizes.sum()
-}
-
 /// Seconds since 1970, by this machine's clock.
 pub fn unix_seconds() -> f64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64()
@@ -87,29 +58,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_usage_of_a_directory_is_the_sum_of_its_files() {
-        let dir = tempfile::tempdir().expect("a directory");
-        assert_eq!(used_bytes(dir.path()), 0);
-        std::fs::create_dir(dir.path().join("below")).expect("a folder");
-        std::fs::write(dir.path().join("below/file"), vec![7; 100_000]).expect("a file");
-        std::fs::File::create(dir.path().join("hole"))
-            .and_then(|file| file.set_len(1 << 30))
-            .expect("a file with a hole");
-        let used = used_bytes(dir.path());
-        assert!((100_000..1 << 20).contains(&used), "{used}");
-        assert_eq!(used_bytes(Path::new("/nowhere")), 0);
-    }
-
-    #[test]
-    fn the_system_tells_of_this_process_and_its_disk() {
+    fn the_system_tells_of_this_process() {
         let before = process_usage();
         assert!(before.resident_bytes.is_some_and(|bytes| bytes > 100_000), "{before:?}");
         assert!(before.cpu_seconds.is_some_and(|seconds| (0.0..1e6).contains(&seconds)), "{before:?}");
         let file = std::fs::File::open("Cargo.toml").expect("a file that is there");
         assert!(process_usage().open_files.is_some_and(|count| count >= 4), "three streams and this: {before:?}");
         drop(file);
-        let disk = disk_usage(Path::new(".")).expect("there is a disk");
-        assert!(disk.size_bytes > 0 && disk.free_bytes <= disk.size_bytes, "{disk:?}");
-        assert_eq!(disk_usage(Path::new("/nowhere")), None);
     }
 }

@@ -13,11 +13,11 @@ pub use client::Operator;
 
 use super::settings_file::SettingsFile;
 use super::{Failure, block_on};
-use crate::peer::upkeep::Notice;
 use clap::Args;
 use client::{NODE_TIMEOUT, POLL_INTERVAL};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle, NodePort};
 use lockstep_console::output::say;
+use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorCall, OperatorRefusal};

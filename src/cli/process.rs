@@ -3,7 +3,6 @@
 use super::{Failure, block_on};
 use crate::gateway::GatewayPlan;
 use crate::node::{EXIT_REMOVED, NodePlan, Stopped};
-use crate::peer::key::PeerKey;
 use crate::settings::{Role, Settings};
 use crate::system::raise_open_files_max;
 use clap::Args;
@@ -12,6 +11,7 @@ use lockstep_actors::engine::FaultPlan;
 use lockstep_actors::gateway::GatewayConfig;
 use lockstep_console::FAIL_FLUSH_VARIABLE;
 use lockstep_console::typed_path;
+use lockstep_peer::key::PeerKey;
 use lockstep_protocol::ids::{Address, Voter};
 use std::fmt::Display;
 use std::fs::{File, TryLockError};

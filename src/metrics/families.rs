@@ -7,8 +7,8 @@
 //!
 //! Not here: where the numbers come from (`sources.rs`), and their format (`page.rs`).
 
-use super::sources::LANES;
 use lockstep_actors::{gateway, metrics};
+use lockstep_peer::lanes::LANES;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::tally;
 use prometheus::proto::MetricType;

@@ -1,16 +1,14 @@
 //! Collects the metrics of a process: the state of its node or witness, its gateway's calls, and its resource use.
 //!
 //! The machines are asked for their state at each scrape. The storage is never asked, so a scrape delays no write, and
-//! does not wait for a flush. It does wait for `system::disk_usage`, without a timeout. Requests and flushes are timed
+//! does not wait for a flush. It does wait for `disk_usage`, without a timeout. Requests and flushes are timed
 //! as they happen, with two atomic additions each.
 //!
 //! Not here: the names (`families.rs`), the format (`page.rs`), and the ports (`server.rs`, and the client port).
 
 use crate::metrics::families::{self as names, ROLES, SYNC_PHASES};
 use crate::metrics::page::Page;
-use crate::peer::certificates::Certificates;
-use crate::peer::upkeep::UpkeepRecord;
-use crate::system::{self, DiskUsage, ProcessUsage};
+use crate::system::{self, ProcessUsage};
 use lockstep_actors::Node;
 use lockstep_actors::gateway::metrics::ANSWERS;
 use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
@@ -18,31 +16,17 @@ use lockstep_actors::metrics::{Counter, GROUPS, StorageMetrics};
 use lockstep_api::call::metrics::CallMetrics;
 use lockstep_api::events::Events;
 use lockstep_net::Connections;
+use lockstep_peer::certificates::Certificates;
+use lockstep_peer::disk::{DiskUsage, disk_usage};
+use lockstep_peer::lanes::{LANES, LaneMetrics};
+use lockstep_peer::upkeep::UpkeepRecord;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::ids::{Millis, Voter};
-use lockstep_protocol::message::{Lane, PROTOCOL_VERSION};
+use lockstep_protocol::message::PROTOCOL_VERSION;
 use lockstep_protocol::status::{NodeStatus, Role};
 use lockstep_protocol::tally::{Tally, VOTES};
 use std::path::PathBuf;
 use std::sync::Arc;
-
-/// The lanes' names, in the order of [`Lane`].
-pub(super) const LANES: [&str; 3] = ["vital", "work", "bulk"];
-
-/// Counts outgoing peer messages, by lane.
-#[derive(Debug, Default)]
-pub struct LaneMetrics {
-    sent: [Counter; LANES.len()],
-    failed: [Counter; LANES.len()],
-}
-
-impl LaneMetrics {
-    /// `is_sent` says whether the request succeeded, or the frame was written to the stream.
-    pub fn add(&self, lane: Lane, is_sent: bool, count: u64) {
-        let counters = if is_sent { &self.sent } else { &self.failed };
-        counters[lane as usize].add(count);
-    }
-}
 
 /// The metric sources of a data node or a witness.
 #[derive(Clone)]
@@ -83,8 +67,7 @@ impl Sources {
         let data_dir = self.node.as_ref().map(|source| source.data_dir.clone());
         // Files are read on a thread that may block.
         let certificates = self.certificates.clone();
-        let ask =
-            move || (system::process_usage(), data_dir.and_then(|dir| system::disk_usage(&dir)), certificates.ends());
+        let ask = move || (system::process_usage(), data_dir.and_then(|dir| disk_usage(&dir)), certificates.ends());
         let (process, disk, ends) = actix_web::web::block(ask).await.unwrap_or_default();
         self.add_process(&mut page, &process);
         page.each(names::CERTIFICATE_END, ends.into_iter().map(|(port, end)| (vec![("port", port)], end as f64)));

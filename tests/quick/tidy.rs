@@ -12,7 +12,7 @@ use source::{Function, Source};
 
 /// Lines from `fn` to the closing brace, both counted.
 const FUNCTION_LINES_MAX: usize = 70;
-/// Handlers in `api` and `src/peer` hold no rule: parse, ask, answer.
+/// Handlers in `api` and `peer` hold no rule: parse, ask, answer.
 const HANDLER_LINES_MAX: usize = 20;
 /// The rules of `docs/internals/protocol.md`: R-1 up to this one.
 const RULES: usize = 27;
@@ -63,7 +63,8 @@ fn sources(folders: &[&str]) -> Vec<Source> {
 
 fn all_sources() -> Vec<Source> {
     let all = sources(&[
-        "chat", "protocol", "actors", "net", "api", "slack", "web", "client", "lab", "src", "tests", "benches", "fuzz",
+        "chat", "protocol", "actors", "net", "peer", "api", "slack", "web", "client", "console", "lab", "src", "tests",
+        "benches", "fuzz",
     ]);
     assert!(all.len() > 20, "the sources are found, or this file checks nothing");
     all
@@ -223,7 +224,7 @@ fn most_functions_are_small() {
 #[test]
 fn http_handlers_hold_no_rule() {
     let mut findings = Vec::new();
-    for source in sources(&["api/src", "slack/src", "src/peer", "src/metrics"]) {
+    for source in sources(&["api/src", "slack/src", "peer/src", "src/metrics"]) {
         let handlers = source.functions().into_iter().filter(|f| f.is_handler && f.lines > HANDLER_LINES_MAX);
         findings.extend(handlers.map(|f| format!("{}:{} {}: {} lines", source.path, f.line, f.name, f.lines)));
     }
@@ -330,8 +331,8 @@ fn the_project_speaks_of_itself_alone() {
         concat!("work", "tree"),
     ];
     let folders = [
-        "chat", "protocol", "actors", "net", "api", "slack", "web", "client", "lab", "src", "tests", "benches", "fuzz",
-        "docs", "config", "docker", ".ci",
+        "chat", "protocol", "actors", "net", "peer", "api", "slack", "web", "client", "console", "lab", "src", "tests",
+        "benches", "fuzz", "docs", "config", "docker", ".ci",
     ];
     let mut paths = files(&folders, &["rs", "md", "toml", "sh", "yaml", "yml", "json", "html", "js", "css", "txt"]);
     paths.extend(

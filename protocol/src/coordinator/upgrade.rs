@@ -3,7 +3,7 @@
 //! The version is an entry of the log, committed like any other. A process that does not know the new version could not
 //! read that entry. So the primary first checks that all of them do.
 //!
-//! Not here: what the version allows (`version.rs`), and how processes report their versions (`src/peer`).
+//! Not here: what the version allows (`version.rs`), and how processes report their versions (`peer/src`).
 
 use super::{Coordinator, Phase};
 use crate::ids::{Now, RequestId};

@@ -4,12 +4,12 @@
 use crate::cli::Failure;
 use crate::cli::process::peer_key;
 use crate::cli::terminal::safe;
-use crate::peer::calls::CallClient;
-use crate::peer::upkeep::Notice;
 use crate::settings::Settings;
 use futures_util::future::join_all;
 use lockstep_actors::gateway::{ClientCall, ClusterReport, Gateway, GatewayActor, GatewayConfig, GatewayHandle};
 use lockstep_console::output::complain;
+use lockstep_peer::calls::CallClient;
+use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::outlook::FaultTolerance;
 use std::path::Path;

@@ -2,9 +2,9 @@
 
 use super::site::{STATUS, Site};
 use crate::gate::{WIDE, eventually};
-use lockstep::peer::calls::CallClient;
-use lockstep::peer::http::{self as peer_http, RequestFailed};
 use lockstep_actors::gateway::NodePort;
+use lockstep_peer::calls::CallClient;
+use lockstep_peer::http::{self as peer_http, RequestFailed};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION, PeerMessage};
 

@@ -6,8 +6,8 @@
 //! - **Silent**: connecting or the request timed out. The request counts as lost.
 
 use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions};
-use crate::peer::key::{PeerKey, PeerStream};
-use crate::peer::server::{FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
+use crate::key::{PeerKey, PeerStream};
+use crate::server::{FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
 use actix_rt::net::TcpStream;
 use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection, ConnectorService};
 use actix_web::dev::{Service, fn_service};
@@ -177,7 +177,7 @@ pub async fn get_with_versions(
 }
 
 /// The largest answer.
-const BYTES_MAX: usize = crate::peer::server::BODY_BYTES_MAX;
+const BYTES_MAX: usize = crate::server::BODY_BYTES_MAX;
 
 type Response<S> = awc::ClientResponse<S>;
 

@@ -4,7 +4,7 @@
 //! It still accepts plain connections, and opens them to peers without TLS. The second round sets
 //! `cluster.tls_required`, which forbids plain connections.
 
-use crate::peer::http::Refusals;
+use crate::http::Refusals;
 use actix_rt::net::{ActixStream, Ready, TcpStream};
 use lockstep_net::acceptor::tls::{Plain, Tls};
 use lockstep_net::tls::{Reloadable, TlsFiles, faults, server_name};

@@ -26,11 +26,11 @@
 //! Not here: the meaning of peer messages, and the client side (`outbox.rs`, `calls.rs`).
 
 use super::versions;
-use crate::peer::certificates::{Certificates, HeardCertificates};
-use crate::peer::http::Refusals;
-use crate::peer::key::PeerKey;
-use crate::peer::upkeep::{Notice, UpkeepRecord};
-use crate::system::{disk_usage, used_bytes};
+use crate::certificates::{Certificates, HeardCertificates};
+use crate::disk::{disk_usage, used_bytes};
+use crate::http::Refusals;
+use crate::key::PeerKey;
+use crate::upkeep::{Notice, UpkeepRecord};
 use actix_rt::time::timeout;
 use actix_web::body::MessageBody;
 use actix_web::dev::{ServiceRequest, ServiceResponse};

@@ -13,10 +13,10 @@
 //!
 //! Not here: recovery from losses. The machines resend the messages that matter.
 
-use crate::metrics::sources::LaneMetrics;
-use crate::peer::http::{self as peer_http, Refusals, RequestFailed};
-use crate::peer::key::PeerKey;
-use crate::peer::server::STREAM_BEAT;
+use crate::http::{self as peer_http, Refusals, RequestFailed};
+use crate::key::PeerKey;
+use crate::lanes::LaneMetrics;
+use crate::server::STREAM_BEAT;
 use actix_codec::Framed;
 use actix_rt::ArbiterHandle;
 use actix_rt::time::{interval, sleep, timeout};
@@ -190,7 +190,7 @@ impl Bundle {
         let start = self.encoded.len();
         self.encoded.reserve(envelope.size_hint());
         match postcard::to_io(envelope, &mut self.encoded).map(|encoded| encoded.len() - start) {
-            Ok(bytes) if bytes < crate::peer::server::BODY_BYTES_MAX => return self.count += 1,
+            Ok(bytes) if bytes < crate::server::BODY_BYTES_MAX => return self.count += 1,
             Ok(bytes) => log::error!("dropped a peer message of {bytes} bytes: too large"),
             Err(error) => log::error!("cannot encode a peer message: {error}"),
         }

@@ -2,12 +2,15 @@
 //!
 //! Reading order: [`server`] (the port), [`outbox`] (peer messages), [`calls`] (calls of gateways), [`http`] (the
 //! connections for both), [`key`] (credentials), [`versions`] (version headers), [`certificates`] (expiry times),
-//! [`upkeep`] (backups and missing gateways), [`quorum`] (the log of a node without a quorum).
+//! [`upkeep`] (backups and missing gateways), [`quorum`] (the log of a node without a quorum), [`disk`] and
+//! [`lanes`] (figures for reports and metrics).
 
 pub mod calls;
 pub mod certificates;
+pub mod disk;
 pub mod http;
 pub mod key;
+pub mod lanes;
 pub mod outbox;
 pub mod quorum;
 pub mod server;

@@ -9,10 +9,10 @@
 //!
 //! Not here: choosing the node, and retries (`lockstep_actors::gateway`).
 
-use crate::peer::certificates::{CERTIFICATES_HEADER, Certificates};
-use crate::peer::http::{self as peer_http, Refusals, RequestFailed};
-use crate::peer::key::PeerKey;
-use crate::peer::upkeep::{Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
+use crate::certificates::{CERTIFICATES_HEADER, Certificates};
+use crate::http::{self as peer_http, Refusals, RequestFailed};
+use crate::key::PeerKey;
+use crate::upkeep::{Notice, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use futures_util::FutureExt;
@@ -59,7 +59,7 @@ const MESSAGE_BYTES_MAX: usize = 4 * TEXT_CHARS_MAX
     + 1024;
 const _: () = assert!(
     BATCH_PAGES_MAX * (PAGE_ANSWER_BYTES_MAX + MESSAGE_BYTES_MAX) + BATCH_CALLS_MAX * MESSAGE_BYTES_MAX
-        < crate::peer::server::BODY_BYTES_MAX
+        < crate::server::BODY_BYTES_MAX
 );
 
 /// The typical encoded size of a call, without its text.

@@ -5,7 +5,7 @@
 //! the header.
 
 use super::versions::sender;
-use crate::peer::key::PeerKey;
+use crate::key::PeerKey;
 use actix_web::http::header::HeaderMap;
 use lockstep_actors::gateway::CertificateSeen;
 use lockstep_net::acceptor::tls::Tls;
@@ -91,7 +91,7 @@ impl HeardCertificates {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::peer::server::FROM_HEADER;
+    use crate::server::FROM_HEADER;
     use actix_web::http::header::{HeaderName, HeaderValue};
 
     #[test]
