@@ -299,6 +299,7 @@ pub struct Decision {
     /// From there until a quorum had accepted.
     pub accept_ms: u64,
     /// The time without service until the `Victory` was sent. On the deciding node: until the view came into force.
+    /// Only a lower bound if that node missed the start of the outage.
     pub stalled_ms: u64,
 }
 
@@ -321,6 +322,13 @@ pub struct ViewStats {
     pub serve_ms: u64,
     /// The time without service. `None` if its start is unknown.
     pub stall_ms: Option<u64>,
+}
+
+impl ViewStats {
+    /// The part of the outage that the deciding node and the primary have seen.
+    fn seen_stall_ms(&self) -> Option<u64> {
+        Some(self.decision.as_ref()?.stalled_ms.saturating_add(self.finish_ms).saturating_add(self.serve_ms))
+    }
 }
 
 /// One view change, as every replica keeps it.
@@ -362,9 +370,13 @@ impl fmt::Display for Change {
             let took_ms = decision.trial_ms.saturating_add(decision.promise_ms).saturating_add(decision.accept_ms);
             write!(f, ", decided by {} of {} votes in {took_ms} ms", decision.accepted.len(), decision.votes)?;
         }
-        match self.stall_ms() {
-            Some(ms) => write!(f, "; writes stood still for {ms} ms"),
-            None => Ok(()),
+        match (self.stall_ms(), self.stats.as_ref().and_then(ViewStats::seen_stall_ms)) {
+            (Some(ms), _) => write!(f, "; writes stood still for {ms} ms"),
+            (None, Some(ms)) => {
+                let primary = self.primary;
+                write!(f, "; writes stood still for an unknown time, at least {ms} ms (node {primary} missed the start)")
+            }
+            (None, None) => Ok(()),
         }
     }
 }
@@ -375,6 +387,8 @@ pub struct Suspicion {
     pub sign: Symptom,
     /// When the primary was last known to serve.
     pub served_at: Millis,
+    /// False if the outage may have begun long before `served_at`, for example before this process started.
+    pub saw_start: bool,
     /// When this suspicion began.
     pub noticed_at: Millis,
 }

@@ -435,6 +435,8 @@ impl Machine for Coordinator {
                 }
             }
             Input::Note(Note::Decided { view, decision }) => self.unlogged.decided(now.elapsed, view, decision),
+            Input::Note(Note::Suspected { view, suspicion }) => self.unlogged.suspected(view, Some(suspicion)),
+            Input::Note(Note::Trusted { view }) => self.unlogged.suspected(view, None),
             Input::Note(Note::HandOver { to }) => self.hand_over(now, to, to.is_none().then_some(Leave::Stops), out),
             Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view, out),
             Input::Note(Note::Pace { delay_ms }) => self.pace_ms = delay_ms,

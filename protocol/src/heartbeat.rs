@@ -45,9 +45,10 @@ pub struct Heartbeats {
     suspected: bool,
     /// This node was frozen itself, and reports no silence before this time. A lost connection still counts.
     grace_until: Millis,
-    /// When a primary was last known to serve. Kept from the first suspicion until a primary answers or this node
-    /// serves, even across views.
-    lost_at: Option<Millis>,
+    /// The first suspicion of an outage. Kept until a primary answers or this node serves, even across views.
+    first_suspicion: Option<Suspicion>,
+    /// Since the start of this process, a primary has answered or this node has served.
+    has_seen_service: bool,
     /// On the primary: the last heartbeat of each other voter. A new view or a `Note::Silent` also resets `heard_at`.
     heard: BTreeMap<Voter, PeerStatus>,
     /// Rotates the requests for the view among the other voters, the seeds and the members with data.
@@ -77,7 +78,8 @@ impl Heartbeats {
             answered_at: Millis(0),
             suspected: false,
             grace_until: Millis(0),
-            lost_at: None,
+            first_suspicion: None,
+            has_seen_service: false,
             heard: BTreeMap::new(),
             poll_rotation: RoundRobin::default(),
             members: Members::default(),
@@ -175,7 +177,7 @@ impl Heartbeats {
             return;
         }
         self.answered_at = now.elapsed;
-        self.lost_at = None;
+        self.end_outage();
         out.tell(Note::CommitSeen { index, hash });
         if !is_listed && self.is_witness() {
             // ask only after an answer. A witness that cannot hear the primary would be listed and set offline in
@@ -210,11 +212,20 @@ impl Heartbeats {
         self.suspected = true;
         let last = match sign {
             Symptom::Silent { .. } => self.answered_at,
+            // This node was frozen, and the connection may have ended at any time since the last answer.
+            Symptom::Reset if self.is_unanswered(now) => self.answered_at,
             Symptom::Reset | Symptom::SteppedDown | Symptom::Restarted => now.elapsed,
         };
-        let served_at = *self.lost_at.get_or_insert(last);
-        let suspicion = Suspicion { sign, served_at, noticed_at: now.elapsed };
-        out.tell(Note::Suspected { view: view.number, suspicion });
+        // A primary steps down after its writes have waited, and only that primary knows for how long.
+        let saw_start = self.has_seen_service && sign != Symptom::SteppedDown;
+        let new = Suspicion { sign, served_at: last, saw_start, noticed_at: now.elapsed };
+        let Suspicion { served_at, saw_start, .. } = *self.first_suspicion.get_or_insert(new);
+        out.tell(Note::Suspected { view: view.number, suspicion: Suspicion { served_at, saw_start, ..new } });
+    }
+
+    fn end_outage(&mut self) {
+        self.first_suspicion = None;
+        self.has_seen_service = true;
     }
 
     /// The connection to the primary is lost. Suspects it at once, and also sends a heartbeat, because only the link
@@ -332,7 +343,7 @@ impl Machine for Heartbeats {
                 self.committed = committed;
             }
             Input::Note(Note::Serving { view }) => {
-                self.lost_at = None; // The outage has ended.
+                self.end_outage();
                 self.serving = Some(view);
             }
             Input::Note(Note::NotServing { view, .. }) => {

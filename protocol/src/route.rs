@@ -224,7 +224,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         // The machines that admit nodes come first, so they never admit a node that the coordinator knows as removed.
         Note::Members { .. } => &[Sync, Heartbeat, Coordinator],
         Note::Serving { .. } => &[Reads, Heartbeat, Election, Sync],
-        Note::Suspected { .. } | Note::Trusted { .. } => &[Replica, Election],
+        Note::Suspected { .. } | Note::Trusted { .. } => &[Replica, Election, Coordinator],
         Note::CampaignFailed { .. } => &[Coordinator, Election],
         Note::LogPosition { .. } | Note::Draining { .. } => &[Heartbeat, Sync],
         Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],

@@ -120,7 +120,7 @@ pub fn requests(effects: &Effects) -> Vec<StorageRequest> {
 
 /// The connection to the primary was reset at 1 ms.
 pub fn suspicion() -> Suspicion {
-    Suspicion { sign: Symptom::Reset, served_at: Millis(1), noticed_at: Millis(1) }
+    Suspicion { sign: Symptom::Reset, served_at: Millis(1), saw_start: true, noticed_at: Millis(1) }
 }
 
 /// The status that one machine reports.

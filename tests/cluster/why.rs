@@ -67,6 +67,18 @@ fn kill_9_of_the_primary_is_a_reset_that_the_others_saw() {
 }
 
 #[test]
+fn an_outage_that_the_new_primary_did_not_see_begin_has_no_known_length() {
+    let mut cluster = Cluster::ready(DEMO);
+    let (view, _) = cluster.primary();
+    cluster.nodes.values_mut().for_each(Process::kill);
+    cluster.nodes.values_mut().for_each(Process::start);
+    let change = after(&cluster, view, "primary_lost");
+    assert_eq!(change["stall_ms"], Value::Null, "{change:#}");
+    let text = change["text"].as_str().expect("a sentence");
+    assert!(text.contains("writes stood still for an unknown time, at least "), "{text}");
+}
+
+#[test]
 fn each_other_fault_is_named_and_all_of_it_survives_a_restart_of_everything() {
     let mut cluster = Cluster::ready(DEMO);
     for (kind, who) in

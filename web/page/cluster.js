@@ -72,7 +72,7 @@ class ClusterPage {
       const isFirst = this.number === undefined;
       this.number = number;
       await this.loadChanges(isFirst);
-    } else if (this.changes?.[0]?.stall_ms === null) await this.loadChanges(true);
+    } else if (this.changes?.[0]?.phases === null) await this.loadChanges(true);
   }
 
   // Names and positions rarely change. Only the other parts are redrawn.

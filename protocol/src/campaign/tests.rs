@@ -444,7 +444,7 @@ fn alone_in_its_view_it_needs_nobody() {
 fn section_12_the_cause_lists_what_each_voter_saw_and_the_decision_who_voted() {
     let mut campaign = Campaign::new(&setup(&node(2)));
     let _ = campaign.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view(1, 3, &[1, 2, 3], 2)) }));
-    let suspicion = Suspicion { sign: Symptom::Reset, served_at: Millis(40), noticed_at: Millis(40) };
+    let suspicion = Suspicion { sign: Symptom::Reset, served_at: Millis(40), saw_start: true, noticed_at: Millis(40) };
     let _ = campaign.step(at(50), Input::Note(Note::Campaign { view: V1, suspicion: Some(suspicion) }));
     let trial = |from: Peer, ms: Option<u64>| {
         let sign = Some(ms.map_or(Symptom::Reset, |ms| Symptom::Silent { ms }));

@@ -23,8 +23,8 @@ impl Coordinator {
         }
         assert!(number >= was, "the view in force never goes back (section 2)");
         self.upgrade.founding &= number == ViewNumber(1);
-        let interrupted = self.committing.iter().chain(&self.flight).find_map(|flight| flight.sent_at);
-        self.unlogged.view_changed(interrupted);
+        self.unlogged.interrupted(self.oldest_sent_at());
+        self.unlogged.view_changed(was, number, names_me);
         // Send nothing until `Lead` arrives: the attempts in flight belong to the old view.
         self.committing.iter_mut().chain(&mut self.flight).for_each(Flight::pause);
         self.leaving.view_changed();
@@ -32,6 +32,10 @@ impl Coordinator {
         self.phase = Phase::NotLeading;
         self.view = Some(view);
         self.campaign_until = None;
+    }
+
+    fn oldest_sent_at(&self) -> Option<Millis> {
+        self.committing.iter().chain(&self.flight).find_map(|flight| flight.sent_at)
     }
 
     /// This node's batches keep their clients only if it led the previous view until its end.
@@ -181,6 +185,7 @@ impl Coordinator {
         out.log(format!("is primary of view {} no more: {reason}", self.view_number()));
         // Tell this before any lock is released. A waiter, above all a join, must not treat this node as primary.
         out.tell(Note::NotServing { view: self.view_number(), can_lead: false });
+        self.unlogged.interrupted(self.oldest_sent_at());
         self.stop_leading(out);
         self.phase = Phase::NotLeading;
     }

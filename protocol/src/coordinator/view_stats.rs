@@ -5,11 +5,12 @@
 //! - The entry takes IX on the store like any write: nothing may be committed during the last round of a join.
 //! - The entry answers no client, but a write may wait behind it. If this node stops being primary first, the record
 //!   says that the statistics are unknown.
+//! - The time without service is unknown if the primary missed the start of the outage, for example by a restart.
 //!
 //! Not here: measuring the decision (`campaign/stats.rs`), and storing the record (`store/views.rs`).
 
 use super::{Coordinator, Flight, Phase, Stage};
-use crate::change::{Decision, LIST_MAX, ViewStats};
+use crate::change::{Decision, LIST_MAX, Suspicion, ViewStats};
 use crate::ids::{Millis, Now, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
@@ -18,18 +19,41 @@ use crate::machine::{Effects, Note};
 /// Under load, the entry waits for an idle moment for at most this multiple of `resend_ms`.
 const BUSY_WAITS: u64 = 10;
 
+/// When writes stopped. The minimum of several observations is the one that counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum OutageStart {
+    Unknown,
+    At(Millis),
+}
+
+/// The outage that this node will end as primary, as far as it knows.
+#[derive(Clone, Debug, Default)]
+struct Outage {
+    /// Comes from interrupted entries, and from earlier views of the outage.
+    start: Option<OutageStart>,
+    /// This node's present suspicion of the primary of a view.
+    suspicion: Option<(ViewNumber, Suspicion)>,
+    /// The view in force names this node as primary, and has not served yet.
+    is_awaiting_service: bool,
+}
+
+impl Outage {
+    fn began_by(&mut self, start: Option<OutageStart>) {
+        self.start = self.start.into_iter().chain(start).min();
+    }
+}
+
 /// Views whose statistics are not committed yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct UnloggedStats {
     /// The latest view whose decision was reported here, that decision, and the start of the outage according to it.
     decision: Option<(ViewNumber, Decision, Millis)>,
-    /// The send time of the oldest entry that this primary's last view change interrupted.
-    interrupted_at: Option<Millis>,
+    outage: Outage,
     /// When this node began to lead the view, and when it had committed the inherited entries.
     pub led_at: Millis,
     pub finished_at: Millis,
-    /// The view and the start of its service. Its decision may still be on its way.
-    served: Option<(ViewNumber, Millis)>,
+    /// The view, the start of its service, and the start of the outage before it. Its decision may still be on its way.
+    served: Option<(ViewNumber, Millis, Option<OutageStart>)>,
     waiting: Vec<ViewStats>,
     /// When the statistics may be logged, and when they get priority over batches.
     due_at: Option<(Millis, Millis)>,
@@ -44,15 +68,34 @@ impl UnloggedStats {
         }
     }
 
-    /// Ends the previous view. `sent_at` is the send time of the oldest interrupted entry, if any.
-    pub fn view_changed(&mut self, sent_at: Option<Millis>) {
+    /// `None` withdraws the suspicion.
+    pub fn suspected(&mut self, view: ViewNumber, suspicion: Option<Suspicion>) {
+        self.outage.suspicion = suspicion.map(|suspicion| (view, suspicion));
+    }
+
+    /// `sent_at` is the send time of the oldest entry that a view change or a step-down interrupts, if any.
+    pub fn interrupted(&mut self, sent_at: Option<Millis>) {
+        self.outage.began_by(sent_at.map(OutageStart::At));
+    }
+
+    /// Ends the view `was`. If that view never served, its outage continues in the `next` one.
+    pub fn view_changed(&mut self, was: ViewNumber, next: ViewNumber, names_me: bool) {
         self.close();
-        self.interrupted_at = sent_at;
+        let mut outage = std::mem::take(&mut self.outage);
+        if let Some((_, suspicion)) = outage.suspicion.filter(|(of, _)| *of == was) {
+            let start = if suspicion.saw_start { OutageStart::At(suspicion.served_at) } else { OutageStart::Unknown };
+            outage.began_by(Some(start));
+        }
+        let unserved = self.decision.as_ref().filter(|(of, ..)| *of == was && outage.is_awaiting_service);
+        outage.began_by(unserved.map(|(.., at)| OutageStart::At(*at)));
+        // Otherwise another primary serves next, or may have served in between.
+        let start = outage.start.filter(|_| names_me && next == was.next());
+        self.outage = Outage { start, suspicion: None, is_awaiting_service: names_me };
     }
 
     /// Records the start of service. Returns the milliseconds since the view came into force.
     pub fn serves(&mut self, now: Millis, view: ViewNumber, wait_ms: u64) -> u64 {
-        self.served = Some((view, now));
+        self.served = Some((view, now, std::mem::take(&mut self.outage).start));
         self.postpone(now, wait_ms);
         now.since(self.led_at)
     }
@@ -63,10 +106,14 @@ impl UnloggedStats {
 
     /// Queues the statistics of the view that this node has led, if that view served.
     fn close(&mut self) {
-        let Some((view, served_at)) = self.served.take() else { return };
+        let Some((view, served_at, start)) = self.served.take() else { return };
         let known = self.decision.take_if(|(of, ..)| *of == view);
         let (decision, stalled_at) = known.map(|(_, decision, at)| (decision, at)).unzip();
-        let stall_ms = stalled_at.map(|at| served_at.since(at.min(self.interrupted_at.unwrap_or(at))));
+        let stall_ms = stalled_at.and_then(|at| match start {
+            Some(OutageStart::Unknown) => None,
+            Some(OutageStart::At(start)) => Some(served_at.since(at.min(start))),
+            None => Some(served_at.since(at)),
+        });
         let (finish_ms, serve_ms) = (self.finished_at.since(self.led_at), served_at.since(self.finished_at));
         if self.waiting.len() < LIST_MAX {
             self.waiting.push(ViewStats { view, decision, finish_ms, serve_ms, stall_ms });
@@ -80,10 +127,11 @@ impl UnloggedStats {
         }
     }
 
-    /// Drops everything but `decision`, because this node does not continue as primary.
+    /// Drops the statistics, because this node does not continue as primary.
     pub fn forget(&mut self) {
-        let decision = self.decision.take(); // It may belong to the next view.
-        *self = Self { decision, ..Self::default() };
+        // These two may belong to the next view.
+        let (decision, outage) = (self.decision.take(), std::mem::take(&mut self.outage));
+        *self = Self { decision, outage, ..Self::default() };
     }
 
     pub fn deadline(&self) -> Option<Millis> {

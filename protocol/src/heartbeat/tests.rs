@@ -238,6 +238,26 @@ fn section_12_a_silence_lasts_through_views_whose_primary_never_answered() {
     assert_eq!(told(&effects), Some((Symptom::Reset, 5_300)));
 }
 
+#[test]
+fn section_12_a_suspicion_says_whether_this_node_saw_the_start_of_the_outage() {
+    let reset = || Input::WatchEnded { address: node(3).address };
+    let late = 10 * setup(&node(1)).timing.heartbeat_timeout_ms;
+    for (case, was_answered, (ms, input), start) in [
+        ("a crash", true, (200, reset()), Some(200)),
+        ("this node has just started", false, (200, reset()), None),
+        ("this node was frozen", true, (late, reset()), Some(100)),
+        ("the primary has stepped down", true, (200, answer(1, false)), None),
+    ] {
+        let (mut heartbeats, _) = machine(&node(1));
+        if was_answered {
+            let _ = heartbeats.step(at(100), answer(1, true));
+        }
+        let effects = heartbeats.step(at(ms), input);
+        let [Note::Suspected { suspicion, .. }] = &notes(&effects)[..] else { panic!("{case}: {effects:?}") };
+        assert_eq!(suspicion.saw_start.then_some(suspicion.served_at.0), start, "{case}");
+    }
+}
+
 fn removed(peer: &Peer) -> Input {
     let member = crate::member::Member { peer: peer.clone(), removed: true };
     Input::Note(Note::Members { members: crate::member::Members::new(vec![member]) })

@@ -1,7 +1,7 @@
 //! Section 12: the primary logs how its view began, without delaying clients.
 
 use super::*;
-use crate::change::{Decision, ViewStats};
+use crate::change::{Decision, Suspicion, ViewStats};
 use crate::lock::{Mode, Resource};
 
 fn decision(stalled_ms: u64) -> Decision {
@@ -162,4 +162,84 @@ fn section_12_the_time_without_service_begins_with_the_batch_that_the_view_chang
     let _ = primary.machine.tick(at(30 + setup(&node(3)).timing.resend_ms));
     let logged = told(&primary).expect("both views");
     assert_eq!(logged.last().and_then(|stats| stats.stall_ms), Some(20), "sent at 10, served at 30");
+}
+
+fn suspected(view: u64, served_at: u64, saw_start: bool) -> Input {
+    let suspicion = Suspicion { served_at: Millis(served_at), saw_start, ..crate::testing::suspicion() };
+    Input::Note(Note::Suspected { view: ViewNumber(view), suspicion })
+}
+
+/// Node 3 as a replica of view 1.
+fn replica() -> Primary {
+    let (mut machine, view) = (Coordinator::new(&setup(&node(3))), view(1, 2, &[1, 2, 3], 0));
+    let _ = machine.step(at(0), Input::Note(Note::ViewChanged { view: Arc::new(view.clone()) }));
+    Primary { machine, view }
+}
+
+impl Primary {
+    /// Begins to lead the next view. Its decision says that writes stopped at `stalled_at`.
+    fn win(&mut self, stalled_at: u64) {
+        let (next, committed) = (view(self.view.number.0 + 1, 3, &[1, 3], 0), self.machine.last_decided);
+        let (view, known) = (next.number, Arc::new(next.clone()));
+        self.view = next;
+        let lead = Note::Lead { view: known.clone(), tail: Vec::new(), committed, last_timestamp: Timestamp(0) };
+        let decided = Note::Decided { view, decision: decision(10 - stalled_at) };
+        for note in [Note::ViewChanged { view: known }, decided, lead] {
+            let _ = self.machine.step(at(10), Input::Note(note));
+        }
+    }
+
+    /// Serves at 10 ms, and returns the logged time without service.
+    fn stall_ms(self) -> Option<u64> {
+        let mut primary = self.serving();
+        let _ = primary.machine.tick(at(due()));
+        told(&primary).and_then(|mut logged| logged.pop()).expect("the statistics").stall_ms
+    }
+}
+
+#[test]
+fn section_12_the_time_without_service_follows_the_own_suspicion() {
+    let trusted = Input::Note(Note::Trusted { view: ViewNumber(1) });
+    for (inputs, stall_ms) in [
+        (vec![suspected(1, 3, true)], Some(7)),
+        (vec![suspected(1, 3, false)], None),
+        (vec![suspected(1, 3, false), trusted], Some(1)),
+    ] {
+        let mut primary = replica();
+        inputs.into_iter().for_each(|input| drop(primary.machine.step(at(5), input)));
+        primary.win(9);
+        assert_eq!(primary.stall_ms(), stall_ms);
+    }
+}
+
+#[test]
+fn section_12_an_outage_continues_through_a_view_that_never_served() {
+    for (suspicion, stall_ms) in [(None, Some(6)), (Some(suspected(1, 3, false)), None)] {
+        let mut primary = replica();
+        let _ = suspicion.map(|input| primary.machine.step(at(5), input));
+        primary.win(4);
+        primary.win(9);
+        assert_eq!(primary.stall_ms(), stall_ms);
+    }
+}
+
+#[test]
+fn section_12_an_outage_ends_with_the_first_service() {
+    let mut primary = replica();
+    let _ = primary.machine.step(at(5), suspected(1, 3, false));
+    primary.win(4);
+    let mut primary = primary.serving();
+    primary.win(9);
+    assert_eq!(primary.stall_ms(), Some(1));
+}
+
+#[test]
+fn section_12_the_time_without_service_begins_with_the_entry_that_a_step_down_interrupted() {
+    let mut primary = Primary::new(&[1, 2, 3]);
+    let _ = primary.submit(1, post("a"));
+    primary.machine.flight.as_mut().expect("the write is in flight").sent_at = Some(Millis(2));
+    primary.machine.step_down("no quorum", &mut Effects::default());
+    let _ = primary.machine.step(at(10), suspected(1, 8, true));
+    primary.win(8);
+    assert_eq!(primary.stall_ms(), Some(8));
 }
