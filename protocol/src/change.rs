@@ -215,7 +215,8 @@ impl Symptom {
 
     fn verb(self) -> &'static str {
         match self {
-            Self::Reset => "died",
+            // A process that stops cleanly closes its connections, too.
+            Self::Reset => "stopped or crashed",
             Self::Silent { .. } => "fell silent",
             Self::SteppedDown => "stepped down",
             Self::Restarted => "restarted",
@@ -237,7 +238,7 @@ impl fmt::Display for Symptom {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Reset => f.write_str("died (connection reset)"),
+            Self::Reset => f.write_str("stopped or crashed (connection reset)"),
             Self::Silent { ms } => write!(f, "fell silent (nothing heard for {ms} ms)"),
             Self::Late { limit_ms, ms } => {
                 write!(f, "held writes up (its votes came more than {limit_ms} ms after all others for {ms} ms)")
@@ -374,7 +375,10 @@ impl fmt::Display for Change {
             (Some(ms), _) => write!(f, "; writes stood still for {ms} ms"),
             (None, Some(ms)) => {
                 let primary = self.primary;
-                write!(f, "; writes stood still for an unknown time, at least {ms} ms (node {primary} missed the start)")
+                write!(
+                    f,
+                    "; writes stood still for an unknown time, at least {ms} ms (node {primary} missed the start)"
+                )
             }
             (None, None) => Ok(()),
         }
@@ -482,9 +486,9 @@ mod tests {
             let lost = cause(asked_by, vec![Reason::PrimaryLost { primary: NodeId(2) }]);
             Cause { seen: seen.to_vec(), ..lost }.to_string()
         };
-        let died = "node 2 died (connection reset, seen by 3; no answer for 3000 ms, seen by 1, w1)";
+        let reset = "node 2 stopped or crashed (connection reset, seen by 3; no answer for 3000 ms, seen by 1, w1)";
         let silenced = "node 2 fell silent (no answer for 3000 ms, seen by 1, w1; connection reset, seen by 3)";
-        assert_eq!([observations(3, &seen), observations(1, &seen)], [died, silenced]);
+        assert_eq!([observations(3, &seen), observations(1, &seen)], [reset, silenced]);
         assert_eq!(observations(9, &seen), silenced, "who saw nothing itself tells what the first one saw");
         assert_eq!(observations(3, &[]), "node 2 was lost");
     }

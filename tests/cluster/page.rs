@@ -323,7 +323,7 @@ fn every_screen_fits_its_window_and_asks_nobody_else() {
                 assert_eq!(browser.run(others), json!([]), "{screen} asks other servers");
             }
             browser.open(&format!("{}/cluster", url(cluster.client_ports[0])));
-            browser.until("the failover", r#"return [...document.querySelectorAll("[data-testid=change]")].find((one) => / died/.test(one.innerText))?.querySelector("button").click() ?? document.querySelector("[data-testid=replay]") !== null"#);
+            browser.until("the failover", r#"return [...document.querySelectorAll("[data-testid=change]")].find((one) => / crashed/.test(one.innerText))?.querySelector("button").click() ?? document.querySelector("[data-testid=replay]") !== null"#);
             browser.until(
                 "its end",
                 r#"return document.querySelector("[data-testid=replay]").dataset.step === "serving""#,

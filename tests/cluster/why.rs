@@ -55,11 +55,14 @@ fn kill_9_of_the_primary_is_a_reset_that_the_others_saw() {
     assert!(signs(&change).len() >= 3, "a quorum of five saw it: {change:#}");
     assert!(signs(&change).iter().all(|sign| sign["sign"] == "reset"), "{change:#}");
     let text = change["text"].as_str().expect("a sentence");
-    assert!(text.starts_with(&format!("node {primary} died (connection reset, seen by ")), "{text}");
+    assert!(text.starts_with(&format!("node {primary} stopped or crashed (connection reset, seen by ")), "{text}");
     assert!(text.contains(" of 5 votes in ") && text.contains("writes stood still for "), "{text}");
     let status = cluster.status().expect("a gateway answers");
     let last = status["changes"].as_array().and_then(|changes| changes.last()).expect("a change");
-    assert!(last["cause"].as_str().is_some_and(|cause| cause.starts_with(&format!("node {primary} died"))), "{last}");
+    assert!(
+        last["cause"].as_str().is_some_and(|cause| cause.starts_with(&format!("node {primary} stopped"))),
+        "{last}"
+    );
     let gateway = format!("http://{}", cluster.client_ports[0]);
     let told = Command::new(BINARY).args(["why", "--gateway", &gateway]).output().expect("the command runs");
     let told = String::from_utf8_lossy(&told.stdout).into_owned();
@@ -76,6 +79,17 @@ fn an_outage_that_the_new_primary_did_not_see_begin_has_no_known_length() {
     assert_eq!(change["stall_ms"], Value::Null, "{change:#}");
     let text = change["text"].as_str().expect("a sentence");
     assert!(text.contains("writes stood still for an unknown time, at least "), "{text}");
+}
+
+#[test]
+fn a_replica_that_stops_cleanly_is_not_called_dead() {
+    let mut cluster = Cluster::ready(DEMO);
+    let (view, primary) = cluster.primary();
+    let replica = (1..=3).find(|id| *id != primary).expect("another");
+    cluster.node(replica).stop();
+    cluster.post("why", "one-write-finds-out");
+    let change = after(&cluster, view, "set_offline");
+    assert_eq!(change["cause"]["text"], format!("node {replica} stopped or crashed (connection reset)"));
 }
 
 #[test]

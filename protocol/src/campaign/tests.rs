@@ -464,7 +464,7 @@ fn section_12_the_cause_lists_what_each_voter_saw_and_the_decision_who_voted() {
     }
     let next = proposal(&campaign.step(at(80), promise(witness(2))));
     let seen = "connection reset, seen by 1, 2, w2; no answer for 3000 ms, seen by w1";
-    assert_eq!(next.cause.to_string(), format!("node 3 died ({seen})"));
+    assert_eq!(next.cause.to_string(), format!("node 3 stopped or crashed ({seen})"));
     assert_eq!((next.cause.asked_by, next.cause.at), (NodeId(2), at(40).wall), "when it was noticed");
     let accept = |from| Input::Peer(from, PeerMessage::Accepted { view: V1, ballot, answer: BallotAnswer::Yes(None) });
     let _ = campaign.step(at(81), accept(node(2)));

@@ -47,8 +47,8 @@ async fn why_the_view_changed_as_a_sentence_and_field_by_field() {
     let change = &body["changes"][0];
     assert_eq!(
         change["text"],
-        "node 3 died (connection reset, seen by 1, 2, gateway-1); view 8, primary 2, decided by 3 of 5 votes in 41 ms; \
-         writes stood still for 64 ms"
+        "node 3 stopped or crashed (connection reset, seen by 1, 2, gateway-1); view 8, primary 2, \
+         decided by 3 of 5 votes in 41 ms; writes stood still for 64 ms"
     );
     assert_eq!(change["at"], "2023-11-14T22:13:20.000123Z");
     assert_eq!(change["cause"]["reasons"], json!([{"kind": "primary_lost", "who": "3", "fault": null, "ms": null}]));
