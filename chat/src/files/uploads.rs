@@ -21,6 +21,8 @@ const REMOVED_MAX: usize = 10;
 /// The limits for the unattached files of one user. The bytes are enough for two messages with the largest files.
 const OWN_FILES_MAX: usize = 1_000;
 const OWN_BYTES_MAX: u64 = 200 << 20;
+/// They also take at most one of this many equal shares of the room for all files. The newest file always stays.
+const SHARES: u64 = 4;
 
 /// The ids and announced sizes of a user's unattached files, oldest first.
 type Own = Vec<(Timestamp, u32)>;
@@ -40,7 +42,10 @@ pub(crate) fn begin(
     let mut own = own(store, user)?;
     own.push((id, info.bytes));
     let mut bytes: u64 = own.iter().map(|(_, bytes)| u64::from(*bytes)).sum();
-    while own.len() > OWN_FILES_MAX || (own.len() > 1 && bytes > OWN_BYTES_MAX) {
+    let own_bytes_max = OWN_BYTES_MAX.min(bytes_max / SHARES);
+    // Otherwise each removal would write the list again.
+    store.delete(keys::uploads_of(user));
+    while own.len() > OWN_FILES_MAX || (own.len() > 1 && bytes > own_bytes_max) {
         let (oldest, its_bytes) = own.remove(0);
         bytes -= u64::from(its_bytes);
         files::remove(store, oldest)?;

@@ -83,7 +83,21 @@ impl Uploads {
         let bytes_max = self.has_guards.then_some(*bytes_max);
         let upload = Upload { index, channel, user, info, parts: Vec::new(), message: None, removed: None, bytes_max };
         self.all.insert(id, upload);
+        if let Some(bytes_max) = bytes_max {
+            self.keep_share(index, id, bytes_max / 4);
+        }
         true
+    }
+
+    /// Keeps the file `newest`, and as many of its user's latest unattached files as fit into the share.
+    fn keep_share(&mut self, index: Index, newest: Timestamp, share_bytes: u64) {
+        let (user, mut bytes) = (self.all[&newest].user.clone(), 0);
+        for (id, upload) in self.all.iter_mut().rev() {
+            if upload.user == user && upload.bytes_max.is_some() && upload.message.is_none() && upload.is_there(index) {
+                bytes += u64::from(upload.info.bytes);
+                upload.removed = Some(index).filter(|_| bytes > share_bytes && *id != newest);
+            }
+        }
     }
 
     /// Returns true if the part is the next one, or is already stored.

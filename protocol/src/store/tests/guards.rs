@@ -187,6 +187,25 @@ fn a_user_with_too_many_unattached_files_loses_the_oldest_and_nobody_else_loses_
 }
 
 #[test]
+fn the_unattached_files_of_a_user_take_a_quarter_of_a_small_store_or_are_one_file() {
+    let upload = |cluster: &mut Cluster, name, bytes: u32| {
+        let id = cluster.done(name, Proof::Gateway, begin(bytes, 1_000));
+        cluster.done(name, Proof::Gateway, part(id, 0, bytes as usize));
+        id
+    };
+    for (version, kept) in [(9, 8), (10, 2)] {
+        let mut cluster = Cluster::team(version);
+        let eves = [(); 8].map(|()| upload(&mut cluster, "eve", 125));
+        let there = eves.into_iter().filter(|id| cluster.read_by("eve", Query::File(ReadFile { id: *id })).is_ok());
+        assert_eq!(Vec::from_iter(there), eves[8 - kept..], "version {version}");
+        if version == 10 {
+            let large = upload(&mut cluster, "bob", 750);
+            cluster.by("bob", post("general", "a file", vec![PostPart::Files(vec![large])])).expect("posted");
+        }
+    }
+}
+
+#[test]
 fn one_operation_removes_ten_abandoned_uploads_also_beside_another_one() {
     let mut cluster = Cluster::team(9);
     for _ in 0..25 {
