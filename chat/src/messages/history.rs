@@ -30,14 +30,16 @@ pub(crate) fn page(
     store: &Overlay<'_>,
     channel: &ChannelName,
     page: &Page,
-    hidden: &HiddenReplies,
+    mut hidden: HiddenReplies,
 ) -> Result<MessagePage> {
     let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Capacity::of(page.limit));
     let (mut has_edits, mut rest) = (false, *page);
     loop {
-        let mut skip_to = None;
+        let (mut skip_to, mut unread) = (None, None);
         blocks::walk(store.kv(), channel, &rest, &mut |record, packed| {
             let (id, _, text) = record;
+            unread = hidden.rest_at(id, page);
+            stop_if(unread.is_some())?;
             if hidden.has(id) {
                 skip_to = hidden.end_of_long(id, page);
                 return stop_if(skip_to.is_some());
@@ -48,15 +50,18 @@ pub(crate) fn page(
             ids.push(id);
             ControlFlow::Continue(())
         })?;
-        let Some(last) = skip_to else { break };
-        rest = page.beyond(last);
+        match (unread, skip_to) {
+            (Some(unread), _) => (rest, hidden) = (unread, HiddenReplies::of(store, channel, &unread)?),
+            (None, Some(last)) => rest = page.beyond(last),
+            (None, None) => break,
+        }
     }
     let mut has_more = room.has_more;
     if has_edits {
         has_more |= fill_in_edits(store, channel, &mut shown, page.limit)?;
         ids.truncate(shown.len());
     }
-    let (starred, full_at) = stars_of(store, channel, &ids, hidden, keys::direction(page))?;
+    let (starred, full_at) = stars_of(store, channel, &ids, keys::direction(page))?;
     if let Some(id) = full_at {
         shown.cut_at(id);
         has_more = true;
@@ -93,7 +98,6 @@ fn stars_of(
     store: &Overlay<'_>,
     channel: &ChannelName,
     ids: &[Timestamp],
-    hidden: &HiddenReplies,
     direction: Direction,
 ) -> Result<(Starred, Option<Timestamp>)> {
     let (mut found, mut starred, mut bytes) = (Vec::new(), Vec::new(), 0);
@@ -101,7 +105,8 @@ fn stars_of(
     let range = keys::starred_between(channel, *first, *last);
     store.kv().scan(Table::Store, &range, direction, &mut |key, value| {
         let id = keys::id_of(key)?;
-        if !hidden.has(id) {
+        // The page may leave out replies. Its ids ascend or descend.
+        if ids.binary_search_by(|other| if ids[0] == *first { other.cmp(&id) } else { id.cmp(other) }).is_ok() {
             found.push((id, decode(key, value)?));
         }
         Ok(ControlFlow::Continue(()))

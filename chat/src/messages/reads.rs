@@ -55,7 +55,7 @@ impl Read for ReadHistory {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<MessagePage, Failure> {
         channels::require_visible(store, reader, &self.channel)?;
-        Ok(history::page(store, &self.channel, &self.page, &HiddenReplies::default())?)
+        Ok(history::page(store, &self.channel, &self.page, HiddenReplies::default())?)
     }
 }
 
@@ -82,6 +82,6 @@ impl Read for ReadWithoutHiddenReplies {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<MessagePage, Failure> {
         let Self { channel, page } = self;
         channels::require_visible(store, reader, channel)?;
-        Ok(history::page(store, channel, page, &HiddenReplies::of(store, channel, page)?)?)
+        Ok(history::page(store, channel, page, HiddenReplies::of(store, channel, page)?)?)
     }
 }

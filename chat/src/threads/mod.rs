@@ -22,8 +22,6 @@ use crate::types::time::Timestamp;
 
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
 const LONG_RUN: u32 = 100;
-/// A page allows for this many runs that follow another one directly. The undo of an import can leave one such run.
-const ADJACENT_RUNS_MAX: usize = 8;
 
 /// The first message of the thread that a reply to this message joins.
 pub(crate) fn first(
@@ -111,14 +109,18 @@ struct Run {
 
 /// The hidden replies within a page.
 #[derive(Default)]
-pub(crate) struct HiddenReplies(Vec<Run>);
+pub(crate) struct HiddenReplies {
+    runs: Vec<Run>,
+    /// The first hidden reply, in page order, of the runs that were not read.
+    unread_from: Option<Timestamp>,
+}
 
 impl HiddenReplies {
-    /// Reads all runs that the page can reach. A visible message separates any two runs, so the page limit bounds their
-    /// number.
+    /// Reads the runs that the page can reach if a visible message separates any two of them. The undo of an import can
+    /// remove such messages, so a page must ask `rest_at`.
     pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, page: &Page) -> Result<Self> {
         // The page reads one more message for `has_more`, and a run may lie at each end.
-        let runs_max = page.limit.min(PAGE_MAX) as usize + 2 + ADJACENT_RUNS_MAX;
+        let runs_max = page.limit.min(PAGE_MAX) as usize + 2;
         let (mut runs, mut rest) = (Vec::<Run>::new(), *page);
         loop {
             let range = keys::all_hidden(channel, &rest);
@@ -138,8 +140,19 @@ impl HiddenReplies {
             run.read += 1; // Above `LONG_RUN`, so that the next pass does not seek past this run again.
             rest = page.beyond(if page.ascending { run.newest } else { run.oldest });
         }
+        let unread_from = runs.get(runs_max).map(|run| run.newest);
+        runs.truncate(runs_max);
         runs.sort_unstable_by_key(|run| run.newest);
-        Ok(Self(runs))
+        Ok(Self { runs, unread_from })
+    }
+
+    /// The rest of the page from message `id` on, if that message lies beyond the runs that were read.
+    pub(crate) fn rest_at(&self, id: Timestamp, page: &Page) -> Option<Page> {
+        let from = self.unread_from?;
+        match page.ascending {
+            true => (id >= from).then(|| page.beyond(Timestamp(id.0.saturating_sub(1)))),
+            false => (id <= from).then(|| page.beyond(Timestamp(id.0.saturating_add(1)))),
+        }
     }
 
     pub(crate) fn has(&self, id: Timestamp) -> bool {
@@ -147,8 +160,8 @@ impl HiddenReplies {
     }
 
     fn run(&self, id: Timestamp) -> Option<&Run> {
-        let index = self.0.partition_point(|run| run.newest < id);
-        self.0.get(index).filter(|run| run.oldest <= id)
+        let index = self.runs.partition_point(|run| run.newest < id);
+        self.runs.get(index).filter(|run| run.oldest <= id)
     }
 
     /// The last message of a long run, in page order. `None` for a short run, which is faster to scan.
