@@ -5,14 +5,13 @@
 //! Not here: the form of the files (`lockstep_slack::archive::writer`).
 
 use super::backup::Source;
-use super::import::progress::Phase;
+use super::import::progress::{Phase, on_interruption};
 use super::restore::Installer;
 use super::settings_file::SettingsFile;
 use super::terminal::print;
 use super::{Failure, block_on};
 use crate::backup::folder_of;
 use clap::{Args, Subcommand};
-use lockstep_console::Stops;
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
@@ -28,9 +27,6 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use tempfile::{NamedTempFile, TempDir};
-
-/// The exit code of a shell for Ctrl-C.
-const INTERRUPTED: i32 = 130;
 
 #[derive(Debug, Args)]
 pub struct Export {
@@ -92,21 +88,19 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
 
 /// A private folder for the copy of the store and the unfinished file. A signal removes it, and ends the process.
 fn work_folder(file: &Path) -> Result<TempDir, Failure> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(ExportError::File)?;
-    let mut stops = runtime.block_on(async { Stops::new() })?;
+    let (sender, made) = std::sync::mpsc::channel::<PathBuf>();
+    on_interruption(move || {
+        let Ok(path) = made.recv() else { return };
+        // The engine can add files meanwhile.
+        while fs::remove_dir_all(&path).is_err_and(|error| error.kind() == ErrorKind::DirectoryNotEmpty) {}
+        complain("lockstep: the export was interrupted, and its temporary files are removed");
+    })?;
     // Beside the file, because the system's folder for temporary files is often in memory.
     let mut folder = tempfile::Builder::new();
     let folder = folder.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
     let folder = folder.tempdir_in(folder_of(file));
     let folder = folder.map_err(|error| Failure::new(format!("{}: {error}; choose another name", file.display())))?;
-    let path = folder.path().to_owned();
-    std::thread::spawn(move || {
-        runtime.block_on(stops.next());
-        // The engine can add files meanwhile.
-        while fs::remove_dir_all(&path).is_err_and(|error| error.kind() == ErrorKind::DirectoryNotEmpty) {}
-        complain("lockstep: the export was interrupted, and its temporary files are removed");
-        std::process::exit(INTERRUPTED);
-    });
+    let _ = sender.send(folder.path().to_owned());
     Ok(folder)
 }
 

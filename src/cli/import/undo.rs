@@ -5,7 +5,7 @@
 
 use super::cluster::{Cluster, Held};
 use super::plan::split;
-use super::progress::Phase;
+use super::progress::{self, Phase};
 use crate::cli::settings_file::SettingsFile;
 use crate::cli::terminal::{moment, print, safe};
 use crate::cli::{Failure, block_on};
@@ -120,6 +120,9 @@ fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, Failure> {
 }
 
 pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> Result<(), Failure> {
+    if !dry_run {
+        progress::report_interruption("undo")?;
+    }
     let (name, found, removed) = block_on(async {
         let cluster = Cluster::new(Some(&config.find()?), *dry_run)?;
         let links = cluster.links().await?;
