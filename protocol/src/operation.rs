@@ -11,6 +11,7 @@ pub use lockstep_chat::channels::attributes::*;
 pub use lockstep_chat::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
 pub use lockstep_chat::export;
 pub use lockstep_chat::files::{FILE_BYTES_MAX, FILES_MAX, PART_BYTES_MAX};
+pub use lockstep_chat::imports::listed_files::{LISTED_FILES_MAX, ListedFile};
 pub use lockstep_chat::imports::records::{EMPTIED, ImportProgress, ImportedArchive, ImportedPerson};
 pub use lockstep_chat::imports::update::Difference;
 pub use lockstep_chat::ops::*;

@@ -3,7 +3,8 @@
 //! The cluster remembers people, conversations and messages by their ids at Slack. So the command can run again after a
 //! crash, or with another archive, and writes only the differences.
 //!
-//! Reading order: `cluster` (the calls), `prepare` and `plan` (all decisions, before the first write), `writer`, `undo`.
+//! Reading order: `cluster` (the calls), `prepare`, `reassign` and `plan` (all decisions, before the first write),
+//! `writer`, `undo`.
 //!
 //! Not here: the format of the archive (`lockstep_slack::archive`).
 
@@ -11,6 +12,7 @@ mod cluster;
 mod plan;
 mod prepare;
 pub(super) mod progress;
+mod reassign;
 mod undo;
 mod writer;
 
@@ -116,6 +118,9 @@ fn show(arguments: &Slack, report: &Report) -> ExitCode {
 }
 
 async fn import(arguments: &Slack) -> Result<Report, Failure> {
+    if !arguments.dry_run {
+        progress::report_interruption("import")?;
+    }
     let mut walk = prepare::open(arguments)?;
     let config = (!arguments.dry_run || arguments.config.is_named()).then(|| arguments.config.find()).transpose()?;
     let cluster = Cluster::new(config.as_deref(), arguments.dry_run)?;
@@ -182,6 +187,7 @@ async fn messages(
     phase: &'static str,
 ) -> Result<Report, Failure> {
     let phase = Phase::of(phase, walk.day_count());
+    writer.is_outdated = walk.is_outdated;
     walk.days_read = phase.done.clone();
     let (sender, mut steps) = mpsc::channel(STEPS_MAX);
     let reading = std::thread::spawn(move || walk.run(&folders, &mut |step| sender.blocking_send(step).ok()));

@@ -1,5 +1,7 @@
 //! A second import of a Slack export, and its undo.
 
+mod corrections;
+mod deleted_files;
 mod files;
 mod memory;
 

@@ -2,6 +2,7 @@
 //!
 //! Only an undo removes these records. So a second import adds only new messages, and brings no deleted one back.
 
+pub mod listed_files;
 pub mod ops;
 pub mod reads;
 pub mod records;
@@ -75,7 +76,7 @@ pub(crate) fn add<'e>(
             ImportedDetail::EditedAt(at) => message_notes.push(Note::EditedAt(*at)),
             ImportedDetail::DeletedAt(at) => message_notes.push(Note::DeletedAt(*at)),
             ImportedDetail::ChangedHere(at) => context.store.put(records::changed_here(channel, id), encode(at)),
-            ImportedDetail::Gone => {}
+            ImportedDetail::Gone | ImportedDetail::Files(_) | ImportedDetail::RemainingFiles(_) => {}
             ImportedDetail::Extras(extras) => {
                 message_notes.push(Note::HasExtras);
                 context.store.put(keys::extras(channel, id), extras.as_str().as_bytes().to_vec());
@@ -92,6 +93,9 @@ pub(crate) fn add<'e>(
                 users.iter().try_for_each(|user| stars::set(context.store, (channel, id), user, true).map(drop))?;
             }
         }
+    }
+    if let Some(remaining) = update::remaining_files(message, false) {
+        context.store.put(records::remaining_files(channel, id), encode(&remaining));
     }
     context.messages.add(channel, (id, message.user.as_str(), message.text.as_str()));
     notes::put(context.store, channel, id, message_notes);

@@ -211,6 +211,7 @@ fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Resul
     if records::is_changed_here(store, key, &all)? {
         with.extend(records::changed_at(&all).map(ImportedDetail::ChangedHere));
     }
+    with.extend(store.read(&records::remaining_files(channel, id))?.map(ImportedDetail::RemainingFiles));
     with.extend((!message.starred_by.is_empty()).then_some(ImportedDetail::Stars(message.starred_by)));
     Ok((ImportedMessage { posted_at, user: message.user, text: message.text, with }, notes::files(&all).to_vec()))
 }

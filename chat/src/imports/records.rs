@@ -83,6 +83,11 @@ pub(crate) fn changed_here(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["h", channel.as_str()], Some(id.0))
 }
 
+/// Holds the files that the source still lists, once it has deleted one. So an older archive brings none back.
+pub(crate) fn remaining_files(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    compose(b'I', &["f", channel.as_str()], Some(id.0))
+}
+
 /// Holds [`EMPTIED`] for a placeholder that an undo has left, and later the time at which an import filled it again.
 pub(crate) fn undone(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["u", channel.as_str()], Some(id.0))

@@ -42,6 +42,7 @@ pub(crate) fn message(
     } else if !is_deleted_here {
         update::empty(store, (&block, id), &mut notes, context.at)?;
         stars::clear(store, key)?;
+        store.delete(records::remaining_files(channel, id));
         notes::put(store, channel, id, notes);
         store.put(records::undone(channel, id), encode(&records::EMPTIED));
     }
@@ -56,6 +57,7 @@ fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, may_return: bo
     store.delete(records::changed(channel, id));
     store.delete(records::changed_here(channel, id));
     store.delete(records::undone(channel, id));
+    store.delete(records::remaining_files(channel, id));
     if may_return {
         store.delete(keys::imported(channel, notes::posted_at(id, &notes)));
     }

@@ -1,7 +1,9 @@
 //! Brings the later edits, deletions and reactions of the source into messages that were imported before.
 //!
 //! An edit or a deletion that a user made here always stays. An older archive changes no text.
+//! A file that the source has deleted goes, also from a message that was edited here.
 
+use crate::imports::listed_files::{self, LISTED_FILES_MAX, ListedFile};
 use crate::imports::ops::{ImportedDetail, ImportedMessage};
 use crate::imports::records;
 use crate::request::context::Context;
@@ -11,7 +13,7 @@ use crate::table::{blocks, keys, notes};
 use crate::types::events::Change;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, Emoji, UserName};
-use crate::types::notes::Note;
+use crate::types::notes::{File, Note};
 use crate::types::time::Timestamp;
 use crate::{files, imports, reactions, stars};
 use serde::{Deserialize, Serialize};
@@ -23,10 +25,12 @@ pub enum Difference {
     /// An undo has left a placeholder, which gets its content again.
     Emptied,
     Same,
-    /// `has_new_text` stands for an edit or a deletion. `reactions` counts the new ones.
+    /// `has_new_text` stands for an edit or a deletion. `reactions` counts the new ones, and `deleted_files` the
+    /// files that go.
     Changed {
         has_new_text: bool,
         reactions: u32,
+        deleted_files: u32,
     },
 }
 
@@ -53,6 +57,57 @@ fn new_reactions<'m>(
     Ok(new)
 }
 
+fn listed_files(message: &ImportedMessage) -> Option<&[ListedFile]> {
+    let listed =
+        message.with.iter().find_map(|part| if let ImportedDetail::Files(all) = part { Some(all) } else { None });
+    listed.filter(|all| all.len() <= LISTED_FILES_MAX).map(Vec::as_slice)
+}
+
+/// The files that the source still has, if it has deleted one. With `has_lost_one`, that is known without a mark.
+pub(super) fn remaining_files(message: &ImportedMessage, has_lost_one: bool) -> Option<Vec<ListedFile>> {
+    let listed = listed_files(message).filter(|all| has_lost_one || all.contains(&ListedFile::Deleted));
+    let remaining = listed.map(|all| all.iter().copied().filter(|file| *file != ListedFile::Deleted).collect());
+    let moved =
+        |part: &ImportedDetail| if let ImportedDetail::RemainingFiles(all) = part { Some(all.clone()) } else { None };
+    remaining.or_else(|| message.with.iter().find_map(moved))
+}
+
+/// How the files of a stored message follow the source.
+struct FileChange {
+    deleted: Vec<File>,
+    /// The new value under `records::remaining_files`.
+    remaining: Option<Vec<ListedFile>>,
+}
+
+fn file_change(store: &Overlay<'_>, key: MessageKey<'_>, notes: &[Note], new: &ImportedMessage) -> Result<FileChange> {
+    let deleted = listed_files(new).map(|all| listed_files::deleted(notes::files(notes), all)).unwrap_or_default();
+    let known: Option<Vec<ListedFile>> = store.read(&records::remaining_files(key.0, key.1))?;
+    // A message never gains a file at the source, so a longer list is an older one.
+    let is_news = |all: &Vec<_>| known.as_ref().is_none_or(|known| all.len() <= known.len() && all != known);
+    let remaining = remaining_files(new, known.is_some() || !deleted.is_empty()).filter(is_news);
+    Ok(FileChange { deleted, remaining })
+}
+
+/// Returns whether a file went. The caller stores the notes.
+fn follow_files(
+    store: &mut Overlay<'_>,
+    (channel, id): MessageKey<'_>,
+    notes: &mut Vec<Note>,
+    new: &ImportedMessage,
+) -> Result<bool> {
+    let FileChange { deleted, remaining } = file_change(store, (channel, id), notes, new)?;
+    if let Some(remaining) = remaining {
+        store.put(records::remaining_files(channel, id), encode(&remaining));
+    }
+    deleted.iter().try_for_each(|file| files::remove(store, file.id))?;
+    notes.retain_mut(|note| {
+        let Note::Files(all) = note else { return true };
+        all.retain(|file| !deleted.contains(file));
+        !all.is_empty()
+    });
+    Ok(!deleted.is_empty())
+}
+
 pub(crate) fn difference(store: &Overlay<'_>, channel: &ChannelName, message: &ImportedMessage) -> Result<Difference> {
     let Some(id) = imports::id_of(store, channel, message.posted_at)? else { return Ok(Difference::New) };
     let notes = notes::of(store, channel, id)?;
@@ -66,7 +121,10 @@ pub(crate) fn difference(store: &Overlay<'_>, channel: &ChannelName, message: &I
     let is_later = deleted_at(message).is_some() || edited_at(message) > records::changed_at(&notes);
     let has_new_text = is_later && !records::is_changed_here(store, (channel, id), &notes)?;
     let reactions = u32::try_from(new_reactions(store, (channel, id), message)?.len()).unwrap_or(u32::MAX);
-    Ok(if has_new_text || reactions > 0 { Difference::Changed { has_new_text, reactions } } else { Difference::Same })
+    let FileChange { deleted, remaining } = file_change(store, (channel, id), &notes, message)?;
+    let deleted_files = u32::try_from(deleted.len()).unwrap_or(u32::MAX);
+    let is_changed = has_new_text || reactions > 0 || deleted_files > 0 || remaining.is_some();
+    Ok(if is_changed { Difference::Changed { has_new_text, reactions, deleted_files } } else { Difference::Same })
 }
 
 /// Applies the [`difference`] of a known message. Returns whether there was one.
@@ -92,12 +150,20 @@ pub(crate) fn apply(
             users.iter().try_for_each(|user| stars::set(context.store, key, user, true).map(drop))?;
         }
     }
+    let has_lost_file = follow_files(context.store, key, &mut notes, message)?;
+    // The text of a message without words names its files.
+    let is_retold = has_lost_file
+        && !message.text.as_str().is_empty()
+        && edited_at(message) == records::changed_at(&notes)
+        && !records::is_changed_here(context.store, key, &notes)?;
     if let Some(at) = deleted_at(message).filter(|_| has_new_text) {
         empty(context.store, (&block, id), &mut notes, at)?;
         context.emit(Change::MessageDeleted { channel: channel.clone(), id });
-    } else if has_new_text {
-        blocks::set_text(context.store, &block, id, Some(&message.text))?;
-        replace_notes(context.store, key, &mut notes, message);
+    } else if has_new_text || has_lost_file {
+        if has_new_text || is_retold {
+            blocks::set_text(context.store, &block, id, Some(&message.text))?;
+            replace_notes(context.store, key, &mut notes, message);
+        }
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
     }
     for part in message.with.iter().filter(|_| has_new_text) {

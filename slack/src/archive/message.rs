@@ -9,8 +9,8 @@ use lockstep_api::slack::content::Content;
 use lockstep_api::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, ImportedDetail, ImportedMessage, TEXT_CHARS_MAX, Text,
-    UserName, slack,
+    Emoji, Extras, FILE_BYTES_MAX, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile,
+    TEXT_CHARS_MAX, Text, UserName, slack,
 };
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -18,9 +18,9 @@ use std::collections::HashSet;
 
 /// The mark at the end of a text that was cut.
 const CUT: &str = " […]";
-/// The cluster stores no ids of Slack's files, so an import cannot tell which file of a message to remove.
-const FILE_DELETED: &str = "file that was deleted, or is hidden by Slack: if an earlier import brought it, it stays \
-                            here until its author or an admin deletes the message";
+const FILE_HIDDEN: &str = "file that Slack hides, for example by the limit of a free plan: an imported copy stays";
+const FILES_UNCLEAR: &str = "message with a deleted and a hidden file, which both lack a name: if an earlier import \
+                             brought files, check that only the hidden one stays";
 
 enum Subtype {
     Message,
@@ -58,6 +58,8 @@ pub struct Upload {
     pub posted_at: Timestamp,
     /// Its position among the uploads of this message.
     pub position: usize,
+    /// The number of files that its message has at the source, with this one.
+    pub siblings: usize,
     pub name: FileName,
     pub media_type: String,
     pub path: String,
@@ -67,10 +69,16 @@ pub struct Upload {
 pub struct Reader<'a> {
     pub walk: &'a mut Walk,
     pub uploads: Vec<Upload>,
+    /// The `ts` of the records that have neither a text nor a file.
+    bare: Vec<Timestamp>,
     /// The `ts` of all messages so far.
     seen: HashSet<u64>,
     /// The `ts` of the placeholders from `missing_start`.
     placeholders: HashSet<u64>,
+}
+
+fn is_deleted(file: &Value) -> bool {
+    file["mode"] == "tombstone"
 }
 
 /// Parses a record. The result is null if that fails.
@@ -119,7 +127,12 @@ fn own_content(record: &Value) -> Option<(Text, Option<Extras>)> {
 
 impl<'a> Reader<'a> {
     pub fn new(walk: &'a mut Walk) -> Self {
-        Self { walk, uploads: Vec::new(), seen: HashSet::new(), placeholders: HashSet::new() }
+        Self { walk, uploads: Vec::new(), bare: Vec::new(), seen: HashSet::new(), placeholders: HashSet::new() }
+    }
+
+    /// The `ts` of the messages that were left out as empty. An earlier import may have brought them with a file.
+    pub fn bare(&self) -> Vec<Timestamp> {
+        self.bare.iter().copied().filter(|at| !self.seen.contains(&at.0) || self.placeholders.contains(&at.0)).collect()
     }
 
     /// The messages of a day file, oldest first. A placeholder from `missing_start` comes right before its first reply.
@@ -193,8 +206,9 @@ impl<'a> Reader<'a> {
         } else {
             record
         };
-        let files = self.files(record, at, place);
-        let Some(content) = own_content(record).or_else(|| self.content(record, files, place)) else {
+        let (links, files) = self.files(record, at, place);
+        let Some(content) = own_content(record).or_else(|| self.content(record, links, place)) else {
+            self.bare.extend(files.is_empty().then_some(at));
             self.walk.report.leave_out("message without a text", place);
             return None;
         };
@@ -204,6 +218,7 @@ impl<'a> Reader<'a> {
         };
         let mut with = self.details(record, (at, kind), place);
         with.extend(content.1.map(ImportedDetail::Extras));
+        with.extend((!files.is_empty()).then_some(ImportedDetail::Files(files)));
         Some(ImportedMessage { posted_at: at, user, text: content.0, with })
     }
 
@@ -262,24 +277,37 @@ impl<'a> Reader<'a> {
         text.chars().take(TEXT_CHARS_MAX - CUT.len()).chain(CUT.chars()).collect()
     }
 
-    /// Adds the files whose contents can be imported to `uploads`. Returns attachments with links to the others. If the
-    /// message has no text, the attachments also name the uploads.
-    fn files(&mut self, record: &Value, posted_at: Timestamp, place: &str) -> Vec<Value> {
-        let (mut links, mut position) = (Vec::new(), 0);
+    /// Adds the files whose contents can be imported to `uploads`. Returns attachments with links to the others, and the
+    /// list of all files. If the message has no text, the attachments also name the uploads and the deleted files.
+    fn files(&mut self, record: &Value, posted_at: Timestamp, place: &str) -> (Vec<Value>, Vec<ListedFile>) {
+        let (mut links, mut listed, mut position) = (Vec::new(), Vec::new(), 0);
         let files = record["files"].as_array().into_iter().flatten().chain([&record["file"]]);
-        for file in files.filter(|file| file.is_object()) {
+        let files: Vec<_> = files.filter(|file| file.is_object()).collect();
+        let siblings = files.iter().filter(|file| !is_deleted(file)).count();
+        // A message needs a text.
+        let fallback = |title: &str| text(record, "text").trim().is_empty().then(|| json!({ "fallback": title }));
+        for file in files {
+            if is_deleted(file) {
+                listed.push(ListedFile::Deleted);
+                links.extend(fallback("This file was deleted."));
+                continue;
+            }
             let Some(title) = [text(file, "name"), text(file, "title")].into_iter().find(|name| !name.is_empty())
             else {
-                self.walk.report.lose(FILE_DELETED, place);
+                listed.push(ListedFile::Hidden);
+                self.walk.report.lose(FILE_HIDDEN, place);
                 continue;
             };
-            match (self.content_of(file, place), FileName::without_direction_marks(&title.replace(['/', '\\'], "-"))) {
+            let (path, name) =
+                (self.content_of(file, place), FileName::without_direction_marks(&title.replace(['/', '\\'], "-")));
+            let bytes = path.as_ref().and_then(|path| self.walk.files.size(path)).or(file["size"].as_u64());
+            listed.push(ListedFile::named(name.as_ref().map_or(title, FileName::as_str), bytes));
+            match (path, name) {
                 (Some(path), Ok(name)) if position < FILES_MAX => {
                     let media_type = text(file, "mimetype").to_owned();
-                    self.uploads.push(Upload { posted_at, position, name, media_type, path });
+                    self.uploads.push(Upload { posted_at, position, siblings, name, media_type, path });
                     position += 1;
-                    // A message needs a text.
-                    links.extend(text(record, "text").trim().is_empty().then(|| json!({ "fallback": title })));
+                    links.extend(fallback(title));
                 }
                 _ => {
                     self.walk
@@ -289,7 +317,11 @@ impl<'a> Reader<'a> {
                 }
             }
         }
-        links
+        if listed.contains(&ListedFile::Deleted) && listed.contains(&ListedFile::Hidden) {
+            self.walk.report.lose(FILES_UNCLEAR, place);
+        }
+        listed.truncate(LISTED_FILES_MAX + 1); // Still too long to remove a file.
+        (links, listed)
     }
 
     /// The path of a file's content, unless it is empty or too large. Slack's own archives have none. slackdump keeps

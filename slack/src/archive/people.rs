@@ -40,6 +40,8 @@ pub struct People {
     pub new: Vec<ImportedPerson>,
     /// Existing accounts that the import disables.
     pub leavers: Vec<UserName>,
+    /// The people whom the operator gives another account now: the id at Slack, the old account and the new one.
+    pub reassigned: Vec<(String, UserName, UserName)>,
 }
 
 /// Shortens a text to one line that fits a title or a display name.
@@ -110,6 +112,7 @@ impl Walk {
             ImportedPerson { source, name: display_name(name, &user), user, is_disabled: has_left || is_guest };
         if known.as_ref() != Some(&person.user) {
             self.match_account(&person, is_chosen);
+            self.people.reassigned.extend(known.map(|old| (id.to_owned(), old, person.user.clone())));
         }
         self.disable_account(&person, has_left);
         let is_admin = ["is_admin", "is_owner", "is_primary_owner"].iter().any(|role| record[role] == true);

@@ -42,6 +42,8 @@ pub struct Report {
     pub stars: u64,
     /// Files with their contents.
     pub files: u64,
+    /// Files of earlier imports that are removed, because the source has deleted them.
+    pub deleted_files: u64,
     /// Records that are no messages, such as joins. In a conversation that is left out, they count as `left_out`.
     pub events: u64,
     pub users: u64,
@@ -115,10 +117,11 @@ impl Report {
         match difference {
             Difference::New | Difference::Emptied => self.count_new(with),
             Difference::Same => self.known += 1,
-            Difference::Changed { has_new_text, reactions } => {
+            Difference::Changed { has_new_text, reactions, deleted_files } => {
                 let is_deleted = with.iter().any(|part| matches!(part, ImportedDetail::DeletedAt(_)));
                 *(if is_deleted { &mut self.deletions } else { &mut self.edits }) += u64::from(has_new_text);
                 self.reactions += u64::from(reactions);
+                self.deleted_files += u64::from(deleted_files);
                 self.known += 1;
             }
         }
@@ -134,6 +137,7 @@ impl Report {
                 ImportedDetail::Stars(users) => self.stars += users.len() as u64,
                 ImportedDetail::DeletedAt(_) | ImportedDetail::Extras(_) => {}
                 ImportedDetail::ChangedHere(_) | ImportedDetail::Gone => {}
+                ImportedDetail::Files(_) | ImportedDetail::RemainingFiles(_) => {}
             }
         }
     }
@@ -215,11 +219,15 @@ impl Report {
         let span = span.map(|(oldest, newest)| format!(", {:.10} to {:.10}", instant(oldest), instant(newest)));
         let made = if *made > 0 { format!(" and {made} placeholders") } else { String::new() };
         let deletions = if self.deletions > 0 { format!(", {} deletions", self.deletions) } else { String::new() };
+        let gone =
+            if self.deleted_files > 0 { format!(", {} deleted files", self.deleted_files) } else { String::new() };
         vec![
             format!("workspace {workspace}{}", span.unwrap_or_default()),
             format!("{} users, {} conversations ({} private)", self.users, self.channels, self.private),
             format!("{read} messages{made}: {new} new, {known} known from an earlier import, {left_out} left out"),
-            format!("{replies} replies, {edits} edits{deletions}, {reactions} reactions, {stars} stars, {files} files"),
+            format!(
+                "{replies} replies, {edits} edits{deletions}, {reactions} reactions, {stars} stars, {files} files{gone}"
+            ),
             format!("{} notices, such as joins, were skipped", self.events),
         ]
     }

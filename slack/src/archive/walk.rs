@@ -26,6 +26,8 @@ const BATCH_BYTES: usize = 256 << 10;
 pub enum Step {
     People(Vec<ImportedPerson>),
     Messages(Import),
+    /// The `ts` of messages that have neither a text nor a file now.
+    Bare(ChannelName, Vec<Timestamp>),
     /// A file with its content. It follows its message.
     File(ChannelName, Upload, Vec<u8>),
 }
@@ -43,6 +45,8 @@ pub struct Walk {
     pub stars_of: Option<UserName>,
     /// The newest time that the archive mentions.
     pub as_of: Timestamp,
+    /// Whether a newer archive of the workspace was imported before.
+    pub is_outdated: bool,
     /// The number of day files so far, for the progress.
     pub days_read: Arc<AtomicU64>,
     /// The records of `users.json`, until `read_users` takes them.
@@ -54,7 +58,7 @@ pub struct Walk {
 impl Walk {
     pub(super) fn of(files: Files, users: Vec<Value>) -> Self {
         let (ids, people, report, as_of, days_read, lists) = Default::default();
-        Self { files, ids, people, report, stars_of: None, as_of, days_read, users, lists }
+        Self { files, ids, people, report, stars_of: None, as_of, is_outdated: false, days_read, users, lists }
     }
 
     pub(super) fn content(&mut self, path: &str) -> String {
@@ -119,6 +123,7 @@ impl Walk {
             reader.walk.days_read.fetch_add(1, Ordering::Relaxed);
         }
         batch.finish().into_iter().map(write).try_for_each(&mut *send)?;
+        reader.bare().chunks(BATCH_MESSAGES).try_for_each(|all| send(Step::Bare(channel.clone(), all.to_vec())))?;
         for upload in reader.uploads {
             match self.files.bytes(&upload.path) {
                 Some(content) => send(Step::File(channel.clone(), upload, content))?,

@@ -7,9 +7,10 @@ use lockstep_actors::gateway::ClientCall;
 use lockstep_api::parse::names::fresh_key;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
-    Account, Act, Action, Answer, Caller, ChannelName, EMPTIED, Found, ImportAnswer, ImportLink, ImportQuery,
-    ImportedArchive, ImportedPerson, Operation, OperationError, Outcome, PAGE_MAX, Proof, Query, ReadAccess,
-    ReadAccounts, ReadImports, Refusal, ScopedKey, UserName,
+    Account, Act, Action, Answer, Caller, ChannelName, EMPTIED, File, Found, IMPORT_ITEMS_MAX, ImportAnswer,
+    ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Operation,
+    OperationError, Outcome, PAGE_MAX, Proof, Query, ReadAccess, ReadAccounts, ReadImports, Refusal, ScopedKey,
+    UserName,
 };
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -173,6 +174,33 @@ impl Cluster {
     /// The members of a conversation, sorted. With `is_listed`, those that its source has listed.
     pub async fn members(&self, channel: &ChannelName, is_listed: bool) -> Result<Vec<UserName>, Failure> {
         all!(self, Members, |last| ImportQuery::Members { channel: channel.clone(), is_listed, after: last.cloned() })
+    }
+
+    /// The first of these imported messages with their files, at least one. `None` stands for one that is gone.
+    pub async fn copies(
+        &self,
+        channel: &ChannelName,
+        posted_at: impl Iterator<Item = Timestamp>,
+    ) -> Result<Vec<Option<(ImportedMessage, Vec<File>)>>, Failure> {
+        let posted_at = posted_at.take(IMPORT_ITEMS_MAX).collect();
+        match self.ask(ImportQuery::Copies { channel: channel.clone(), posted_at }).await? {
+            Some(ImportAnswer::Copies(copies)) if !copies.is_empty() => Ok(copies),
+            Some(_) => Err(unexpected()),
+            None => Ok(vec![None]),
+        }
+    }
+
+    /// The stored files of an imported message. If the source has deleted one, also the files that it still has.
+    pub async fn files(
+        &self,
+        channel: &ChannelName,
+        posted_at: Timestamp,
+    ) -> Result<(Vec<File>, Option<Vec<ListedFile>>), Failure> {
+        let Some((message, files)) = self.copies(channel, [posted_at].into_iter()).await?.pop().flatten() else {
+            return Ok((Vec::new(), None));
+        };
+        let remaining = |part| if let ImportedDetail::RemainingFiles(all) = part { Some(all) } else { None };
+        Ok((files, message.with.into_iter().find_map(remaining)))
     }
 
     pub async fn has_messages(&self, channel: &ChannelName) -> Result<bool, Failure> {

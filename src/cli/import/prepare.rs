@@ -1,9 +1,9 @@
 //! Compares an archive and the operator's choices with the cluster. Writes nothing, so a preview is the same.
 
-use super::Slack;
 use super::cluster::Cluster;
 use super::plan::{Planner, Target, split};
 use super::progress::Phase;
+use super::{Slack, reassign};
 use crate::cli::Failure;
 use lockstep_api::slack::TEAM;
 use lockstep_protocol::ids::Timestamp;
@@ -35,16 +35,18 @@ pub async fn prepare(cluster: &Cluster, walk: &mut Walk, arguments: &Slack) -> R
     let earlier = archives.iter().map(|(_, archive)| archive).filter(|archive| archive.workspace.as_str() == workspace);
     let times = own.iter().filter_map(|link| link.progress.map(|progress| progress.as_of).or(link.newest));
     let newest = earlier.clone().map(|archive| archive.as_of).chain(times).max().unwrap_or_default();
-    let record = archive_record(walk, arguments).filter(|record| earlier.clone().next_back() != Some(record));
+    let this = archive_record(walk, arguments);
+    let record = this.clone().filter(|record| earlier.clone().next_back() != Some(record));
+    if workspace != TEAM {
+        // Of equally old archives, this takes the one that was imported last.
+        let latest = earlier.filter(|archive| Some(*archive) != this.as_ref()).max_by_key(|archive| archive.as_of);
+        walk.report.notes.extend(order_note(walk.as_of, (newest, latest), arguments.newest));
+    }
     if arguments.newest {
         walk.as_of = walk.as_of.max(Timestamp(newest.0.saturating_add(1)));
     }
     let is_outdated = walk.as_of < newest;
-    if is_outdated && workspace != TEAM {
-        let note = "This archive is older than an earlier one, so known conversations keep their members and privacy. \
-                    If it is the newest, add --newest";
-        walk.report.notes.push(note.to_owned());
-    }
+    walk.is_outdated = is_outdated;
     let has_import_without_ids = own.iter().any(|link| link.progress.is_none_or(|one| one.linked_at == Timestamp(0)));
     let directory = Directory { is_outdated, has_import_without_ids, ..directory(cluster, walk, arguments).await? };
     walk.read_users(directory);
@@ -53,6 +55,8 @@ pub async fn prepare(cluster: &Cluster, walk: &mut Walk, arguments: &Slack) -> R
     if !is_outdated && workspace != TEAM {
         note_missing(walk, &own, &sources);
     }
+    let is_newest = walk.as_of > newest;
+    reassign::check(cluster, walk, (&own, &sources), is_newest).await?;
     let chosen = chosen_channels(&sources, arguments)?;
     let mut planner = Planner::new(cluster, (&links, &chosen), walk.as_of, &mut walk.report).await?;
     let phase = Phase::of("comparing conversations", sources.len());
@@ -66,6 +70,28 @@ pub async fn prepare(cluster: &Cluster, walk: &mut Walk, arguments: &Slack) -> R
         phase.advance(1);
     }
     Ok(Prepared { record, targets, folders })
+}
+
+/// Explains an order of archives that `--newest` decides, or could decide. `newest` is the time that the cluster
+/// follows, and `latest` is the other archive with the newest content.
+fn order_note(
+    as_of: Timestamp,
+    (newest, latest): (Timestamp, Option<&ImportedArchive>),
+    is_declared: bool,
+) -> Option<String> {
+    const KEPT: &str = "so known conversations keep their members and privacy";
+    match latest {
+        Some(ImportedArchive { name, as_of: other, .. }) if is_declared && *other >= as_of => Some(format!(
+            "--newest overrules the members and the privacy in {name}. To take that back, import {name} with --newest"
+        )),
+        _ if is_declared || as_of >= newest => None,
+        Some(other) if other.as_of <= as_of && other.as_of < newest => Some(format!(
+            "An import with --newest outranks this archive, {KEPT}. If that was a mistake, add --newest to this one"
+        )),
+        Some(_) | None => {
+            Some(format!("This archive is older than an earlier one, {KEPT}. If it is the newest, add --newest"))
+        }
+    }
 }
 
 /// Continues an earlier import that has the same conversations under another workspace. Else they would be doubled.

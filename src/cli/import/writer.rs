@@ -2,6 +2,7 @@
 
 use super::cluster::{Cluster, stopped, unexpected};
 use super::plan::Target;
+use super::progress::Phase;
 use super::undo;
 use crate::cli::Failure;
 use lockstep_api::parse::media_type::MediaType;
@@ -10,7 +11,7 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{
     ChangeChannel, ChannelChange, ChannelName, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import, ImportAnswer,
     ImportConversation, ImportFile, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage,
-    ImportedPart, ImportedPerson, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Refusal, ReleaseImport,
+    ImportedPart, ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, PART_BYTES_MAX, Refusal, ReleaseImport,
     SourceChange, Text, UpdateImported, UserName,
 };
 use lockstep_protocol::packed::Packed;
@@ -19,11 +20,17 @@ use lockstep_slack::archive::report::Report;
 use lockstep_slack::archive::walk::Step;
 use std::collections::BTreeMap;
 
+const FILE_DIFFERS: &str = "file that differs from the one of an earlier import";
+
 pub struct Writer<'c> {
     cluster: &'c Cluster,
     answers: Report,
     /// In a dry run, the conversations that have the earlier messages of a target that is about to move.
     pub unmoved: BTreeMap<ChannelName, ChannelName>,
+    /// Whether a newer archive of the workspace was imported before.
+    pub is_outdated: bool,
+    /// The message of the last file, and the positions that its files have got in this run.
+    placed: (Timestamp, Vec<usize>),
 }
 
 /// A message without the long parts, which `ImportQuery::Differences` ignores.
@@ -33,9 +40,9 @@ fn outline(message: &ImportedMessage) -> ImportedMessage {
     ImportedMessage { posted_at, user, text: Text::deleted(), with: with.cloned().collect() }
 }
 
-/// Keeps later imports from bringing the message of this time.
-fn gone(posted_at: Timestamp) -> ImportedMessage {
-    ImportedMessage { posted_at, user: UserName::operator(), text: Text::deleted(), with: vec![ImportedDetail::Gone] }
+/// A message without an author and a text.
+fn blank(posted_at: Timestamp, with: Vec<ImportedDetail>) -> ImportedMessage {
+    ImportedMessage { posted_at, user: UserName::operator(), text: Text::deleted(), with }
 }
 
 /// The stretches of consecutive imported messages, as `ImportReading` takes them.
@@ -51,7 +58,13 @@ fn stretches(messages: &[(Timestamp, Option<Timestamp>)]) -> Vec<(Timestamp, Tim
 
 impl<'c> Writer<'c> {
     pub fn new(cluster: &'c Cluster) -> Self {
-        Self { cluster, answers: Report::default(), unmoved: BTreeMap::new() }
+        Self {
+            cluster,
+            answers: Report::default(),
+            unmoved: BTreeMap::new(),
+            is_outdated: false,
+            placed: Default::default(),
+        }
     }
 
     pub async fn people(&self, people: &[ImportedPerson]) -> Result<(), Failure> {
@@ -87,12 +100,13 @@ impl<'c> Writer<'c> {
     /// may lack some of them.
     pub async fn move_messages(&self, from: &ChannelName, to: &ChannelName) -> Result<(), Failure> {
         let held = self.cluster.held(from).await?;
+        let name = if from.is_private() { "a private conversation".to_owned() } else { format!("#{from}") };
+        let phase =
+            Phase::of(format!("moving the messages of {name}, whose readers see them until the end"), held.len());
         let mut rest = held.as_slice();
         while !rest.is_empty() {
-            let posted_at = rest.iter().take(IMPORT_ITEMS_MAX).map(|held| held.posted_at).collect();
-            let answer = self.cluster.ask(ImportQuery::Copies { channel: from.clone(), posted_at }).await?;
-            let Some(ImportAnswer::Copies(copies)) = answer else { return Err(unexpected()) };
-            rest = rest.get(copies.len().max(1)..).unwrap_or_default();
+            let copies = self.cluster.copies(from, rest.iter().map(|held| held.posted_at)).await?;
+            rest = rest.get(copies.len()..).unwrap_or_default();
             let (messages, files): (Vec<_>, Vec<_>) = copies.into_iter().flatten().unzip();
             // The messages may return to a conversation that has kept placeholders of them.
             self.cluster.write(UpdateImported { channel: to.clone(), messages: messages.clone() }).await?;
@@ -102,11 +116,11 @@ impl<'c> Writer<'c> {
                     self.copy_file(to, (message.posted_at, position), file).await?;
                 }
             }
+            phase.advance(messages.len());
         }
         for part in self.cluster.gone(from).await?.chunks(IMPORT_ITEMS_MAX) {
-            self.cluster
-                .write(Import { channel: to.clone(), messages: part.iter().copied().map(gone).collect() })
-                .await?;
+            let messages = part.iter().map(|at| blank(*at, vec![ImportedDetail::Gone])).collect();
+            self.cluster.write(Import { channel: to.clone(), messages }).await?;
         }
         undo::remove(self.cluster, from, &held, true).await?;
         self.cluster.write(ReleaseImport { channel: from.clone(), keeps_source: false }).await.map(drop)
@@ -129,21 +143,39 @@ impl<'c> Writer<'c> {
         match step {
             Step::People(people) => self.people(&people).await,
             Step::Messages(import) => self.messages(import).await,
+            Step::Bare(channel, posted_at) => self.bare(channel, posted_at).await,
             Step::File(channel, upload, content) => self.upload(&channel, upload, &content).await,
         }
     }
 
-    /// Writes only the messages that are new or have changed.
-    async fn messages(&mut self, Import { channel, messages }: Import) -> Result<(), Failure> {
-        let compared = self.unmoved.get(&channel).unwrap_or(&channel).clone();
+    /// Marks a message without files as such, so that its stored files go. An outdated archive proves no deletion.
+    fn with_files(&self, mut message: ImportedMessage) -> ImportedMessage {
+        if !self.is_outdated && !message.with.iter().any(|part| matches!(part, ImportedDetail::Files(_))) {
+            message.with.push(ImportedDetail::Files(Vec::new()));
+        }
+        message
+    }
+
+    async fn compare(
+        &self,
+        channel: &ChannelName,
+        messages: Vec<ImportedMessage>,
+    ) -> Result<Vec<(ImportedMessage, Difference)>, Failure> {
+        let compared = self.unmoved.get(channel).unwrap_or(channel).clone();
         let query = ImportQuery::Differences { channel: compared, messages: messages.iter().map(outline).collect() };
         let differences = match self.cluster.ask(query).await? {
             Some(ImportAnswer::Differences(all)) => all,
             Some(_) => return Err(unexpected()),
             None => vec![Difference::New; messages.len()],
         };
+        Ok(messages.into_iter().zip(differences).collect())
+    }
+
+    /// Writes only the messages that are new or have changed.
+    async fn messages(&mut self, Import { channel, messages }: Import) -> Result<(), Failure> {
+        let messages = messages.into_iter().map(|message| self.with_files(message)).collect();
         let (mut new, mut changed) = (Vec::new(), Vec::new());
-        for (message, difference) in messages.into_iter().zip(differences) {
+        for (message, difference) in self.compare(&channel, messages).await? {
             self.answers.count(&message, difference);
             match difference {
                 Difference::New => new.push(message),
@@ -165,16 +197,50 @@ impl<'c> Writer<'c> {
         Ok(())
     }
 
+    /// Removes the files that empty messages had in an earlier import.
+    async fn bare(&mut self, channel: ChannelName, posted_at: Vec<Timestamp>) -> Result<(), Failure> {
+        let messages = posted_at.into_iter().map(|at| self.with_files(blank(at, Vec::new()))).collect();
+        let mut changed = Vec::new();
+        for (message, difference) in self.compare(&channel, messages).await? {
+            if let Difference::Changed { deleted_files: count @ 1.., .. } = difference {
+                self.answers.deleted_files += u64::from(count);
+                changed.push(message);
+            }
+        }
+        if !changed.is_empty() {
+            self.cluster.write(UpdateImported { channel, messages: changed }).await?;
+        }
+        Ok(())
+    }
+
     async fn upload(&mut self, channel: &ChannelName, upload: Upload, content: &[u8]) -> Result<(), Failure> {
-        let Upload { posted_at, position, name, media_type, path } = upload;
+        let Upload { posted_at, position, siblings, name, media_type, path } = upload;
         let (kind, pixels) = kind_of(content, MediaType(&media_type)).map_err(stopped)?;
         let info = FileInfo { name, kind, bytes: u32::try_from(content.len()).map_err(stopped)?, pixels };
+        if position == 0 || self.placed.0 != posted_at {
+            self.placed = (posted_at, Vec::new());
+        }
+        let (stored, remaining) = self.cluster.files(self.unmoved.get(channel).unwrap_or(channel), posted_at).await?;
+        // Positions differ between archives, because a file can be deleted, or come without its content.
+        let unplaced = || stored.iter().enumerate().filter(|(position, _)| !self.placed.1.contains(position));
+        let is_deleted = |all: Vec<ListedFile>| stored.len() >= all.len() || !all.iter().any(|file| file.is(&info));
+        let position = match unplaced().find(|(_, file)| file.info == info) {
+            Some((position, _)) => position,
+            None if remaining.is_some_and(is_deleted) => return Ok(()),
+            // A renamed file keeps its size.
+            None if stored.len() >= siblings || unplaced().any(|(_, file)| file.info.bytes == info.bytes) => {
+                self.answers.lose(FILE_DIFFERS, &path);
+                return Ok(());
+            }
+            None => stored.len(),
+        };
+        self.placed.1.push(position);
         match self.put_file(channel, (posted_at, position), (info, content), self.cluster.files_bytes_max()).await? {
             Ok(()) => self.answers.files += 1,
             Err(Refusal::FilesFull) => {
                 self.answers.lose("file without room: raise files.max_bytes, and import again", &path);
             }
-            Err(_) => self.answers.lose("file that differs from the one of an earlier import", &path),
+            Err(_) => self.answers.lose(FILE_DIFFERS, &path),
         }
         Ok(())
     }
@@ -215,6 +281,7 @@ impl<'c> Writer<'c> {
     pub fn complete(self, mut report: Report) -> Report {
         let Report { new, known, replies, edits, deletions, reactions, stars, files, losses, .. } = self.answers;
         report.losses.extend(losses);
+        report.deleted_files = self.answers.deleted_files;
         Report { new, known: known + report.known, replies, edits, deletions, reactions, stars, files, ..report }
     }
 }

@@ -7,14 +7,14 @@ use serde_json::{Value, json};
 
 impl Team {
     /// An export with the one channel `plans`, in this list.
-    fn plans(&self, name: &str, list: &str, day: &[Value]) -> String {
+    pub(super) fn plans(&self, name: &str, list: &str, day: &[Value]) -> String {
         let mut files = vec![users(&["ann", "ben"]), ("plans/2023-11-14.json", json!(day))];
         files.extend((list != "channels.json").then(|| ("channels.json", json!([]))));
         files.push((list, json!([channel("plans", &["ann", "ben"])])));
         self.export(name, &files)
     }
 
-    fn hit(&mut self, word: &str) -> Value {
+    pub(super) fn hit(&mut self, word: &str) -> Value {
         self.get("ann", &format!("/v1/search?q={word}"))["messages"][0].take()
     }
 
@@ -23,7 +23,7 @@ impl Team {
         assert!(self.send("ann", Request::new("DELETE", &path)).status < 300);
     }
 
-    fn undo(&self, import: &str) -> Value {
+    pub(super) fn undo(&self, import: &str) -> Value {
         operator(&self.cluster, &["import", "undo", import])
     }
 }
@@ -93,21 +93,6 @@ fn an_older_archive_gives_nobody_access_after_an_undo() {
     }
     team.import(&second, &[], 0);
     assert_readers_of_the_second_export(&mut team);
-}
-
-#[test]
-fn the_report_says_how_to_remove_a_file_that_slack_has_deleted() {
-    let mut team = Team::new();
-    let message = |file| [with(said("ann", 1, "plan"), "files", json!([file]))];
-    team.export("first", &[("__uploads/F1/a.txt", json!("content"))]);
-    team.import(&team.plans("first", "channels.json", &message(json!({ "id": "F1", "name": "a.txt" }))), &[], 0);
-    let second = team.plans("second", "channels.json", &message(json!({ "id": "F1", "mode": "tombstone" })));
-    let losses = team.import(&second, &[], 1)["losses"].to_string();
-    assert!(losses.contains("it stays here until its author or an admin deletes the message"), "{losses}");
-    let file = format!("/v1/files/{}", text(&team.hit("plan")["files"][0], "id"));
-    assert_eq!(team.send("ann", Request::new("GET", &file)).status, 200);
-    team.delete("plan");
-    assert_eq!(team.send("ann", Request::new("GET", &file)).status, 404);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use crate::channels::conversations::{self, Details};
 use crate::channels::memberships;
 use crate::channels::ops::WrittenChannel;
+use crate::imports::listed_files::ListedFile;
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
 use crate::request::right::Right;
@@ -106,6 +107,7 @@ impl ImportedMessage {
             ImportedDetail::Reaction(_, users) | ImportedDetail::Stars(users) => users.len() * USER_BYTES_MAX,
             ImportedDetail::Reply { .. } | ImportedDetail::EditedAt(_) | ImportedDetail::DeletedAt(_) => 0,
             ImportedDetail::ChangedHere(_) | ImportedDetail::Gone => 0,
+            ImportedDetail::Files(all) | ImportedDetail::RemainingFiles(all) => size_of_val(all.as_slice()),
         };
         self.text.as_str().len() + self.with.iter().map(bytes).sum::<usize>()
     }
@@ -128,10 +130,25 @@ pub enum ImportedDetail {
     Reaction(Emoji, Vec<UserName>),
     /// The users who star it.
     Stars(Vec<UserName>),
-    /// The edit or the deletion of this time was made in this cluster. Only a move sends it, from cluster version 10 on.
+    /// The edit or the deletion of this time was made in this cluster. Only a move sends it.
     ChangedHere(Timestamp),
     /// The message was deleted or has expired here, so only its import record is stored. Sent like `ChangedHere`.
     Gone,
+    /// All files of the message at the source. Stored files that are deleted or missing here are removed.
+    Files(Vec<ListedFile>),
+    /// The source has deleted a file, and still has these. Sent like `ChangedHere`.
+    RemainingFiles(Vec<ListedFile>),
+}
+
+impl ImportedDetail {
+    /// The cluster version that introduced this variant.
+    fn since(&self) -> u16 {
+        match self {
+            Self::Reply { .. } | Self::EditedAt(_) | Self::DeletedAt(_) => 9,
+            Self::Extras(_) | Self::Reaction(..) | Self::Stars(_) => 9,
+            Self::ChangedHere(_) | Self::Gone | Self::Files(_) | Self::RemainingFiles(_) => 10,
+        }
+    }
 }
 
 /// Adds messages of another program to a channel, oldest first. Skips the messages that were imported before.
@@ -146,6 +163,10 @@ pub struct Import {
 
 impl Operation for Import {
     type Output = Imported;
+
+    fn content_since(&self) -> u16 {
+        self.messages.iter().flat_map(|message| &message.with).map(ImportedDetail::since).max().unwrap_or_default()
+    }
 
     fn text_bytes(&self) -> usize {
         self.messages.iter().map(ImportedMessage::bytes).sum()

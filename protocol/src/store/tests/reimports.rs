@@ -6,8 +6,9 @@ use super::{page, starring, user};
 use crate::ids::Timestamp;
 use crate::log::Batch;
 use crate::operation::{
-    Caller, Found, Import, ImportPeople, ImportQuery, ImportedPerson, Label, Outcome, Post, PostPart, Proof, Query,
-    ReadImports, ReadMessage, ReadWithoutHiddenReplies, Refusal, RichPost, Text, UndoImport,
+    Action, Caller, Found, Import, ImportPeople, ImportQuery, ImportedDetail, ImportedPerson, Label, Outcome, Page,
+    Post, PostPart, Proof, Query, ReadImports, ReadMessage, ReadWithoutHiddenReplies, Refusal, RichPost, Text,
+    UndoImport,
 };
 use crate::storage::tests::{channel, posting};
 
@@ -69,13 +70,36 @@ fn replies_stay_hidden_when_an_undo_removes_the_messages_between_them() {
     let mut cluster = cluster();
     cluster.imported("general", vec![message(1, vec![])]);
     let first = cluster.at;
-    for at in 2..7 {
+    for at in 2..42 {
         reply_here(&mut cluster, first);
         cluster.imported("general", vec![message(at, vec![])]);
     }
-    assert_eq!(cluster.try_it("operator", Proof::Operator, undo(&[6, 5, 4, 3, 2])), Ok(Outcome::Imported(5)));
-    let shown = Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel: channel("general"), page: page(1) });
-    assert_eq!(cluster.bench.ids(shown), (vec![first], false));
+    let last = cluster.at;
+    assert_eq!(cluster.try_it("operator", Proof::Operator, undo(&Vec::from_iter(2..41))), Ok(Outcome::Imported(39)));
+    for (ascending, ids) in [(false, [last, first]), (true, [first, last])] {
+        let shown = |limit| {
+            Query::WithoutHiddenReplies(ReadWithoutHiddenReplies {
+                channel: channel("general"),
+                page: Page { ascending, ..page(limit) },
+            })
+        };
+        assert_eq!(cluster.bench.ids(shown(1)), (ids[..1].to_vec(), true));
+        assert_eq!(cluster.bench.ids(shown(2)), (ids.to_vec(), false));
+    }
+}
+
+#[test]
+fn an_import_with_a_detail_of_version_10_needs_that_version() {
+    let since = |with| Action::from(Import { channel: channel("general"), messages: vec![message(6, with)] }).since();
+    assert_eq!(since(reply_to(5)), 9);
+    for detail in [
+        ImportedDetail::ChangedHere(Timestamp(7)),
+        ImportedDetail::Gone,
+        ImportedDetail::Files(Vec::new()),
+        ImportedDetail::RemainingFiles(Vec::new()),
+    ] {
+        assert_eq!(since(vec![detail]), 10);
+    }
 }
 
 #[test]

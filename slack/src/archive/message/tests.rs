@@ -96,7 +96,9 @@ fn edits_reactions_and_links_to_files_come_too() {
     assert_eq!(messages[1].text.as_str(), "see plan\n*<https://files.slack.com/x/plan.pdf|plan.pdf>*");
     assert!(!format!("{messages:?}").contains("xoxe"));
     let counts: Vec<_> = losses(&report).iter().map(|(_, count)| *count).collect();
-    assert_eq!(counts, [1, 1, 3], "{report:?}");
+    assert_eq!(counts, [1, 3], "a deleted file is no loss: {report:?}");
+    let files = ImportedDetail::Files(vec![ListedFile::named("plan.pdf", None), ListedFile::Deleted]);
+    assert!(messages[1].with.contains(&files), "{:?}", messages[1]);
 }
 
 #[test]
