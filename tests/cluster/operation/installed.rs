@@ -14,6 +14,8 @@ const MANUAL: &str = concat!(
     include_str!("../../../docs/run/tls.md"),
     include_str!("../../../docs/run/backup.md"),
     include_str!("../../../docs/run/upgrade.md"),
+    include_str!("../../../docs/run/repair.md"),
+    include_str!("../../../docs/run/export.md"),
 );
 
 /// The commands between a heading and the next one. A command may go on after `\`, or with a here-document.
@@ -48,18 +50,25 @@ fn steps(command: &str) -> String {
 #[ignore = "needs root, namespaces, and the packages sudo, openssl, curl, iproute2 and systemd"]
 fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
     let _turn = gate::enter_with(5);
-    let config = "--config /var/lib/lockstep/node-1/lockstep.toml";
     let mut all = commands("## Start a cluster");
     let close = all.iter().position(|command| command.contains("auth on")).expect("the page closes the cluster");
     all.insert(close, "! sudo lockstep install /var/lib/lockstep/gateway-1".to_owned());
+    all.extend(
+        ["# Back up and restore", "## Compare the replicas", "# Export messages for other programs"]
+            .into_iter()
+            .flat_map(commands),
+    );
     all.extend(commands("## Metrics").into_iter().filter(|command| command.starts_with("curl")));
     all.extend(
-        ["##  Sign a certificate", "##  Nightly backups", "## Steps", "##  Go back"].into_iter().flat_map(commands),
+        ["## Completions and manual pages", "## Sign a certificate", "## Nightly backups", "## Steps", "## Go back"]
+            .into_iter()
+            .flat_map(commands),
     );
     all.extend([
-        format!("sudo lockstep status {config}"),
+        "sudo lockstep status --config".into(),
         "sudo lockstep backup check /var/backups/lockstep-*.backup".into(),
-        format!("(sudo lockstep status {config} || true) | grep 'Last backup: .* ago'"),
+"test -s /etc/bash_completion.d/lockstep -a -s /usr/local/share/man/man1/lockstep.1".into(),
+        "(sudo lockstep status --config || true) | grep 'Last backup: .* ago'".into(),
         "sudo openssl verify -x509_strict -purpose sslserver -CAfile /var/lib/lockstep/node-1/authority.pem certificate.pem".into(),
         "curl -si --cacert /var/lib/lockstep/authority-for-clients.pem https://127.0.0.2:8080/v1/channels".into(),
         "echo units: $(ls /etc/systemd/system | grep ^lockstep).    # on 127.0.0.2 and 127.0.0.3".into(),
@@ -119,7 +128,7 @@ fn verify(site: &Site, authority: &str, purpose: &str, certificate: &str) -> End
 fn the_authority_signs_for_any_later_machine_but_clients_trust_it_only_for_the_gateways() {
     let site = Site::new(&[1], &[1]);
     site.run(&["init", "named", "--nodes", "db.example.org", "--gateways", "chat.example.com:443"]).is(0, &[]);
-    let recipe = commands("##  Sign a certificate").concat().replace("sudo ", "");
+    let recipe = commands("## Sign a certificate").concat().replace("sudo ", "");
     for dir in ["cluster", "named"] {
         for name in ["DNS:bank.example", "IP:192.0.2.7", "IP:2001:db8::7"] {
             let recipe = recipe.replace("/var/lib/lockstep", dir).replace("IP:127.0.0.4", name);
