@@ -4,4 +4,5 @@ mod backups;
 mod certificates;
 mod diagnosis;
 mod installed;
+mod recipes;
 mod site;
