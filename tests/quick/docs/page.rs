@@ -1,0 +1,128 @@
+//! Finds the Markdown files of the repository, and takes each apart as GitHub would render it.
+
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use std::collections::BTreeSet;
+use std::path::Path;
+
+/// Folders that builds and local clusters create.
+const OUTPUT: &[&str] = &[".git", "target", "node_modules", "lockstep-data", "lockstep-drill"];
+
+#[derive(Default)]
+pub struct Page {
+    /// Relative to the root of the repository.
+    pub path: String,
+    text: String,
+    /// All text except code.
+    pub prose: String,
+    pub anchors: BTreeSet<String>,
+    /// The targets of links and pictures.
+    pub links: Vec<String>,
+    pub spans: Vec<String>,
+    pub blocks: Vec<String>,
+}
+
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// All files of the repository, relative to its root.
+pub fn files() -> Vec<String> {
+    let (mut found, mut folders) = (Vec::new(), vec![root().to_owned()]);
+    while let Some(folder) = folders.pop() {
+        for entry in std::fs::read_dir(folder).expect("a folder") {
+            let entry = entry.expect("an entry");
+            if !entry.file_type().expect("a type").is_dir() {
+                found.push(entry.path().strip_prefix(root()).expect("a path").to_string_lossy().into_owned());
+            } else if !OUTPUT.iter().any(|name| entry.file_name() == *name) {
+                folders.push(entry.path());
+            }
+        }
+    }
+    found.sort();
+    found
+}
+
+pub fn pages() -> Vec<Page> {
+    let read = |path: &String| Page::new(path, &std::fs::read_to_string(root().join(path)).expect("a text"));
+    files().iter().filter(|path| path.ends_with(".md")).map(read).collect()
+}
+
+impl Page {
+    pub fn new(path: &str, text: &str) -> Self {
+        let mut page = Self { path: path.to_owned(), text: text.to_owned(), ..Self::default() };
+        // The text since the last heading or code block began.
+        let (mut recent, mut is_in_block) = (String::new(), false);
+        for event in Parser::new_ext(text, Options::ENABLE_TABLES) {
+            match event {
+                Event::Start(tag @ (Tag::Heading { .. } | Tag::CodeBlock(_))) => {
+                    recent.clear();
+                    is_in_block = matches!(tag, Tag::CodeBlock(_));
+                }
+                Event::End(TagEnd::Heading(_)) => page.add_anchor(&recent),
+                Event::End(TagEnd::CodeBlock) => {
+                    page.blocks.push(recent.clone());
+                    is_in_block = false;
+                }
+                Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
+                    page.links.push(dest_url.into_string());
+                }
+                Event::Code(code) => {
+                    recent += &code;
+                    page.spans.push(code.into_string());
+                }
+                Event::Text(text) => {
+                    recent += &text;
+                    if !is_in_block {
+                        page.prose.extend([&text, " "]);
+                    }
+                }
+                _ => {}
+            }
+        }
+        page
+    }
+
+    /// GitHub drops the punctuation of a heading, and numbers repeated headings.
+    fn add_anchor(&mut self, heading: &str) {
+        let mut name = heading.to_lowercase().replace(' ', "-");
+        name.retain(|c| c.is_alphanumeric() || c == '-' || c == '_');
+        let (mut anchor, mut repeats) = (name.clone(), 0);
+        while !self.anchors.insert(anchor) {
+            repeats += 1;
+            anchor = format!("{name}-{repeats}");
+        }
+    }
+
+    pub fn is_generated(&self) -> bool {
+        self.path.starts_with("docs/reference/")
+    }
+
+    /// The signs of tables and lists are no words.
+    pub fn words(&self) -> usize {
+        self.text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count()
+    }
+
+    /// The path from the root for a path on this page. The empty path is this page. `None` if it leaves the repository.
+    pub fn resolve(&self, relative: &str) -> Option<String> {
+        if relative.is_empty() {
+            return Some(self.path.clone());
+        }
+        let mut parts: Vec<_> = self.path.split('/').collect();
+        parts.pop();
+        for part in relative.split('/').filter(|part| *part != ".") {
+            match part {
+                ".." => _ = parts.pop()?,
+                _ => parts.push(part),
+            }
+        }
+        Some(parts.join("/"))
+    }
+}
+
+#[test]
+fn anchors_and_paths_are_those_of_github() {
+    let page = Page::new("docs/run/a.md", "# Import, Slack's API\n## `GET /v1/me`\n## Steps\n## Steps\n\n    # Code\n");
+    assert_eq!(Vec::from_iter(&page.anchors), ["get-v1me", "import-slacks-api", "steps", "steps-1"]);
+    assert_eq!(page.resolve("../build/b.md").as_deref(), Some("docs/build/b.md"));
+    assert_eq!(page.resolve("../../../b.md"), None);
+}
