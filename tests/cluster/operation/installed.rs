@@ -53,11 +53,6 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
     let mut all = commands("## Start a cluster");
     let close = all.iter().position(|command| command.contains("auth on")).expect("the page closes the cluster");
     all.insert(close, "! sudo lockstep install /var/lib/lockstep/gateway-1".to_owned());
-    all.extend(
-        ["# Back up and restore", "## Compare the replicas", "# Export messages for other programs"]
-            .into_iter()
-            .flat_map(commands),
-    );
     all.extend(commands("## Metrics").into_iter().filter(|command| command.starts_with("curl")));
     all.extend(
         ["## Completions and manual pages", "## Sign a certificate", "## Nightly backups", "## Steps", "## Go back"]
@@ -74,6 +69,11 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
         "echo units: $(ls /etc/systemd/system | grep ^lockstep).    # on 127.0.0.2 and 127.0.0.3".into(),
         "echo owners: $(stat -c %U /var/lib/lockstep/authority /var/lib/lockstep/node-1).".into(),
     ]);
+    all.extend(
+        ["# Back up and restore", "## Compare the replicas", "# Export messages for other programs"]
+            .into_iter()
+            .flat_map(commands),
+    );
     let folder = TempDir::with_prefix("lockstep-machines-").expect("a folder");
     let mut command = Command::new("unshare");
     command.args(["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "bash"]);
