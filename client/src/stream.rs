@@ -76,13 +76,21 @@ impl Stream {
     }
 }
 
-/// Adds the next step to the error about an unknown authority.
+/// Adds the next step to the errors that a private certificate causes.
 fn with_remedy(error: Error) -> Error {
     use CertificateError::{BadSignature, UnknownIssuer};
     match error.get_ref().and_then(|inner| inner.downcast_ref()) {
         Some(rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature)) => {
             let remedy = "Set SSL_CERT_FILE to the certificate of the authority that signed it";
             Error::new(error.kind(), format!("{error}. {remedy}"))
+        }
+        // rustls has no variant for this error of webpki.
+        Some(rustls::Error::InvalidCertificate(CertificateError::Other(other)))
+            if format!("{other:?}").contains("CaUsedAsEndEntity") =>
+        {
+            let text =
+                "the server's certificate is that of an authority. The server needs one with basicConstraints=CA:FALSE";
+            Error::new(error.kind(), text)
         }
         _ => error,
     }

@@ -14,10 +14,10 @@ use std::time::{Duration, Instant, SystemTime};
 use tokio_rustls::rustls::client::WebPkiServerVerifier;
 use tokio_rustls::rustls::client::danger::ServerCertVerifier;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
-use tokio_rustls::rustls::pki_types::pem::PemObject;
+use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, InvalidDnsNameError, PrivateKeyDer, ServerName, UnixTime};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
+use tokio_rustls::rustls::{ClientConfig, Error, RootCertStore, ServerConfig};
 
 /// The shortest time between two checks of the files. Only `Reloadable::get` checks them.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
@@ -30,6 +30,8 @@ pub struct TlsFiles {
     pub key: PathBuf,
     /// The authority that must have signed the other side's certificate. None if the other side needs no certificate.
     pub authority: Option<PathBuf>,
+    /// The host under which peers reach this process. A renewed certificate must be valid for it.
+    pub host: Option<String>,
 }
 
 impl TlsFiles {
@@ -43,14 +45,21 @@ impl TlsFiles {
     }
 
     fn private_key(&self) -> Result<PrivateKeyDer<'static>, String> {
-        PrivateKeyDer::from_pem_file(&self.key).map_err(|error| wrong(&self.key, error))
+        PrivateKeyDer::from_pem_file(&self.key).map_err(|error| wrong(&self.key, faults::of_pem(&error, "private key")))
+    }
+
+    fn wrong_pair(&self, error: &Error) -> String {
+        match faults::of_key(error) {
+            Some(fault) => wrong(&self.key, fault),
+            None => wrong(&self.certificate, faults::of_certificate(error)),
+        }
     }
 
     fn roots(&self) -> Result<Arc<RootCertStore>, String> {
         let mut roots = RootCertStore::empty();
         if let Some(path) = &self.authority {
             for certificate in certificates(path)? {
-                roots.add(certificate).map_err(|error| wrong(path, error))?;
+                roots.add(certificate).map_err(|error| wrong(path, faults::of_certificate(&error)))?;
             }
         }
         Ok(roots.into())
@@ -67,8 +76,9 @@ impl TlsFiles {
         })
     }
 
-    /// Checks the certificate as a peer does that connects to `host`.
-    pub fn check_for(&self, host: &str) -> Result<(), String> {
+    /// Checks the certificate as a peer does that connects to `host`. Passes if there is no host.
+    pub fn check(&self) -> Result<(), String> {
+        let Some(host) = &self.host else { return Ok(()) };
         let name = server_name(host).map_err(|error| error.to_string())?;
         let verifier = WebPkiServerVerifier::builder_with_provider(self.roots()?, Arc::new(provider())).build();
         let (verifier, chain) = (verifier.map_err(|error| error.to_string())?, self.chain()?);
@@ -89,7 +99,7 @@ impl TlsFiles {
             }
         };
         let config = config.with_single_cert(self.chain()?, self.private_key()?);
-        let mut config = config.map_err(|error| wrong(&self.certificate, error))?;
+        let mut config = config.map_err(|error| self.wrong_pair(&error))?;
         config.alpn_protocols = vec![b"http/1.1".to_vec()];
         Ok(config)
     }
@@ -98,7 +108,7 @@ impl TlsFiles {
         let config = ClientConfig::builder_with_provider(Arc::new(provider())).with_safe_default_protocol_versions();
         let config = config.map_err(|error| error.to_string())?.with_root_certificates(self.roots()?);
         let config = config.with_client_auth_cert(self.chain()?, self.private_key()?);
-        config.map_err(|error| wrong(&self.certificate, error))
+        config.map_err(|error| self.wrong_pair(&error))
     }
 }
 
@@ -113,11 +123,8 @@ fn wrong(path: &Path, error: impl Display) -> String {
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     let found = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    let found = found.map_err(|error| wrong(path, error))?;
-    if found.is_empty() {
-        return Err(wrong(path, "there is no certificate in this file; it must be PEM"));
-    }
-    Ok(found)
+    let found = found.and_then(|found| if found.is_empty() { Err(pem::Error::NoItemsFound) } else { Ok(found) });
+    found.map_err(|error| wrong(path, faults::of_pem(&error, "certificate")))
 }
 
 /// The provider is explicit, because another crate in the program may enable a second one.
@@ -130,6 +137,8 @@ struct Current<T> {
     made: Arc<T>,
     stamp: Vec<Option<SystemTime>>,
     looked_at: Instant,
+    /// Whether the files passed [`TlsFiles::check`] when they were read.
+    was_valid: bool,
 }
 
 /// A value that is built from TLS files, and rebuilt when they change.
@@ -142,7 +151,8 @@ pub struct Reloadable<T> {
 impl<T> Reloadable<T> {
     pub fn read(files: &TlsFiles, make: fn(&TlsFiles) -> Result<T, String>) -> Result<Self, String> {
         let stamp = files.stamp();
-        let current = Current { made: make(files)?.into(), stamp, looked_at: Instant::now() };
+        let current =
+            Current { made: make(files)?.into(), stamp, looked_at: Instant::now(), was_valid: files.check().is_ok() };
         Ok(Self { files: files.clone(), make, current: Mutex::new(current) })
     }
 
@@ -155,10 +165,15 @@ impl<T> Reloadable<T> {
         current.looked_at = Instant::now();
         let stamp = self.files.stamp();
         if stamp != current.stamp {
-            match (self.make)(&self.files) {
+            // Files that peers refuse must not replace files that they accept.
+            let checked = self.files.check();
+            let is_valid = checked.is_ok();
+            match (self.make)(&self.files)
+                .and_then(|made| if current.was_valid { checked.map(|()| made) } else { Ok(made) })
+            {
                 Ok(made) => {
                     log::info!("the certificate {} was read again", self.files.certificate.display());
-                    (current.made, current.stamp) = (made.into(), stamp);
+                    (current.made, current.stamp, current.was_valid) = (made.into(), stamp, is_valid);
                 }
                 // One of the files may be written a moment later than the other.
                 Err(reason) => log::warn!("cannot reload the certificate; keeping the old one: {reason}"),

@@ -66,8 +66,7 @@ impl PeerKey {
     /// renewed certificate without a restart.
     pub fn log_faults(&self, address: &Address) {
         let Some(tls) = &self.tls else { return };
-        let host = address.as_str().rsplit_once(':').map_or(address.as_str(), |(host, _)| host);
-        if let Err(reason) = tls.files.check_for(host) {
+        if let Err(reason) = tls.files.check() {
             log::error!("peers will refuse this process at {address}: {reason}");
         }
     }

@@ -15,6 +15,7 @@ use lockstep_console::output::say;
 use lockstep_console::typed_path;
 use std::ffi::OsStr;
 use std::net::{SocketAddr, TcpListener};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 use std::time::Duration;
@@ -41,11 +42,11 @@ struct Service {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+    let services = arguments.folders.iter().map(|folder| check(folder, arguments.open));
+    let services = services.collect::<Result<Vec<_>, _>>()?;
     if !std::fs::exists(PROGRAM).unwrap_or(false) {
         return Err(Failure::new(format!("the services run {PROGRAM}, which is missing. Copy the program there")));
     }
-    let services = arguments.folders.iter().map(|folder| check(folder, arguments.open));
-    let services = services.collect::<Result<Vec<_>, _>>()?;
     if execute("id", [USER]).is_err() {
         execute("useradd", ["--system", "--user-group", "--shell", "/usr/sbin/nologin", USER])?;
     }
@@ -71,6 +72,7 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
     let folder = folder.canonicalize().map_err(unreadable)?;
     let config = folder.join(SETTINGS_FILE);
     config.metadata().map_err(unreadable)?;
+    refuse_closed_parents(&folder)?;
     let (settings, role) = Settings::load_any(&config)?;
     let (name, command, listen) = match role {
         Role::Node => (settings.node_voter().process_name(), "node", settings.node.listen),
@@ -95,6 +97,26 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
     let unit = Unit { name: &name, command, folder: &folder, port_min };
     let (file_name, unit) = (unit.file_name(), unit.text());
     Ok(Service { folder, file_name, unit })
+}
+
+/// The service gets its own folder, but must also pass through all folders above it.
+fn refuse_closed_parents(folder: &Path) -> Result<(), Failure> {
+    let is_open_to_all = |parent: &Path| parent.metadata().is_ok_and(|found| found.mode() & 0o001 != 0);
+    // Only the kernel knows the effect of groups and access lists. This fails too if the user does not exist yet.
+    let is_open_to_user = |parent: &Path| {
+        let test = ["--reuid", USER, "--regid", USER, "--init-groups", "test", "-x"].map(OsStr::new);
+        execute("setpriv", test.into_iter().chain([parent.as_os_str()])).is_ok()
+    };
+    let Some(closed) =
+        folder.ancestors().skip(1).filter(|parent| !is_open_to_all(parent) && !is_open_to_user(parent)).last()
+    else {
+        return Ok(());
+    };
+    Err(Failure::new(format!(
+        "the service runs as the user {USER}, who cannot enter {0}. Run `sudo chmod o+x {0}`, or let `lockstep init` \
+         write the cluster into /var/lib/lockstep",
+        closed.display()
+    )))
 }
 
 fn execute<A: AsRef<OsStr>>(program: &str, arguments: impl IntoIterator<Item = A>) -> Result<(), Failure> {

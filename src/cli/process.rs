@@ -11,6 +11,7 @@ use lockstep_actors::engine::FaultPlan;
 use lockstep_actors::gateway::GatewayConfig;
 use lockstep_console::FAIL_FLUSH_VARIABLE;
 use lockstep_console::typed_path;
+use lockstep_net::tls::TlsFiles;
 use lockstep_peer::key::PeerKey;
 use lockstep_protocol::ids::{Address, Voter};
 use std::fmt::Display;
@@ -59,19 +60,25 @@ fn exit_code(stopped: Stopped) -> ExitCode {
     }
 }
 
-/// The credentials for the peer ports.
+/// The credentials for the peer ports of others.
 pub fn peer_key(settings: &Settings) -> Result<PeerKey, Failure> {
-    let (secret, files) = (settings.secret()?, settings.cluster_tls());
+    peer_key_at(settings, None)
+}
+
+/// The credentials of a process whose own peer port others reach at `address`.
+fn peer_key_at(settings: &Settings, address: Option<Address>) -> Result<PeerKey, Failure> {
+    let host = address.and_then(|address| Some(address.as_str().rsplit_once(':')?.0.to_owned()));
+    let (secret, files) = (settings.secret()?, settings.cluster_tls().map(|files| TlsFiles { host, ..files }));
     PeerKey::new(secret.as_str(), files.as_ref(), settings.cluster.tls_required).map_err(Failure::new)
 }
 
 fn node_plan(settings: &Settings) -> Result<NodePlan, Failure> {
     let config = voter_config(settings, settings.node_voter(), settings.node_address(), &settings.node.data_dir);
-    Ok(NodePlan { config, listen: settings.node.listen, key: peer_key(settings)? })
+    Ok(NodePlan { config, listen: settings.node.listen, key: peer_key_at(settings, Some(settings.node_address()))? })
 }
 
 fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
-    let key = peer_key(settings)?;
+    let key = peer_key_at(settings, settings.witness_voter().map(|_| settings.witness_address()))?;
     let witness = settings.witness_voter().map(|voter| NodePlan {
         config: voter_config(settings, voter, settings.witness_address(), &settings.witness.data_dir),
         listen: settings.witness.listen,

@@ -62,7 +62,8 @@ impl Settings {
     /// The certificate of the client port.
     pub fn gateway_tls(&self) -> Option<TlsFiles> {
         let GatewaySettings { tls_certificate, tls_key, .. } = &self.gateway;
-        let files = TlsFiles { certificate: tls_certificate.clone(), key: tls_key.clone(), authority: None };
+        let files =
+            TlsFiles { certificate: tls_certificate.clone(), key: tls_key.clone(), authority: None, host: None };
         Some(files).filter(|files| !files.certificate.as_os_str().is_empty())
     }
 
@@ -70,7 +71,7 @@ impl Settings {
     pub fn cluster_tls(&self) -> Option<TlsFiles> {
         let ClusterSettings { tls_certificate, tls_key, tls_authority, .. } = &self.cluster;
         let authority = Some(tls_authority.clone());
-        let files = TlsFiles { certificate: tls_certificate.clone(), key: tls_key.clone(), authority };
+        let files = TlsFiles { certificate: tls_certificate.clone(), key: tls_key.clone(), authority, host: None };
         Some(files).filter(|files| !files.certificate.as_os_str().is_empty())
     }
 

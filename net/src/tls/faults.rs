@@ -1,7 +1,10 @@
-//! Explains why a TLS connection between peers was not made, and names the remedy.
+//! Explains why a TLS file is unusable, or why a connection between peers was not made, and names the remedy.
 
 use std::io;
+use tokio_rustls::rustls::pki_types::pem;
 use tokio_rustls::rustls::{AlertDescription as Alert, CertificateError as Fault, Error};
+
+const COPY: &str = "Copy the whole file again";
 
 fn inner(error: &io::Error) -> Option<&Error> {
     error.get_ref()?.downcast_ref()
@@ -54,6 +57,36 @@ pub fn of_certificate(error: &Error) -> String {
         Fault::Expired | Fault::ExpiredContext { .. } | Fault::NotValidYet | Fault::NotValidYetContext { .. } => {
             format!("the certificate is not valid now ({fault}). Renew it, or set the clocks")
         }
+        // rustls has no variant for this error of webpki.
+        Fault::Other(other) if format!("{other:?}").contains("CaUsedAsEndEntity") => {
+            "the certificate is that of an authority. Let the authority sign one for the process, with \
+             basicConstraints=CA:FALSE"
+                .to_owned()
+        }
+        Fault::BadEncoding => format!("the certificate is damaged. {COPY}"),
         other => format!("the certificate is invalid ({other}). Sign a new one"),
+    }
+}
+
+/// Explains why a file that must hold a `content`, such as "certificate", cannot be read.
+pub fn of_pem(error: &pem::Error, content: &str) -> String {
+    match error {
+        pem::Error::Io(error) => format!("cannot be read: {error}. Check the path and the rights of the {content}"),
+        pem::Error::NoItemsFound => {
+            format!("there is no {content} in this file; it must be PEM, and not encrypted")
+        }
+        pem::Error::MissingSectionEnd { .. } => format!("the file is cut off: its line -----END is missing. {COPY}"),
+        _ => format!("the file is damaged: it is not valid PEM. {COPY}"),
+    }
+}
+
+/// Explains why a private key is not accepted for a certificate. None if the key is not the cause.
+pub fn of_key(error: &Error) -> Option<String> {
+    match error {
+        Error::InconsistentKeys(_) => Some(
+            "the key does not belong to the certificate. Name the key that the certificate was made for".to_owned(),
+        ),
+        Error::General(_) => Some(format!("the key is damaged, or is not RSA, ECDSA or Ed25519. {COPY}")),
+        _ => None,
     }
 }

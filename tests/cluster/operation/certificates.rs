@@ -36,6 +36,39 @@ fn both_sides_log_a_certificate_for_another_host_or_of_another_authority() {
 }
 
 #[test]
+fn a_process_with_the_certificate_of_its_authority_is_explained() {
+    let mut site = Site::new(&[1], &[1]);
+    for (from, to) in [("authority.pem", "certificate.pem"), ("authority-key.pem", "key.pem")] {
+        std::fs::copy(site.path("cluster/authority").join(from), site.path("cluster/node-1").join(to)).expect("copied");
+    }
+    site.start(&["node-1"]);
+    let fault = "the certificate is that of an authority";
+    site.wait_for_line("node-1", &["peers will refuse this process", fault]);
+    site.wait_for(&["status", "--config", "cluster/gateway-1/lockstep.toml"], 2, &[fault]);
+}
+
+#[test]
+fn a_renewed_certificate_that_peers_would_refuse_is_not_used() {
+    let mut site = Site::new(&[1, 2], &[1]);
+    site.init("other", &[1, 2], &[1]);
+    site.start(&["node-1", "node-2"]);
+    site.wait_for(STATUS, 0, &["healthy"]);
+    let health = ["health", "--config", "cluster/node-2/lockstep.toml"];
+    give_certificate(&site, "cluster/node-1", "node-2");
+    // A process looks at its files only when it makes or takes a connection.
+    eventually("the node refuses the files", || {
+        site.run(&health).is(0, &[]);
+        site.has_line("node-2", &["keeping the old one", "for another host"]).then_some(())
+    });
+    give_certificate(&site, "other/node-2", "node-2");
+    eventually("the node refuses the files", || {
+        site.operate(&["status"]);
+        site.has_line("node-2", &["keeping the old one", "not signed by an authority"]).then_some(())
+    });
+    site.wait_for(STATUS, 0, &["healthy"]);
+}
+
+#[test]
 fn optional_tls_falls_back_only_for_a_peer_without_tls_and_is_warned_of() {
     let mut site = Site::new(&[1, 2], &[1]);
     site.init("other", &[1, 2], &[1]);

@@ -124,12 +124,13 @@ impl Site {
         })
     }
 
-    /// Waits for a line with all these parts in the log of a process.
+    /// Whether the log of a process has a line with all these parts.
+    pub fn has_line(&self, process: &str, parts: &[&str]) -> bool {
+        self.processes[process].lines().lines().any(|line| parts.iter().all(|part| line.contains(part)))
+    }
+
     pub fn wait_for_line(&self, process: &str, parts: &[&str]) {
-        let is_it = |line: &str| parts.iter().all(|part| line.contains(part));
-        eventually(&format!("{process} logs {parts:?}"), || {
-            self.processes[process].lines().lines().any(is_it).then_some(())
-        });
+        eventually(&format!("{process} logs {parts:?}"), || self.has_line(process, parts).then_some(()));
     }
 }
 

@@ -1,6 +1,7 @@
 //! Gateways behind a TLS proxy.
 
 use super::{lockstep, said};
+use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -13,12 +14,15 @@ use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
 /// Starts a gateway without channels. Returns its address, its certificate and a count of connections.
 #[allow(deprecated, reason = "the provider that the client has, too")]
-fn serve() -> (SocketAddr, NamedTempFile, Arc<AtomicU32>) {
-    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("a certificate");
+fn serve(is_ca: IsCa) -> (SocketAddr, NamedTempFile, Arc<AtomicU32>) {
+    let mut parameters = CertificateParams::new(["localhost".to_owned()]).expect("a name");
+    parameters.is_ca = is_ca;
+    let signing_key = KeyPair::generate().expect("a key");
+    let cert = parameters.self_signed(&signing_key).expect("a certificate");
     let file = NamedTempFile::new().expect("a file");
-    std::fs::write(file.path(), made.cert.pem()).expect("written");
-    let key = PrivateKeyDer::try_from(made.signing_key.serialize_der()).expect("a key");
-    let config = ServerConfig::builder().with_no_client_auth().with_single_cert(vec![made.cert.der().clone()], key);
+    std::fs::write(file.path(), cert.pem()).expect("written");
+    let key = PrivateKeyDer::try_from(signing_key.serialize_der()).expect("a key");
+    let config = ServerConfig::builder().with_no_client_auth().with_single_cert(vec![cert.der().clone()], key);
     let acceptor = TlsAcceptor::from(Arc::new(config.expect("they belong together")));
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
     let (address, connections) = (listener.local_addr().expect("its address"), Arc::new(AtomicU32::new(0)));
@@ -44,14 +48,23 @@ async fn answer(listener: std::net::TcpListener, acceptor: TlsAcceptor, count: A
 
 #[test]
 fn https_works_with_a_trusted_certificate_and_fails_at_once_with_any_other() {
-    let (address, certificate, connections) = serve();
+    let (address, certificate, connections) = serve(IsCa::NoCa);
     let url = format!("https://localhost:{}", address.port());
     let mut command = lockstep(&["channels", "--json", "--gateway", &url]);
     let trusted = command.env("SSL_CERT_FILE", certificate.path()).output().expect("it ends");
     assert!(trusted.status.success(), "{}", said(&trusted));
-    let (_, another, _) = serve();
+    let (_, another, _) = serve(IsCa::NoCa);
     let before = connections.load(Ordering::Relaxed);
     let refused = command.env("SSL_CERT_FILE", another.path()).output().expect("it ends");
     assert!(!refused.status.success() && said(&refused).contains("certificate"), "{}", said(&refused));
     assert_eq!(connections.load(Ordering::Relaxed), before + 1, "it was not tried again");
+}
+
+/// `openssl req -x509` makes such a certificate by default.
+#[test]
+fn a_gateway_that_shows_the_certificate_of_an_authority_is_explained() {
+    let (address, certificate, _) = serve(IsCa::Ca(BasicConstraints::Unconstrained));
+    let mut command = lockstep(&["channels", "--gateway", &format!("https://localhost:{}", address.port())]);
+    let error = said(&command.env("SSL_CERT_FILE", certificate.path()).output().expect("it ends"));
+    assert!(error.contains("that of an authority") && error.contains("CA:FALSE"), "{error}");
 }

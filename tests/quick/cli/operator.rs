@@ -70,3 +70,54 @@ fn json_output_escapes_the_characters_that_terminals_obey() {
     assert!(printed.contains(r"a\u009b2J\u007f\u202e\u2028\u001b\n\\é"), "{printed}");
     assert_eq!(serde_json::from_str::<Value>(&printed).expect("JSON")["message"]["text"], text);
 }
+
+#[test]
+fn install_refuses_a_folder_that_the_service_cannot_reach() {
+    let top = tempfile::tempdir().expect("a folder");
+    let (parent, cluster) = (top.path().join("parent"), top.path().join("parent/cluster"));
+    let made = lockstep(&["init", "--nodes", "127.0.0.1", "--gateways", "127.0.0.1"]).arg(&cluster).output();
+    assert!(made.expect("it ends").status.success());
+    let refusal = |mode: u32| {
+        for (folder, mode) in [(top.path(), 0o755), (&parent, mode)] {
+            std::fs::set_permissions(folder, std::fs::Permissions::from_mode(mode)).expect("changed");
+        }
+        // The second folder is missing, so that the command never changes this machine.
+        said(
+            &lockstep(&["install"]).arg(cluster.join("node-1")).arg(cluster.join("missing")).output().expect("it ends"),
+        )
+    };
+    let closed = refusal(0o750);
+    assert!(closed.contains(&format!("sudo chmod o+x {}", parent.display())), "{closed}");
+    let open = refusal(0o711);
+    assert!(!open.contains(&format!("cannot enter {}", top.path().display())), "{open}");
+}
+
+#[test]
+fn a_damaged_certificate_or_key_is_explained() {
+    let own = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let node = own.local_addr().expect("its address").to_string();
+    let cut: fn(&str) -> String = |text| text[..text.len() / 2].to_owned();
+    let garble: fn(&str) -> String = |text| text.replacen("-\nM", "-\n!", 1);
+    let empty: fn(&str) -> String = |_| String::new();
+    let shorten: fn(&str) -> String = |text| {
+        let lines: Vec<_> = text.lines().collect();
+        [&lines[..1], &lines[2..]].concat().join("\n")
+    };
+    for (damage, reason) in
+        [(cut, "is cut off"), (garble, "is damaged"), (shorten, "is damaged"), (empty, "it must be PEM")]
+    {
+        for file in ["certificate.pem", "key.pem", "authority.pem"] {
+            let (folder, _) = init(&node, "127.0.0.1");
+            let path = folder.path().join("node-1").join(file);
+            std::fs::write(&path, damage(&std::fs::read_to_string(&path).expect("the file"))).expect("written");
+            let output = lockstep(&["health", "--config"]).arg(path.with_file_name("lockstep.toml")).output();
+            let error = said(&output.expect("it ends"));
+            assert!(error.contains(&format!("{file}: ")) && error.contains(reason), "{file} {reason}: {error}");
+        }
+    }
+    let (folder, _) = init(&node, "127.0.0.1");
+    std::fs::copy(folder.path().join("gateway-1/key.pem"), folder.path().join("node-1/key.pem")).expect("copied");
+    let output = lockstep(&["health", "--config"]).arg(folder.path().join("node-1/lockstep.toml")).output();
+    let error = said(&output.expect("it ends"));
+    assert!(error.contains("key.pem: the key does not belong to the certificate"), "{error}");
+}
