@@ -52,7 +52,11 @@ fn write_all(command: &Command, dir: &Path) -> io::Result<usize> {
 }
 
 fn man(command: &Command) -> Man {
-    Man::new(command.clone()).source(concat!("Lockstep ", env!("CARGO_PKG_VERSION"))).manual("Lockstep Manual")
+    // An empty date needs its quotes. Otherwise the source takes its place in the title line.
+    Man::new(command.clone())
+        .date("\"\"")
+        .source(concat!("Lockstep ", env!("CARGO_PKG_VERSION")))
+        .manual("Lockstep Manual")
 }
 
 /// The page of the program groups its commands as the help does.
