@@ -5,7 +5,7 @@
 //!
 //! Not here: the file format (`crate::backup`) and the restore (`restore.rs`).
 
-use super::operator::Operator;
+use super::operator::{Operator, served};
 use super::settings_file::SettingsFile;
 use super::terminal::{moment, print};
 use super::verify::{last_applied, replica_addresses};
@@ -15,6 +15,7 @@ use clap::{Args, Subcommand};
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_api::json::messages::instant;
 use lockstep_api::parse::instants::now;
+use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::backup::{Copied, CopyFrom, Head, Record};
@@ -35,6 +36,9 @@ use std::time::Duration;
 const FREEZE_WAIT: Duration = Duration::from_secs(2);
 /// How long a backup or an export waits by default for a data node that is starting.
 const PATIENCE_S: u64 = 30;
+/// The help of `--last-resort`.
+pub const LAST_RESORT: &str =
+    "If the cluster has no primary, copy the data node that has most entries. Confirmed writes may be missing";
 /// How many parts may wait for the disk.
 const PARTS_MAX: usize = 2;
 
@@ -54,7 +58,9 @@ pub struct Backup {
     level: Option<i32>,
     #[command(flatten)]
     config: SettingsFile,
-    /// Seconds to wait while no data node of the view answers
+    #[arg(long, help = LAST_RESORT)]
+    last_resort: bool,
+    /// Seconds to wait while the cluster has no primary
     #[arg(long, value_name = "SECONDS", default_value_t = PATIENCE_S)]
     patience: u64,
     /// Print the answer as JSON
@@ -80,7 +86,7 @@ impl From<BackupError> for Failure {
 
 /// Makes a backup, or checks one.
 pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
-    let Backup { what, file, since, level, config, patience, json } = arguments;
+    let Backup { what, file, since, level, config, last_resort, patience, json } = arguments;
     if let Some(BackupCommand::Check { files }) = what {
         let (summary, subject) = match &files[..] {
             [file] => (read(file, |_| Ok::<_, Failure>(()))?, format!("{} is whole", file.display())),
@@ -99,10 +105,13 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     let config = &config.find()?;
     let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
     let (summary, bytes) = block_on(async {
-        let source = Source::freeze_within(config, Duration::from_secs(*patience), Act::Backup).await?;
+        let source = Source::freeze_within(config, Duration::from_secs(*patience), Act::Backup, *last_resort).await?;
         let (summary, bytes) = source.copy_to(file, *level, since.as_ref()).await?;
         let operator = &source.operator;
-        operator.notify(&operator.gateway.cluster().await, &Notice::BackupMade(summary.head.made_at)).await;
+        // A copy that may be stale must not silence the alert about missing backups.
+        if source.is_current {
+            operator.notify(&operator.gateway.cluster().await, &Notice::BackupMade(summary.head.made_at)).await;
+        }
         Ok::<_, Failure>((summary, bytes))
     })?;
     let mut answer = summary_json(&summary);
@@ -170,27 +179,39 @@ pub struct Source {
     view: View,
     address: Address,
     ticket: u64,
+    /// Whether the snapshot has all writes that were confirmed before the command began.
+    is_current: bool,
 }
 
 impl Source {
     /// Reports `act` to the audit trail first.
-    pub async fn freeze(config: &Path, act: Act) -> Result<Self, Failure> {
-        Self::freeze_within(config, Duration::from_secs(PATIENCE_S), act).await
+    pub async fn freeze(config: &Path, act: Act, is_last_resort: bool) -> Result<Self, Failure> {
+        Self::freeze_within(config, Duration::from_secs(PATIENCE_S), act, is_last_resort).await
     }
 
-    async fn freeze_within(config: &Path, patience: Duration, act: Act) -> Result<Self, Failure> {
+    async fn freeze_within(config: &Path, patience: Duration, act: Act, is_last_resort: bool) -> Result<Self, Failure> {
         let operator = Operator::new(config, patience)?;
-        let mut cluster = operator.report_when(|cluster| source_of(cluster).is_some()).await;
+        let fallback = |cluster: &ClusterReport| furthest_node(cluster).filter(|_| is_last_resort);
+        let has_source = |cluster: &ClusterReport| source_of(cluster).or_else(|| fallback(cluster)).is_some();
+        let mut cluster = operator.report_when(has_source).await;
         if source_of(&cluster).is_some() {
             super::accounts::record(&operator, act).await;
-            cluster = operator.report_when(|cluster| source_of(cluster).is_some()).await;
+            cluster = operator.report_when(has_source).await;
         }
-        let (view, address) = source_of(&cluster).ok_or_else(|| Failure::unavailable(&cluster))?;
+        let is_current = source_of(&cluster).is_some();
+        let (view, address) = source_of(&cluster).or_else(|| fallback(&cluster)).ok_or_else(|| no_source(&cluster))?;
+        if !is_current {
+            complain(format_args!(
+                "lockstep: WARNING: the cluster has no primary, so CONFIRMED WRITES MAY BE MISSING. The copy shows \
+                 {address} as it was when it last took part, in view {}. The audit trail lacks this command",
+                view.number
+            ));
+        }
         // The second try names an index that no node can have passed, so the node freezes at its current entry.
         for (at, wait) in [(last_applied(&cluster), FREEZE_WAIT), (Index(u64::MAX), Duration::ZERO)] {
             let answer = operator.port.freeze(&address, at, wait).await;
             match answer.map_err(|failed| Failure::new(format!("{address}: {failed}")))? {
-                FreezeAnswer::Frozen { ticket, .. } => return Ok(Self { operator, view, address, ticket }),
+                FreezeAnswer::Frozen { ticket, .. } => return Ok(Self { operator, view, address, ticket, is_current }),
                 FreezeAnswer::Passed { .. } => {} // More was written meanwhile. Any moment will do.
                 FreezeAnswer::NoStore => break,
             }
@@ -267,9 +288,26 @@ impl Source {
     }
 }
 
-/// The view, and a replica of it that answers.
+/// The data node that answers and has applied most entries, with the view that it knows.
+fn furthest_node(cluster: &ClusterReport) -> Option<(View, Address)> {
+    let nodes = cluster.nodes.iter().filter_map(|node| Some((node.report.as_ref().ok()?, &node.address)));
+    let nodes = nodes.filter(|(report, _)| report.me.voter.node().is_some() && report.status.applied > Index(0));
+    let (report, address) = nodes.max_by_key(|(report, _)| report.status.applied)?;
+    Some((report.status.view.as_deref()?.clone(), address.clone()))
+}
+
+fn no_source(cluster: &ClusterReport) -> Failure {
+    let cause = Failure::unavailable(cluster);
+    if furthest_node(cluster).is_none() {
+        return cause;
+    }
+    Failure::new(format!("{cause}. A copy could lack confirmed writes now. To take one anyway, add --last-resort"))
+}
+
+/// The view in which a primary serves, and a replica of it that answers. Without a primary, the nodes that answer may
+/// have missed later views and their writes.
 fn source_of(cluster: &ClusterReport) -> Option<(View, Address)> {
-    let view = cluster.view.as_deref()?;
+    let view = &*served(cluster)?;
     let addresses = replica_addresses(cluster, view).into_iter().filter_map(|(id, place)| Some((id, place.ok()?)));
     let (_, address) = addresses.min_by_key(|(id, _)| *id == view.primary)?;
     Some((view.clone(), address))

@@ -4,11 +4,12 @@
 //!
 //! Not here: the form of the files (`lockstep_slack::archive::writer`).
 
-use super::backup::Source;
+use super::backup::{LAST_RESORT, Source};
 use super::import::progress::{Phase, on_interruption};
+use super::private_channels::{self, Candidate};
 use super::restore::Installer;
 use super::settings_file::SettingsFile;
-use super::terminal::print;
+use super::terminal::{print, safe};
 use super::{Failure, block_on};
 use crate::backup::folder_of;
 use clap::{Args, Subcommand};
@@ -17,7 +18,7 @@ use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::export::{ExportedConversation, list};
-use lockstep_protocol::operation::{Act, ChannelName, UserName};
+use lockstep_protocol::operation::{Act, UserName};
 use lockstep_protocol::storage::StorageError;
 use lockstep_slack::archive::writer::{ExportError, Writer, lines};
 use serde_json::json;
@@ -26,6 +27,7 @@ use std::io::ErrorKind;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::sync::Mutex;
 use tempfile::{NamedTempFile, TempDir};
 
 #[derive(Debug, Args)]
@@ -47,7 +49,7 @@ struct ExportArguments {
     /// The file to write
     #[arg(value_parser = typed_path())]
     file: PathBuf,
-    /// Only this channel. May be repeated
+    /// Only this channel: its name, or with --private the title of a private one. May be repeated
     #[arg(long, value_name = "CHANNEL")]
     channel: Vec<String>,
     /// Private channels and direct conversations, too
@@ -55,6 +57,8 @@ struct ExportArguments {
     private: bool,
     #[command(flatten)]
     config: SettingsFile,
+    #[arg(long, help = LAST_RESORT)]
+    last_resort: bool,
     /// Print the answer as JSON
     #[arg(long)]
     json: bool,
@@ -73,9 +77,12 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
         return Err(taken());
     }
     let folder = work_folder(&wanted.file)?;
-    let file = NamedTempFile::new_in(folder.path()).map_err(ExportError::File)?;
-    let opened = file.reopen().map_err(ExportError::File)?;
-    let (channels, messages) = write(&arguments.what, wanted, (&folder.path().join("store"), opened))?;
+    let written = NamedTempFile::new_in(folder.path()).and_then(|file| Ok((file.reopen()?, file)));
+    let written = written
+        .map_err(|error| Failure::from(ExportError::File(error)))
+        .and_then(|(opened, file)| Ok((write(&arguments.what, wanted, (&folder.path().join("store"), opened))?, file)));
+    claim_end();
+    let ((channels, messages), file) = written?;
     // The file gets its name only when it is whole.
     file.persist_noclobber(&wanted.file).map_err(|failed| match failed.error.kind() {
         ErrorKind::AlreadyExists => taken(),
@@ -86,11 +93,19 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Only one thread may end the process: the export's, or the one that handles a signal. The second one waits for ever.
+/// Otherwise the export would report the files that the signal removes as damage.
+fn claim_end() {
+    static END: Mutex<()> = Mutex::new(());
+    std::mem::forget(END.lock());
+}
+
 /// A private folder for the copy of the store and the unfinished file. A signal removes it, and ends the process.
 fn work_folder(file: &Path) -> Result<TempDir, Failure> {
     let (sender, made) = std::sync::mpsc::channel::<PathBuf>();
     on_interruption(move || {
         let Ok(path) = made.recv() else { return };
+        claim_end();
         // The engine can add files meanwhile.
         while fs::remove_dir_all(&path).is_err_and(|error| error.kind() == ErrorKind::DirectoryNotEmpty) {}
         complain("lockstep: the export was interrupted, and its temporary files are removed");
@@ -106,13 +121,13 @@ fn work_folder(file: &Path) -> Result<TempDir, Failure> {
 
 fn write(what: &ExportCommand, wanted: &ExportArguments, (copy, file): (&Path, File)) -> Result<(usize, u64), Failure> {
     fs::create_dir(copy).map_err(ExportError::File)?;
-    let mut installer = copy_to(copy, &wanted.config.find()?, Act::Export { with_private: wanted.private })?;
+    let mut installer = copy_to(copy, wanted)?;
     let kv = installer.storage.kv_mut().freeze();
     let mut channels = list(&kv, false).map_err(StorageError::from)?;
     if wanted.private {
         channels.extend(list(&kv, true).map_err(StorageError::from)?);
     }
-    let channels = chosen(channels, &wanted.channel)?;
+    let channels = chosen(channels, wanted)?;
     let phase = Phase::of("exporting conversations", channels.len());
     let done = || phase.advance(1);
     let messages = match what {
@@ -122,11 +137,12 @@ fn write(what: &ExportCommand, wanted: &ExportArguments, (copy, file): (&Path, F
     Ok((channels.len(), messages))
 }
 
-fn copy_to(directory: &Path, config: &Path, act: Act) -> Result<Installer, Failure> {
+fn copy_to(directory: &Path, wanted: &ExportArguments) -> Result<Installer, Failure> {
+    let (config, act) = (wanted.config.find()?, Act::Export { with_private: wanted.private });
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
     let phase = Phase::open("copying the store", "parts");
     let (end, _) = block_on(async {
-        let source = Source::freeze(config, act).await?;
+        let source = Source::freeze(&config, act, wanted.last_resort).await?;
         source.pairs(&mut |record| installer.put(record).inspect(|_| phase.advance(1))).await
     })?;
     installer.end(end)?;
@@ -134,11 +150,21 @@ fn copy_to(directory: &Path, config: &Path, act: Act) -> Result<Installer, Failu
 }
 
 /// The requested channels, or all channels if none was named.
-fn chosen(all: Vec<ExportedConversation>, wanted: &[String]) -> Result<Vec<ExportedConversation>, Failure> {
-    let names = wanted.iter().map(|name| ChannelName::new(name.trim_start_matches('#')));
+fn chosen(all: Vec<ExportedConversation>, wanted: &ExportArguments) -> Result<Vec<ExportedConversation>, Failure> {
+    let names = wanted.channel.iter().map(|typed| {
+        let missing = || {
+            let next = if wanted.private {
+                "`lockstep user channels` lists the private ones"
+            } else {
+                "private ones need --private"
+            };
+            Failure::new(format!("there is no channel {}; {next}", safe(typed)))
+        };
+        let known =
+            all.iter().map(|one| Candidate { name: &one.channel.name, details: &one.details, members: &one.members });
+        let named = private_channels::name_in(typed).filter(|name| all.iter().any(|one| one.channel.name == *name));
+        private_channels::choose(typed, named, known)?.ok_or_else(missing)
+    });
     let names = names.collect::<Result<Vec<_>, _>>()?;
-    if let Some(missing) = names.iter().find(|name| all.iter().all(|one| one.channel.name != **name)) {
-        return Err(Failure::new(format!("there is no channel {missing}; private ones need --private")));
-    }
     Ok(all.into_iter().filter(|one| names.is_empty() || names.contains(&one.channel.name)).collect())
 }

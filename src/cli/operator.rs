@@ -202,7 +202,7 @@ impl Operator {
 }
 
 /// The view in which a primary serves.
-fn served(report: &ClusterReport) -> Option<Arc<View>> {
+pub fn served(report: &ClusterReport) -> Option<Arc<View>> {
     let status = &report.primary()?.status;
     status.view.clone().filter(|view| status.serving == Some(view.number))
 }

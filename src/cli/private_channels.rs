@@ -6,7 +6,7 @@ use super::operator::Operator;
 use super::terminal::safe;
 use lockstep_api::parse::names;
 use lockstep_protocol::operation::{
-    ChannelName, Conversation, Found, Label, Query, ReadChannel, ReadPrivateChannels, UserName,
+    ChannelName, Conversation, Details, Found, Label, Query, ReadChannel, ReadPrivateChannels, UserName,
 };
 use serde_json::{Value, json};
 
@@ -36,30 +36,71 @@ pub(super) fn json(listed: &Conversation) -> Value {
 }
 
 pub(super) fn line(listed: &Conversation) -> String {
-    let members: Vec<_> = listed.members.iter().map(|member| format!("@{member}")).collect();
-    let members = if members.is_empty() { "no active member".to_owned() } else { members.join(" ") };
-    format!("{}  {}  {members}", listed.channel.name, safe(title(listed)))
+    Candidate::from(listed).line()
 }
 
-/// The channel that an operator means: a generated name, a public channel, or else the title of one private channel.
+/// A channel that an operator may mean, from the running cluster or from a copy of its store.
+pub(super) struct Candidate<'a> {
+    pub name: &'a ChannelName,
+    pub details: &'a Details,
+    pub members: &'a [UserName],
+}
+
+impl<'a> From<&'a Conversation> for Candidate<'a> {
+    fn from(listed: &'a Conversation) -> Self {
+        Self { name: &listed.channel.name, details: &listed.details, members: &listed.members }
+    }
+}
+
+impl Candidate<'_> {
+    fn line(&self) -> String {
+        let members: Vec<_> = self.members.iter().map(|member| format!("@{member}")).collect();
+        let members = if members.is_empty() { "no active member".to_owned() } else { members.join(" ") };
+        format!("{}  {}  {members}", self.name, safe(self.details.title.as_ref().map_or("", Label::as_str)))
+    }
+}
+
+/// The channel of the running cluster that an operator means. See [`choose`].
 pub(super) async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName>, Failure> {
-    let bare = typed.trim().trim_start_matches('#');
-    if let Ok(name) = names::channel(bare) {
-        if name.is_private() {
-            return Ok(Some(name));
-        }
-        if try_read(operator, Query::Channel(ReadChannel { channel: name.clone() })).await?.is_some() {
-            return Ok(Some(name));
-        }
+    let named = match name_in(typed) {
+        Some(name) if name.is_private() => return Ok(Some(name)),
+        Some(name) => try_read(operator, Query::Channel(ReadChannel { channel: name.clone() })).await?.map(|_| name),
+        None => None,
+    };
+    choose(typed, named, all(operator).await?.unwrap_or_default().iter().map(Candidate::from))
+}
+
+/// The typed text as the name of a channel, if it has that form.
+pub(super) fn name_in(typed: &str) -> Option<ChannelName> {
+    names::channel(typed.trim().trim_start_matches('#')).ok()
+}
+
+/// Chooses between the existing channel that is `named` so, and the private channels with the typed title. Refuses if
+/// several fit. A generated name is never ambiguous, and a leading `#` prefers the public channel.
+pub(super) fn choose<'a>(
+    typed: &str,
+    named: Option<ChannelName>,
+    known: impl Iterator<Item = Candidate<'a>>,
+) -> Result<Option<ChannelName>, Failure> {
+    if named.as_ref().is_some_and(|name| name.is_private() || typed.trim().starts_with('#')) {
+        return Ok(named);
     }
-    let mut titled = all(operator).await?.unwrap_or_default();
-    titled.retain(|listed| title(listed).to_lowercase() == bare.to_lowercase());
-    if titled.len() > 1 {
-        let lines: Vec<_> = titled.iter().map(line).collect();
-        let said = "several private channels have this title; give the generated name of one";
-        return Err(Failure::new(format!("{said}:\n{}", lines.join("\n"))));
+    let wanted = typed.trim().trim_start_matches('#').to_lowercase();
+    let has_title =
+        |one: &Candidate<'_>| one.details.title.as_ref().is_some_and(|title| title.as_str().to_lowercase() == wanted);
+    let titled: Vec<_> = known.filter(|one| one.name.is_private() && has_title(one)).collect();
+    let lines = titled.iter().map(Candidate::line).collect::<Vec<_>>().join("\n");
+    match (named, &titled[..]) {
+        (named, []) => Ok(named),
+        (None, [one]) => Ok(Some(one.name.clone())),
+        (None, _) => Err(Failure::new(format!(
+            "several private channels have this title; give the generated name of one:\n{lines}"
+        ))),
+        (Some(public), _) => Err(Failure::new(format!(
+            "a public and a private channel have this name. Write '#{public}' with the quotes for the public one, or \
+             give the generated name of a private one:\n{lines}"
+        ))),
     }
-    Ok(titled.pop().map(|one| one.channel.name))
 }
 
 /// Like `find`, for a channel that must exist.

@@ -84,7 +84,7 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
         if known.is_private() && !typed.contains(known.as_str()) {
             return Err(Failure::new(format!(
                 "{known} is a private channel with this title, and any user can create one. Check its members with \
-                 `lockstep user channels`, and name it as {known}. Or create the public channel first"
+                 `lockstep user channels`, and name it as {known}. Or create the public channel first, and write its name with #"
             )));
         }
         return Ok(known);

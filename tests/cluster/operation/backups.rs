@@ -1,8 +1,10 @@
 //! Backups as a timer makes them, their age, and the words of `backup check` and `restore`.
 
-use super::site::{STATUS, Site};
+use super::site::{Ended, STATUS, Site};
 use crate::gate::eventually;
 use crate::http::Client;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Stdio;
@@ -78,4 +80,92 @@ fn only_the_owner_can_read_a_new_or_an_earlier_data_directory() {
     site.start(&["node-1"]);
     site.operate(&["user", "list"]).is(0, &[]);
     assert_eq!(mode(&engine), 0o700);
+}
+
+#[test]
+fn a_node_that_may_have_missed_writes_is_copied_only_as_the_last_resort() {
+    let mut site = Site::new(&[1, 2, 3], &[1]);
+    site.start(&["node-1", "node-2", "node-3"]);
+    site.wait_for(STATUS, 0, &["replicas 1, 2, 3"]);
+    site.kill(&["node-1"]);
+    site.operate(&["auth", "on"]).is(0, &[]);
+    site.kill(&["node-2", "node-3"]);
+    site.start(&["node-1"]);
+    site.wait_for(STATUS, 2, &["replicas 1, 2, 3", "Last backup: none"]);
+
+    site.operate(&["backup", "a", "--patience", "1"]).is(1, &["cannot form a quorum", "--last-resort"]);
+    assert!(!site.path("a").exists());
+    for command in [&["backup", "a"][..], &["export", "jsonl", "b"]] {
+        site.operate(&[command, &["--last-resort"]].concat()).is(0, &["CONFIRMED WRITES MAY BE MISSING"]);
+    }
+    site.operate(&["status"]).is(2, &["Last backup: none"]);
+    site.start(&["node-2", "node-3"]);
+    site.wait_for(STATUS, 0, &["healthy"]);
+    assert!(!site.operate(&["backup", "c", "--last-resort"]).is(0, &[]).contains("WARNING"));
+}
+
+#[test]
+fn a_name_that_fits_several_channels_is_refused_with_their_list() {
+    let mut site = Site::new(&[1], &[1]);
+    site.start(&["node-1", "gateway-1"]);
+    site.operate(&["user", "add", "ada"]).is(0, &[]);
+    site.operate(&["auth", "on"]).is(0, &[]);
+    let (token, gateway) = (site.operate(&["token", "create", "ada", "test"]).text, format!("{}:8080", site.host(1)));
+    let as_ada = |arguments: &[&str]| {
+        let ended = Ended::of(site.command(arguments).args(["--gateway", &gateway]).env("LOCKSTEP_TOKEN", &token));
+        ended.is(0, &[]).to_owned()
+    };
+    as_ada(&["post", "plans", "public"]);
+    for title in ["Plans", "board", "board", "Our trip"] {
+        as_ada(&["conversations", "--create", title]);
+    }
+    let listed = site.operate(&["user", "channels"]).text;
+    let private = listed.lines().find_map(|line| line.strip_suffix("  Plans  @ada")).expect("its generated name");
+
+    let export = |file: &str, name: &str| site.operate(&["export", "jsonl", file, "--private", "--channel", name]);
+    let both = ["'#plans'", private];
+    site.operate(&["retain", "plans", "30"]).is(1, &both);
+    site.operate(&["webhook", "create", "plans"]).is(1, &both);
+    site.operate(&["user", "admit", "ada", "plans"]).is(1, &both);
+    export("a", "plans").is(1, &both);
+    assert_eq!(export("a", "board").is(1, &["several private channels"]).matches("  board  @ada").count(), 2);
+
+    site.operate(&["retain", "#plans", "30"]).is(0, &["plans keeps"]);
+    site.operate(&["retain", private, "30"]).is(0, &[private]);
+    export("b", "#plans").is(0, &["1 messages of 1 channels"]);
+    export("c", "our trip").is(0, &["0 messages of 1 channels"]);
+    site.operate(&["export", "jsonl", "d", "--channel", "plans"]).is(0, &["1 messages of 1 channels"]);
+}
+
+/// The signal can arrive at any step, so the test tries many moments.
+#[test]
+fn an_interrupted_export_reports_no_damage() {
+    let mut site = Site::new(&[1], &[1]);
+    site.start(&["node-1"]);
+    site.operate(&["auth", "on"]).is(0, &[]);
+    let has_work_folder = || {
+        let mut names = std::fs::read_dir(site.path("")).expect("the folder").flatten().map(|entry| entry.file_name());
+        names.any(|name| name.to_string_lossy().starts_with("lockstep-export-"))
+    };
+    for delay_ms in 0..30 {
+        let file = format!("{delay_ms}.zip");
+        let mut command = site.command(&["export", "slack", &file, "--config", "cluster/node-1/lockstep.toml"]);
+        let mut export = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the binary starts");
+        while !has_work_folder() {
+            if export.try_wait().expect("its status").is_some() {
+                break;
+            }
+            std::thread::yield_now();
+        }
+        std::thread::sleep(std::time::Duration::from_millis(delay_ms));
+        if export.try_wait().expect("its status").is_none() {
+            kill(Pid::from_raw(export.id().cast_signed()), Signal::SIGTERM).expect("it was not reaped");
+        }
+        let output = export.wait_with_output().expect("it ends");
+        let said = String::from_utf8_lossy(&output.stderr);
+        let errors: Vec<_> = said.lines().filter(|line| line.starts_with("lockstep:")).collect();
+        let interrupted = ["lockstep: the export was interrupted, and its temporary files are removed"];
+        assert_eq!(errors, if output.status.success() { &[][..] } else { &interrupted }, "{:?}", output.status);
+        assert!(site.path(&file).exists() == output.status.success() && !has_work_folder(), "{said}");
+    }
 }

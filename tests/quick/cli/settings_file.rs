@@ -55,8 +55,9 @@ fn each_command_takes_the_variable_and_says_so_unless_the_flag_names_a_file() {
     let variables = [("LOCKSTEP_CONFIG", "variable.toml")];
     for command in COMMANDS {
         let (_, error) = run(&folder, command, &variables);
-        let expected = "lockstep: using the settings variable.toml, from LOCKSTEP_CONFIG\nlockstep: variable.toml: ";
-        assert!(error.contains(expected), "{command}: {error}");
+        let expected =
+            ["lockstep: using the settings variable.toml, from LOCKSTEP_CONFIG\n", "lockstep: variable.toml: "];
+        assert!(expected.iter().all(|part| error.contains(part)), "{command}: {error}");
         let (_, error) = run(&folder, &format!("{command} --config flag.toml"), &variables);
         assert!(error.contains("lockstep: flag.toml: ") && !error.contains("using"), "{command}: {error}");
     }
